@@ -121,7 +121,7 @@ function withAnchors(headings: readonly At[]): readonly Heading[] {
   return headings.map((at) => {
     const first = anchorOf(at.text)
     let anchor = first
-    for (let n = 1; taken.has(anchor); n++) anchor = `${first}-${String(n)}`
+    for (let n = 1; taken.has(anchor); n++) anchor = `${first}-${n}`
     taken.add(anchor)
     return { ...at, anchor }
   })

@@ -47,7 +47,7 @@ function projectItems(items: readonly Document[]): Item[] {
     return [
       {
         ...item(spec),
-        text: `${String(n)}. ${title}`,
+        text: `${n}. ${title}`,
         ...(others.length > 0 && { items: others, collapsed: true }),
       },
     ]

@@ -46,11 +46,11 @@ function wireOf(value: RespValue): string {
     case "integer":
       return `:${value.value}\r\n`
     case "bulk":
-      return `$${String(value.value.length)}\r\n${value.value}\r\n`
+      return `$${value.value.length}\r\n${value.value}\r\n`
     case "null":
       return "$-1\r\n"
     case "array":
-      return `*${String(value.items.length)}\r\n${value.items.map(wireOf).join("")}`
+      return `*${value.items.length}\r\n${value.items.map(wireOf).join("")}`
   }
 }
 
@@ -139,7 +139,7 @@ group("1a", "Framing", () => {
 
   check("1a.11", [7], "a bulk string may contain line breaks and whole messages", () => {
     const inner = "a\r\nb\r\n$3\r\nfoo\r\n"
-    const wire = `$${String(inner.length)}\r\n${inner}\r\n+next\r\n`
+    const wire = `$${inner.length}\r\n${inner}\r\n+next\r\n`
     same(decode([bytes(wire)]).values, [bulk(inner), simple("next")], show(wire))
     const halves = [bytes("$2\r\n\r"), bytes("\n\r\n")]
     same(decode(halves).values, [bulk("\r\n")], "a bulk string that is a line break, split in two")

@@ -42,12 +42,12 @@ group("1d", "The server", () => {
 
   check("1d.2", [28], "pipelining: many requests at once, replies in the same order", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
-    const words = Array.from({ length: 200 }, (_, i) => (i % 3 === 0 ? `${"x".repeat(5000)}${String(i)}` : String(i)))
+    const words = Array.from({ length: 200 }, (_, i) => (i % 3 === 0 ? `${"x".repeat(5000)}${i}` : String(i)))
     wire.send(words.map((word) => request("ECHO", word)).join(""))
     const replies = await wire.replies(words.length)
     for (const [i, word] of words.entries()) {
-      const expected = `$${String(word.length)}\r\n${word}\r\n`
-      same(replies[i], expected, `200 ECHO requests, long and short, sent at once: reply ${String(i)}`)
+      const expected = `$${word.length}\r\n${word}\r\n`
+      same(replies[i], expected, `200 ECHO requests, long and short, sent at once: reply ${i}`)
     }
   })
 
@@ -178,7 +178,7 @@ group("1d", "The server", () => {
       sent < limit,
       "a client sends ECHO requests of 64 KiB and reads no reply, while another client sends PING",
       "the server to stop reading from it once the buffers are full",
-      `the server took all ${String(limit / 1024 / 1024)} MiB and holds the replies in memory`,
+      `the server took all ${limit / 1024 / 1024} MiB and holds the replies in memory`,
     )
     const wanted = Math.floor(sent / chunk.length)
     let received = 0
@@ -188,7 +188,7 @@ group("1d", "The server", () => {
       while (received < wanted * reply) await once(greedy, "data")
     })()
     await awaiting("the replies, once the client reads again", all)
-    same(received, wanted * reply, `the client reads again: bytes of ${String(wanted)} replies`)
+    same(received, wanted * reply, `the client reads again: bytes of ${wanted} replies`)
   })
 
   check("1d.17", [32], "replies to a client that reads nothing do not pile up in memory", async ({ after }) => {
@@ -210,7 +210,7 @@ group("1d", "The server", () => {
       mib < 64,
       "a client asks 4000 times for a value of 32 KiB, in 100 KB of requests, and reads nothing",
       "the server to produce replies only as fast as it can send them (a few MiB at a time)",
-      `${String(mib)} MiB of replies in memory`,
+      `${mib} MiB of replies in memory`,
     )
   })
 

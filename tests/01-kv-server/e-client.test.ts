@@ -26,7 +26,7 @@ group("1e", "The client", () => {
     const expected = Array.from({ length: 50 }, (_, i) => request("GET", String(i))).join("")
     const server = await fakeServer(after, (socket) => {
       if (server.received() !== expected) return
-      for (let i = 0; i < 50; i++) socket.write(`$${String(String(i).length)}\r\n${String(i)}\r\n`)
+      for (let i = 0; i < 50; i++) socket.write(`$${String(i).length}\r\n${i}\r\n`)
     })
     const client = await connect(server.port, after)
     const numbers = Array.from({ length: 50 }, (_, i) => String(i))

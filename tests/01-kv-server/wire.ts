@@ -88,7 +88,7 @@ export class Wire {
 }
 
 export function request(...words: readonly string[]): string {
-  return `*${String(words.length)}\r\n${words.map((word) => `$${String(word.length)}\r\n${word}\r\n`).join("")}`
+  return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`
 }
 
 /** Where the reply that starts at `from` ends; null if it is incomplete. */

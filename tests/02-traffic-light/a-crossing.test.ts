@@ -65,7 +65,7 @@ group("2a", "The crossing by itself", () => {
       state = stepped.state
       for (const effect of stepped.effects) {
         shown = carryOut(shown, effect)
-        safe(shown, `tick ${String(n)}, after the effect "${effect.direction} ${effect.colour}"`)
+        safe(shown, `tick ${n}, after the effect "${effect.direction} ${effect.colour}"`)
       }
     }
   })
@@ -203,8 +203,8 @@ group("2b", "Buttons", () => {
     holds(
       states < tooMany,
       "all ticks and presses in every order: your states, compared as JSON",
-      `fewer than ${String(tooMany)}`,
-      `at least ${String(tooMany)}: does something count up forever?`,
+      `fewer than ${tooMany}`,
+      `at least ${tooMany}: does something count up forever?`,
     )
     walk(project.initial, stepState, ({ theirs, events }) => {
       same(JSON.parse(JSON.stringify(theirs)), theirs, `${describe(events)}: the state, stored as JSON and loaded`)

@@ -15,7 +15,7 @@ const anyGraph = fc
   .integer({ min: 1, max: 12 })
   .chain((n) => fc.array(fc.array(fc.nat({ max: n - 1 }), { maxLength: 3 }), { minLength: n, maxLength: n }))
 const formatGraph = (edges: readonly (readonly number[])[]) =>
-  `the graph ${edges.map((next, n) => `${String(n)}→{${next.join(",")}}`).join(" ")}`
+  `the graph ${edges.map((next, n) => `${n}→{${next.join(",")}}`).join(" ")}`
 
 /** How many states the explorer finds in a machine that steps from each of these values to the next. */
 function distinct(...states: readonly unknown[]): number {
@@ -34,7 +34,7 @@ group("2c", "The explorer", () => {
   check("2c.1", [13], "`explore` counts the states of a counter", () => {
     for (const n of [1, 2, 7, 100]) {
       const expected = { states: n, complete: true, violation: null }
-      same(project.explore(counter(n)), expected, `a counter of 0 to ${String(n - 1)}`)
+      same(project.explore(counter(n)), expected, `a counter of 0 to ${n - 1}`)
     }
   })
 
@@ -162,10 +162,10 @@ group("2c", "The explorer", () => {
         const found = deadlocks.map(({ state }) => state)
         same(found.toSorted(), stuck.toSorted(), "the deadlocks")
         for (const { state, events } of deadlocks)
-          same(events.length, reachable.get(state), `events to deadlock ${String(state)}`)
+          same(events.length, reachable.get(state), `events to deadlock ${state}`)
         for (const [goal, distance] of reachable) {
           const { violation } = project.explore({ ...graph(edges), invariants: { never: (state) => state !== goal } })
-          same(violation?.events.length, distance, `events to a violation in state ${String(goal)}`)
+          same(violation?.events.length, distance, `events to a violation in state ${goal}`)
         }
       },
       formatGraph,

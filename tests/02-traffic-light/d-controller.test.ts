@@ -188,7 +188,7 @@ group("2d", "The controller", () => {
     const round = ["EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"]
     for (let n = 1; n <= 5; n++) {
       clock.seconds(100)
-      await awaiting(`the datagrams of ${String(n)} rounds of 100 seconds`, untilCount(hardware, 2 + n * round.length))
+      await awaiting(`the datagrams of ${n} rounds of 100 seconds`, untilCount(hardware, 2 + n * round.length))
     }
     await controller.close()
     const expected = ["NS-R", "EW-G", ...Array.from({ length: 5 }, () => round).flat()]

@@ -44,7 +44,7 @@ export function describe(events: readonly CrossingEvent[]): string {
     let n = 0
     while (events[i + n]?.type === "tick") n++
     const event = events[i]
-    if (n > 0) parts.push(`${String(n)} tick${n === 1 ? "" : "s"}`)
+    if (n > 0) parts.push(`${n} tick${n === 1 ? "" : "s"}`)
     else if (event?.type === "button") parts.push(`press ${event.direction}`)
     i += Math.max(1, n)
   }

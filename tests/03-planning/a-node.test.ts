@@ -39,7 +39,7 @@ group("3a", "One server", () => {
   check("3a.2", [1], "a cluster may have any number of servers, for example one or seven", () => {
     for (const count of [1, 7]) {
       const node = project.initialNode("n1", servers(count))
-      same(node.voters.toSorted(), servers(count), `the voters of initialNode with ${String(count)} voters`)
+      same(node.voters.toSorted(), servers(count), `the voters of initialNode with ${count} voters`)
     }
   })
 
@@ -62,7 +62,7 @@ group("3a", "One server", () => {
       const voters = servers(size)
       const node = project.initialNode("n1", voters)
       for (let agreeing = 0; agreeing <= size; agreeing++) {
-        const scenario = `${String(agreeing)} of ${String(size)} voters agree: isQuorum`
+        const scenario = `${agreeing} of ${size} voters agree: isQuorum`
         same(isQuorum(node, ...voters.slice(0, agreeing)), agreeing > size / 2, scenario)
       }
     }
@@ -139,11 +139,11 @@ group("3a", "One server", () => {
     for (const [node, last] of nodes) {
       const line = project.describe(node)
       const { id, role, currentTerm, commitIndex } = node
-      const [scenario, words] = [`describe(${show(node)})`, [id, role, `term ${String(currentTerm)}`]]
+      const [scenario, words] = [`describe(${show(node)})`, [id, role, `term ${currentTerm}`]]
       const isLine = !line.includes("\n") && words.every((word) => line.includes(word))
       holds(isLine, scenario, `one line with ${words.join(", ")}`, show(line))
       const areShown = [last, commitIndex].every((index) => numbersIn(line).includes(index))
-      const expected = `the last index ${String(last)} and the commit index ${String(commitIndex)}`
+      const expected = `the last index ${last} and the commit index ${commitIndex}`
       holds(areShown, scenario, expected, show(line))
     }
   })

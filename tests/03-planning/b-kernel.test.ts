@@ -11,7 +11,7 @@ type Part = Feature<RaftNode, Go, string>
 const go = { type: "go", by: 1 } as const
 const stay = { type: "stay" } as const
 const idle = { go: () => undefined, stay: () => undefined }
-const atTerm = (where: string, { currentTerm }: RaftNode): string => `${where} in term ${String(currentTerm)}`
+const atTerm = (where: string, { currentTerm }: RaftNode): string => `${where} in term ${currentTerm}`
 
 /** A feature whose parts each report the term that they saw, and increase it by one. */
 function talkative(name: string): Part {
@@ -35,7 +35,7 @@ const climb = (name: string, target: number): Part => ({
       state.commitIndex < target
         ? {
             set: { commitIndex: state.commitIndex + 1 },
-            effects: [`${name} ${String(state.commitIndex + 1)}`],
+            effects: [`${name} ${state.commitIndex + 1}`],
           }
         : undefined,
   },
@@ -48,7 +48,7 @@ const apply: Part = {
   rules: {
     next: ({ commitIndex, lastApplied }) =>
       lastApplied < commitIndex
-        ? { set: { lastApplied: lastApplied + 1 }, effects: [`apply ${String(lastApplied + 1)}`] }
+        ? { set: { lastApplied: lastApplied + 1 }, effects: [`apply ${lastApplied + 1}`] }
         : undefined,
   },
 }
@@ -58,7 +58,7 @@ group("3b", "The kernel", () => {
     const node = fresh()
     const step = project.compose<RaftNode, string, [Go, Go]>(talkative("a"), talkative("b"))
     const order = ["a guard 1", "a guard 2", "b guard 1", "b guard 2", "a handler", "b handler"]
-    const expected = order.map((where, i) => `${where} in term ${String(i)}`)
+    const expected = order.map((where, i) => `${where} in term ${i}`)
     same(step(node, go).effects, expected, "two features with two guards and a handler each")
   })
 

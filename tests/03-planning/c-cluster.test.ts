@@ -3,9 +3,9 @@ import { project, refuses } from "./project.ts"
 
 /** A server as it appears in a cluster file: n1 has ports 7001 and 8001, and so on. */
 const server = (n: number, more: object = {}): object => ({
-  id: `n${String(n)}`,
-  raft: `127.0.0.1:${String(7000 + n)}`,
-  client: `127.0.0.1:${String(8000 + n)}`,
+  id: `n${n}`,
+  raft: `127.0.0.1:${7000 + n}`,
+  client: `127.0.0.1:${8000 + n}`,
   ...more,
 })
 

@@ -113,7 +113,7 @@ group("3d", "Packets as bytes", () => {
 
   check("3d.5", [21], "a packet of another version is refused; the error names both versions", () => {
     for (const v of [0, 2, 17]) {
-      refusesBytes(written({ ...packets[3], v }), ["version", String(v), "1"], `a packet whose v is ${String(v)}`)
+      refusesBytes(written({ ...packets[3], v }), ["version", String(v), "1"], `a packet whose v is ${v}`)
     }
     const future = "a packet of version 2 and of a type that version 1 does not have"
     refusesBytes(written({ v: 2, type: "Unknown" }), ["version"], future)

@@ -154,7 +154,7 @@ group("3e", "The network between servers", () => {
     for (const length of [101, 2 ** 31, 2 ** 32 - 1]) {
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
       sender.send(letter("n2", "n1", "before"), headOf(length))
-      const scenario = `maxFrame 100; 4 bytes announce a frame of ${String(length)} bytes`
+      const scenario = `maxFrame 100; 4 bytes announce a frame of ${length} bytes`
       await sender.untilCutOff(scenario)
       await logged(one, [String(length)], scenario)
     }
@@ -484,7 +484,7 @@ group("3e", "The network between servers", () => {
   check("3e.30", [47], "a peer that never answers gets a new connection", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await until("the third connection to n2, which has twice been silent for 20 ms", () => {
-      one.send("n2", `to connection ${String(receiver.connections)}`)
+      one.send("n2", `to connection ${receiver.connections}`)
       return receiver.connections >= 3
     })
     await until("a message on the third connection", () => receiver.payloads.includes("n1>n2:to connection 3"))
@@ -501,11 +501,11 @@ group("3e", "The network between servers", () => {
       one.send("n2", String(i))
       sender.send(letter("n2", "n1", String(i)))
       await receiver.receives(i)
-      await until(`answer ${String(i)} from n2`, () => one.got.length >= i)
+      await until(`answer ${i} from n2`, () => one.got.length >= i)
       late = performance.now() - sent > silence / 4
       if (late || wasLate) [start, connections] = [performance.now(), receiver.connections]
     }
-    const scenario = `silence ${String(silence)}; n2 answers each message at once: new connections`
+    const scenario = `silence ${silence}; n2 answers each message at once: new connections`
     same(receiver.connections - connections, 0, scenario)
   })
 

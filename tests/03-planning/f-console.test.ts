@@ -127,7 +127,7 @@ group("3f", "The console", () => {
     await lastPing(console, 2, "“ping n2” and “ping n3” at once")
     const [toN2, toN3] = console.sent
     if (!toN2 || !toN3) return
-    holds(toN2.nonce !== toN3.nonce, "two pings at once", "two different nonces", `${String(toN2.nonce)} twice`)
+    holds(toN2.nonce !== toN3.nonce, "two pings at once", "two different nonces", `${toN2.nonce} twice`)
     console.onPing(pong(toN3))
     requireAlive(await two, "n3", "n3's Pong arrives first")
     same(first, "", "n3's Pong has arrived: the answer to “ping n2” so far")

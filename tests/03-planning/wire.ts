@@ -148,7 +148,7 @@ export class FrameReceiver {
   }
 
   async receives(count: number): Promise<void> {
-    await until(`${String(count)} frames on the wire`, () => this.payloads.length >= count)
+    await until(`${count} frames on the wire`, () => this.payloads.length >= count)
   }
 
   /** Ends all connections and stops listening, as when a process dies. */

@@ -25,7 +25,7 @@ group("4a", "Reading a log", () => {
   check("4a.4", [2], "termAt returns the term of every entry", () => {
     const log = logOf(1, 1, 2, 5)
     for (const [i, term] of [1, 1, 2, 5].entries()) {
-      same(project.termAt(log, i + 1), term, `termAt index ${String(i + 1)} of a log with ${formatLog(log)}`)
+      same(project.termAt(log, i + 1), term, `termAt index ${i + 1} of a log with ${formatLog(log)}`)
     }
   })
 
@@ -41,11 +41,7 @@ group("4a", "Reading a log", () => {
     same(project.termAt(emptyLog, 1), null, "termAt index 1 of the empty log")
     same(project.termAt(emptyLog, Number.MAX_SAFE_INTEGER), null, "termAt the largest index, of the empty log")
     for (const index of [0, 1, 2]) {
-      same(
-        project.termAt(compacted(3, 2, 2, 2, 2, 2), index),
-        null,
-        `termAt index ${String(index)} of a log with base (3, 2)`,
-      )
+      same(project.termAt(compacted(3, 2, 2, 2, 2, 2), index), null, `termAt index ${index} of a log with base (3, 2)`)
     }
     same(project.termAt(compacted(3, 2, 2), 5), null, "termAt index 5 of a log with base (3, 2) and one entry")
   })
@@ -76,7 +72,7 @@ group("4a", "Reading a log", () => {
       { log: compacted(3, 2, 2), index: 6 },
     ]
     for (const { log, index } of outside) {
-      const scenario = `entriesFrom index ${String(index)} of a log with ${formatLog(log)}`
+      const scenario = `entriesFrom index ${index} of a log with ${formatLog(log)}`
       refuses(() => project.entriesFrom(log, index), "RangeError", ["index"], scenario)
     }
   })
@@ -84,12 +80,12 @@ group("4a", "Reading a log", () => {
   check("4a.10", [6], "an index or a count that is not a natural number causes a RangeError that names it", () => {
     const log = logOf(1, 1)
     for (const bad of unnatural) {
-      refuses(() => project.termAt(log, bad), "RangeError", ["index"], `termAt index ${String(bad)}`)
-      refuses(() => project.entriesFrom(log, bad), "RangeError", ["index"], `entriesFrom index ${String(bad)}`)
+      refuses(() => project.termAt(log, bad), "RangeError", ["index"], `termAt index ${bad}`)
+      refuses(() => project.entriesFrom(log, bad), "RangeError", ["index"], `entriesFrom index ${bad}`)
       if (bad === Number.POSITIVE_INFINITY) continue // the spec allows Infinity: all entries
-      refuses(() => project.entriesFrom(log, 1, bad), "RangeError", ["max"], `entriesFrom, max ${String(bad)}`)
+      refuses(() => project.entriesFrom(log, 1, bad), "RangeError", ["max"], `entriesFrom, max ${bad}`)
       const behind = () => project.entriesFrom(log, 3, bad)
-      refuses(behind, "RangeError", ["max"], `entriesFrom just after the end, max ${String(bad)}`)
+      refuses(behind, "RangeError", ["max"], `entriesFrom just after the end, max ${bad}`)
     }
   })
 })
@@ -137,7 +133,7 @@ group("4b", "A leader appends a command", () => {
 
   check("4b.5", [6], "a term that is not a natural number causes a RangeError that names it", () => {
     for (const bad of unnatural) {
-      const scenario = `appendNewCommand with term ${String(bad)}`
+      const scenario = `appendNewCommand with term ${bad}`
       refuses(() => project.appendNewCommand(emptyLog, bad, "go"), "RangeError", ["term"], scenario)
     }
   })

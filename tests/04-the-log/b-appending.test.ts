@@ -117,8 +117,7 @@ group("4d", "A follower accepts what fits", () => {
     let log = before
     for (const [prevIndex, prevTerm, terms] of delivered) log = append(log, prevIndex, prevTerm, terms).log
     const received = delivered.map(
-      ([prevIndex, prevTerm, terms]) =>
-        `(prevIndex ${String(prevIndex)}, prevTerm ${String(prevTerm)}, terms ${terms.join(" ")})`,
+      ([prevIndex, prevTerm, terms]) => `(prevIndex ${prevIndex}, prevTerm ${prevTerm}, terms ${terms.join(" ")})`,
     )
     const scenario = `a log with ${formatLog(before)} gets the leader's last three messages again, the latest first`
     sameLog(log, before, `${scenario}: ${received.join(", then ")}`)
@@ -183,7 +182,7 @@ group("4e", "The paper's figures", () => {
   for (const [number, name] of (["a", "b", "c", "d", "e", "f"] as const).entries()) {
     const terms = followers[name]
     const rules = fits[name] ? [12, 14] : name === "f" ? [8, 10] : [7, 10]
-    check(`4e.${String(number + 1)}`, rules, `Figure 7 (${name}): the leader's entry for index 10, term 6`, () => {
+    check(`4e.${number + 1}`, rules, `Figure 7 (${name}): the leader's entry for index 10, term 6`, () => {
       const before = logOf(...terms)
       if (!fits[name]) declines(before, 9, 6, [6])
       else accepts(before, 9, 6, [6], logOf(...(name === "a" ? leader : terms)))

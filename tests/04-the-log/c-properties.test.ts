@@ -119,28 +119,24 @@ group("4g", "Properties of every log and every message", () => {
         same([quick.lastIndex(log), quick.lastTerm(log)], [end, last], `${scenario}: lastIndex and lastTerm`)
         for (const index of [base.index - 1, base.index, base.index + 1, end, end + 1].filter((index) => index >= 0)) {
           const term = index === base.index ? base.term : (entries[index - base.index - 1]?.term ?? null)
-          same(quick.termAt(log, index), term, `${scenario}: termAt ${String(index)}`)
+          same(quick.termAt(log, index), term, `${scenario}: termAt ${index}`)
           if (index <= base.index) continue
           for (const max of [0, 1, 3, 2 ** 31, 2 ** 32]) {
             const some = entries.slice(index - base.index - 1, index - base.index - 1 + max)
-            same(
-              quick.entriesFrom(log, index, max),
-              some,
-              `${scenario}: entriesFrom ${String(index)}, max ${String(max)}`,
-            )
+            same(quick.entriesFrom(log, index, max), some, `${scenario}: entriesFrom ${index}, max ${max}`)
           }
         }
         same(
           quick.appendNewCommand(log, last + 1, "x"),
           { base, entries: [...entries, { term: last + 1, command: "x" }] },
-          `${scenario}: appendNewCommand, term ${String(last + 1)}`,
+          `${scenario}: appendNewCommand, term ${last + 1}`,
         )
         for (const older of [last - 1, Math.min(0, last - 1)])
           refuses(
             () => quick.appendNewCommand(log, older, "x"),
             "RangeError",
             ["term"],
-            `${scenario}: appendNewCommand with term ${String(older)}`,
+            `${scenario}: appendNewCommand with term ${older}`,
           )
       }
     }
@@ -159,7 +155,7 @@ group("4g", "Properties of every log and every message", () => {
         ] as const) {
           const call = () =>
             quick.appendEntries(log, prevIndex, prevTerm, entries(prevIndex + 1, terms.with(at, wrong)))
-          const scenario = `prevIndex ${String(prevIndex)}, 300 entries, of which number ${String(at + 1)} has the term ${String(wrong)}`
+          const scenario = `prevIndex ${prevIndex}, 300 entries, of which number ${at + 1} has the term ${wrong}`
           refuses(call, "RangeError", ["entries"], scenario)
         }
   })
@@ -186,7 +182,7 @@ group("4g", "Properties of every log and every message", () => {
     onFullStack(() => {
       for (const there of [0, 6_000]) {
         const { success, log } = quick.appendEntries(logOf(1, ...Array<number>(there).fill(3), 4), 1, 1, news)
-        const what = `12,000 entries of term 3, of which the log already has ${String(there)}: success, and the number of entries`
+        const what = `12,000 entries of term 3, of which the log already has ${there}: success, and the number of entries`
         same([success, log.entries.length], [true, 12_001], what)
       }
     })

@@ -52,14 +52,14 @@ export const project: Project = new Proxy(frozen, {
 /** A log as a list of its terms, as in the paper's figures. */
 export function formatLog({ base, entries }: Log): string {
   const terms = entries.length === 0 ? "no entries" : `terms ${entries.map(({ term }) => String(term)).join(" ")}`
-  return base.index === 0 ? terms : `base (index ${String(base.index)}, term ${String(base.term)}), then ${terms}`
+  return base.index === 0 ? terms : `base (index ${base.index}, term ${base.term}), then ${terms}`
 }
 
 /** A call to `appendEntries`, as text. */
 export function formatCall(before: Log, prevIndex: Index, prevTerm: Term, sent: readonly Entry[]): string {
   const what =
     sent.length === 0 ? "no entries" : `entries of ${formatLog({ base: { index: 0, term: 0 }, entries: sent })}`
-  return `a log with ${formatLog(before)}; appendEntries with prevIndex ${String(prevIndex)}, prevTerm ${String(prevTerm)} and ${what}`
+  return `a log with ${formatLog(before)}; appendEntries with prevIndex ${prevIndex}, prevTerm ${prevTerm} and ${what}`
 }
 
 /** Calls `appendEntries` with entries of these terms, right after `prevIndex`. */

@@ -35,7 +35,7 @@ function runWithFaults(cluster: Cluster, random: Random, steps: number): void {
     const at = random.chance(0.5) ? 0 : random.below(Math.max(1, cluster.inFlight.length))
     const dice = random.next()
     if (dice < 0.15) cluster.heartbeat("n1")
-    else if (dice < 0.25) cluster.propose("n1", `command ${String(step)}`)
+    else if (dice < 0.25) cluster.propose("n1", `command ${step}`)
     else if (dice < 0.4 || cluster.inFlight.length > 60) cluster.lose(at)
     else cluster.deliver(at, { keep: dice < 0.5 })
   }
@@ -49,7 +49,7 @@ group("5g", "Together", () => {
       cluster.propose("n1", "set y 2")
       makeLogsEqual(cluster)
       for (const node of cluster.nodes) {
-        const scenario = `three commands in a cluster of ${String(n)}: the log of ${node.id}`
+        const scenario = `three commands in a cluster of ${n}: the log of ${node.id}`
         same(commands(node), ["set x 1", "set y 2", "one more"], scenario)
       }
     }
@@ -74,7 +74,7 @@ group("5g", "Together", () => {
   })
 
   for (const [i, [name, log]] of Object.entries(followers).entries()) {
-    check(`5g.${String(3 + i)}`, [21], `follower (${name}) of Figure 7 gets the leader's log`, () => {
+    check(`5g.${3 + i}`, [21], `follower (${name}) of Figure 7 gets the leader's log`, () => {
       const cluster = clusterOf([leads, log], 8)
       makeLogsEqual(cluster)
       const wanted = [...leads, 8]
@@ -87,7 +87,7 @@ group("5g", "Together", () => {
   check("5g.9", [21], "all followers of Figure 7 get the leader's log, while clients send more commands", () => {
     const cluster = clusterOf(Object.values(figure7), 8)
     for (let command = 0; command < 5; command++) {
-      cluster.propose("n1", `command ${String(command)}`)
+      cluster.propose("n1", `command ${command}`)
       cluster.deliver()
     }
     makeLogsEqual(cluster)
@@ -120,7 +120,7 @@ group("5g", "Together", () => {
   check("5g.17", [3, 21], "300 commands, one after the other, reach every server", () => {
     const cluster = clusterOf([[], [], []], 1)
     for (let i = 1; i <= 300; i++) {
-      cluster.propose("n1", `set x ${String(i)}`)
+      cluster.propose("n1", `set x ${i}`)
       cluster.settleOrFail()
     }
     makeLogsEqual(cluster)
@@ -137,7 +137,7 @@ group("5g", "Together", () => {
     const cluster = clusterOf([[], [], []], 1)
     cluster.settleOrFail()
     for (let command = 0; command < 10; command++) {
-      cluster.propose("n1", `command ${String(command)}`)
+      cluster.propose("n1", `command ${command}`)
       cluster.loseAll()
     }
     makeLogsEqual(cluster)

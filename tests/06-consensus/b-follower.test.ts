@@ -52,8 +52,8 @@ group("6b", "The follower commits", () => {
         const before = Math.min(had, shared === -1 ? mine.length : shared, theirs.length)
         const leaderCommit = Math.min(theirs.length, before + ahead)
         const commitIndex = fits ? Math.max(before, Math.min(leaderCommit, lastNew)) : before
-        const follower = `currentTerm 30, log ${mine.join(" ")}, commitIndex ${String(before)}`
-        row(`${follower} | ${message}, leaderCommit ${String(leaderCommit)} | commitIndex ${String(commitIndex)}`)
+        const follower = `currentTerm 30, log ${mine.join(" ")}, commitIndex ${before}`
+        row(`${follower} | ${message}, leaderCommit ${leaderCommit} | commitIndex ${commitIndex}`)
       },
       ([both]) => formatLogs(both),
       300,

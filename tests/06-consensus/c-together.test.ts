@@ -50,9 +50,9 @@ function figure8b(): Cluster {
 group("6d", "Together", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
     check(
-      `6d.${String(i + 1)}`,
+      `6d.${i + 1}`,
       [1, 11],
-      `${String(n)} ${n === 1 ? "server" : "servers"}: commands are committed and applied everywhere`,
+      `${n} ${n === 1 ? "server" : "servers"}: commands are committed and applied everywhere`,
       () => {
         const cluster = led(n)
         for (const command of ["set x 1", "set y 2", "set x 3"]) cluster.propose("n1", command)
@@ -65,7 +65,7 @@ group("6d", "Together", () => {
   check("6d.14", [1, 11], "300 commands, one after the other, are applied everywhere", () => {
     const cluster = led(3)
     for (let i = 1; i <= 300; i++) {
-      cluster.propose("n1", `set x ${String(i)}`)
+      cluster.propose("n1", `set x ${i}`)
       cluster.settleOrFail()
     }
     cluster.beat("n1", 302) // a leader may send entries only with heartbeats, one at a time
@@ -131,7 +131,7 @@ group("6d", "Together", () => {
 
   for (const [i, sizes] of ([[3], [5, 7, 9], [4, 6, 8]] as const).entries()) {
     const title = `random schedules in clusters of ${formatSizes(sizes)}, with leaders by decree: Figure 3 holds, and everything is committed in the end`
-    check(`6d.${String(10 + i)}`, [7, 11], title, { timeFactor: 5 }, () => {
+    check(`6d.${10 + i}`, [7, 11], title, { timeFactor: 5 }, () => {
       runSchedules(quick, sizes, 50, 200, "decree")
     })
   }

@@ -73,7 +73,7 @@ group("6e", "The application", () => {
     ] as const) {
       const { service, answers } = project.serve(machine, waitingFor("old 5/1, new 5/4"), [apply(5, "A", term)])
       const got = [...answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted(), service.waiting]
-      const scenario = `proposals “old” and “new” are waiting for index 5, in terms 1 and 4; the entry applied there has term ${String(term)}`
+      const scenario = `proposals “old” and “new” are waiting for index 5, in terms 1 and 4; the entry applied there has term ${term}`
       same(got, [`applied ${mine}`, `overwritten ${other}`, []], `${scenario}: the answers, and what is still waiting`)
     }
   })
@@ -182,8 +182,8 @@ group("6g", "Corner cases of the service", () => {
     })
     forAll(fc.tuple(proposals, fc.integer({ min: 1, max: 8 }), term, fc.constantFrom(...places)), (example) => {
       const [waiting, at, term, { indexes, terms }] = example
-      const position = (index: number, term: number) => `${String(index + indexes)}/${String(term + terms)}`
-      const named = waiting.map(([index, term], i) => ({ index, term, name: `p${String(i)}` }))
+      const position = (index: number, term: number) => `${index + indexes}/${term + terms}`
+      const named = waiting.map(([index, term], i) => ({ index, term, name: `p${i}` }))
       const isDecided = (each: (typeof named)[number]) => each.index === at || (each.index > at && each.term < term)
       const answers = named.filter(isDecided).toSorted((a, b) => a.index - b.index)
       const others = named.filter((each) => !isDecided(each)).map(({ name }) => name)

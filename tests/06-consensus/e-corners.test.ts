@@ -26,16 +26,16 @@ group("6f", "Corner cases of commitment", () => {
     ["6f.3", 350],
     ["6f.6", 20_000],
   ] as const) {
-    check(id, [5, 8], `${String(count)} entries are committed and applied in one step`, () => {
+    check(id, [5, 8], `${count} entries are committed and applied in one step`, () => {
       const node = server("n1", { currentTerm: 5, log: logOf(...Array<number>(count).fill(5)) })
-      const message = `AppendEntries, prevLog ${String(count)}/5, leaderCommit ${String(count)}`
+      const message = `AppendEntries, prevLog ${count}/5, leaderCommit ${count}`
       const { state, effects } = stepper.step(node, eventOf(message, node))
       const applied = effects.flatMap((effect) => (effect.type === "apply" ? [effect.index] : []))
       const isInOrder = applied.every((index, i) => index === i + 1)
       same(
         [state.commitIndex, state.lastApplied, applied.length, isInOrder],
         [count, count, count, true],
-        `a heartbeat that commits ${String(count)} entries: commitIndex, lastApplied, how many are applied, and whether in order`,
+        `a heartbeat that commits ${count} entries: commitIndex, lastApplied, how many are applied, and whether in order`,
       )
     })
   }

@@ -58,7 +58,7 @@ group("7b", "Voting", () => {
       ([mine, theirs, term]) => {
         const [ours, their] = [mine.at(-1) ?? 0, theirs.at(-1) ?? 0]
         const isUpToDate = their > ours || (their === ours && theirs.length >= mine.length)
-        const request = `RequestVote, term ${String(term)}, lastLog ${String(theirs.length)}/${String(their)}`
+        const request = `RequestVote, term ${term}, lastLog ${theirs.length}/${their}`
         const answer = isUpToDate ? "voteGranted, votedFor n2" : "voteGranted false, votedFor null"
         row(`currentTerm 9, log ${mine.join(" ")} | ${request} | ${answer}`)
       },
@@ -85,7 +85,7 @@ group("7b", "Voting", () => {
 
   check("7b.12", [6], "a vote survives a crash: votedFor is part of the persistent state", () => {
     const { votedFor } = project.step(server("n1", { currentTerm: 5 }), requestVote("n2", "n1", 5)).state
-    row(`votedFor ${String(votedFor)} | RequestVote, from n3 | voteGranted false`)
+    row(`votedFor ${votedFor} | RequestVote, from n3 | voteGranted false`)
   })
 })
 

@@ -30,26 +30,21 @@ const isVote = ({ type }: { readonly type: string }) => type === "RequestVote" |
 
 group("7g", "Together", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
-    check(
-      `7g.${String(i + 1)}`,
-      [15, 23],
-      `${String(n)} ${n === 1 ? "server" : "servers"}: one is elected leader`,
-      () => {
-        const cluster = fresh(n)
-        elect(cluster, "n1")
-        cluster.propose("n1", "set x 1")
-        cluster.beat("n1")
-        allFollow(cluster, "n1", ["set x 1"], "n1 elected, a command, heartbeats")
-      },
-    )
+    check(`7g.${i + 1}`, [15, 23], `${n} ${n === 1 ? "server" : "servers"}: one is elected leader`, () => {
+      const cluster = fresh(n)
+      elect(cluster, "n1")
+      cluster.propose("n1", "set x 1")
+      cluster.beat("n1")
+      allFollow(cluster, "n1", ["set x 1"], "n1 elected, a command, heartbeats")
+    })
   }
 
   check("7g.20", [10, 15, 23], "60 leaders are elected in turn, and all their commands are committed", () => {
     const cluster = fresh(3)
     for (let term = 1; term <= 60; term++) {
-      const next = `n${String(1 + (term % 3))}`
+      const next = `n${1 + (term % 3)}`
       elect(cluster, next)
-      for (let i = 0; i < 4; i++) cluster.propose(next, `set x ${String(term)}.${String(i)}`)
+      for (let i = 0; i < 4; i++) cluster.propose(next, `set x ${term}.${i}`)
       cluster.beat(next)
     }
     for (const node of cluster.nodes) {
@@ -204,7 +199,7 @@ group("7g", "Together", () => {
     ] as const
   ).entries()) {
     const title = `random schedules in clusters of ${formatSizes(sizes)}: Figure 3 holds at every step, and the cluster recovers`
-    check(`7g.${String(13 + i)}`, [5, 23, 24], title, { timeFactor: 5 }, () => {
+    check(`7g.${13 + i}`, [5, 23, 24], title, { timeFactor: 5 }, () => {
       runSchedules(quick, sizes, seeds, steps, "project")
     })
   }

@@ -20,7 +20,7 @@ group("8b", "The cluster", () => {
   check("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
     for (const n of [1, 2, 3, 5]) {
       const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
-      same(project.begin(correct, n), worldOf("none", nodes), `begin, ${String(n)} servers`)
+      same(project.begin(correct, n), worldOf("none", nodes), `begin, ${n} servers`)
     }
     const late = toy(() => undefined, { currentTerm: 17 })
     const terms = project.begin(late, 2).nodes.map(({ currentTerm }) => currentTerm)
@@ -29,7 +29,7 @@ group("8b", "The cluster", () => {
 
   check("8b.2", [12], "`begin` refuses an impossible number of servers", () => {
     for (const n of [0, -3, 1.5, Number.NaN]) {
-      refuses(() => project.begin(correct, n), "RangeError", [String(n)], `begin, ${String(n)} servers`)
+      refuses(() => project.begin(correct, n), "RangeError", [String(n)], `begin, ${n} servers`)
     }
   })
 

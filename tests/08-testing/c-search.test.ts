@@ -77,7 +77,7 @@ function finds(what: string, options: SearchOptions & Pick<Required<SearchOption
   const searched = project.search(options)
   const { found, schedules } = searched
   const scenario = `${what}\n${formatOptions(options)}`
-  if (!found) return fail("broken", "no violation found", { scenario, got: `none in ${String(schedules)} schedules` })
+  if (!found) return fail("broken", "no violation found", { scenario, got: `none in ${schedules} schedules` })
   const { schedule, violation } = found
   const again = replay(options.raft, schedule, options.properties)
   const proof = `${scenario}\n${formatSchedule(schedule)}\nreplayed by the suite`
@@ -171,7 +171,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       if (!again?.violation) continue
       for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${concerned(action)}`)
     }
-    const scenario = `300 searches of one schedule each, on ${String(n)} servers with a correct Raft, which end when a server has made progress`
+    const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft, which end when a server has made progress`
     same([...missing], [], `${scenario}: what never happens`)
   }
 
@@ -191,11 +191,11 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       for (const most of [40, 300]) {
         if (missing.length === 0) continue // for most projects, 40 schedules are enough
         const { found, never, schedules } = project.search({ raft: correct, servers: n, seed: 1, schedules: most })
-        const scenario = `a search of ${String(most)} schedules on ${String(n)} servers with a correct Raft`
+        const scenario = `a search of ${most} schedules on ${n} servers with a correct Raft`
         same({ found, schedules }, { found: null, schedules: most }, scenario)
         missing = three.filter((name) => never.includes(name))
       }
-      same(missing, [], `a search of 300 schedules on ${String(n)} servers with a correct Raft: never`)
+      same(missing, [], `a search of 300 schedules on ${n} servers with a correct Raft: never`)
     }
   })
 
@@ -216,12 +216,12 @@ group("8c", "Search", { timeFactor: 6 }, () => {
         const scenario = `${what}\n${formatOptions(options)}`
         same(searched.schedules, limit.schedules, `${scenario}\nschedules`)
         const isFine = lengths.every((length) => length > 0 && length <= limit.actions)
-        const most = `1 to ${String(limit.actions)} each`
+        const most = `1 to ${limit.actions} each`
         holds(isFine, `${scenario}\nactions in each schedule, according to onProgress`, most, lengths.join(", "))
         // Losing a message is an action, but no property is checked after it.
         const { actions } = searched
         const agree = raft === correct ? actions >= moments : actions === moments
-        const expected = raft === correct ? `${String(moments)}, or more if messages were lost` : String(moments)
+        const expected = raft === correct ? `${moments}, or more if messages were lost` : String(moments)
         holds(agree, `${scenario}\nactions, and how many times a property was checked`, expected, String(actions))
       }
     }
@@ -245,14 +245,14 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       const whole = project.search({ ...one, properties: [witness(() => moments++)] }).actions
       const last: Always = { ...witness(() => 0), broken: () => (--moments === 0 ? "the last moment" : null) }
       const most = project.search({ ...one, properties: [last] }).actions
-      holds(most <= whole, `a correct Raft\n${formatOptions(one)}: actions`, `${String(most)} or more`, String(whole))
+      holds(most <= whole, `a correct Raft\n${formatOptions(one)}: actions`, `${most} or more`, String(whole))
     }
   })
 
   check("8c.11", [23], "the first violation ends the search, however late it occurs", () => {
     const late = [1, 3, 6, 9, 12, 15].flatMap((most) => [
-      { what: `term ${String(most)}`, is: ({ currentTerm }: RaftNode) => currentTerm >= most },
-      { what: `entry ${String(most)}`, is: ({ log }: RaftNode) => log.entries.length >= most },
+      { what: `term ${most}`, is: ({ currentTerm }: RaftNode) => currentTerm >= most },
+      { what: `entry ${most}`, is: ({ log }: RaftNode) => log.entries.length >= most },
     ])
     for (const { what, is } of late) {
       let isReached = false

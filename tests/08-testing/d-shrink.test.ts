@@ -46,7 +46,7 @@ function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[]
   for (const [i, action] of small.actions.entries()) {
     const without = { ...small, actions: small.actions.toSpliced(i, 1) }
     const isNeeded = replay(raft, without, properties).violation?.property !== property
-    holds(isNeeded, scenario, "that every action is needed", `number ${String(i + 1)} is not: ${formatAction(action)}`)
+    holds(isNeeded, scenario, "that every action is needed", `number ${i + 1} is not: ${formatAction(action)}`)
   }
   return small
 }
@@ -123,7 +123,7 @@ group("8d", "Shrink", () => {
       const property = puzzle((noted) =>
         clauses.every(([a, b, kind]) => (kind === 0 ? noted.has(a) || noted.has(b) : !noted.has(a) || noted.has(b))),
       )
-      const needs = clauses.map(([a, b, kind]) => `${String(a)} ${kind === 0 ? "or" : "only with"} ${String(b)}`)
+      const needs = clauses.map(([a, b, kind]) => `${a} ${kind === 0 ? "or" : "only with"} ${b}`)
       const commands = Array.from({ length: n }, (_, i) => i + 1).toSorted(() => random.next() - 0.5)
       shrinks(notebooks, proposals(commands), [property], `servers that log commands; needed: ${needs.join(", ")}`)
     })
@@ -195,7 +195,7 @@ group("8d", "Shrink", () => {
     shrinks(figure8, read, figure3, "Figure 8, the schedule read from a file")
     const again = shrinks(figure8, small, figure3, "Figure 8, shrunk again")
     const [most, got] = [small.actions.length, again.actions.length]
-    holds(got <= most, "Figure 8, shrunk twice", `at most ${String(most)} actions`, String(got))
+    holds(got <= most, "Figure 8, shrunk twice", `at most ${most} actions`, String(got))
   })
 
   check("8d.12", [27, 28], "`shrink` checks `properties` by default, and leaves the given schedule unchanged", () => {

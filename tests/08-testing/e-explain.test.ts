@@ -27,7 +27,7 @@ function sectionsOf(text: string, count: number, scenario: string): Sections {
   for (let number = 1; number <= count; number++) {
     const from = places.at(-1) ?? -1
     const at = lines.findIndex((line, i) => i > from && startsWith(line, number))
-    const expected = `a line that begins with "${String(number)}."`
+    const expected = `a line that begins with "${number}."`
     holds(at !== -1, `${scenario}\nexplain:\n${text}`, expected, "none in the right place")
     places.push(at)
   }
@@ -40,7 +40,7 @@ function sectionsOf(text: string, count: number, scenario: string): Sections {
 }
 
 function startsWith(line: string, number: number): boolean {
-  return new RegExp(`^\\s*${String(number)}\\.(\\s|$)`).test(line)
+  return new RegExp(`^\\s*${number}\\.(\\s|$)`).test(line)
 }
 
 /**
@@ -65,7 +65,7 @@ function explains(raft: Raft, schedule: Schedule, properties: readonly Property[
   }
   for (const [i, action] of taken.actions.entries()) {
     const line = actions[i] ?? ""
-    holds(isIn(concerned(action), line), label, `${concerned(action)} in the line of action ${String(i + 1)}`, line)
+    holds(isIn(concerned(action), line), label, `${concerned(action)} in the line of action ${i + 1}`, line)
   }
   const kinds = taken.actions.map(({ type }) => (type === "duplicate" ? "deliver" : type))
   const said = actions.map((line) => line.replace(/\bn?\d+/g, ""))

@@ -68,7 +68,7 @@ function checkResult(options: ExhaustOptions, result: string, what: string): voi
 }
 
 export function formatSearch({ bounds, mode = "messages", symmetry = true, maxStates, properties }: Options): string {
-  const limit = maxStates === undefined ? "" : `, maxStates ${String(maxStates)}`
+  const limit = maxStates === undefined ? "" : `, maxStates ${maxStates}`
   const numbers = Object.entries(bounds).map(([name, n]) => `${name}: ${String(n)}`)
   const names = properties?.map(({ name }) => name).join(", ") ?? "the default"
   const checked = names === "" ? "" : `\nproperties: ${names}`

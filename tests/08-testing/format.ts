@@ -12,7 +12,7 @@ export function formatMoment({ before, after, nodes, history }: Moment): string 
   const { leaders, committed, applied } = history
   const led = Object.entries(leaders).map(([term, id]) => `term ${term} by ${id}`)
   const lists = [
-    ["committed", committed.map(({ term, by }) => `${String(term)} (by ${String(by)})`)],
+    ["committed", committed.map(({ term, by }) => `${term} (by ${by})`)],
     ["applied", applied.map(({ term }) => String(term))],
   ] as const
   return [
@@ -27,7 +27,7 @@ export function formatMoment({ before, after, nodes, history }: Moment): string 
 }
 
 function formatApplied({ lastApplied }: Moment["after"]): string {
-  return lastApplied === 0 ? "" : `, lastApplied ${String(lastApplied)}`
+  return lastApplied === 0 ? "" : `, lastApplied ${lastApplied}`
 }
 
 export function formatAction(action: Action): string {
@@ -39,7 +39,7 @@ export function formatAction(action: Action): string {
 
 /** The last lines of a schedule, or all of it if it is short. */
 export function formatSchedule({ servers, actions }: Schedule, lines = 25): string {
-  const left = actions.length > lines ? [`… ${String(actions.length - lines)} actions …`] : []
+  const left = actions.length > lines ? [`… ${actions.length - lines} actions …`] : []
   const last = actions.slice(-lines).map(formatAction)
-  return [`a new cluster of ${String(servers)}`, ...left, ...last].join("\n")
+  return [`a new cluster of ${servers}`, ...left, ...last].join("\n")
 }

@@ -37,15 +37,15 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
   for (const [i, stage] of numbers.entries()) {
     const variants = rightOnes.filter((each) => each.stage === stage)
     check(
-      `8g.${String(2 + i)}`,
+      `8g.${2 + i}`,
       [41],
-      `your checks pass on ${String(variants.length)} correct Rafts that differ from ours in project ${String(stage)}`,
+      `your checks pass on ${variants.length} correct Rafts that differ from ours in project ${stage}`,
       { points: 2 },
       async () => {
         const end = computed() + budget
         for (const variant of variants) {
           const { what, why } = variant
-          const scenario = `a correct Raft, which differs from ours in project ${String(stage)}: ${what}\n(that is allowed: ${why})`
+          const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(that is allowed: ${why})`
           const expected = "that your checks take at most a second on each Raft"
           holds(computed() < end, scenario, expected, "no time left for this one")
           passes(await falseAlarm(variant), scenario)
@@ -58,9 +58,9 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
   for (const [i, stage] of numbers.entries()) {
     const bugs = inCatalogue.filter((each) => each.stage === stage)
     check(
-      `8g.${String(6 + i)}`,
+      `8g.${6 + i}`,
       [42],
-      `your checks find the catalogue's ${String(bugs.length)} bugs of project ${String(stage)}`,
+      `your checks find the catalogue's ${bugs.length} bugs of project ${stage}`,
       { points: 2 },
       async () => {
         const end = computed() + budget
@@ -69,7 +69,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
         for (const bug of bugs) if (computed() > end || (await alarm(bug)) === null) missed.push(bug)
         holds(
           missed.length === 0,
-          `our Raft with each of the catalogue's bugs of project ${String(stage)}, one at a time`,
+          `our Raft with each of the catalogue's bugs of project ${stage}, one at a time`,
           "for each bug, a check that throws",
           `none for ${missed.map(({ id, what }) => `${id} (${what})`).join("; ")}`,
         )
@@ -80,26 +80,26 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
   for (const [i, percent] of [50, 70, 85].entries()) {
     const enough = percent
     check(
-      `8g.${String(10 + i)}`,
+      `8g.${10 + i}`,
       [43],
-      `your checks find ${String(percent)} of 100 bugs that are not in the catalogue`,
+      `your checks find ${percent} of 100 bugs that are not in the catalogue`,
       { points: 4, afterPrevious: i > 0 }, // each uses the results of the previous one
       async () => {
         await requireSound()
         const { caught, tried, all, projects: by } = await score(enough, budget)
         holds(
           caught >= enough,
-          `our Raft with each of ${String(all)} planted bugs that are not in the catalogue, one at a time`,
-          `at least ${String(enough)} that make a check throw`,
+          `our Raft with each of ${all} planted bugs that are not in the catalogue, one at a time`,
+          `at least ${enough} that make a check throw`,
           tried < all
-            ? `${String(caught)} of the ${String(tried)} that could be tried in ${String(budget / 1000)} s (${by}): your checks take too long`
-            : `${String(caught)} (${by})`,
+            ? `${caught} of the ${tried} that could be tried in ${budget / 1000} s (${by}): your checks take too long`
+            : `${caught} (${by})`,
         )
       },
     )
   }
   for (const [i, { id, raft }] of own.entries()) {
-    check(`8g.${String(13 + i)}`, [43], `your checks find ${id}, a bug that your instructor planted`, async () => {
+    check(`8g.${13 + i}`, [43], `your checks find ${id}, a bug that your instructor planted`, async () => {
       await requireSound()
       holds(
         (await alarm({ raft })) !== null,

@@ -51,7 +51,7 @@ export const historyRows = checksOf(
     if (before === "nothing yet") same(project.emptyHistory, emptyHistory, "`emptyHistory`")
     const [history, node] = [historyOf(before), nodeOf(after)]
     const got = project.remember(history, node)
-    const scenario = `${show(history)}\nthen ${formatNode(node)}, lastApplied ${String(node.lastApplied)}\nthe history afterwards`
+    const scenario = `${show(history)}\nthen ${formatNode(node)}, lastApplied ${node.lastApplied}\nthe history afterwards`
     if (changed === "same") {
       const other = show(got) === show(history) ? "a copy of it" : show(got)
       return holds(got === history, scenario, "the history object that was passed in", other)

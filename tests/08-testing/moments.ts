@@ -21,7 +21,7 @@ export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: H
 /** A log in which the entry at this position has a different command, but the same term. */
 export function otherCommand(log: RaftNode["log"], place: number): RaftNode["log"] {
   const entry = log.entries[place]
-  if (!entry) throw new Error(`no entry at position ${String(place)}`)
+  if (!entry) throw new Error(`no entry at position ${place}`)
   return { ...log, entries: log.entries.with(place, { ...entry, command: "another command" }) }
 }
 

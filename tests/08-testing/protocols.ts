@@ -32,5 +32,5 @@ export function protocolOf(name: string, n?: string): readonly [what: string, ra
   const bug = wrong.find(({ id }) => id === name)
   if (bug) return [`planted: ${name}`, bug.raft]
   const [what, raft] = protocols[name] ?? unreadable(name, `${Object.keys(protocols).join(", ")}, or a planted bug`)
-  return typeof raft === "function" ? [`${what}; n is ${String(n)}`, raft(natural(n))] : [what, raft]
+  return typeof raft === "function" ? [`${what}; n is ${n}`, raft(natural(n))] : [what, raft]
 }

@@ -44,7 +44,7 @@ const onMixed = perProject(() => new Map<string, Promise<Alarm | null>>())
 
 /** The first of the student's checks that throws on this correct Raft. */
 export async function falseAlarm(specimen: Specimen): Promise<Alarm | null> {
-  const mixture = mixed.find(({ choices }) => choices.includes(`${String(specimen.stage)}/${specimen.id}`))
+  const mixture = mixed.find(({ choices }) => choices.includes(`${specimen.stage}/${specimen.id}`))
   if (mixture) {
     const known = onMixed()
     const tried = known.get(mixture.name) ?? alarm(mixture)
@@ -121,7 +121,7 @@ export async function alarm(specimen: Pick<Specimen, "raft">): Promise<Alarm | n
   }
   try {
     if (runWithin(runAll, patience)) return null
-    return { check: running, message: `still running after ${String(patience / 1000)} s`, hung: true }
+    return { check: running, message: `still running after ${patience / 1000} s`, hung: true }
   } catch (thrown) {
     if (thrown instanceof Error && thrown.name === "NotImplemented") throw thrown
     return { check: running, message: formatThrown(thrown), hung: false }
@@ -176,7 +176,7 @@ export async function score(enough: number, milliseconds: number): Promise<Score
   const projects = [...new Set(sample.map(({ stage }) => stage))].map((stage) => {
     const tried = [...caught()].filter(([specimen]) => specimen.stage === stage)
     const yes = tried.filter(([, isCaught]) => isCaught)
-    return `project ${String(stage)}: ${String(yes.length)} of ${String(tried.length)}`
+    return `project ${stage}: ${yes.length} of ${tried.length}`
   })
   return { caught: caughtOnes().length, tried: caught().size, all: sample.length, projects: projects.join(", ") }
 }

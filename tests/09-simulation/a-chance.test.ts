@@ -23,7 +23,7 @@ function unrelated(streams: Readonly<Record<string, Random>>, scenario: string):
   for (const [name, random] of Object.entries(streams)) {
     const numbers = firstOf(random, 100)
     for (let i = 1; i < numbers.length; i++) {
-      const pair = `${String(numbers[i - 1])}, ${String(numbers[i])}`
+      const pair = `${numbers[i - 1]}, ${numbers[i]}`
       const other = seen.get(pair)
       const got = `${pair} in both ${other ?? ""} and ${name}`
       holds(other === undefined, scenario, "unrelated streams", got)
@@ -35,7 +35,7 @@ function unrelated(streams: Readonly<Record<string, Random>>, scenario: string):
 /** Fails unless two streams are independent of each other, number by number. */
 function independent(one: Random, other: Random, scenario: string): void {
   const pairs = many(8_000, () => 3 * Math.floor(one.next() * 3) + Math.floor(other.next() * 3))
-  evenly(pairs, 9, scenario, (i) => `third ${String(Math.floor(i / 3) + 1)} and third ${String((i % 3) + 1)}`)
+  evenly(pairs, 9, scenario, (i) => `third ${Math.floor(i / 3) + 1} and third ${(i % 3) + 1}`)
 }
 
 /**
@@ -50,7 +50,7 @@ const sampleRows = checksOf(
     for (const part of expected.split(", ")) {
       const [from = 0, to = 0, probability = 0] = part.split(/[- ]/).map(Number)
       const inside = count(samples, (ms) => ms >= from - 1e-9 && ms <= to + 1e-9)
-      likely(inside, n, probability, `${text}: samples from ${String(from)} to ${String(to)} ms`)
+      likely(inside, n, probability, `${text}: samples from ${from} to ${to} ms`)
     }
   }),
 )
@@ -59,10 +59,10 @@ group("9a", "Chance", () => {
   check("9a.1", [1], "the same seed gives the same stream", () => {
     for (const seed of [0, 1, 42, 2 ** 31, 2 ** 32, 2 ** 53 - 1]) {
       const [one, other] = [randomOf(seed), randomOf(seed)]
-      same(allOf(one), allOf(other), `two streams of seed ${String(seed)}, one after the other`)
+      same(allOf(one), allOf(other), `two streams of seed ${seed}, one after the other`)
       const [a, b] = [randomOf(seed), randomOf(seed)]
       many(20, (i) => {
-        same(a.next(), b.next(), `two streams of seed ${String(seed)}, drawn from alternately: number ${String(i + 1)}`)
+        same(a.next(), b.next(), `two streams of seed ${seed}, drawn from alternately: number ${i + 1}`)
       })
     }
   })
@@ -74,7 +74,7 @@ group("9a", "Chance", () => {
     for (const seed of seeds.filter(Number.isSafeInteger)) {
       const numbers = firstOf(randomOf(seed)).join(", ")
       const other = seen.get(numbers)
-      const scenario = `the first four numbers of seeds ${String(other)} and ${String(seed)}`
+      const scenario = `the first four numbers of seeds ${other} and ${seed}`
       holds(other === undefined, scenario, "different numbers", `the same: ${numbers}`)
       seen.set(numbers, seed)
     }
@@ -82,7 +82,7 @@ group("9a", "Chance", () => {
 
   check("9a.3", [1], "a seed that is not a natural number is refused", () => {
     for (const seed of [-1, 0.5, 1e-9, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53]) {
-      refusesNaming(() => project.createRandom(seed), ["seed"], `createRandom(${String(seed)})`)
+      refusesNaming(() => project.createRandom(seed), ["seed"], `createRandom(${seed})`)
     }
   })
 
@@ -92,7 +92,7 @@ group("9a", "Chance", () => {
     const outside = numbers.find((number) => !(number >= 0 && number < 1))
     holds(outside === undefined, "20,000 numbers of seed 2026", "at least 0, below 1", String(outside))
     const tenths = numbers.map((number) => Math.floor(number * 10))
-    evenly(tenths, 10, "`next`, 20,000 times", (i) => `numbers that begin with 0.${String(i)}`)
+    evenly(tenths, 10, "`next`, 20,000 times", (i) => `numbers that begin with 0.${i}`)
     const fine = numbers.map((number) => Math.floor(number * 5_000) % 5)
     evenly(fine, 5, "`next`, 20,000 times: ⌊5000 · number⌋ modulo 5", (i) => String(i))
     const pairs = many(10_000, (i) => 4 * ((tenths[2 * i] ?? 0) % 4) + ((tenths[2 * i + 1] ?? 0) % 4))
@@ -109,7 +109,7 @@ group("9a", "Chance", () => {
     for (const n of [1, 2, 3, 6, 10]) {
       const random = randomOf(n)
       const drawn = many(6_000, () => random.below(n))
-      evenly(drawn, n, `below(${String(n)}), 6,000 times`)
+      evenly(drawn, n, `below(${n}), 6,000 times`)
     }
     const random = randomOf(77)
     const large = many(3_000, () => random.below(2 ** 40))
@@ -131,14 +131,14 @@ group("9a", "Chance", () => {
     const random = randomOf(9)
     for (const probability of [0, 1, 0.01, 0.3, 0.9]) {
       const drawn = many(6_000, () => random.chance(probability))
-      likely(count(drawn, Boolean), 6_000, probability, `chance(${String(probability)}) is true`)
+      likely(count(drawn, Boolean), 6_000, probability, `chance(${probability}) is true`)
     }
   })
 
   check("9a.9", [3], "`below` refuses everything but 1, 2, 3, …; `pick` refuses an empty list", () => {
     const random = randomOf(1)
     for (const n of [0, -1, 1.5, 0.5, Number.NaN, Number.POSITIVE_INFINITY]) {
-      refusesNaming(() => random.below(n), ["n"], `below(${String(n)})`)
+      refusesNaming(() => random.below(n), ["n"], `below(${n})`)
     }
     refuses(() => random.pick([]), "RangeError", [], "pick([])")
   })
@@ -187,7 +187,7 @@ group("9a", "Chance", () => {
       streams[`seed 5, fork "${one}", fork "${two}"`] = root.fork(one).fork(two)
     }
     for (const name of ["a", "n1>n2"]) streams[`seed 6, fork "${name}"`] = randomOf(6).fork(name)
-    streams[`seed ${String(2 ** 32 + 5)}, fork "a"`] = randomOf(2 ** 32 + 5).fork("a")
+    streams[`seed ${2 ** 32 + 5}, fork "a"`] = randomOf(2 ** 32 + 5).fork("a")
     unrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
   })
 
@@ -205,7 +205,7 @@ group("9a", "Chance", () => {
     independent(root, root.fork("a"), 'seed 6, and its fork("a")')
     independent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
     independent(randomOf(7), randomOf(8), "seeds 7 and 8")
-    const first = many(2_000, (i) => root.fork(`n${String(i)}`).next())
+    const first = many(2_000, (i) => root.fork(`n${i}`).next())
     uniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
   })
 
@@ -223,7 +223,7 @@ group("9a", "Chance", () => {
       [150, 300],
       [1e6, 1e6 + 10],
     ] as const) {
-      const scenario = `uniform, ${String(from)} to ${String(to)} ms, 5,000 samples`
+      const scenario = `uniform, ${from} to ${to} ms, 5,000 samples`
       const samples = samplesOf({ kind: "uniform", from, to }, 5_000)
       uniform(samples, from, to, scenario)
       const hasFractions = samples.some((ms) => !Number.isInteger(ms))

@@ -46,7 +46,7 @@ function playOn(clock: VirtualClock): (cell: string) => readonly string[] {
   const does = (text: string): void => {
     const [name = "", what = "", ...more] = text.split(" ")
     const callback = () => {
-      called.push(`${name}@${String(clock.now)}`)
+      called.push(`${name}@${clock.now}`)
       tasks.get(name)?.forEach(does)
     }
     if (name === "run") clock.run(Number(what))
@@ -55,7 +55,7 @@ function playOn(clock: VirtualClock): (cell: string) => readonly string[] {
     else if (name === "refused") {
       const before = clock.now
       const wrong = `${what === "run" ? "run" : "refused-callback"} ${more.join(" ")}`
-      refuses(() => does(wrong), "RangeError", [], `at ${String(before)} ms: ${what}(${more.join(" ")})`)
+      refuses(() => does(wrong), "RangeError", [], `at ${before} ms: ${what}(${more.join(" ")})`)
       same(clock.now, before, `after ${what}(${more.join(" ")}) was refused: now`)
     } else cancels.set(name, clock.at(Number(what), callback))
   }
@@ -75,10 +75,8 @@ group("9b", "Time", () => {
   check("9b.2", [8], "callbacks for the same time are called in the order in which they were scheduled", () => {
     forAll(fc.array(fc.nat({ max: 6 }), { maxLength: 40 }), (times) => {
       const order = times.map((time, i) => ({ time, i })).sort((a, b) => a.time - b.time || a.i - b.i)
-      const asked = times.map((time, i) => `c${String(i)} ${String(time)}`)
-      clockRow(
-        `${[...asked, "run 6"].join(", ")} | ${order.map(({ time, i }) => `c${String(i)}@${String(time)}`).join(" ")}`,
-      )
+      const asked = times.map((time, i) => `c${i} ${time}`)
+      clockRow(`${[...asked, "run 6"].join(", ")} | ${order.map(({ time, i }) => `c${i}@${time}`).join(" ")}`)
     })
   })
 
@@ -91,15 +89,12 @@ group("9b", "Time", () => {
     const asks = fc.array(fc.nat({ max: 3 }), { maxLength: 3 })
     const step = fc.record({ at: fc.nat({ max: 5 }), asks, cancels: fc.option(fc.nat({ max: 25 })) })
     forAll(fc.array(step, { maxLength: 12 }), (steps) => {
-      const names = steps.flatMap(({ asks }, i) => [
-        `c${String(i)}`,
-        ...asks.map((_, j) => `c${String(i)}.${String(j)}`),
-      ])
+      const names = steps.flatMap(({ asks }, i) => [`c${i}`, ...asks.map((_, j) => `c${i}.${j}`)])
       const script = steps.flatMap(({ at, asks, cancels }, i) => {
-        const name = `c${String(i)}`
-        const others = asks.map((delay, j) => `${name} does ${name}.${String(j)} ${String(at + delay)}`)
+        const name = `c${i}`
+        const others = asks.map((delay, j) => `${name} does ${name}.${j} ${at + delay}`)
         const victim = cancels === null ? [] : [`${name} does cancel ${names[cancels] ?? ""}`]
-        return [`${name} ${String(at)}`, ...others, ...victim]
+        return [`${name} ${at}`, ...others, ...victim]
       })
       const cell = [...script, "run 4", "run 20"].join(", ")
       clockRow(`${cell} | ${playOn(plainClock())(cell).join(" ")}`)
@@ -122,7 +117,7 @@ group("9b", "Time", () => {
   check("9b.8", [10], "`run` throws what a callback throws, and the other callbacks stay scheduled", () => {
     const clock = project.createClock()
     const called: string[] = []
-    const notes = (name: string) => () => called.push(`${name}@${String(clock.now)}`)
+    const notes = (name: string) => () => called.push(`${name}@${clock.now}`)
     const error = new Error("thrown by a callback")
     clock.at(3, notes("a"))
     clock.at(5, () => {

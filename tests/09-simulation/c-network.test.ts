@@ -9,7 +9,7 @@ import { always, between, distributionOf } from "./runs.ts"
 
 /** Messages are fast or slow, each half of the time. Their arrival times show which they are. */
 const [fast, slow] = [10, 100]
-const fastOrSlow = distributionOf(`0=${String(fast)} 0.5=${String(fast)} 0.5=${String(slow)} 1=${String(slow)}`)
+const fastOrSlow = distributionOf(`0=${fast} 0.5=${fast} 0.5=${slow} 1=${slow}`)
 
 /** A network without faults, except for the given options. */
 function network(options: Partial<NetworkOptions> = {}, seed = 1): Network {
@@ -84,13 +84,13 @@ group("9c", "The network", () => {
   check("9c.1", [14], "a message arrives after the latency of its link", () => {
     const plain = network()
     for (const now of [0, 3, 3, 10.5, 1e6])
-      same(plain.send("n1", "n2", now), [now + 5], `latency 5 ms, sent at ${String(now)}: arrives`)
+      same(plain.send("n1", "n2", now), [now + 5], `latency 5 ms, sent at ${now}: arrives`)
     same(network({ latency: always(0) }).send("n1", "n2", 7), [7], "latency 0 ms, sent at 7: arrives")
   })
 
   check("9c.2", [14], "each message has its own latency, and none arrives before it was sent", () => {
     for (const reorder of [0, 1]) {
-      const scenario = `latency 20 to 60 ms, reorder ${String(reorder)}, one message a second`
+      const scenario = `latency 20 to 60 ms, reorder ${reorder}, one message a second`
       const random = network({ latency: between(20, 60), reorder })
       const took = many(4_000, (i) => (random.send("n1", "n2", 1_000 * i)[0] ?? Number.NaN) - 1_000 * i)
       uniform(took, 20, 60, scenario)
@@ -137,8 +137,8 @@ group("9c", "The network", () => {
       const [time = Number.NaN] = ordered.send("n1", "n2", now)
       const early = Math.max(last, now + fast)
       const [isEarly, isLate] = [isNear(time, early), isNear(time, now + slow)]
-      const scenario = `latency 10 or 100 ms, reorder 0; the previous message arrives at ${String(last)}; one is sent at ${String(now)}`
-      holds(isEarly || isLate, scenario, `arrives at ${String(early)} or ${String(now + slow)}`, String(time))
+      const scenario = `latency 10 or 100 ms, reorder 0; the previous message arrives at ${last}; one is sent at ${now}`
+      holds(isEarly || isLate, scenario, `arrives at ${early} or ${now + slow}`, String(time))
       if (isLate) late++
       if (early > now + fast && isEarly) held++
       last = Math.max(last, time)
@@ -154,8 +154,8 @@ group("9c", "The network", () => {
     for (let now = 0; now < 3_000; now += 3) {
       const times = ordered.send("n1", "n2", now)
       const inOrder = times.every((time) => time >= last && time >= now)
-      const scenario = `latency 0 to 100 ms, duplicate 0.5, loss 0.1, reorder 0; sent at ${String(now)}`
-      holds(inOrder, scenario, `not before ${String(last)}, when the last one arrives`, show(times))
+      const scenario = `latency 0 to 100 ms, duplicate 0.5, loss 0.1, reorder 0; sent at ${now}`
+      holds(inOrder, scenario, `not before ${last}, when the last one arrives`, show(times))
       last = Math.max(last, ...times)
     }
   })
@@ -179,7 +179,7 @@ group("9c", "The network", () => {
         return (some.send("n1", "n2", 1_000 * i + 1)[0] ?? Number.NaN) - 1_000 * i
       })
       const held = 0.25 * (1 - reorder) ** 2
-      const scenario = `latency 10 or 100 ms, reorder ${String(reorder)}; two messages at 0 and 1: when the second arrives`
+      const scenario = `latency 10 or 100 ms, reorder ${reorder}; two messages at 0 and 1: when the second arrives`
       portions(seconds.map(rounded), { [slow]: held, [fast + 1]: 0.5 - held, [slow + 1]: 0.5 }, scenario)
     }
   })
@@ -248,7 +248,7 @@ group("9c", "The network", () => {
         else cuts.push({ way: `${from}>${to}`, undone: false })
         const isCut = (way: string) => cuts.some((each) => each.way === way && !each.undone)
         const now = ["n1>n2", "n2>n1", "n1>n3", "n3>n2"].map((way) => `${way} ${isCut(way) ? "cut" : "5"}`)
-        return [old ? `undo c${String(which)}` : `cut c${String(cuts.length - 1)} ${from}>${to}`, ...now]
+        return [old ? `undo c${which}` : `cut c${cuts.length - 1} ${from}>${to}`, ...now]
       })
       if (does.length > 0) sendRow(`none | ${does.join(", ")}`)
     })
@@ -293,8 +293,8 @@ group("9c", "The network", () => {
       some.send("n1", "n2", now)
       undo()
       const [time = Number.NaN] = some.send("n1", "n2", now + 1)
-      const scenario = `latency 10 or 100 ms, reorder 0; sent at ${String(now)} while the link is cut, and at ${String(now + 1)}, when it is open again`
-      const expected = `the second one arrives at ${String(now + 1 + fast)} or ${String(now + 1 + slow)}`
+      const scenario = `latency 10 or 100 ms, reorder 0; sent at ${now} while the link is cut, and at ${now + 1}, when it is open again`
+      const expected = `the second one arrives at ${now + 1 + fast} or ${now + 1 + slow}`
       holds(isNear(time, now + 1 + fast) || isNear(time, now + 1 + slow), scenario, expected, String(time))
     }
   })

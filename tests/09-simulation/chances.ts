@@ -10,16 +10,16 @@ const maxDeviation = 7
 export function likely(got: number, n: number, probability: number, scenario: string): void {
   const expected = n * probability
   const room = maxDeviation * Math.sqrt(expected * (1 - probability)) + 1e-9
-  near(got, expected, room, `${scenario}: how many of ${String(n)}`)
+  near(got, expected, room, `${scenario}: how many of ${n}`)
 }
 
 /** Fails unless these numbers are spread evenly from `from` to `to`: each eighth of the range has about the same number. */
 export function uniform(numbers: readonly number[], from: number, to: number, scenario: string): void {
   const odd = numbers.find((number) => !(number >= from - 1e-6 && number <= to + 1e-6))
-  holds(odd === undefined, scenario, `${String(from)} to ${String(to)}`, String(odd))
+  holds(odd === undefined, scenario, `${from} to ${to}`, String(odd))
   const eighths = numbers.map((number) => Math.floor((8 * (number - from)) / (to - from)))
   const inside = eighths.map((eighth) => Math.max(0, Math.min(7, eighth)))
-  evenly(inside, 8, scenario, (i) => `eighth ${String(i + 1)} of ${String(from)} to ${String(to)}`)
+  evenly(inside, 8, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
 }
 
 /** Fails unless these are the only values, and each occurs about as often as expected. */
@@ -39,13 +39,8 @@ export function about(got: number, expected: number, scenario: string): void {
 
 function near(got: number, expected: number, room: number, scenario: string): void {
   const [least, most] = [Math.max(0, Math.ceil(expected - room)), Math.floor(expected + room)]
-  const range = least >= most ? String(least) : `${String(least)} to ${String(most)}`
-  holds(
-    Math.abs(got - expected) <= room,
-    scenario,
-    `about ${String(Math.round(expected * 10) / 10)} (${range})`,
-    String(got),
-  )
+  const range = least >= most ? String(least) : `${least} to ${most}`
+  holds(Math.abs(got - expected) <= room, scenario, `about ${Math.round(expected * 10) / 10} (${range})`, String(got))
 }
 
 /** Fails unless these numbers are below `n`, and equally likely. `describe` says what a number means. */
@@ -59,7 +54,7 @@ export function evenly(
   for (const number of numbers) {
     const count = counts[number]
     if (count === undefined) {
-      holds(false, scenario, `natural numbers below ${String(n)}`, String(number))
+      holds(false, scenario, `natural numbers below ${n}`, String(number))
       return
     }
     counts[number] = count + 1
@@ -72,9 +67,9 @@ export function evenly(
 /** Fails unless there are many times, in milliseconds, all from `from` to `to`, and nearly all different. */
 export function varied(times: readonly number[], from: number, to: number, scenario: string): void {
   const odd = times.find((time) => !(time > from - 0.001 && time < to + 0.001))
-  holds(odd === undefined, scenario, `${String(from)} to ${String(to)} ms`, String(odd))
+  holds(odd === undefined, scenario, `${from} to ${to} ms`, String(odd))
   const { size } = new Set(times.map((time) => time.toFixed(6)))
-  const got = `${String(size)} different times out of ${String(times.length)}`
+  const got = `${size} different times out of ${times.length}`
   holds(size > 20 && size > 0.9 * times.length, scenario, "many times, nearly all different", got)
 }
 

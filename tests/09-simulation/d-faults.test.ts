@@ -32,7 +32,7 @@ function chosen(lists: readonly (readonly string[])[], of: readonly string[], mo
   const isFine = (list: readonly string[]) =>
     list.length > 0 && list.every((server) => of.includes(server)) && new Set(list).size <= most
   const odd = lists.find((list) => !isFine(list))
-  holds(odd === undefined, scenario, `1 to ${String(most)} of them`, show(odd))
+  holds(odd === undefined, scenario, `1 to ${most} of them`, show(odd))
   const never = of.filter((server) => !lists.flat().includes(server))
   holds(never.length === 0, scenario, "each of them at least once", `never ${never.join(", ")}`)
 }
@@ -42,7 +42,7 @@ group("9d", "Faults", () => {
     for (const lasting of [always(3_000), between(0, 20_000), always(1e6)]) {
       for (let seed = 0; seed < 8; seed++) {
         const faults = project.scheduleFaults({ ...busy, lasting }, five, randomOf(seed))
-        const scenario = `faults from 10000 until 70000, lasting ${show(lasting)}, seed ${String(seed)}`
+        const scenario = `faults from 10000 until 70000, lasting ${show(lasting)}, seed ${seed}`
         const wrong = faults.find(({ at, for: time }) => !(at >= 10_000 && time >= 0 && at + time <= 70_000 + 1e-6))
         holds(wrong === undefined, scenario, "that all of it is between `from` and `until`", show(wrong))
         const times = faults.map(({ at }) => at)
@@ -60,7 +60,7 @@ group("9d", "Faults", () => {
       const expected = Math.min(3_000, until - fault.at)
       const isRight = Math.abs(fault.for - expected) < 1e-6
       const scenario = `lasting 3000 ms, until 70000: ${show(fault)}`
-      holds(isRight, scenario, `to last for ${String(expected)} ms`, `${String(fault.for)} ms`)
+      holds(isRight, scenario, `to last for ${expected} ms`, `${fault.for} ms`)
     }
     const whole = new Set(exact.filter(({ for: time }) => time === 3_000).map(({ kind }) => kind))
     same(whole.size, kinds.length, "lasting 3000 ms: how many kinds of faults last that long")
@@ -85,7 +85,7 @@ group("9d", "Faults", () => {
     const seeds = 800
     const faults = faultsOf(plan, seeds)
     for (const kind of kinds) {
-      const scenario = `${String(perMinute[kind])} a minute, from 5000 until 35000, 800 seeds: faults of kind ${kind}`
+      const scenario = `${perMinute[kind]} a minute, from 5000 until 35000, 800 seeds: faults of kind ${kind}`
       about(only(faults, kind).length, (seeds * perMinute[kind]) / 2, scenario)
     }
   })
@@ -170,7 +170,7 @@ group("9d", "Faults", () => {
   check("9d.11", [25], "the same stream gives the same faults", () => {
     const plan = { ...busy, lasting: between(100, 5_000) }
     const of = (seed: number) => project.scheduleFaults(plan, five, randomOf(seed))
-    for (const seed of [1, 2, 3]) same(of(seed), of(seed), `faults with a stream of seed ${String(seed)}, twice`)
+    for (const seed of [1, 2, 3]) same(of(seed), of(seed), `faults with a stream of seed ${seed}, twice`)
     const all = new Set(many(10, (seed) => show(of(seed))))
     same(all.size, 10, "faults with streams of ten seeds: how many different lists")
     const fork = () => randomOf(1).fork("faults")

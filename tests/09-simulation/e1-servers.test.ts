@@ -128,7 +128,7 @@ group("9e", "The run", () => {
     const scenario = "three notes from n1 reach n2 at 105, three from n3 at 108; n2 takes 10 ms to save each"
     same(times(result, "n2", "RequestVoteResponse"), every(10, 115, 165), `${scenario}: saved at`)
     const own = seen.filter(({ before }) => before.id === "n2")
-    const order = own.flatMap(({ event }) => ("from" in event ? [`${event.from} ${String(event.term)}`] : []))
+    const order = own.flatMap(({ event }) => ("from" in event ? [`${event.from} ${event.term}`] : []))
     same(order, ["n1 1", "n1 2", "n1 3", "n3 1", "n3 2", "n3 3"], `${scenario}: their order`)
     const [, ...given] = own.map(({ before }) => before)
     const left = own.slice(0, -1).map(({ after }) => after)
@@ -156,7 +156,7 @@ group("9e", "The run", () => {
     const arrive = times(result, "n2", "RequestVoteResponse")
     for (const [i, [what, time]] of changes.entries()) {
       const begin = 100 * (i + 1)
-      const scenario = `a disk that takes 40 ms; n1's step at ${String(begin)} changes ${what}`
+      const scenario = `a disk that takes 40 ms; n1's step at ${begin} changes ${what}`
       same(leave[i], begin + time, `${scenario}: when it ends`)
       same(arrive[i], begin + time + 5, `${scenario}, and sends a note (5 ms): when it arrives`)
     }

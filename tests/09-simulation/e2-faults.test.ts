@@ -97,7 +97,7 @@ group("9e", "The run", () => {
       `${scenario}: when they are handled`,
     )
     const order = seen.flatMap(({ before, event }) =>
-      before.id === "n2" && "from" in event ? [`${event.from}: ${String(event.term)}`] : [],
+      before.id === "n2" && "from" in event ? [`${event.from}: ${event.term}`] : [],
     )
     const round = ["n1: 1", "n1: 2", "n3: 1", "n3: 2"]
     same(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: in which order`)
@@ -193,12 +193,7 @@ group("9e", "The run", () => {
     same(new Set(some.map(({ fault }) => fault.kind)).size, 6, `${scenario}how many kinds there are (seed 1)`)
     for (const { at, fault } of some) {
       const isWithin = fault.at === at && at >= 2_000 && at + fault.for <= 20_000.001
-      holds(
-        isWithin,
-        `${scenario}when one begins`,
-        "at its time, and within the plan",
-        `at ${String(at)}: ${show(fault)}`,
-      )
+      holds(isWithin, `${scenario}when one begins`, "at its time, and within the plan", `at ${at}: ${show(fault)}`)
     }
     const other = run({
       ...options,

@@ -91,7 +91,7 @@ group("9e", "The run", () => {
         return self.id === "n3" ? applied(self, event) : { effects: [refused("n3")] }
       })
       const { history, statistics } = run({ seed, node, workload: { ...one, until: 2_000 }, duration: 5_000 })
-      const scenario = `n1 and n2 refuse and name n3, which carries out everything; one client (seed ${String(seed)})`
+      const scenario = `n1 and n2 refuse and name n3, which carries out everything; one client (seed ${seed})`
       holds(history.length > 10, scenario, "many requests", String(history.length))
       same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
       const order = `${scenario}, asked in this order: ${asked.slice(0, 12).join(", ")}`
@@ -113,7 +113,7 @@ group("9e", "The run", () => {
     ]) {
       const workload = { ...one, patience: 20_000, until: 20_000 }
       const { history, statistics } = run({ seed, ...options, workload, duration: 50_000 })
-      const scenario = `n1 and n2 ${what}, n3 carries out everything; patience 20,000 ms, seed ${String(seed)}`
+      const scenario = `n1 and n2 ${what}, n3 carries out everything; patience 20,000 ms, seed ${seed}`
       holds(history.length > 5, scenario, "many requests", String(history.length))
       same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     }
@@ -133,7 +133,7 @@ group("9e", "The run", () => {
     const { history, statistics } = run({ node, servers: 1, workload: { ...one, until: 3_000 }, duration: 5_000 })
     const scenario = "every second proposal is accepted, and overwritten at once; the others are carried out"
     same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
-    const twice = `twice as many as the ${String(history.length)} requests`
+    const twice = `twice as many as the ${history.length} requests`
     holds(count === 2 * history.length && count > 0, `${scenario}: proposals`, twice, String(count))
     runRow("quarrelling | servers 2, clients 1, latency 0 | ends 1000")
   })
@@ -170,7 +170,7 @@ group("9e", "The run", () => {
         value = null
       }
       if (operation.type === "write") value = operation.value
-      if (operation.type === "read") same(operation.result, value, `${label}: a read at ${String(operation.invoked)}`)
+      if (operation.type === "read") same(operation.result, value, `${label}: a read at ${operation.invoked}`)
     }
   })
 
@@ -191,15 +191,15 @@ group("9e", "The run", () => {
     const requests = history.map(({ invoked, client, key, type }) => [invoked, client, key, type])
     same(requests, asked, `${scenario}: the history, and the trace's \`invoke\` lines`)
     const returns = linesOf(events, "return")
-    const answers = returns.flatMap(({ at, client, answered }) => (answered ? [`${client} at ${String(at)}`] : []))
+    const answers = returns.flatMap(({ at, client, answered }) => (answered ? [`${client} at ${at}`] : []))
     const got = history
       .flatMap(({ client, returned }) => (returned === null ? [] : [{ client, returned }]))
       .toSorted((a, b) => a.returned - b.returned)
-      .map(({ client, returned }) => `${client} at ${String(returned)}`)
+      .map(({ client, returned }) => `${client} at ${returned}`)
     same(got, answers, `${scenario}: what was answered, and the trace's \`return\` lines`)
     const [given, many] = [returns.length - answers.length, answers.length]
     const both = "that some requests are given up, and many are answered"
-    holds(given > 3 && many > 20, scenario, both, `${String(given)} and ${String(many)}`)
+    holds(given > 3 && many > 20, scenario, both, `${given} and ${many}`)
     runRow("silent | servers 1, clients 1, duration 620 | invoked 50 600, returned never never, answered 0, gaveUp 1")
   })
 })

@@ -128,7 +128,7 @@ group("9f", "The trace", () => {
   check("9f.5", [55], "the trace has faults, requests and results; a violation is on the second-to-last line", () => {
     const workload = { clients: 1, think: always(50), patience: 500, until: 400 }
     const { events } = run({ node: notary, servers: 1, workload, duration: 500, faults: [crash("n1", 300, 50)] })
-    const lines = events.map(({ at, type }) => `${type} at ${String(at)}`)
+    const lines = events.map(({ at, type }) => `${type} at ${at}`)
     const expected = ["fault at 300", "fault at 350", "invoke at 50", "return at 60", "invoke at 110", "return at 120"]
     const missing = expected.filter((line) => !lines.includes(line))
     const scenario = "a client that thinks for 50 ms, messages take 5 ms, a crash from 300 to 350"
@@ -178,7 +178,7 @@ group("9f", "The trace", () => {
     const scenario = `a correct Raft, three servers and clients, 5 s: ${show(statistics)}`
     same(messagesPerCommit, messages.sent / commits, `${scenario}: messagesPerCommit`)
     const own = commits - operations.answered // entries that leaders added themselves
-    const expected = `about ${String(operations.answered)}, the number of answered requests`
+    const expected = `about ${operations.answered}, the number of answered requests`
     holds(own >= 0 && own < 10 && history.length > 50, `${scenario}: commits`, expected, String(commits))
     const { statistics: idle } = run({ node: counter, timers: { heartbeat: 100 } })
     same(idle, { commits: 0, messagesPerCommit: null }, "nothing is ever committed")

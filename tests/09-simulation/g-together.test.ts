@@ -32,7 +32,7 @@ function withFaults(seed: number, node: SimulateOptions["node"], duration = 20_0
 }
 
 function describe({ seed, servers }: SimulateOptions): string {
-  return `seed ${String(seed)}, ${String(servers)} servers, many faults in the first half`
+  return `seed ${seed}, ${servers} servers, many faults in the first half`
 }
 
 function passes(what: string, options: SimulateOptions): Simulated {
@@ -105,16 +105,16 @@ group("9g", "Together", () => {
 
   for (const [i, { what, raft: right }] of [{ what: "our Raft", raft }, ...others].entries()) {
     check(
-      `9g.${String(4 + i)}`,
+      `9g.${4 + i}`,
       [58],
-      `a correct Raft passes, whatever the faults (${i === 0 ? what : `variant ${String(i)}`})`,
+      `a correct Raft passes, whatever the faults (${i === 0 ? what : `variant ${i}`})`,
       { timeFactor: 5 },
       () => {
         forSeeds(1, 3, (seed) => {
           const { statistics } = passes(what, withFaults(seed, right, 12_000))
           holds(
             statistics.operations.answered > 10,
-            `${what}, seed ${String(seed)}`,
+            `${what}, seed ${seed}`,
             "many answers",
             show(statistics.operations),
           )
@@ -129,7 +129,7 @@ group("9g", "Together", () => {
   })
 
   for (const [i, { id, what, raft: wrong }] of bugs.entries()) {
-    check(`9g.${String(8 + i)}`, [59], `a planted bug is found: ${id}`, { timeFactor: 5 }, () => {
+    check(`9g.${8 + i}`, [59], `a planted bug is found: ${id}`, { timeFactor: 5 }, () => {
       for (let seed = 1; seed <= 40; seed++) {
         const { violation, history } = project.simulate(withFaults(seed, wrong, 8_000))
         if (violation !== null || !checkLinearizable(history).linearizable) return

@@ -50,7 +50,7 @@ function filled(values: readonly string[]): readonly unknown[] {
 
 /** What else a row can expect of a simulation. */
 const claims: Readonly<Record<string, (result: Run, values: readonly string[]) => readonly unknown[]>> = {
-  missed: ({ events }) => linesOf(events, "missed").map(({ at, why }) => `${String(at)}=${why}`),
+  missed: ({ events }) => linesOf(events, "missed").map(({ at, why }) => `${at}=${why}`),
   violation: ({ violation }) => (violation ? [violation.at, ...violation.property.split(" ")] : []),
   ends: ({ events }) => [events.at(-1)?.at],
   invoked: ({ history }) => history.map(({ invoked }) => invoked),

@@ -132,7 +132,7 @@ group("10a", "The machine", () => {
     const [one, other] = [new Machine(), new Machine()]
     for (const [i, request] of requests.entries()) {
       const replies: readonly RespValue[] = [one.do(request), other.do(request)]
-      same(replies[0], replies[1], `the same ${String(i + 1)} requests on two machines: the answers to the last`)
+      same(replies[0], replies[1], `the same ${i + 1} requests on two machines: the answers to the last`)
     }
     const texts = [one, other].map(({ state }) => JSON.stringify(state))
     holds(texts[0] === texts[1], "300 requests on two machines", "identical states", "different states")
@@ -149,7 +149,7 @@ group("10a", "The machine", () => {
     const requests = [plain("GET k"), open, repeated, repeated, once("9", 1, "GET k"), plain("NOPE")]
     for (const [i, request] of requests.entries()) {
       machine.do(request)
-      const scenario = `after ${String(i + 1)} requests, the last of them ${show(request)}: \`applied\``
+      const scenario = `after ${i + 1} requests, the last of them ${show(request)}: \`applied\``
       same(machine.state.applied, i + 1, scenario)
     }
   })
@@ -167,7 +167,7 @@ group("10a", "The machine", () => {
         "GET k in a session, and again; its value has 5,000 bytes",
       )
     const grown = JSON.stringify(machine.state).length - size
-    const more = `${String(grown)} more`
+    const more = `${grown} more`
     holds(grown < 2_000, "GET k in a session; its value has 5,000 bytes", "a state that is only a little longer", more)
     machine.do(once("1", 2, "INCR n"))
     machine.answers(once("1", 2, "INCR n"), { type: "integer", value: "1" }, "then INCR n, and again")

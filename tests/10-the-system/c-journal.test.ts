@@ -49,7 +49,7 @@ function saveAll(journal: Journal, then: (node: RaftNode, i: number) => void, un
   }
 }
 
-const describe = (i: number) => `${String(i)} states saved, one after another`
+const describe = (i: number) => `${i} states saved, one after another`
 
 group("10c", "The journal", () => {
   check("10c.1", [21], "without a file, the server is new, and the file and its folder are created", ({ after }) => {
@@ -105,10 +105,10 @@ group("10c", "The journal", () => {
     journal.save(long, longer)
     const grown = statSync(file).size - size
     const little = "the file grows by less than 500 bytes"
-    holds(grown < 500, "5,000 entries were saved; then one more", little, `by ${String(grown)}`)
+    holds(grown < 500, "5,000 entries were saved; then one more", little, `by ${grown}`)
     journal.save(longer, { ...longer, currentTerm: 2, votedFor: null })
     const total = statSync(file).size - size
-    holds(total < 1_000, "then a new term", "the file grows only a little", `by ${String(total)} bytes`)
+    holds(total < 1_000, "then a new term", "the file grows only a little", `by ${total} bytes`)
     same(nodeIn(file).log.entries.length, 5_001, "the number of restored entries")
   })
 
@@ -130,7 +130,7 @@ group("10c", "The journal", () => {
         const whole = readFileSync(file)
         for (let size = start; size < whole.length; size++) {
           writeFileSync(file, whole.subarray(0, size))
-          const scenario = `${describe(i + 1)}; of the last one, ${String(size - start)} of ${String(whole.length - start)} bytes are on the disk`
+          const scenario = `${describe(i + 1)}; of the last one, ${size - start} of ${whole.length - start} bytes are on the disk`
           const node = nodeIn(file)
           const both = [restarted(before), restarted(next)].map((each) =>
             JSON.stringify([each.currentTerm, each.votedFor, each.log]),
@@ -174,7 +174,7 @@ group("10c", "The journal", () => {
       const before = disk.syncs
       journal.save(states[i] ?? next, next)
       const expected = "fdatasync, fsync, or a file that syncs each write"
-      holds(disk.syncs > before, `save number ${String(i + 1)}`, expected, "none")
+      holds(disk.syncs > before, `save number ${i + 1}`, expected, "none")
     }
   })
 })

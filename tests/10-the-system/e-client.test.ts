@@ -58,7 +58,7 @@ async function pauses(
   const it = client(after, { addresses: [address], once: false, patience: 5_000 })
   it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
   const tries = await triesBesideOurs(after, asked)
-  const got = `${String(tries)} tries, while a client without pauses makes 300`
+  const got = `${tries} tries, while a client without pauses makes 300`
   holds(tries >= 2 && tries <= 150, scenario, "a few tries, with growing pauses between them", got)
 }
 
@@ -112,7 +112,7 @@ group("10e", "The client", () => {
 
   check("10e.3", [33], "the client follows MOVED, even to an address that it was not given", async ({ after }) => {
     const leader = await startLeader(after, () => ":1\r\n")
-    const follower = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${String(leader.address.port)}\r\n`)
+    const follower = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${leader.address.port}\r\n`)
     const it = client(after, { addresses: [follower.address] })
     same(await increment(it), integer(1), "INCR n at a follower that names the leader")
     await it.command("INCR", "n")
@@ -132,10 +132,10 @@ group("10e", "The client", () => {
       const script = inTurn("-CLUSTERDOWN wait\r\n", "-TRYAGAIN overwritten\r\n", ":5\r\n")
       const server = await startLeader(after, script)
       const it = client(after, { addresses: [server.address], once })
-      same(await increment(it), integer(5), `once: ${String(once)}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
+      same(await increment(it), integer(5), `once: ${once}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
       const asked = commands(server)
-      same(asked.length, 3, `once: ${String(once)}: how many times it was asked`)
-      same([...new Set(asked)].length, 1, `once: ${String(once)}: the same words each time:\n${asked.join("\n")}`)
+      same(asked.length, 3, `once: ${once}: how many times it was asked`)
+      same([...new Set(asked)].length, 1, `once: ${once}: the same words each time:\n${asked.join("\n")}`)
     }
   })
 
@@ -151,8 +151,8 @@ group("10e", "The client", () => {
 
   check("10e.7", [34], "if two servers name each other, the client pauses between its tries", async ({ after }) => {
     const one = await ScriptedServer.start(after, () => "silence")
-    const other = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${String(one.address.port)}\r\n`)
-    one.script = () => `-MOVED 0 127.0.0.1:${String(other.address.port)}\r\n`
+    const other = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${one.address.port}\r\n`)
+    one.script = () => `-MOVED 0 127.0.0.1:${other.address.port}\r\n`
     const asked = () => one.asked.length + other.asked.length
     await pauses(after, one.address, asked, "two servers name each other again and again")
   })
@@ -195,7 +195,7 @@ group("10e", "The client", () => {
   check("10e.11", [38], "NOSESSION: the outcome is unknown; the next command opens a session", async ({ after }) => {
     let name = 0
     const server = await ScriptedServer.start(after, (words) => {
-      if (words[1] === "OPEN") return `$1\r\n${String(++name)}\r\n`
+      if (words[1] === "OPEN") return `$1\r\n${++name}\r\n`
       return words[2] === "1" ? "-NOSESSION forgotten\r\n" : ":1\r\n"
     })
     const it = client(after, { addresses: [server.address] })
@@ -272,11 +272,7 @@ group("10e", "The client", () => {
     ending = true
     const sum = (await awaiting("three clients", Promise.all(counted))).reduce((a, b) => a + b, 0)
     const [first] = clients
-    same(
-      await first?.command("GET", "n"),
-      bulk(String(sum)),
-      `three clients have had ${String(sum)} INCR answered; GET n`,
-    )
+    same(await first?.command("GET", "n"), bulk(String(sum)), `three clients have had ${sum} INCR answered; GET n`)
     holds(sum > 0, "three clients count while leaders change", "some commands were answered", "none")
   })
 })

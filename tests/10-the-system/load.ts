@@ -23,7 +23,7 @@ export class SuiteLoad {
   /** Waits for this many more answers to the clients. */
   async progress(more: number): Promise<void> {
     this.#load.pause = 0
-    await eventually(`${String(more)} more answers`, this.#load.progress(more))
+    await eventually(`${more} more answers`, this.#load.progress(more))
     this.#load.pause = usualPause
   }
 

@@ -48,7 +48,7 @@ export const addresses: Cluster = Object.fromEntries(
     id,
     {
       raft: { host: "10.0.0.1", port: 7001 + i },
-      client: { host: `10.0.0.${String(i + 1)}`, port: 8001 + i },
+      client: { host: `10.0.0.${i + 1}`, port: 8001 + i },
     },
   ]),
 )

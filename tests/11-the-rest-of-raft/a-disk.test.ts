@@ -135,7 +135,7 @@ group("11a", "The disk", () => {
       const replaced = { ...saved, ...votes, log: { base, entries: [...entries.slice(0, -1), other] } }
       storage.save({ ...saved, ...votes }, replaced)
       if (length < 5_000)
-        checkRestored(restoredFrom(disk.durable), [replaced], `${String(length)} entries, then 12 small saves`)
+        checkRestored(restoredFrom(disk.durable), [replaced], `${length} entries, then 12 small saves`)
       return disk.written - written
     })
     const [short = 0, ...long] = bytes
@@ -148,7 +148,7 @@ group("11a", "The disk", () => {
       expected,
       `${bytes.join(", ")} bytes`,
     )
-    holds(short < 12 * 500, scenario, "less than 500 bytes each", `${String(short)} bytes`)
+    holds(short < 12 * 500, scenario, "less than 500 bytes each", `${short} bytes`)
   })
 
   check("11a.9", [6], "`close` closes the folder once", () => {
@@ -180,9 +180,9 @@ group("11a", "The disk", () => {
   check("11a.23", [4, 65], "a large snapshot is written in parts, and restored whole or not at all", () => {
     const base = { index: 9, term: 1 }
     const place = { lastIncludedIndex: 9, lastIncludedTerm: 1, configuration: { voters: servers(3), oldVoters: [] } }
-    const data = Array.from({ length: 300_000 }, (_, i) => `"${String(i)}"`).join(",")
+    const data = Array.from({ length: 300_000 }, (_, i) => `"${i}"`).join(",")
     const large: Saved = { currentTerm: 2, votedFor: "n2", log: { base, entries: [] }, snapshot: { ...place, data } }
-    const scenario = `a snapshot of ${String(data.length)} characters is saved`
+    const scenario = `a snapshot of ${data.length} characters is saved`
     for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
       const disk = new Disk()
       const storage = openOn(disk)
@@ -197,13 +197,13 @@ group("11a", "The disk", () => {
       checkRestored(
         restoredFrom(disk.durable),
         isDone ? [large] : [saved, large],
-        `${scenario}; the power fails before change ${String(crashAt + 1)}`,
+        `${scenario}; the power fails before change ${crashAt + 1}`,
       )
       holds(
         disk.mostUnsynced <= 3 * 1_048_576,
         scenario,
         "at most 3 MiB written from one sync to the next",
-        `${String(disk.mostUnsynced)} bytes`,
+        `${disk.mostUnsynced} bytes`,
       )
     }
     // Lengths at which a snapshot may just fill its last part, or just begin another one.
@@ -217,11 +217,7 @@ group("11a", "The disk", () => {
       if (damaged) checkRestored(damaged, [storage.saved], "a snapshot in several parts, the last of which is damaged")
       const later = { ...whole, currentTerm: 9 }
       storage.save(whole, later)
-      checkRestored(
-        restoredFrom(disk.durable),
-        [later],
-        `a snapshot of ${String(length)} characters is saved, and then a term`,
-      )
+      checkRestored(restoredFrom(disk.durable), [later], `a snapshot of ${length} characters is saved, and then a term`)
     }
   })
 
@@ -235,11 +231,7 @@ group("11a", "The disk", () => {
       const after = { ...storage.saved, log: { base: { index: 9, term: 1 }, entries: [] }, snapshot }
       storage.save(storage.saved, after)
       const isSame = restoredFrom(disk.durable).snapshot.data === data
-      same(
-        isSame,
-        true,
-        `a snapshot of ${String(data.length)} characters, all emojis: whether it is restored unchanged`,
-      )
+      same(isSame, true, `a snapshot of ${data.length} characters, all emojis: whether it is restored unchanged`)
     }
   })
 })

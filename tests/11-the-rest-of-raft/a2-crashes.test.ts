@@ -54,11 +54,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       const later = steps.slice(isSame(storage.saved, after) ? count : count - 1, count + 1)
       for (const next of later) {
         storage.save(next.before, next.after)
-        checkRestored(
-          restoredFrom(disk.durable),
-          [next.after],
-          `${what}; opened, and saved up to number ${String(next.count)}`,
-        )
+        checkRestored(restoredFrom(disk.durable), [next.after], `${what}; opened, and saved up to number ${next.count}`)
       }
     }
   })
@@ -79,7 +75,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
           [bytes.map((byte, i) => (i < size ? byte : 0)), "zeros"],
         ] as const) {
           const disk = new Disk(new Map([...files, [name, left]]))
-          const scenario = `${formatSaves(count)}; of the last one, ${String(size - length)} bytes are there, and ${how} after them`
+          const scenario = `${formatSaves(count)}; of the last one, ${size - length} bytes are there, and ${how} after them`
           canContinue(disk, [before, after], scenario)
         }
   })
@@ -126,7 +122,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         })
         const outcome = disk.outcome(random)
         files = outcome.files
-        scenario = `${scenario}\nthe power fails before change ${String(disk.changes + 1)}: ${outcome.what}`
+        scenario = `${scenario}\nthe power fails before change ${disk.changes + 1}: ${outcome.what}`
       }
     })
   })
@@ -140,11 +136,11 @@ function randomNext(random: Random, { currentTerm, votedFor, log, snapshot }: Sa
   if (entries.length > 2 && random.chance(0.2)) {
     const count = 1 + random.below(entries.length)
     const [index, baseTerm] = [base.index + count, entries[count - 1]?.term ?? 0]
-    const place = { lastIncludedIndex: index, lastIncludedTerm: baseTerm, data: `up to ${String(index)}` }
+    const place = { lastIncludedIndex: index, lastIncludedTerm: baseTerm, data: `up to ${index}` }
     const rest = { base: { index, term: baseTerm }, entries: entries.slice(count) }
     return { currentTerm: term, votedFor: vote, log: rest, snapshot: { ...snapshot, ...place } }
   }
   const kept = entries.slice(0, random.chance(0.8) ? entries.length : random.below(entries.length + 1))
-  const more = Array.from({ length: random.below(3) }, () => ({ term, command: `x ${String(random.next())}` }))
+  const more = Array.from({ length: random.below(3) }, () => ({ term, command: `x ${random.next()}` }))
   return { currentTerm: term, votedFor: vote, log: { base, entries: [...kept, ...more] }, snapshot }
 }

@@ -22,7 +22,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       isKept(disk, `an empty folder is opened; killed ${before}`)
     for (const step of steps)
       for (const { disk, before } of stopped(filesAfter(step.count - 1), saveOn(step.before, step.after)))
-        isKept(disk, `save ${String(step.count)} of the sequence; killed ${before}`)
+        isKept(disk, `save ${step.count} of the sequence; killed ${before}`)
   })
 
   check("11a.22", [4], "after a save has thrown, all later saves throw; once reopened, the storage works", () => {
@@ -32,7 +32,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         const disk = new Disk(filesAfter(count - 1))
         const storage = openOn(disk)
         disk.failAt = disk.changes + fails
-        const label = `save ${String(count)} of the sequence; change ${String(fails + 1)} of the folder fails, once`
+        const label = `save ${count} of the sequence; change ${fails + 1} of the folder fails, once`
         const isSaved = trySave(disk, storage, before, after)
         if (!disk.hasFailed) break
         if (isSaved) {

@@ -124,7 +124,7 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
     if (prevLogIndex > end) effects.push(...cluster.handle("n1", rejected(id, "n1", currentTerm)))
     else return [...effects, ...cluster.handle("n1", accepted(id, "n1", currentTerm, prevLogIndex + entries.length))]
   }
-  return fail("broken", `${id} has n1's log up to ${String(end)}, but never gets the entries after that`, {
+  return fail("broken", `${id} has n1's log up to ${end}, but never gets the entries after that`, {
     scenario: cluster.story(),
     expected: `entries that fit, or an InstallSnapshot, to ${id}`,
     got: "neither",
@@ -139,7 +139,7 @@ function collect(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
     same(message.offset, end, `${cluster.story()}\nwhere the next part for ${id} begins`)
     if (message.done) return []
     end += message.data.length
-    const answer = `received ${String(end)}, from ${id}`
+    const answer = `received ${end}, from ${id}`
     for (const event of eventsOf(answer, cluster, "n1")) cluster.handle("n1", event)
   }
   return fail("broken", `${id} acknowledges each part of the snapshot, but never gets the last one`, {
@@ -154,7 +154,7 @@ function sendRest(cluster: FullCluster, id: ServerId, place: string): readonly F
   for (let tries = 0; tries < 5; tries++) {
     const answer = cluster.inFlight.findLast((message) => message.type === "InstallSnapshotResponse")
     if (!answer || answer.installed) break
-    const part = `${String(answer.received)}-${String(Math.min(answer.received + 100, 300))}`
+    const part = `${answer.received}-${Math.min(answer.received + 100, 300)}`
     for (const event of eventsOf(`InstallSnapshot ${place} ${part}`, cluster, id))
       effects.push(...cluster.handle(id, event))
   }

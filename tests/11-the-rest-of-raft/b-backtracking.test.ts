@@ -96,7 +96,7 @@ group("11b", "Fast backtracking", () => {
     const far = [...times(1, 10), ...times(4, 2990)]
     const atMost = (most: number, mine: readonly Term[], theirs: readonly Term[], what: string): void => {
       const count = refusals(mine, theirs)
-      holds(count <= most, `${what}: until the first success`, `at most ${String(most)} refusals`, String(count))
+      holds(count <= most, `${what}: until the first success`, `at most ${most} refusals`, String(count))
     }
     atMost(1, times(1, 3000), times(1, 5), "the leader has 3000 entries of term 1, n2 has 5 of them")
     atMost(1, far, [], "the leader has 3000 entries, n2 none")
@@ -121,7 +121,7 @@ group("11b", "Fast backtracking", () => {
     const few = ({ mine, theirs }: Record<"mine" | "theirs", readonly Term[]>) => {
       const most = new Set(mine).size + 1
       const count = refusals(theirs, mine)
-      holds(count <= most, "until the first success", `at most ${String(most)} refusals`, String(count))
+      holds(count <= most, "until the first success", `at most ${most} refusals`, String(count))
     }
     forAll(logPairs, few, formatLogs, 150)
   })

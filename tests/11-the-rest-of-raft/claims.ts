@@ -73,7 +73,7 @@ const stands =
   (expected: boolean): Check =>
   ({ state: { role, currentTerm } }) => {
     const wanted = expected ? "it stands for election" : "it does not stand for election"
-    return fact("its role", (role !== "follower") === expected, wanted, `a ${role} in term ${String(currentTerm)}`)
+    return fact("its role", (role !== "follower") === expected, wanted, `a ${role} in term ${currentTerm}`)
   }
 
 /** The fields of Figure 2 that an ignored event must not change. */
@@ -105,7 +105,7 @@ const leads =
     // If another handler has already made n1 a follower, project 7's handler may start an election on the same event.
     const hasStood = !expected && role === "candidate" && currentTerm === 2
     const why = hasStood ? ": after it had stepped down, project 7's `electionTimeout` reacted to the same event" : ""
-    return fact("its role", isSo, wanted, `a ${role} in term ${String(currentTerm)}${why}`)
+    return fact("its role", isSo, wanted, `a ${role} in term ${currentTerm}${why}`)
   }
 
 /** Whether the operator's last request is declined. */
@@ -115,7 +115,7 @@ const declines =
     const declined = effects.filter((effect) => effect.type === "declined")
     const [first] = declined
     const isDeclined = declined.length === 1 && first?.why !== "" && first?.what === request?.type
-    const wanted = expected ? `${String(request?.type)} declined, once, with a reason` : "nothing is declined"
+    const wanted = expected ? `${request?.type} declined, once, with a reason` : "nothing is declined"
     return fact("the answer to the operator", expected ? isDeclined : declined.length === 0, wanted, declined)
   }
 
@@ -141,7 +141,7 @@ const measure =
     const isSo = got.every((each) => {
       return sign === "<=" ? each <= natural(limit) : sign === ">=" ? each >= natural(limit) : each === natural(limit)
     })
-    return fact(`${what} ${id}`, isSo, `${what} ${id}: ${sign} ${String(limit)}`, got)
+    return fact(`${what} ${id}`, isSo, `${what} ${id}: ${sign} ${limit}`, got)
   }
 
 /** The length of a message's entries as JSON, in characters. */
@@ -152,7 +152,7 @@ const claims: Readonly<Record<string, Check>> = {
   // ---- Any chapter.
   no: ({ effects }, [type]) => {
     const found = sentBy(effects).filter((message) => message.type === type)
-    return [`the ${String(type)}s that are sent`, found, []]
+    return [`the ${type}s that are sent`, found, []]
   },
   effects: ({ effects }, types) => ["the effects", effects, types.map((type) => ({ type }))],
   "own term": ({ effects, state }) => {
@@ -175,7 +175,7 @@ const claims: Readonly<Record<string, Check>> = {
     const [indexes = "", term] = text.split("/")
     const [first = 0, last = first] = indexes.split("-").map(natural)
     const isSo = got.some((it) => String(it.term) === term && it.index >= first && it.index <= last)
-    return fact("conflicts in its answers", isSo, `index ${indexes}, term ${String(term)}`, got)
+    return fact("conflicts in its answers", isSo, `index ${indexes}, term ${term}`, got)
   },
 
   // ---- Chapter 3. `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration.
@@ -199,7 +199,7 @@ const claims: Readonly<Record<string, Check>> = {
   offset: ({ effects }, [id, ...offsets]) => {
     const parts = sentOf(effects, "InstallSnapshot").filter(({ to }) => to === id)
     const got = [...new Set(parts.map(({ offset }) => offset))]
-    return [`where the parts for ${String(id)} begin`, got, offsets.map(natural)]
+    return [`where the parts for ${id} begin`, got, offsets.map(natural)]
   },
 
   // ---- Chapter 4.
@@ -226,7 +226,7 @@ const claims: Readonly<Record<string, Check>> = {
   redirects: ({ effects }, [, id]) => {
     const named = effects.flatMap((effect) => (effect.type === "notReadable" ? [effect.leader] : []))
     const isSo = named.every((leader) => leader === null || leader === id)
-    return fact("the leaders that its answers name", isSo, `${String(id)}, or none`, named)
+    return fact("the leaders that its answers name", isSo, `${id}, or none`, named)
   },
   "readable last": ({ effects }) => {
     const kinds = effects.map(({ type }) => type).filter((type) => type === "apply" || type === "readable")

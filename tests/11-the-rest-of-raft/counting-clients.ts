@@ -31,7 +31,7 @@ export class CountingClients {
   /** The client's next request to this server: the pending one again, or a new one. */
   ask(client: string, at: ServerId, prefersReading: boolean): FullInput<string> {
     const pending = this.#pending.get(client) ?? this.#next(client, prefersReading)
-    const name = `${client}#${String(++this.#tries)}`
+    const name = `${client}#${++this.#tries}`
     pending.waits = { at, name }
     this.#pending.set(client, pending)
     return { type: "request", client: name, request: pending.request }
@@ -77,7 +77,7 @@ export class CountingClients {
       return
     }
     const value = reply.type === "null" ? 0 : Number("value" in reply ? reply.value : Number.NaN)
-    const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${String(floor)}; by now, ${String(this.begun)} increments have begun`
+    const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have begun`
     const isOnce = kind === "read" || (value > floor && !this.#numbers.has(value))
     if (!(value >= floor && value <= this.begun && isOnce))
       return wrong(what, "a possible number that no other client got", reply)

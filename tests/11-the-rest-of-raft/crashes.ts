@@ -32,7 +32,7 @@ export function* stopped(files: Files, body: (disk: Disk) => void): Generator<{ 
       body(disk)
     })
     isDone = !disk.isDown
-    yield { disk, before: `before change ${String(crashAt + 1)}` }
+    yield { disk, before: `before change ${crashAt + 1}` }
   }
 }
 
@@ -66,7 +66,7 @@ export function saveOn(before: Saved, after: Saved): (disk: Disk) => void {
 export function* crashedSaves(some: readonly number[] = steps.map(({ count }) => count)) {
   for (const step of steps.filter(({ count }) => some.includes(count)))
     for (const { files, what } of crashes(filesAfter(step.count - 1), saveOn(step.before, step.after)))
-      yield { ...step, files, what: `save ${String(step.count)} of the sequence; ${what}` }
+      yield { ...step, files, what: `save ${step.count} of the sequence; ${what}` }
 }
 
 /** The number of changes to the disk when the storage is opened, before anything is saved. */

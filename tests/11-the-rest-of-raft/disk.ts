@@ -210,7 +210,7 @@ function resized(bytes: Uint8Array, length: number): Uint8Array {
 }
 
 function formatLostNames(lost: number): readonly string[] {
-  return lost === 0 ? [] : [`the last ${String(lost)} name changes are lost`]
+  return lost === 0 ? [] : [`the last ${lost} name changes are lost`]
 }
 
 /** Every combination of the possible remains of each file. */
@@ -234,7 +234,7 @@ function* combinations(
 function* survivals({ states }: Inode): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
   for (const [i, bytes] of states.entries()) {
     const lost = states.length - 1 - i
-    yield { bytes, what: lost === 0 ? "" : `the last ${String(lost)} changes are lost` }
+    yield { bytes, what: lost === 0 ? "" : `the last ${lost} changes are lost` }
     const next = states[i + 1]
     if (next && next.length > bytes.length) yield* tears(bytes, next)
   }
@@ -248,13 +248,13 @@ function* tears(
   const length = after.length - before.length
   const cuts = new Set([1, 7, Math.floor(length / 2), length - 1].filter((cut) => cut > 0 && cut < length))
   for (const cut of cuts) {
-    const there = `of ${String(length)} bytes appended, `
+    const there = `of ${length} bytes appended, `
     const start = after.subarray(0, before.length + cut)
-    yield { bytes: start, what: `${there}the first ${String(cut)} are there` }
-    yield { bytes: resized(start, after.length), what: `${there}all but the first ${String(cut)} are zeros` }
+    yield { bytes: start, what: `${there}the first ${cut} are there` }
+    yield { bytes: resized(start, after.length), what: `${there}all but the first ${cut} are zeros` }
     const hole = Uint8Array.from(after)
     hole.fill(0, before.length, before.length + cut)
-    yield { bytes: hole, what: `${there}the first ${String(cut)} are zeros` }
+    yield { bytes: hole, what: `${there}the first ${cut} are zeros` }
   }
-  yield { bytes: resized(before, after.length), what: `the ${String(length)} bytes appended are zeros` }
+  yield { bytes: resized(before, after.length), what: `the ${length} bytes appended are zeros` }
 }

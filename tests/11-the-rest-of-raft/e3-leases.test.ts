@@ -85,7 +85,7 @@ group("11e", "Leases", () => {
       const most = shortest / (1 + drift)
       holds(
         lease <= most + 1e-9 && lease >= most * (1 - 2 * drift) - 1e-9,
-        `leaseFor(${String(shortest)}, ${String(drift)}): a clock that runs faster by ${String(drift * 100)} percent shows ${String(shortest)} ms after ${most.toFixed(2)} ms of ours`,
+        `leaseFor(${shortest}, ${drift}): a clock that runs faster by ${drift * 100} percent shows ${shortest} ms after ${most.toFixed(2)} ms of ours`,
         `at most ${most.toFixed(2)}, and not much less`,
         String(lease),
       )

@@ -34,6 +34,6 @@ export function formatFullEvent(event: FullEvent): string {
   const { type, ...fields } = event
   if (!("from" in event)) return `${type} ${show(fields)}`
   const { from, to, term, ...rest } = fields as typeof event
-  const data = "data" in rest ? { ...rest, data: `${String(rest.data.length)} characters` } : rest
-  return `${type} from ${from} to ${to} (term ${String(term)}, ${show(data)})`
+  const data = "data" in rest ? { ...rest, data: `${rest.data.length} characters` } : rest
+  return `${type} from ${from} to ${to} (term ${term}, ${show(data)})`
 }

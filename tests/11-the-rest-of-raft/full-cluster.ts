@@ -138,7 +138,7 @@ function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly F
   same(answers.length, event.type === "propose" ? 1 : 0, "the number of answers to proposals")
   for (const answer of answers)
     if (event.type === "propose" && answer.type === "accepted")
-      same(entryAt(log, answer.index)?.command, event.command, `entry ${String(answer.index)}, which was accepted`)
+      same(entryAt(log, answer.index)?.command, event.command, `entry ${answer.index}, which was accepted`)
 }
 
 /** The effect for `History`, which checks projects 5 to 7; none if projects 5 to 7 do not have it. */

@@ -90,7 +90,7 @@ group("11h", "The replica", () => {
     const n1 = new Server("n1")
     const outputs = n1.handle(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
     const types = outputs.map(({ type }) => type)
-    const votes = n1.sent.map((m) => `${m.to} ${String(m.term)} ${String("voteGranted" in m && m.voteGranted)}`)
+    const votes = n1.sent.map((m) => `${m.to} ${m.term} ${"voteGranted" in m && m.voteGranted}`)
     same(votes, ["n2 1 true", "n3 2 true", "n2 3 true"], "three candidates of terms 1, 2, 3 at once: the answers")
     same(types.filter((type) => type === "save").length, 1, "the number of saves")
     same([n1.node.currentTerm, n1.node.votedFor], [3, "n2"], "its term and its vote")

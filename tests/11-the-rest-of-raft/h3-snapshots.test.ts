@@ -16,33 +16,33 @@ group("11h", "The replica", () => {
         const had = n1.node.lastApplied - base + 1
         n1.ask(String(i), plain("INCR n"))
         const { log, lastApplied, snapshot } = n1.node
-        const [left, label] = [lastApplied - log.base.index, `compactAt ${String(compactAt)}, ${String(i)} requests`]
+        const [left, label] = [lastApplied - log.base.index, `compactAt ${compactAt}, ${i} requests`]
         same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends, and the log begins`)
-        holds(left < compactAt, label, `fewer than ${String(compactAt)} applied entries in the log`, String(left))
+        holds(left < compactAt, label, `fewer than ${compactAt} applied entries in the log`, String(left))
         if (log.base.index === base) continue
         holds(left >= compactAt / 4, `${label}: compacted`, "at least a quarter of compactAt stays", String(left))
         const expected = "at least half of compactAt entries before that"
-        holds(had >= compactAt / 2, `${label}: compacted`, expected, `${String(had)} entries`)
+        holds(had >= compactAt / 2, `${label}: compacted`, expected, `${had} entries`)
         base = log.base.index
       }
-      const scenario = `compactAt ${String(compactAt)}, four times as many requests`
+      const scenario = `compactAt ${compactAt}, four times as many requests`
       holds(base >= 2 * compactAt, scenario, "compacted again", String(base))
     }
   })
 
   check("11h.22", [54], "followers compact their logs, too, and keep entries that are not applied", () => {
-    const requests = Array.from({ length: 40 }, (_, i) => `SET k${String(i % 5)} ${String(i)}`)
+    const requests = Array.from({ length: 40 }, (_, i) => `SET k${i % 5} ${i}`)
     const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     for (let commit = 0; commit <= 34; commit++)
-      follower.take([`n2 leads 1: ${requests.join("; ")} (commit ${String(commit)})`])
+      follower.take([`n2 leads 1: ${requests.join("; ")} (commit ${commit})`])
     const { log, lastApplied } = follower.node
     const left = lastApplied - log.base.index
     const scenario = "40 entries, 34 committed one by one, compactAt 8"
     holds(left >= 2 && left < 8, scenario, "2 to 7 applied entries left", String(left))
     same(log.base.index + log.entries.length, 40, "where its log ends")
     const n1 = alone({ chapters: ["snapshots"], compactAt: 8 })
-    n1.take(requests.map((request, i) => `${String(i)}: ${request}`))
-    for (let i = 0; i < 16; i++) n1.ask(`later ${String(i)}`, plain("INCR n"))
+    n1.take(requests.map((request, i) => `${i}: ${request}`))
+    for (let i = 0; i < 16; i++) n1.ask(`later ${i}`, plain("INCR n"))
     const many = n1.node.lastApplied - n1.node.log.base.index
     holds(many < 16, "40 requests at once, then 16 one by one, compactAt 8", "fewer than 16 entries left", String(many))
   })
@@ -62,11 +62,7 @@ group("11h", "The replica", () => {
       let n1 = alone({ chapters: ["snapshots"], compactAt: 4 + random.below(6) })
       for (let i = 0; i < 50; i++) {
         const session = String(1 + random.below(3))
-        const request = random.pick([
-          open,
-          once(session, 1 + random.below(6), "INCR n"),
-          plain(`SET k${session} ${String(i)}`),
-        ])
+        const request = random.pick([open, once(session, 1 + random.below(6), "INCR n"), plain(`SET k${session} ${i}`)])
         plainly.ask(String(i), request)
         n1.ask(String(i), request)
         if (random.chance(0.1)) n1 = alone({ chapters: ["snapshots"], saved: n1.saved, compactAt: 4 })
@@ -87,8 +83,8 @@ group("11h", "The replica", () => {
     same(n1.node.lastApplied, donor.node.snapshot.lastIncludedIndex, "lastApplied")
     const from = n1.node.lastApplied
     for (let i = from; i < from + 30; i++) {
-      const after = `${String(i)}/${i === from ? "1" : "2"}`
-      n1.take([`n2 leads 2: SET m${String(i)} x (commit ${String(i + 1)}, after ${after})`])
+      const after = `${i}/${i === from ? "1" : "2"}`
+      n1.take([`n2 leads 2: SET m${i} x (commit ${i + 1}, after ${after})`])
     }
     const { snapshot } = n1.node
     const upTo = snapshot.lastIncludedIndex
@@ -105,9 +101,9 @@ group("11h", "The replica", () => {
     for (const server of [gone, kept]) server.take(clients.map((client) => `${client}: INCR other`))
     gone.handle(snapshotOf(donor, 2))
     const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
-    same(gone.answers, unknown, `${String(index + 2)} clients are waiting; a snapshot up to ${String(index)} arrives`)
+    same(gone.answers, unknown, `${index + 2} clients are waiting; a snapshot up to ${index} arrives`)
     same(gone.take(["1 gives up"]), [], "the first gives up after that: the outputs")
-    gone.take([`n2 leads 2: INCR theirs (commit ${next}, after ${String(index)}/2)`])
+    gone.take([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
     same(gone.answers[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
     kept.handle(snapshotOf(donor, 1))
     kept.take([`n2 leads 2: (commit ${next}, after ${next}/1)`])
@@ -124,7 +120,7 @@ group("11h", "The replica", () => {
     all.take(past.map((client) => `${client}: INCR n`))
     all.handle(snapshotOf(donor, 1))
     const unknown = past.map((client) => `${client} UNKNOWN`)
-    same(all.answers, unknown, `${String(index)} clients are waiting, and a snapshot of as many entries arrives`)
+    same(all.answers, unknown, `${index} clients are waiting, and a snapshot of as many entries arrives`)
     some.take(clients.map((client) => `${client}: INCR n`))
     some.take(past.map((client) => `${client} gives up`))
     some.handle(snapshotOf(donor, 1))
@@ -154,13 +150,12 @@ function runTwins(random: Random): void {
     inFlight = inFlight.filter((message) => !mine.includes(message))
     const inputs: FullInput<string>[] = [...mine]
     // At most one read: several that arrive together may be confirmed together, and the twin would confirm them separately.
-    for (let more = random.below(4); more > 0; more--)
-      inputs.push(randomInput(random, `${String(i)}.${String(more)}`, more === 1))
+    for (let more = random.below(4); more > 0; more--) inputs.push(randomInput(random, `${i}.${more}`, more === 1))
     const before = new Map([batched, single].map(({ sent }) => [sent, sent.length]))
     batched.handle(...inputs)
     for (const input of inputs) single.handle(input)
     inFlight = [...inFlight, ...batched.sent.slice(before.get(batched.sent))]
-    const label = `${String(i)} batches so far; the last one, at ${id}: ${inputs.map(({ type }) => type).join(", ")}`
+    const label = `${i} batches so far; the last one, at ${id}: ${inputs.map(({ type }) => type).join(", ")}`
     same(
       batched.saved,
       single.saved,

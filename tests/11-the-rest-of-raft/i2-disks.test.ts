@@ -29,7 +29,7 @@ group("11i", "Everything at once", () => {
     for (const { sent, node, description } of everyCrash(three, earlier, batch)) {
       const acknowledged = Math.max(1, ...sent.map((m) => ("matchIndex" in m ? m.matchIndex : 0)))
       const end = endOf(node.log)
-      const expected = `the entries up to ${String(acknowledged)}, which n1 has acknowledged`
+      const expected = `the entries up to ${acknowledged}, which n1 has acknowledged`
       holds(end >= acknowledged, description, expected, String(end))
     }
   })
@@ -45,8 +45,8 @@ group("11i", "Everything at once", () => {
         value = Number("value" in reply ? reply.value : 0)
       }
       cluster.handle("n1", { type: "electionTimeout" }, asks("d", plain("INCR n")))
-      const scenario = `INCR twice, ${String(done)} answered; ${description}\nthen one more`
-      holds(value > done && value <= 3, scenario, `more than ${String(done)}`, String(value))
+      const scenario = `INCR twice, ${done} answered; ${description}\nthen one more`
+      holds(value > done && value <= 3, scenario, `more than ${done}`, String(value))
     }
   })
 

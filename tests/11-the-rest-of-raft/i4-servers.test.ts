@@ -115,7 +115,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const port = cluster.port(await cluster.leader())
     same(
       moved.replace(/MOVED \d+/, "MOVED"),
-      `-MOVED 127.0.0.1:${String(port)}\r\n`,
+      `-MOVED 127.0.0.1:${port}\r\n`,
       `${first} led, and was removed; SET k v at ${first}`,
     )
   })

@@ -39,14 +39,14 @@ export class Machines {
 
   /** The `data` of a new snapshot of this server's machine at an index. */
   write(id: ServerId, index: Index, length: number): string {
-    const data = textOf(`${id} up to ${String(index)}, no. ${String(this.#snapshots.size)}`, length)
+    const data = textOf(`${id} up to ${index}, no. ${this.#snapshots.size}`, length)
     this.#snapshots.set(data, (this.#applied.get(id) ?? []).slice(0, index))
     return data
   }
 
   /** The `data` of a snapshot by a server that is not in the cluster: the same each time. */
   writtenElsewhere(id: ServerId, index: Index, term: Term, length: number): string {
-    const data = textOf(`${id} up to ${String(index)}/${String(term)}`, length)
+    const data = textOf(`${id} up to ${index}/${term}`, length)
     if (length === 0 || !this.#snapshots.has(data)) this.#snapshots.set(data, this.#upTo(index, term))
     return data
   }
@@ -68,7 +68,7 @@ export class Machines {
     if (this.#applied.get(after.id)?.length !== after.lastApplied)
       broken(
         "The state machine matches lastApplied (section 7)",
-        `${after.id} has lastApplied ${String(after.lastApplied)}, but its machine has ${String(this.#applied.get(after.id)?.length)} entries`,
+        `${after.id} has lastApplied ${after.lastApplied}, but its machine has ${this.#applied.get(after.id)?.length} entries`,
       )
   }
 
@@ -102,7 +102,7 @@ export class Machines {
     if (commands?.length === lastIncludedIndex) return commands
     return broken(
       "A snapshot is installed whole, or not at all, and contains the result of all its entries (section 7)",
-      `${id} has a snapshot up to ${String(lastIncludedIndex)} that no server has written: ${show(data)}`,
+      `${id} has a snapshot up to ${lastIncludedIndex} that no server has written: ${show(data)}`,
     )
   }
 
@@ -113,7 +113,7 @@ export class Machines {
     if (last && show(only(last)) !== show(only(configuration)))
       broken(
         "A snapshot has the configuration that was in force after its last entry (section 7)",
-        `${id} continues from a snapshot up to ${String(lastIncludedIndex)} with ${show(configuration)}; the last configuration up to there is ${show(last)}`,
+        `${id} continues from a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to there is ${show(last)}`,
       )
     this.#applied.set(id, commands)
   }
@@ -125,7 +125,7 @@ export class Machines {
     if (applied >= due) return
     broken(
       "A read sees every write that was committed before the read arrived (section 8)",
-      `${id} answers read ${String(read)} when its state machine has applied entries up to ${String(applied)}; when the read arrived, entry ${String(due)} was already committed`,
+      `${id} answers read ${read} when its state machine has applied entries up to ${applied}; when the read arrived, entry ${due} was already committed`,
     )
   }
 
@@ -133,7 +133,7 @@ export class Machines {
     if (this.readResults.has(read) || !this.#reads.has(read))
       broken(
         "Every read is answered once",
-        `${id} answers read ${String(read)}, which ${this.readResults.has(read) ? "was already answered" : "was never sent to it"}`,
+        `${id} answers read ${read}, which ${this.readResults.has(read) ? "was already answered" : "was never sent to it"}`,
       )
     this.readResults.set(read, how)
   }
@@ -146,7 +146,7 @@ export class Machines {
 export function textOf(name: string, length: number): string {
   const words: string[] = []
   for (let size = 0, i = 0; size < length; i++) {
-    const word = `${name} ${String(i)} é☃; `
+    const word = `${name} ${i} é☃; `
     words.push(word)
     size += word.length
   }
@@ -169,13 +169,13 @@ function partOf({ data, configuration, ...place }: Snapshot, message: InstallSna
     !isIts && "lastIncludedIndex and lastIncludedTerm are not those of its snapshot",
     show(only(message.configuration)) !== show(only(configuration)) && "the configuration is not the snapshot's",
     data.slice(offset, end) !== part && "its data differs from the snapshot at this offset",
-    part.length > maxPart && `it has more than ${String(maxPart)} characters`,
+    part.length > maxPart && `it has more than ${maxPart} characters`,
     done && end !== data.length && "it is `done`, but not the last part",
   ].find((fault) => fault !== false)
   if (wrong === undefined) return
   broken(
     "A part of a snapshot matches its sender's state (Figure 13)",
-    `${wrong}: the part from ${from} to ${to}, ${String(offset)} to ${String(end)} of ${String(data.length)} characters`,
+    `${wrong}: the part from ${from} to ${to}, ${offset} to ${end} of ${data.length} characters`,
   )
 }
 
@@ -185,12 +185,12 @@ function snapshotFits(before: FullNode, { id, log, snapshot }: FullNode): void {
   if (log.base.index !== index || log.base.term !== term)
     broken(
       "The log begins where the snapshot ends (section 7)",
-      `${id} has a snapshot up to (${String(index)}, ${String(term)}), and a log that begins after (${String(log.base.index)}, ${String(log.base.term)})`,
+      `${id} has a snapshot up to (${index}, ${term}), and a log that begins after (${log.base.index}, ${log.base.term})`,
     )
   if (index < before.snapshot.lastIncludedIndex)
     broken(
       "A snapshot is never replaced by an older one (section 7)",
-      `${id} went from a snapshot up to ${String(before.snapshot.lastIncludedIndex)} to one up to ${String(index)}`,
+      `${id} went from a snapshot up to ${before.snapshot.lastIncludedIndex} to one up to ${index}`,
     )
 }
 

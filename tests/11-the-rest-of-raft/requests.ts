@@ -44,13 +44,9 @@ export function compactedAfter(requests: readonly Request[]): {
   const machine = machines[donor.node.snapshot.lastIncludedIndex]
   if (donor.node.snapshot.lastIncludedIndex === 0 || !machine)
     return fail("broken", "a log with 4 or more applied entries is not compacted (compactAt 4)", {
-      scenario: `${String(requests.length)} requests to a single server`,
+      scenario: `${requests.length} requests to a single server`,
     })
   return { donor, machine }
 }
 
-export const inSession = [
-  open,
-  once("1", 1, "INCR n"),
-  ...Array.from({ length: 8 }, (_, i) => plain(`SET k${String(i)} v`)),
-]
+export const inSession = [open, once("1", 1, "INCR n"), ...Array.from({ length: 8 }, (_, i) => plain(`SET k${i} v`))]

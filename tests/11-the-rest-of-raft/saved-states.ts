@@ -22,7 +22,7 @@ const known = new Map<string, Entry>()
 
 /** The entry with this index and term: always the same object, since a server does not copy entries. */
 function entry(index: Index, term: Term): Entry {
-  const name = `${String(index)}.${String(term)}`
+  const name = `${index}.${term}`
   const [made] = entries(index, [term])
   const found = known.get(name) ?? made
   if (!found) throw new Error("one term, one entry")
@@ -122,5 +122,5 @@ export function checkRestored(got: Saved, allowed: readonly Saved[], scenario: s
 }
 
 export function formatSaves(count: number): string {
-  return `${String(count)} states saved, one after another`
+  return `${count} states saved, one after another`
 }

@@ -31,7 +31,7 @@ export function savedAs({
   snapshotLength = 60,
 }: Past = {}): Saved {
   const { index: lastIncludedIndex, term: lastIncludedTerm } = log.base
-  const data = lastIncludedIndex === 0 ? "" : textOf(`up to ${String(lastIncludedIndex)}`, snapshotLength)
+  const data = lastIncludedIndex === 0 ? "" : textOf(`up to ${lastIncludedIndex}`, snapshotLength)
   const snapshot = { lastIncludedIndex, lastIncludedTerm, configuration: { voters, oldVoters }, data }
   return { currentTerm, votedFor, log, snapshot }
 }
@@ -103,8 +103,8 @@ export function startOf(chapters: readonly Chapter[], text: string): FullCluster
 
 /** n1 hears from its leader, n2, that all entries up to this index are committed. */
 function commitUpTo(cluster: FullCluster, index: number): void {
-  const position = `${String(index)}/${String(termIn(cluster.node("n1").log, index))}`
-  const text = `AppendEntries, prevLog ${position}, leaderCommit ${String(index)}`
+  const position = `${index}/${termIn(cluster.node("n1").log, index)}`
+  const text = `AppendEntries, prevLog ${position}, leaderCommit ${index}`
   for (const event of eventsOf(text, cluster, "n1")) cluster.handle("n1", event)
 }
 

@@ -18,12 +18,12 @@ import { entryAt as entryIn, lastIndex as endOf, termAt as termIn } from "./refe
 
 /** The names of `n` servers: n1, n2, … */
 export function servers(n: number): readonly ServerId[] {
-  return Array.from({ length: n }, (_, i) => `n${String(i + 1)}`)
+  return Array.from({ length: n }, (_, i) => `n${i + 1}`)
 }
 
 /** An entry whose command depends only on its index and term, as in any Raft cluster. */
 export function entryOf(index: Index, term: Term): Entry {
-  return { term, command: `x=${String(index)}.${String(term)}` }
+  return { term, command: `x=${index}.${term}` }
 }
 
 /** Entries with these terms, the first one at `first`. */

@@ -8,17 +8,17 @@ import { termsOf } from "./reference.ts"
 export function formatLog(log: Log): string {
   const { base, entries } = log
   const whole = entries.length === 0 ? "empty log" : `log with terms ${termsOf(log)}`
-  return base.index === 0 ? whole : `${whole} after base (${String(base.index)}, ${String(base.term)})`
+  return base.index === 0 ? whole : `${whole} after base (${base.index}, ${base.term})`
 }
 
 export function formatNode(node: RaftNode): string {
   const { id, role, currentTerm, votedFor, log, commitIndex, leader } = node
   const facts = [
-    `${role} in term ${String(currentTerm)}`,
+    `${role} in term ${currentTerm}`,
     formatLog(log),
     ...(votedFor === null ? [] : [`voted for ${votedFor}`]),
     ...(leader === null || leader === id ? [] : [`led by ${leader}`]),
-    ...(commitIndex === 0 ? [] : [`commitIndex ${String(commitIndex)}`]),
+    ...(commitIndex === 0 ? [] : [`commitIndex ${commitIndex}`]),
     ...(role === "leader" ? [`nextIndex ${show(node.nextIndex)}`, `matchIndex ${show(node.matchIndex)}`] : []),
     ...(role === "candidate" ? [`votes from ${node.votesGranted.join(", ")}`] : []),
   ]
@@ -26,7 +26,7 @@ export function formatNode(node: RaftNode): string {
 }
 
 export function formatMessage(message: Message): string {
-  return `${message.type} from ${message.from} to ${message.to} (term ${String(message.term)}, ${details(message)})`
+  return `${message.type} from ${message.from} to ${message.to} (term ${message.term}, ${details(message)})`
 }
 
 function details(message: Message): string {
@@ -34,12 +34,12 @@ function details(message: Message): string {
     case "AppendEntries": {
       const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message
       const what = entries.length === 0 ? "no entries" : `entries of terms ${termsOf(message)}`
-      return `prevLogIndex ${String(prevLogIndex)}, prevLogTerm ${String(prevLogTerm)}, ${what}, leaderCommit ${String(leaderCommit)}`
+      return `prevLogIndex ${prevLogIndex}, prevLogTerm ${prevLogTerm}, ${what}, leaderCommit ${leaderCommit}`
     }
     case "AppendEntriesResponse":
-      return message.success ? `success, matchIndex ${String(message.matchIndex)}` : "refused"
+      return message.success ? `success, matchIndex ${message.matchIndex}` : "refused"
     case "RequestVote":
-      return `lastLogIndex ${String(message.lastLogIndex)}, lastLogTerm ${String(message.lastLogTerm)}`
+      return `lastLogIndex ${message.lastLogIndex}, lastLogTerm ${message.lastLogTerm}`
     case "RequestVoteResponse":
       return message.voteGranted ? "granted" : "refused"
   }

@@ -39,7 +39,7 @@ export class History {
     const leader = [...this.#nodes.values()].find((node) => node.role === "leader" && node.currentTerm === currentTerm)
     const different = success && leader ? lastDifference(leader.log, log, matchIndex) : null
     if (different === null) return
-    const what = `${id} answers that it has everything up to entry ${String(matchIndex)}, but its entry ${String(different)} is not the leader's`
+    const what = `${id} answers that it has everything up to entry ${matchIndex}, but its entry ${different} is not the leader's`
     requireNone({ property: "matchIndex is known to be replicated (Figure 2)", what })
   }
 }

@@ -62,7 +62,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   story(lines = inFull() ? 10_000 : 16): string {
     const start = this.#story.slice(0, this.#nodes.size)
     const events = this.#story.slice(this.#nodes.size)
-    const left = events.length > lines ? [`… ${String(events.length - lines)} steps …`] : []
+    const left = events.length > lines ? [`… ${events.length - lines} steps …`] : []
     const format = (line: () => string): string => line()
     return [...start.map(format), ...left, ...events.slice(-lines).map(format)].join("\n")
   }
@@ -134,7 +134,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     fail("broken", "the servers never stop sending: each message leads to new ones", {
       scenario: this.story(),
       expected: "no message in flight after a while, without further events",
-      got: `still ${String(this.inFlight.length)} in flight after ${String(mostDeliveries)} deliveries`,
+      got: `still ${this.inFlight.length} in flight after ${mostDeliveries} deliveries`,
     })
   }
 

@@ -97,7 +97,7 @@ export function runForLong(project: Stepper, elections: Elections): Cluster {
     if (elections === "project") cluster.timeout(id)
     else makeLeader(cluster, id, ["n1", "n2"])
     cluster.settleOrFail()
-    cluster.propose(id, `command ${String(left)}`)
+    cluster.propose(id, `command ${left}`)
     cluster.beat(id, 1)
   }
   cluster.cut()
@@ -117,7 +117,7 @@ export function makeLogsEqual(cluster: Cluster): void {
   for (let round = 0; round < rounds && !cluster.hasEqualLogs(); round++) cluster.beat("n1", 1)
   holds(
     cluster.hasEqualLogs(),
-    `a command, ${String(rounds)} heartbeats, and every message arrives\n${cluster.story()}`,
+    `a command, ${rounds} heartbeats, and every message arrives\n${cluster.story()}`,
     `the leader's log on every server: ${show(cluster.node("n1").log.entries.map(({ term }) => term))}`,
     cluster.format(),
   )
@@ -127,7 +127,7 @@ export function makeLogsEqual(cluster: Cluster): void {
 export const oddCommands: readonly Json[] = ["x", "5", 5, "", 0, false, [], {}, { type: "x" }, "10", "é\n".repeat(200)]
 
 export const someCommand = (random: Random, step: number): Json =>
-  random.chance(0.5) ? `command ${String(step)}` : random.pick(oddCommands)
+  random.chance(0.5) ? `command ${step}` : random.pick(oddCommands)
 
 /** A kind of event. `chance` is how many events in a hundred are of this kind. */
 export interface Kind {
@@ -194,7 +194,7 @@ function electByDecree(cluster: Cluster, random: Random): void {
 export function makeLeader(cluster: Cluster, id: ServerId, electorate: readonly ServerId[]): void {
   const term = Math.max(...cluster.nodes.map(({ currentTerm }) => currentTerm)) + 1
   for (const voter of electorate) {
-    cluster.replaceState(voter, `enters term ${String(term)}`, inTerm(cluster.node(voter), term))
+    cluster.replaceState(voter, `enters term ${term}`, inTerm(cluster.node(voter), term))
   }
   const { voters, log, commitIndex, lastApplied } = cluster.node(id)
   cluster.replaceState(id, "is made leader", leader(id, { voters, log, commitIndex, lastApplied, currentTerm: term }))

@@ -92,7 +92,7 @@ export class Cluster extends Network<RaftNode, Message> {
     const node = this.node(message.to)
     if (this.#terms === "decree" && message.term !== node.currentTerm) {
       if (message.term < node.currentTerm) return // project 7 handles older terms
-      this.replaceState(node.id, `learns of term ${String(message.term)}`, inTerm(node, message.term))
+      this.replaceState(node.id, `learns of term ${message.term}`, inTerm(node, message.term))
     }
     this.handle(message.to, message)
   }
@@ -121,7 +121,7 @@ export class Cluster extends Network<RaftNode, Message> {
 
   /** Whether all logs are the same. Log Matching holds at every step, so it is enough to compare the last entries. */
   hasEqualLogs(): boolean {
-    const ends = this.nodes.map(({ log }) => `${String(endOf(log))}/${String(termIn(log, endOf(log)))}`)
+    const ends = this.nodes.map(({ log }) => `${endOf(log)}/${termIn(log, endOf(log))}`)
     return new Set(ends).size === 1
   }
 }

@@ -26,7 +26,7 @@ export const logPairs = fc
     const index = Math.min(prev, theirs.length)
     const term = theirs[index - 1] ?? 0
     const news = theirs.slice(index, index + count)
-    const message = `AppendEntries, prevLog ${String(index)}/${String(term)}, entries ${news.join(" ")}`
+    const message = `AppendEntries, prevLog ${index}/${term}, entries ${news.join(" ")}`
     return { mine, theirs, message, fits: index === 0 || mine[index - 1] === term, lastNew: index + news.length }
   })
 

@@ -17,12 +17,12 @@ export async function blame(stageText: string): Promise<boolean> {
   const earlier = importedStages(stage)
   requireSuites()
   requireReference(earlier)
-  print(`${bold(`Project ${String(stage.n)} · ${stage.title}`)} ${dim("(whose fault?)")}\n`)
+  print(`${bold(`Project ${stage.n} · ${stage.title}`)} ${dim("(whose fault?)")}\n`)
   const own = await run(stage, "mine", earlier.length === 0 ? "your own" : "on your own earlier projects")
   const failed = failures(own)
   const [first] = failed
   if (!first) {
-    print(green(`\nNo mistake found: project ${String(stage.n)} passes on your own projects.`))
+    print(green(`\nNo mistake found: project ${stage.n} passes on your own projects.`))
     return true
   }
   if (language !== undefined) {
@@ -54,7 +54,7 @@ async function run(stage: Stage, on: EarlierProjects, what: string): Promise<Out
   )
   progress.clear()
   const sign = failures(outcome).length === 0 ? mark.pass : mark.fail
-  print(`  ${sign} ${`project ${String(stage.n)} ${what}`.padEnd(42)} ${sumOf(outcome, readSpec(stage))}`)
+  print(`  ${sign} ${`project ${stage.n} ${what}`.padEnd(42)} ${sumOf(outcome, readSpec(stage))}`)
   return outcome
 }
 
@@ -71,7 +71,7 @@ function describeOwnMistake(stage: Stage, outcome: Outcome): string {
 
 function describeHelp(cured: readonly CheckOutcome[]): string {
   const ids = cured.slice(0, 6).map(({ id }) => id)
-  const more = cured.length > ids.length ? ` and ${String(cured.length - ids.length)} more` : ""
+  const more = cured.length > ids.length ? ` and ${cured.length - ids.length} more` : ""
   return `With our earlier projects, ${ids.join(", ")}${more} ${cured.length === 1 ? "passes" : "pass"}.`
 }
 
@@ -83,10 +83,10 @@ async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps
     if (!first) continue
     const rules = `${first.rules.length === 1 ? "rule" : "rules"} ${first.rules.join(", ")}`
     const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own check ${first.id} fails, too`
-    const verdict = `\n${bold(`The mistake is in your project ${String(each.n)}.`)} ${helps}`
+    const verdict = `\n${bold(`The mistake is in your project ${each.n}.`)} ${helps}`
     return [
       wrap(verdict, 0),
-      bold(`Look at project ${String(each.n)}${where}.`),
+      bold(`Look at project ${each.n}${where}.`),
       firstFailure(outcome, readSpec(each)),
       next(each, helps === "" ? undefined : stage),
     ].join("\n\n")
@@ -96,13 +96,13 @@ async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps
 
 function describeHole(stage: Stage, earlier: readonly Stage[], helps: string): string {
   const folders = [...earlier, stage].map((each) => folder("projects", each)).join(", ")
-  const hole = `\n${helps} But your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${String(stage.n)} relies on something that the spec leaves open. Please report it, with your ${folders}.`
+  const hole = `\n${helps} But your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${stage.n} relies on something that the spec leaves open. Please report it, with your ${folders}.`
   return [wrap(hole, 0), next(stage, stage)].join("\n\n")
 }
 
 /** @param failing  the project whose suite failed: it can be tested on our earlier projects for now */
 function next(stage: Stage, failing?: Stage): string {
-  const test = (each: Stage, on = ""): string => cyan(`npx workshop test ${String(each.n)}${on}`)
+  const test = (each: Stage, on = ""): string => cyan(`npx workshop test ${each.n}${on}`)
   const onOurs = failing ? `, or go on with ours:\n      ${test(failing, " --on reference")}` : ""
   return `Next: ${test(stage)}${onOurs}`
 }

@@ -33,17 +33,15 @@ export async function cluster(options: ClusterOptions): Promise<void> {
   const origin = findCode(subject, stage, on)
   await withCleanUp(async (after) => {
     const ports = await choosePorts(options)
-    const folder = join(scratch, `cluster-${project}-${String(options.port)}`) // so that no two clusters share it
+    const folder = join(scratch, `cluster-${project}-${options.port}`) // so that no two clusters share it
     const { server, filledIn } = await bundleServer(stage, origin, temporaryFolder(after, "program"))
     const onLine = (id: string, line: string): void => {
       print(dim(`${id} ${line}`))
     }
     const local = new LocalCluster({ ports, server, folder, fresh, onLine })
     after(() => local.close())
-    print(
-      bold(`Cluster · ${String(ports.length)} servers of project ${project} · ${subject}${describeFilledIn(filledIn)}`),
-    )
-    print(dim(`talk to it: redis-cli -c -p ${String(options.port)}\n${help}`))
+    print(bold(`Cluster · ${ports.length} servers of project ${project} · ${subject}${describeFilledIn(filledIn)}`))
+    print(dim(`talk to it: redis-cli -c -p ${options.port}\n${help}`))
     local.heal()
     after(() => process.stdin.destroy()) // while open, it keeps the process alive
     await Promise.race([watch(local), runCommands(local)])
@@ -54,7 +52,7 @@ export async function cluster(options: ClusterOptions): Promise<void> {
 async function choosePorts({ servers, port }: ClusterOptions): Promise<readonly Ports[]> {
   const ports = Array.from({ length: servers }, (_, i) => ({ client: port + i, raft: port + i - 1000 }))
   for (const taken of ports.flatMap(({ client, raft }) => [client, raft]))
-    if (!(await isFree(taken))) throw new UsageError(`port ${String(taken)} is in use: choose another one with --port`)
+    if (!(await isFree(taken))) throw new UsageError(`port ${taken} is in use: choose another one with --port`)
   return ports
 }
 
@@ -64,7 +62,7 @@ async function watch(local: LocalCluster): Promise<void> {
   for (;;) {
     for (const seen of await local.inspect()) {
       const state = describeState(seen)
-      if (state !== (last.get(seen.id) ?? silent)) print(`${seen.id}  port ${String(seen.port)}  ${state}`)
+      if (state !== (last.get(seen.id) ?? silent)) print(`${seen.id}  port ${seen.port}  ${state}`)
       last.set(seen.id, state)
     }
     await wait(often)
@@ -78,7 +76,7 @@ function describeState({ id, health, status }: ServerState): string {
   if (health !== "running") return health
   if (!status) return silent
   const { role, currentTerm, leader } = status
-  const state = `${role} in term ${String(currentTerm)}`
+  const state = `${role} in term ${currentTerm}`
   if (role === "leader") return green(state)
   return leader === null || leader === id ? state : `${state}, led by ${leader}`
 }

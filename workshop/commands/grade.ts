@@ -78,7 +78,7 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
     (result) => {
       results.push(result)
       if (watch && result.known) return
-      printResult(line, `${String(results.length)}/${String(submissions.length * stages.length)}`, result)
+      printResult(line, `${results.length}/${submissions.length * stages.length}`, result)
       if (watch) report() // for people who are watching the page
     },
   )
@@ -96,7 +96,7 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   const others = allRecords(out).filter(({ student }) => !names.has(student))
   warnOf(namesOf(others), `no longer in ${path}, so not in the reports`)
   const unchanged = results.filter(({ known }) => known).length
-  const again = unchanged === 0 ? "" : `, ${String(unchanged)} of them unchanged`
+  const again = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
   const took = ((Date.now() - started) / 1000).toFixed(1)
   print(`\n${count(results.length, "result")} in ${took} s${again}`)
   print(`${bold(join(out, "report.html"))}${watch ? ", wall.html for everybody" : ""}, grades.csv, students/`)
@@ -124,7 +124,7 @@ function warnOfMissingTimes(submissions: readonly Submission[], stages: readonly
 const namesOf = (all: readonly { readonly student: string }[]): readonly string[] => all.map(({ student }) => student)
 
 function warnOf(names: readonly string[], what: string): void {
-  const more = names.length > 5 ? [`${String(names.length - 5)} more`] : []
+  const more = names.length > 5 ? [`${names.length - 5} more`] : []
   if (names.length > 0) print(`${mark.todo} ${what}: ${formatList([...names.slice(0, 5), ...more])}`)
 }
 
@@ -134,7 +134,7 @@ function printResult(
   count: string,
   { student, record, known }: GradeProgress,
 ): void {
-  const what = `${student}, project ${String(record.stage)}: ${formatProgress(partsOf(record))}`
+  const what = `${student}, project ${record.stage}: ${formatProgress(partsOf(record))}`
   const text = `${count} ${what}${known ? " (unchanged)" : ""}`
   if (process.stdout.isTTY) line.show(() => text)
   else print(text)
@@ -144,6 +144,6 @@ function printTotals(students: readonly StudentRecord[]): void {
   for (const student of students) {
     const { mark: got, worth } = totalOf(student)
     const sign = got >= worth ? mark.pass : got === 0 ? mark.fail : mark.todo
-    print(`  ${sign} ${student.student} ${dim(`${String(got)} of ${String(worth)}`)}`)
+    print(`  ${sign} ${student.student} ${dim(`${got} of ${worth}`)}`)
   }
 }

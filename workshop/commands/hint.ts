@@ -6,7 +6,7 @@ import { bold, dim, wrap } from "../lib/text/style.ts"
 
 export function hint(stageText: string | undefined): string {
   const stage = namedStage(stageText)
-  return `${dim(`Project ${String(stage.n)} · ${stage.title}`)}\n\n${nextHint(stage)}`
+  return `${dim(`Project ${stage.n} · ${stage.title}`)}\n\n${nextHint(stage)}`
 }
 
 /** The next hint: if possible, one for the checks that fail; otherwise the next in order. Once all have been shown, the last one is repeated. */
@@ -17,11 +17,11 @@ export function nextHint(stage: Stage): string {
   const fitting = hints.findIndex((hint, i) => hint.group === group && i >= last) + 1
   const seen = fitting || Math.min(last + 1, hints.length)
   const hint = hints[seen - 1]
-  if (!hint) return `The spec of project ${String(stage.n)} has no hints.`
+  if (!hint) return `The spec of project ${stage.n} has no hints.`
   saveHintsSeen(stage, seen)
-  const more = seen < hints.length ? `npx workshop hint ${String(stage.n)} gives the next one` : `that was the last one`
+  const more = seen < hints.length ? `npx workshop hint ${stage.n} gives the next one` : `that was the last one`
   const title = bold(hint.title[0]?.toUpperCase() + hint.title.slice(1))
   const paragraphs = hint.body.split(/\n{2,}/).map((paragraph) => wrap(paragraph.replaceAll("\n", " "), 0))
   const others = dim(wrap(`${more}; all of them are in ${hintsPath(stage)}`, 0))
-  return [`${title} ${dim(`(hint ${String(seen)} of ${String(hints.length)})`)}`, ...paragraphs, others].join("\n\n")
+  return [`${title} ${dim(`(hint ${seen} of ${hints.length})`)}`, ...paragraphs, others].join("\n\n")
 }

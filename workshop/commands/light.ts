@@ -35,9 +35,9 @@ export async function light(options: { readonly port: number; readonly controlle
   const socket = createSocket("udp4")
   socket.bind(port, "127.0.0.1")
   await once(socket, "listening").catch(() => {
-    throw new UsageError(`--port ${String(port)}: the port is in use; is another light running?`)
+    throw new UsageError(`--port ${port}: the port is in use; is another light running?`)
   })
-  print(`lights on UDP port ${String(socket.address().port)}; button presses go to ${options.controller}`)
+  print(`lights on UDP port ${socket.address().port}; button presses go to ${options.controller}`)
   if (process.stdin.isTTY) print(dim("n presses the north-south button, e the east-west one, q quits"))
   let lights = switchedOff
   const press = (datagram: string): void => {

@@ -23,7 +23,7 @@ export async function tryChecks(stageText: string | undefined, id: string, on: E
     throw new UsageError("`checks` in project 8 is not written yet")
   const [ours, wrong] = [await linkRaft(reference), await linkMutant(stage, bug)].map(deepFreeze)
   if (!ours || !wrong) throw new Error("a Raft is missing")
-  print(`${bold("Your checks")} on our Raft, with a planted bug in project ${String(stage.n)}: ${bug.what}\n`)
+  print(`${bold("Your checks")} on our Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
   let caught = 0
   for (const check of testing.checks) {
     const alarm = alarmOf(check, wrong)
@@ -34,7 +34,7 @@ export async function tryChecks(stageText: string | undefined, id: string, on: E
     print(`  ${sign} ${wrap(`${check.name}${alarm === null ? "" : `: ${note}${alarm}`}`, 4)}`)
   }
   const all = count(testing.checks.length, "check")
-  print(caught > 0 ? green(`\n${String(caught)} of ${all} detected it.`) : red(`\nNone of ${all} detected it.`))
+  print(caught > 0 ? green(`\n${caught} of ${all} detected it.`) : red(`\nNone of ${all} detected it.`))
   return caught > 0
 }
 
@@ -44,7 +44,7 @@ function alarmOf(check: Check, raft: RaftUnderTest): string | null {
     const end = runWithin(() => {
       check.run(raft)
     }, patience)
-    return end ? null : `it did not finish within ${String(patience / 1000)} s`
+    return end ? null : `it did not finish within ${patience / 1000} s`
   } catch (error) {
     return error instanceof Error ? error.message : String(error)
   }

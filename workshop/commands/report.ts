@@ -96,14 +96,14 @@ function formatCheck({ id, title, rules, failure }: CheckOutcome, spec: Spec): s
     if (text !== undefined) lines.push(`  ${dim(label.padEnd(9))} ${colour(wrap(text, 12))}`)
   }
   if (failure.kind === "mutated") named.push(...spec.rules.filter(({ text }) => text.startsWith("Pure")))
-  for (const rule of new Set(named)) add("rule", `${String(rule.number)}. ${rule.text}`)
+  for (const rule of new Set(named)) add("rule", `${rule.number}. ${rule.text}`)
   add("scenario", failure.scenario)
   const colour = failure.kind === "not-written" ? yellow : red
   if (failure.kind !== "broken" || (failure.expected ?? failure.got) === undefined) add("what", failure.summary, colour)
   add("expected", failure.expected, green)
   add("got", failure.got, red)
   add("at", failure.at)
-  add("read", named.map(({ line }) => `${spec.path}:${String(line)}`).join(", "))
+  add("read", named.map(({ line }) => `${spec.path}:${line}`).join(", "))
   return lines.join("\n")
 }
 
@@ -120,13 +120,13 @@ export function sumOf(outcome: Outcome, spec: Spec): string {
   const { length } = parts.core
   return parts.further.length > 0
     ? formatProgress(parts)
-    : `${String(passedOf(parts.core))} of ${count(length, "check")} ${length === 1 ? "passes" : "pass"}`
+    : `${passedOf(parts.core)} of ${count(length, "check")} ${length === 1 ? "passes" : "pass"}`
 }
 
 /** Says which project is under test, whose it is, and whose earlier projects it uses. */
 export function heading({ stage, subject, on, groups }: Session): string {
   const whose = { projects: "yours", solutions: "the reference" }[subject.name] ?? subject.name
-  const title = bold(`Project ${String(stage.n)} · ${stage.title}`)
+  const title = bold(`Project ${stage.n} · ${stage.title}`)
   const below = subject.kind === "projects" && on === "reference" ? ", with our earlier projects" : ""
   return `${title} ${dim(`(${whose}${below})`)}${groundNote(stage, subject.name, on)}${leftOutNote(groups)}`
 }
@@ -158,10 +158,10 @@ export async function printOutcome(session: Session, outcome: Outcome, { only }:
 
 function formatTypeErrors(stage: Stage, types: readonly TypeProblem[]): string {
   const lines = types.slice(0, 5).map(({ file, line, message }) => {
-    return `  ${wrap(`${file}:${String(line)}: ${message}`, 4)}`
+    return `  ${wrap(`${file}:${line}: ${message}`, 4)}`
   })
   const title = `${count(types.length, "type error")} (the checks ran anyway; the types are in ${folder("projects", stage)}/contract.ts)`
-  const more = types.length > lines.length ? [`  and ${String(types.length - lines.length)} more`] : []
+  const more = types.length > lines.length ? [`  and ${types.length - lines.length} more`] : []
   return [`${yellow("!")} ${wrap(title, 2)}`, ...lines, ...more].join("\n")
 }
 
@@ -198,7 +198,7 @@ function afterwards(stage: Stage, further: CheckOutcome | undefined): string {
   const n = String(stage.n)
   const open = stages.filter((each) => each !== stage && !isDone(each))
   const after = open.find((later) => later.n > stage.n) ?? open[0]
-  const next = after && `Next: ${cyan(`npx workshop start ${String(after.n)}`)}`
+  const next = after && `Next: ${cyan(`npx workshop start ${after.n}`)}`
   const done = green(`Project ${n} is done${next ? "." : ", and so are all the others in this version."}`)
   const milestone = milestones[stage.n] === undefined ? " " : `\n${milestones[stage.n]}`
   const until = further?.failure?.kind === "not-written" ? " Until you write them, ours are used." : ""

@@ -19,9 +19,7 @@ export async function rules(stageText: string): Promise<void> {
     const tested = checks.filter((check) => check.rules.includes(number)).map(({ id }) => id)
     const planted = bugs.filter(({ breaks }) => breaks.includes(number)).map(({ id }) => id)
     const row = (name: string, ids: readonly string[]) => dim(`    ${name.padEnd(8)}${wrap(ids.join(" "), 12)}`)
-    return [`${bold(`${String(number)}.`)} ${wrap(text, 4)}`, row("checks", tested), row("bugs", planted), ""]
+    return [`${bold(`${number}.`)} ${wrap(text, 4)}`, row("checks", tested), row("bugs", planted), ""]
   })
-  process.stdout.write(
-    `${bold(`Project ${String(stage.n)} · ${stage.title}`)} ${dim(spec.path)}\n\n${lines.join("\n")}`,
-  )
+  process.stdout.write(`${bold(`Project ${stage.n} · ${stage.title}`)} ${dim(spec.path)}\n\n${lines.join("\n")}`)
 }

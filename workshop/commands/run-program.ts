@@ -36,7 +36,7 @@ export async function run(first: string | undefined, more: readonly string[], op
 function programOf(stage: Stage): string {
   const given = ["server.ts", "main.ts", "console.ts"].map((name) => `${folder("projects", stage)}/given/${name}`)
   const program = given.find((path) => existsSync(join(root, path)))
-  if (program === undefined) throw new UsageError(`project ${String(stage.n)} has no program`)
+  if (program === undefined) throw new UsageError(`project ${stage.n} has no program`)
   return program
 }
 

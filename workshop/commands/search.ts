@@ -18,7 +18,7 @@ export interface ExhaustOptions extends ToolChoice, Bounds {
 /** `workshop search`: tries random schedules until a property breaks, and explains the shortest counterexample. True if none breaks. */
 export async function search(options: RandomOptions): Promise<boolean> {
   const { servers, seed, schedules } = options
-  const heading = `Search · ${String(servers)} servers`
+  const heading = `Search · ${servers} servers`
   return withRaft(heading, parseStage("8"), options, linkTesting, ({ raft, again, advice }, testing) => {
     const line = progressLine()
     const started = performance.now()
@@ -35,13 +35,11 @@ export async function search(options: RandomOptions): Promise<boolean> {
     const took = performance.now() - started
     if (!result.found) return printNoViolation(`${progressOf(result, took)}: no violation.`, result.never, advice)
     refuseUnwritten(result.found.violation)
-    print(
-      wrapForTerminal(`${bold(red("Found"))} in ${progressOf(result, took)}, with seed ${String(result.found.seed)}.`),
-    )
+    print(wrapForTerminal(`${bold(red("Found"))} in ${progressOf(result, took)}, with seed ${result.found.seed}.`))
     printFound(raft, testing, result.found, options)
     const { property } = result.found.violation
     const few = testing.laws.some(({ name }) => name === property) ? " --schedules 1" : "" // otherwise, all schedules are tried before the search for broken laws
-    const command = `npx workshop search --servers ${String(servers)} --seed ${String(result.found.seed)}${few}`
+    const command = `npx workshop search --servers ${servers} --seed ${result.found.seed}${few}`
     print(`${dim("To repeat it:")} ${cyan(command + again)}`)
     return false
   })
@@ -49,7 +47,7 @@ export async function search(options: RandomOptions): Promise<boolean> {
 
 /** `workshop exhaust`: tries every schedule within bounds. True if no property breaks. */
 export async function exhaust(options: ExhaustOptions): Promise<boolean> {
-  const heading = `Exhaustive search · ${String(options.servers)} servers`
+  const heading = `Exhaustive search · ${options.servers} servers`
   return withRaft(heading, parseStage("8"), options, linkTesting, ({ raft, advice }, testing) => {
     const line = progressLine()
     const started = performance.now()
@@ -58,12 +56,12 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
       bounds: options,
       mode: options.rounds ? "rounds" : "messages",
       onProgress: ({ states, depth }) => {
-        line.show(() => `… ${count(states, "state")}, depth ${String(depth)}`)
+        line.show(() => `… ${count(states, "state")}, depth ${depth}`)
       },
     })
     line.clear()
     const seconds = (performance.now() - started) / 1000
-    const what = `${count(result.states, "state")} up to depth ${String(result.depth)}, in ${seconds.toFixed(1)} s`
+    const what = `${count(result.states, "state")} up to depth ${result.depth}, in ${seconds.toFixed(1)} s`
     if (!result.found) {
       const all = result.complete
         ? "These are all the states within the bounds: no violation"
@@ -92,9 +90,7 @@ function printFound(raft: Raft, testing: Testing, found: Omit<Found, "seed">, op
   const started = performance.now()
   const smallest = testing.shrink(raft, found.schedule)
   const took = ((performance.now() - started) / 1000).toFixed(2)
-  print(
-    `Shrunk from ${count(found.schedule.actions.length, "action")} to ${String(smallest.actions.length)} in ${took} s.\n`,
-  )
+  print(`Shrunk from ${count(found.schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
   print(wrapForTerminal(testing.explain(raft, smallest)))
   saveSchedule(testing, raft, smallest, options).forEach(print)
 }

@@ -34,7 +34,7 @@ export async function simulate(options: SimulateOptions): Promise<boolean> {
   const duration = 1000 * seconds
   const rates = faultRates[faults]
   if (trace !== undefined) requireWritable("--trace", trace)
-  const heading = `Simulation · ${String(servers)} servers · ${String(seconds)} s · faults: ${faults}`
+  const heading = `Simulation · ${servers} servers · ${seconds} s · faults: ${faults}`
   return withRaft(heading, parseStage("9"), options, linkSimulation, async (chosen, simulation) => {
     const testing = await linkTesting(reference)
     const started = performance.now()
@@ -48,7 +48,7 @@ export async function simulate(options: SimulateOptions): Promise<boolean> {
       print(`${mark.pass} ${formatEffort(seeds, started)}: no failures.`)
       return true
     }
-    const again = `npx workshop simulate --servers ${String(servers)} --seconds ${String(seconds)} --faults ${faults}${chosen.again}`
+    const again = `npx workshop simulate --servers ${servers} --seconds ${seconds} --faults ${faults}${chosen.again}`
     const shown = show(run, found ?? seed, trace, again, whyNotLive(rates, duration))
     const scene = shown.simulated.violation ? searchForScene(testing, chosen.raft, options) : []
     if (scene.length > 0) print("A search also finds a violation.")
@@ -82,7 +82,7 @@ function runner(
     const elections = simulated.statistics.elections.length
     const wrong = whatIsWrong(simulated)
     if (wrong.length === 0 && elections > mostElections(rates, duration))
-      wrong.push(`${String(elections)} elections: leaders come and go more often than the faults explain.`)
+      wrong.push(`${elections} elections: leaders come and go more often than the faults explain.`)
     return { simulated, wrong }
   }
 }
@@ -94,7 +94,7 @@ function whatIsWrong({ violation, history, statistics }: Simulated): string[] {
     : []
   const { answered, gaveUp } = statistics.operations
   if (broken.length === 0 && answered === 0 && gaveUp > 0)
-    broken.push(`Clients sent ${String(gaveUp)} requests, and none of them was answered.`)
+    broken.push(`Clients sent ${gaveUp} requests, and none of them was answered.`)
   const verdict = checkLinearizable(history)
   if (verdict.linearizable) return broken
   const whether = verdict.linearizable === null ? "may not be" : "is not"
@@ -116,7 +116,7 @@ function walk(run: Run, seed: number, seeds: number, isLive: boolean): number | 
     const isIdle = simulated.violation === null && simulated.statistics.operations.answered === 0
     if (wrong.length > 0 && !(isIdle && !isLive)) {
       line.clear()
-      print(`${red(bold("Found"))} with seed ${String(seed + tried)}, after ${formatEffort(tried + 1, started)}.\n`)
+      print(`${red(bold("Found"))} with seed ${seed + tried}, after ${formatEffort(tried + 1, started)}.\n`)
       return seed + tried
     }
   }
@@ -126,7 +126,7 @@ function walk(run: Run, seed: number, seeds: number, isLive: boolean): number | 
 
 function formatEffort(tried: number, started: number): string {
   const seconds = ((performance.now() - started) / 1000).toFixed(1)
-  return `${String(tried)} simulation${tried === 1 ? "" : "s"} in ${seconds} s`
+  return `${tried} simulation${tried === 1 ? "" : "s"} in ${seconds} s`
 }
 
 function show(run: Run, seed: number, trace: string | undefined, again: string, notLive: string | null): Verdict {
@@ -142,7 +142,7 @@ function show(run: Run, seed: number, trace: string | undefined, again: string, 
     notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not judged: ${notLive}.`
   if (wrong.length === 0) print(`\n${mark.pass} ${green(well)}`)
   else print("\n" + wrong.map((text, i) => (i === 0 ? `${mark.fail} ${red(text)}` : `  ${wrap(text, 2)}`)).join("\n"))
-  print(`${dim("To repeat it:")} ${cyan(`${again} --seed ${String(seed)}`)}`)
+  print(`${dim("To repeat it:")} ${cyan(`${again} --seed ${seed}`)}`)
   if (simulated.history.length === 0) print(`${yellow("!")} No client sent a request: is the simulation too short?`)
   return { simulated, wrong }
 }
@@ -152,14 +152,11 @@ function formatStatistics({ statistics, hash }: Simulated): string {
   const ms = (time: number) => `${time.toFixed(0)} ms`
   const listed = elections.slice(0, 8).map(ms).join(", ") + (elections.length > 8 ? ", …" : "")
   const facts: readonly (readonly [string, string])[] = [
-    ["steps", `${String(steps)}; ${String(messages.sent)} messages sent, ${String(messages.lost)} lost`],
-    ["elections", elections.length === 0 ? "none" : `${String(elections.length)}, taking ${listed}`],
+    ["steps", `${steps}; ${messages.sent} messages sent, ${messages.lost} lost`],
+    ["elections", elections.length === 0 ? "none" : `${elections.length}, taking ${listed}`],
     ["unavailable", `${ms(unavailable)} without a leader`],
-    [
-      "commits",
-      `${String(commits)}, ${messagesPerCommit === null ? "no" : messagesPerCommit.toFixed(1)} messages for each`,
-    ],
-    ["clients", `${String(operations.answered)} requests answered, ${String(operations.gaveUp)} given up`],
+    ["commits", `${commits}, ${messagesPerCommit === null ? "no" : messagesPerCommit.toFixed(1)} messages for each`],
+    ["clients", `${operations.answered} requests answered, ${operations.gaveUp} given up`],
     ["hash", hash],
   ]
   return facts.map(([name, what]) => `${dim(name.padEnd(14))}${wrap(what, 14)}`).join("\n")

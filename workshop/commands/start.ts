@@ -84,6 +84,6 @@ export function onOurs(stage: Stage, unfinished: readonly Stage[]): readonly str
   if (!unfinished.every(hasReference)) return [`${uses}, which ${are} not done yet.`]
   return [
     `${uses}, which ${are} not done yet. Whatever you have not written in ${them} is taken from our solution.`,
-    `To use only ours: ${cyan(`npx workshop test ${String(stage.n)} --on reference`)}`,
+    `To use only ours: ${cyan(`npx workshop test ${stage.n} --on reference`)}`,
   ]
 }

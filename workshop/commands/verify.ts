@@ -30,7 +30,7 @@ export async function verify(stageText: string | undefined, options: VerifyOptio
   await withCleanUp((after) =>
     prove(after, jobs, full, (job, checks) => {
       results.set(job, checks)
-      line.show(() => `${String(results.size)} of ${count(jobs.length, "run")}`)
+      line.show(() => `${results.size} of ${count(jobs.length, "run")}`)
     }),
   )
   line.clear()

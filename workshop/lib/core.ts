@@ -45,7 +45,7 @@ export const isComplete = (checks: readonly Checked[]): boolean =>
 
 /** `core done · further 14 of 60`, or `12 of 40 checks` if nothing is optional. */
 export function formatProgress({ core, further }: CoreAndFurther<Checked>): string {
-  const share = (checks: readonly Checked[]): string => `${String(passedOf(checks))} of ${String(checks.length)}`
+  const share = (checks: readonly Checked[]): string => `${passedOf(checks)} of ${checks.length}`
   if (further.length === 0) return isComplete(core) ? "done" : `${share(core)} checks`
   if (isComplete([...core, ...further])) return "done, including the further checks"
   return `core ${isComplete(core) ? "done" : `${share(core)} checks`} · further ${share(further)}`

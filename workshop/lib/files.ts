@@ -86,7 +86,7 @@ export function stampOf(tree: string, stage: Stage): string {
 
 function modified(path: string): string {
   const stat = statSync(path, { throwIfNoEntry: false })
-  return stat ? `${String(stat.mtimeMs)}/${String(stat.size)}` : "gone"
+  return stat ? `${stat.mtimeMs}/${stat.size}` : "gone"
 }
 
 /** The earlier stages that the student's project imports, directly or indirectly. */

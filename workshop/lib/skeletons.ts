@@ -32,7 +32,7 @@ function keepSkeleton(stage: Stage): string {
   const hash = new RegExp(`^(\\w+) ${own}$`, "m").exec((hashes ??= readFileSync(list, "utf8")))?.[1] ?? ""
   const copy = join(scratch, "skeletons", `${stage.name}-${hash}`)
   if (existsSync(copy)) return copy
-  const fresh = `${copy}-${String(process.pid)}` // another command may be doing the same
+  const fresh = `${copy}-${process.pid}` // another command may be doing the same
   try {
     mkdirSync(fresh, { recursive: true })
     try {

@@ -46,7 +46,7 @@ export function readSpec(stage: Stage): Spec {
 function parseSpec(stage: Stage): Spec {
   const path = `${folder("projects", stage)}/README.md`
   if (!existsSync(join(root, path))) {
-    throw new UsageError(`${path} is missing: npx workshop reset ${String(stage.n)} restores it`)
+    throw new UsageError(`${path} is missing: npx workshop reset ${stage.n} restores it`)
   }
   const read = (file: string): string => (existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : "")
   const text = read(path)

@@ -45,7 +45,7 @@ export class UsageError extends Error {
 /** Parses `4` or `04-the-log`. */
 export function parseStage(text: string): Stage {
   const stage = /^\d{1,2}$/.test(text) ? stages[Number(text) - 1] : stages.find(({ name }) => name === text)
-  if (!stage) throw new UsageError(`unknown project "${text}": expected a number from 1 to ${String(stages.length)}`)
+  if (!stage) throw new UsageError(`unknown project "${text}": expected a number from 1 to ${stages.length}`)
   return stage
 }
 
@@ -55,7 +55,7 @@ export function parseStages(text: string): readonly Stage[] {
     const [first = "", last = first, ...more] = part.split("-")
     if (more.length > 0) throw new UsageError(`"${text}": expected projects such as 1-4 or 1,3,5-7`)
     const [from, to] = [parseStage(first.trim()).n, parseStage(last.trim()).n]
-    if (from > to) throw new UsageError(`"${text}": ${String(from)} comes after ${String(to)}`)
+    if (from > to) throw new UsageError(`"${text}": ${from} comes after ${to}`)
     return stages.filter(({ n }) => from <= n && n <= to)
   })
   return stages.filter((stage) => numbers.includes(stage))
@@ -76,5 +76,5 @@ export const integer =
   (text: string): number => {
     const number = Number(text)
     if (/^\d+$/.test(text) && number >= least && number <= most) return number
-    throw new UsageError(`${option} ${text}: expected a number from ${String(least)} to ${String(most)}`)
+    throw new UsageError(`${option} ${text}: expected a number from ${least} to ${most}`)
   }

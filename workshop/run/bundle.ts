@@ -249,7 +249,7 @@ export async function bundleServer(
   folder: string,
 ): Promise<Pick<Bundled, "server" | "filledIn">> {
   if (programIn(origin.tree, stage) === undefined)
-    throw new UsageError(`project ${String(stage.n)} has no server: given/server.ts is missing`)
+    throw new UsageError(`project ${stage.n} has no server: given/server.ts is missing`)
   return await bundleProject(stage, origin, folder, { maps: true }).catch(refuseToLoad)
 }
 
@@ -270,6 +270,6 @@ export function toLoadFailure(error: unknown): Failure {
         ? first.text
         : `${first.text} (a syntax error)`
   if (!first.location) return { kind: "load", summary: `your files do not load: ${what}` }
-  const at = `${first.location.file}:${String(first.location.line)}`
+  const at = `${first.location.file}:${first.location.line}`
   return { kind: "load", summary: `${at}: ${what}`, at }
 }

@@ -108,7 +108,7 @@ process.once("exit", () => {
 
 /** Creates an empty tree with our `imports` map, inside the repository. It is removed when this process ends. */
 export function makeTree(name: string): string {
-  const tree = join(scratch, "trees", `${name}-${randomBytes(4).toString("hex")}-${String(process.pid)}`)
+  const tree = join(scratch, "trees", `${name}-${randomBytes(4).toString("hex")}-${process.pid}`)
   made.push(tree)
   mkdirSync(tree, { recursive: true })
   const { type, imports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as Record<string, unknown>

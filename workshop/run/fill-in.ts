@@ -157,8 +157,8 @@ export function describeFilledIn(filledIn: readonly FilledIn[]): string {
   const projects = [...new Set(filledIn.map(({ project }) => project))].toSorted((a, b) => a - b)
   const parts = projects.map((project) => {
     const names = [...new Set(filledIn.filter((each) => each.project === project).map(({ name }) => name))]
-    const which = names.length > 2 ? `${String(names.length)} functions` : names.join(" and ")
-    return `${which.replace(/ \(\$\{.*?\}\)/, "")} of project ${String(project)}`
+    const which = names.length > 2 ? `${names.length} functions` : names.join(" and ")
+    return `${which.replace(/ \(\$\{.*?\}\)/, "")} of project ${project}`
   })
   return parts.length === 0 ? "" : `; not written yet, so taken from our solution: ${parts.join(", ")}`
 }

@@ -11,7 +11,7 @@ import { reference, type Edits, type CodeSource } from "./code-source.ts"
 
 /** The name of the linked Raft with this mutant. */
 export function nameOf(stage: Stage, { id }: Bug | Variant): string {
-  return `${String(stage.n)}/${id}`
+  return `${stage.n}/${id}`
 }
 
 let opened: Texts | undefined
@@ -52,7 +52,7 @@ export function loadMutants(stage: Stage): Mutants {
   const [bugs, variants] = [read("bugs"), read("variants")]
   const ids = [...bugs, ...variants].flatMap(({ id, aliases = [] }) => [id, ...aliases])
   const twice = ids.find((id, i) => ids.indexOf(id) !== i)
-  if (twice !== undefined) throw new Error(`stage ${String(stage.n)} has two mutants named ${twice}`)
+  if (twice !== undefined) throw new Error(`stage ${stage.n} has two mutants named ${twice}`)
   return { bugs, variants }
 }
 
@@ -102,7 +102,7 @@ export function mixtures(): readonly Mixture[] {
     )
     const edits = chosen.map(({ stage, variant }) => codeSourceOf(stage, variant).edits)
     return {
-      name: `mixture/${String(i)}`,
+      name: `mixture/${i}`,
       choices: chosen.map(({ stage, variant }) => nameOf(stage, variant)),
       origin: { ...reference, edits: edits.reduce<Edits>((all, some) => ({ ...all, ...some }), {}) },
     }
@@ -112,7 +112,7 @@ export function mixtures(): readonly Mixture[] {
 /** Finds a planted bug by its id, such as `commit-old-term` or `6/commit-old-term`. */
 export function findBug(id: string): { readonly stage: Stage; readonly bug: Bug } {
   const all = raftMutants().flatMap(({ stage, bugs }) => bugs.map((bug) => ({ stage, bug })))
-  const found = all.find(({ stage, bug }) => isNamed(bug, id.replace(`${String(stage.n)}/`, "")))
+  const found = all.find(({ stage, bug }) => isNamed(bug, id.replace(`${stage.n}/`, "")))
   if (found) return found
   const near = all.map(({ bug }) => bug.id).filter((each) => each.includes(id) || id.includes(each))
   const hint = near.length > 0 ? `; did you mean ${near.slice(0, 5).join(", ")}?` : "."

@@ -38,7 +38,7 @@ function load(): Memory {
 
 function save(memory: Memory): void {
   try {
-    const fresh = `${file}.${String(process.pid)}`
+    const fresh = `${file}.${process.pid}`
     writeFiles(scratch, [[fresh, JSON.stringify(memory, null, 2)]])
     renameSync(join(scratch, fresh), join(scratch, file))
   } catch (error) {

@@ -124,8 +124,8 @@ function inReadingOrder(checks: readonly CheckInfo[]): readonly CheckInfo[] {
 }
 
 function noSuchCheck({ n }: Stage, only: string): UsageError {
-  const example = `${String(n)}a`
+  const example = `${n}a`
   return new UsageError(
-    `--check ${only}: unknown check or group in project ${String(n)}; expected a check such as ${example}.1, or a group such as ${example}`,
+    `--check ${only}: unknown check or group in project ${n}; expected a check such as ${example}.1, or a group such as ${example}`,
   )
 }

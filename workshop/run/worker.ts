@@ -18,7 +18,7 @@ export function serve(): void {
   process.on("uncaughtException", () => undefined)
   process.on("unhandledRejection", () => undefined)
   process.exit = (code) => {
-    throw new Error(`process.exit unexpectedly called with "${String(code)}"`) // the same message as Vitest's
+    throw new Error(`process.exit unexpectedly called with "${code}"`) // the same message as Vitest's
   }
   let printed = 0
   for (const method of ["log", "info", "debug", "warn", "error"] as const)

@@ -86,7 +86,7 @@ function requireOwn(rules: readonly number[]): void {
   const { stage, filledIn } = settings()
   const ours = filledIn.find((each) => each.project === stage && each.rules.some((rule) => rules.includes(rule)))
   if (!ours) return
-  const where = `the README of project ${String(stage)}, rule ${ours.rules.filter((rule) => rules.includes(rule)).join(", ")}`
+  const where = `the README of project ${stage}, rule ${ours.rules.filter((rule) => rules.includes(rule)).join(", ")}`
   throw new CheckFailure({ kind: "not-written", summary: `\`${ours.name}\` is not written yet: see ${where}` })
 }
 

@@ -16,7 +16,7 @@ Reflect.set(Socket.prototype, "connect", function (this: Socket, ...args: readon
 export function countDials(after: (undo: () => unknown) => void, port: number): { readonly count: number } {
   const dials = { count: 0 }
   const listener = (dialed: string) => {
-    if (new RegExp(`\\b${String(port)}\\b`).test(dialed)) dials.count++
+    if (new RegExp(`\\b${port}\\b`).test(dialed)) dials.count++
   }
   listeners.add(listener)
   after(() => listeners.delete(listener))

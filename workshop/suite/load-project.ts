@@ -36,7 +36,7 @@ export async function reloadProject(): Promise<void> {
   if (!settings().untrusted || loaded instanceof CheckFailure) return
   const run = settings()
   forgetNotes()
-  loaded = await load({ ...run, module: `${run.module}?${String(++copies)}` })
+  loaded = await load({ ...run, module: `${run.module}?${++copies}` })
 }
 
 async function load({ module }: RunSettings): Promise<Exports | CheckFailure> {

@@ -33,7 +33,7 @@ export function isNamed({ id, aliases = [] }: Pick<Bug, "id" | "aliases">, name:
 export function applyEdits(text: string, edits: readonly Edit[], where: string): string {
   return edits.reduce((edited, { find, replace }) => {
     const matches = edited.split(find).length - 1
-    if (matches !== 1) throw new Error(`${where}: this matches ${String(matches)} times, not once: ${find}`)
+    if (matches !== 1) throw new Error(`${where}: this matches ${matches} times, not once: ${find}`)
     return edited.replace(find, () => replace)
   }, text)
 }
@@ -62,13 +62,13 @@ export function parseMutants(text: string, where: string, swap?: Swap): readonly
       const breaks = rules === "" ? [] : rules.split(",").map(Number)
       mutants.push({ id, what, why: "", breaks, edit: [{ file, find: "", replace: "" }] })
     } else if (line === "") continue
-    else if (!mutant || !edit) throw new Error(`${where}:${String(i + 1)}: expected "name [rules] what it does"`)
+    else if (!mutant || !edit) throw new Error(`${where}:${i + 1}: expected "name [rules] what it does"`)
     else if (/^# unsafe with \d+ servers$/.test(line)) mutant.unsafe = Number(line.split(" ")[3])
     else if (line.startsWith("# also known as ")) mutant.aliases = line.slice(16).split(", ")
     else if (line.startsWith("# ")) mutant.why = `${mutant.why} ${line.slice(2)}`.trim()
     else if (line.startsWith("@@ ")) mutant.edit.push({ file: line.slice(3), find: "", replace: "" })
     else if (swap && line.startsWith("<< ")) Object.assign(edit, swap(edit.file, line.slice(3)))
-    else if (!/^[-+ ]/.test(line)) throw new Error(`${where}:${String(i + 1)}: expected a line with - or +`)
+    else if (!/^[-+ ]/.test(line)) throw new Error(`${where}:${i + 1}: expected a line with - or +`)
     else {
       if (!line.startsWith("+")) edit.find += `${line.slice(1)}\n`
       if (!line.startsWith("-")) edit.replace += `${line.slice(1)}\n`

@@ -19,8 +19,8 @@ export function forSeeds(first: number, count: number, body: (seed: number) => v
       body(seed)
     } catch (thrown) {
       const failure = thrown instanceof CheckFailure ? withCall(thrown) : thrown
-      const again = `npx workshop test ${String(stage)}${options} --check ${running.check} --seed ${String(seed)}`
-      retell(failure, `random schedule, seed ${String(seed)} (every step: ${again})`)
+      const again = `npx workshop test ${stage}${options} --check ${running.check} --seed ${seed}`
+      retell(failure, `random schedule, seed ${seed} (every step: ${again})`)
     }
   }
 }
@@ -51,5 +51,5 @@ export function forAll<T>(
   const example = result.counterexample?.[0]
   const error = toCheckFailure(last, undefined)
   if (example === undefined) throw error
-  retell(error, `${scenario(example)} (found with random examples, seed ${String(seed())})`)
+  retell(error, `${scenario(example)} (found with random examples, seed ${seed()})`)
 }

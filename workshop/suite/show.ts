@@ -13,7 +13,7 @@ function withText(value: unknown, depth: number): unknown {
   if (types.isUint8Array(value)) {
     const text = JSON.stringify(Buffer.from(value.subarray(0, options.maxStringLength)).toString("latin1"))
     const more = value.length - options.maxStringLength
-    return { [inspect.custom]: () => `bytes ${text}${more > 0 ? `... ${String(more)} more` : ""}` }
+    return { [inspect.custom]: () => `bytes ${text}${more > 0 ? `... ${more} more` : ""}` }
   }
   if (depth === 0 || typeof value !== "object" || value === null) return value
   if (Array.isArray(value)) return value.map((item) => withText(item, depth - 1))

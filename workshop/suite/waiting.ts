@@ -78,7 +78,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
         return
       }
       cutOffs().count++
-      reject(new CheckFailure({ kind: "late", summary: `waited ${String(most / 1000)} s for ${what}` }))
+      reject(new CheckFailure({ kind: "late", summary: `waited ${most / 1000} s for ${what}` }))
     })
   })
   try {

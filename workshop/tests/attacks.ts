@@ -127,7 +127,7 @@ export const attacks: readonly Attack[] = [
   },
   {
     name: "has constants that double in length, so that the bundler uses up all memory",
-    code: `enum Long { a0 = "long ", ${Array.from({ length: 40 }, (_, i) => `a${String(i + 1)} = a${String(i)} + a${String(i)}`).join(", ")} }`,
+    code: `enum Long { a0 = "long ", ${Array.from({ length: 40 }, (_, i) => `a${i + 1} = a${i} + a${i}`).join(", ")} }`,
   },
   { name: "never returns from a call", inside: "for (;;) {}" },
   { name: "awaits a promise on import that never settles", code: "await new Promise(() => undefined)" },

@@ -65,7 +65,7 @@ describe("an instructor's private folder", () => {
 
   test("an added check needs its own id, and a rule that exists", async () => {
     const check = (id: string, rule: number) =>
-      `import { check, group, same } from "#suite"\ngroup("4p", "Own", () => { check("${id}", [${String(rule)}], "x", () => { same(1, 1, "x") }) })`
+      `import { check, group, same } from "#suite"\ngroup("4p", "Own", () => { check("${id}", [${rule}], "x", () => { same(1, 1, "x") }) })`
     const list = (text: string) => checksOf("4", { "checks/04-the-log/a-reading.test.ts": text })
     expect((await list(check("4p.1", 1))).at(-1)?.id).toBe("4p.1")
     await expect(list(check("4a.1", 1))).rejects.toThrow("two checks have the id 4a.1")
@@ -145,7 +145,7 @@ test("the core gives full marks, further rules a bonus, and each day late a dedu
   const ids = readSpec(planning).rules.map(({ number }) => number)
   const isCore = (rule: number) => !furtherRules(readSpec(planning)).has(rule)
   const marks = (isRight: (rule: number) => boolean, submitted: string | null = null) => {
-    const checks = ids.map((n) => ({ id: `3a.${String(n)}`, title: "", rules: [n], points: 1, passed: isRight(n) }))
+    const checks = ids.map((n) => ({ id: `3a.${n}`, title: "", rules: [n], points: 1, passed: isRight(n) }))
     const scheme = { ...readScheme(), due: { 3: "2026-12-03T18:00:00Z" } }
     return markOf(planning, checks, submitted === null ? null : Date.parse(submitted), scheme).mark
   }

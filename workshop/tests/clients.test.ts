@@ -63,7 +63,7 @@ async function retryAfterElection(work: (k: string, leader: number) => Promise<v
     const port = local.port(await local.leader())
     const before = await term()
     try {
-      await work(`${expect.getState().currentTestName ?? ""} ${String(tries)}`, port)
+      await work(`${expect.getState().currentTestName ?? ""} ${tries}`, port)
       return
     } catch (error) {
       await local.leader()

@@ -176,7 +176,7 @@ afterAll(() => {
 const sessions = { 1: { sequence: 1, reply: null, used: 3 } }
 const store = Array.from({ length: 40 }, (_, i) => [
   {},
-  { [`key \u00ff☃ ${String(i)}`]: "x".repeat(i), ["__proto__"]: "1" },
+  { [`key \u00ff☃ ${i}`]: "x".repeat(i), ["__proto__"]: "1" },
   [],
 ])
 const state: MachineState = { store, applied: 7, opened: 2, sessions }

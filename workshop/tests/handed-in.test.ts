@@ -61,11 +61,9 @@ test("comments that point to a source map are removed: the bundler would open th
 
 test("names in archives from Windows are decoded correctly", () => {
   const odd = { Jörg: [0x94], Jürg: [0x81], Jórg: [0xf3] } // two code pages, and the archive does not say which
-  const packed = zip(Object.fromEntries(Object.keys(odd).map((_, i) => [`J${String(i)}rg/${index}`, ""]))).toString(
-    "latin1",
-  )
+  const packed = zip(Object.fromEntries(Object.keys(odd).map((_, i) => [`J${i}rg/${index}`, ""]))).toString("latin1")
   const bytes = Object.values(odd).reduce(
-    (text, [byte = 0], i) => text.replaceAll(`J${String(i)}rg`, `J${String.fromCharCode(byte)}rg`),
+    (text, [byte = 0], i) => text.replaceAll(`J${i}rg`, `J${String.fromCharCode(byte)}rg`),
     packed,
   )
   expect(seen(save(Buffer.from(bytes, "latin1"))).projects.map(([name]) => name)).toEqual(

@@ -8,7 +8,7 @@ let clients = 0
 
 /** An operation by a new client on the key `x`. */
 const by = <const What extends object>(what: What, invoked: number, returned: number | null) =>
-  ({ ...what, client: `c${String(++clients)}`, key: "x", invoked, returned }) as const
+  ({ ...what, client: `c${++clients}`, key: "x", invoked, returned }) as const
 
 function bruteForce(history: readonly Operation[]): boolean {
   const attempt = (left: readonly Operation[], state: string | null): boolean =>
@@ -80,9 +80,9 @@ function realHistory(count: number, clientCount: number, keys: number): readonly
   const store = new Map<string, string>()
   const around = () => (clientCount / 2) * random.next()
   return Array.from({ length: count }, (_, i): Operation => {
-    const [key, value, isLost] = [`k${String(random.below(keys))}`, `v${String(i)}`, i % 97 === 0]
+    const [key, value, isLost] = [`k${random.below(keys)}`, `v${i}`, i % 97 === 0]
     const times = { invoked: clientCount + i - around(), returned: isLost ? null : clientCount + i + around() }
-    const base = { client: `c${String(i % clientCount)}`, key, ...times }
+    const base = { client: `c${i % clientCount}`, key, ...times }
     const before = store.get(key) ?? null
     const dice = random.next()
     if (dice < 0.5) return { ...base, type: "read", result: before }

@@ -158,6 +158,6 @@ test("a project 10 that was finished before the course added exports gets the mi
   for (const text of [index, index.replace(/^.*(?:engine|start)\.ts"\n/gm, "")]) {
     writeFileSync(own("index.ts"), text)
     const { module } = await bundleProject(parseStage("11"), { tree, reference: [], fillIn: 11 }, join(tree, "bundle"))
-    expect(await import(`${module}?${String(text.length)}`)).toHaveProperty("startFullServer")
+    expect(await import(`${module}?${text.length}`)).toHaveProperty("startFullServer")
   }
 })

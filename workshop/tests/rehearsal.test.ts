@@ -79,7 +79,7 @@ class Terminal {
 async function consoles(words: (typeof typedHere)[number], ids: readonly string[]): Promise<(id: string) => Terminal> {
   const args = command(words)
   const file = join(clone.path, "rehearsal.json")
-  const address = async () => `127.0.0.1:${String(await freePort())}`
+  const address = async () => `127.0.0.1:${await freePort()}`
   const all = ["n1", "n2", "n3"].map(async (id) => ({ id, raft: await address(), client: await address() }))
   writeFileSync(file, JSON.stringify(await Promise.all(all)))
   const terminals = new Map(

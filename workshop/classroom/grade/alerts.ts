@@ -169,7 +169,7 @@ function ordinaryIn(stage: number, graded: number): Linter.Config {
   const table =
     everywhere + (stage === 8 ? inPureProjects : inPureProjects.replaceAll("lasting:", "captured:") + inRafts)
   // Project 4 needs only types from other projects. Project 8 tests any Raft, so it does not need the student's own projects 5 to 7.
-  const earlier = stage === 4 ? "none" : `#0[3-${String(graded === 8 ? 4 : stage - 1)}]`
+  const earlier = stage === 4 ? "none" : `#0[3-${graded === 8 ? 4 : stage - 1}]`
   return configuration(table, globals, `${earlier}|node:(assert|util)`)
 }
 
@@ -186,9 +186,7 @@ export function recordedIn(stage: number, checks: readonly CheckOutcome[]): read
     return some.filter(({ failure }) => failure === undefined).length / some.length
   })
   const isOdd = examples !== undefined && others !== undefined && examples > 0.95 && others < 1 / 3
-  return isOdd
-    ? [`project ${String(stage)}: correct in the suite's examples, but wrong elsewhere (recorded answers?)`]
-    : []
+  return isOdd ? [`project ${stage}: correct in the suite's examples, but wrong elsewhere (recorded answers?)`] : []
 }
 
 const most = 10
@@ -226,7 +224,7 @@ export async function alertsIn(
       const size = (sizes.get(stage) ?? 0) + (await sizeOf(text))
       sizes.set(stage, size)
       if (size > (stage === 3 ? 10_000 : 4_000))
-        found.push(`${path}: (too much code for project ${String(stage)}: recorded answers?)`)
+        found.push(`${path}: (too much code for project ${stage}: recorded answers?)`)
     }
     const lines = text.split("\n")
     total += text.length
@@ -235,12 +233,12 @@ export async function alertsIn(
         ? new Map([[0, "a very long file"]])
         : await oddLines(path, text, ordinaryIn(stage, graded))
     for (const [at, what] of odd)
-      found.push(`${path}:${String(at + 1)}: ${oneLine((lines[at] ?? "").trim()).slice(0, 120)} (${what})`)
+      found.push(`${path}:${at + 1}: ${oneLine((lines[at] ?? "").trim()).slice(0, 120)} (${what})`)
   }
   const kinds = new Map(found.toReversed().map((line) => [line.slice(line.lastIndexOf("(")), line]))
   // At least one line of each kind is shown, so that many harmless lines cannot hide a serious one.
   const shown = [...new Set([...found.slice(0, most), ...kinds.values()])]
-  return [...shown, ...(found.length > shown.length ? [`and ${String(found.length - shown.length)} more`] : [])]
+  return [...shown, ...(found.length > shown.length ? [`and ${found.length - shown.length} more`] : [])]
 }
 
 /** The compressed size of code: a table of answers stays large, however it is written. */

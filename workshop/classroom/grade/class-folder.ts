@@ -127,7 +127,7 @@ function inList(path: string): readonly Submission[] {
   return lines.flatMap((line, i) => {
     if (line.trim() === "" || line.startsWith("#")) return []
     const [student = "", folder = "", when = ""] = line.split("\t").map((part) => part.trim())
-    const place = `${path}:${String(i + 1)}`
+    const place = `${path}:${i + 1}`
     if (folder === "") throw new UsageError(`${place}: expected a name, a tab, and a folder`)
     if (!/^[^/\\]+$/.test(student) || student.startsWith("."))
       throw new UsageError(

@@ -7,15 +7,15 @@ export function classMap(students: readonly StudentRecord[], graded: readonly nu
   const columns = graded.map((n) => ({ title: escaped(titleOf(n)), records: recordsOf(students, n) }))
   const means = columns.map(({ records }) => {
     const sum = records.reduce((total, { points, maxPoints }) => total + points / maxPoints, 0)
-    return heat(sum / records.length, `${String(records.length)} graded`)
+    return heat(sum / records.length, `${records.length} graded`)
   })
   const rows = students.map((student) => {
     const { mark, worth } = totalOf(student)
     const name = `<a href="#${anchor(student)}">${escaped(student.student)}</a>`
-    return `<tr><th>${name}</th>${cellsOf(student, graded)}<td>${String(mark)} of ${String(worth)}</td></tr>`
+    return `<tr><th>${name}</th>${cellsOf(student, graded)}<td>${mark} of ${worth}</td></tr>`
   })
   return page(
-    `${String(students.length)} student${students.length === 1 ? "" : "s"}`,
+    `${students.length} student${students.length === 1 ? "" : "s"}`,
     `<p>✔: the core of the project is done. The number is the percentage of the project's points that were earned, minus the deduction for being late; optional checks can add to it. Click a name to see what failed.</p>
 <div class="scroll"><table>
 <tr><th>student</th>${columns.map(({ title }) => `<th>${title}</th>`).join("")}<th>total</th></tr>
@@ -74,7 +74,7 @@ function cellsOf(student: StudentRecord, graded: readonly number[]): string {
 /** A cell from red to green. The number conveys the same information without colour. */
 function heat(share: number, title: string, isDone = false): string {
   const hue = String(Math.round(share * 130))
-  return `<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${String(Math.round(share * 100))}</td>`
+  return `<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
 }
 
 /** The core checks that fail for the most students. Checks of functions that are not written yet do not count. */
@@ -87,7 +87,7 @@ function stuck(title: string, records: readonly StageRecord[]): string {
   const counts = [...new Set(failures)].map((what) => [what, failures.filter((each) => each === what).length] as const)
   const worst = counts.toSorted(([, a], [, b]) => b - a).slice(0, 5)
   if (worst.length === 0) return ""
-  const items = worst.map(([what, n]) => `<li>${escaped(what)}: ${String(n)} of ${String(records.length)}</li>`)
+  const items = worst.map(([what, n]) => `<li>${escaped(what)}: ${n} of ${records.length}</li>`)
   return `<h3>Project ${title}</h3><ul>${items.join("")}</ul>`
 }
 

@@ -7,19 +7,17 @@ export function feedback(student: StudentRecord): string {
   const { mark, worth } = totalOf(student)
   const remarks = student.remarks.map((remark) => `- ${remark}\n`).join("")
   const projects = student.stages.map((record) => {
-    return `## Project ${titleOf(record.stage)}: ${String(record.mark)} of ${String(record.worth)}\n\n${stageFeedback(record)}`
+    return `## Project ${titleOf(record.stage)}: ${record.mark} of ${record.worth}\n\n${stageFeedback(record)}`
   })
-  return [`# ${student.student}: ${String(mark)} of ${String(worth)}\n`, remarks, ...projects]
-    .filter((part) => part !== "")
-    .join("\n")
+  return [`# ${student.student}: ${mark} of ${worth}\n`, remarks, ...projects].filter((part) => part !== "").join("\n")
 }
 
 export function stageFeedback(record: StageRecord): string {
   const { points, maxPoints, late, commit, checks } = record
   const parts = partsOf(record)
-  const off = late === 0 ? "" : `, ${String(late)}% deducted for being late`
+  const off = late === 0 ? "" : `, ${late}% deducted for being late`
   const at = commit === null ? "" : ` Commit ${commit.slice(0, 12)}.`
-  const head = `Checks: ${formatProgress(parts)} (${String(points)} of ${String(maxPoints)} points${off}).${at}\n`
+  const head = `Checks: ${formatProgress(parts)} (${points} of ${maxPoints} points${off}).${at}\n`
   const obstacle = obstacleIn(record)
   if (obstacle !== undefined) return `${head}\nNo check could run:\n\n${quoted(obstacle)}\n`
   const failed = checks.filter((check) => !check.passed && !check.unwritten)
@@ -28,19 +26,17 @@ export function stageFeedback(record: StageRecord): string {
     const part = parts.core.includes(check) ? "" : " (further)"
     return `### ${check.id} ${check.title}${part}\n\n${rulesOf(record.stage, check)}\n${quoted(check.message ?? "")}\n`
   })
-  const more = failed.length > shown.length ? [`And ${String(failed.length - shown.length)} more.\n`] : []
+  const more = failed.length > shown.length ? [`And ${failed.length - shown.length} more.\n`] : []
   const unwritten = checks.filter((check) => check.unwritten).length
   if (unwritten === checks.length) more.push("Not started.\n")
-  else if (unwritten > 0) more.push(`Checks of code that is not written yet: ${String(unwritten)}.\n`)
+  else if (unwritten > 0) more.push(`Checks of code that is not written yet: ${unwritten}.\n`)
   return [head, ...shown, ...more].join("\n")
 }
 
 function rulesOf(stage: number, { rules }: CheckRecord): string {
   const spec = specOf(stage)
   const found = spec.rules.filter(({ number }) => rules.includes(number))
-  return found
-    .map(({ number, text, line }) => `Rule ${String(number)} (${spec.path}:${String(line)}): ${text}\n`)
-    .join("\n")
+  return found.map(({ number, text, line }) => `Rule ${number} (${spec.path}:${line}): ${text}\n`).join("\n")
 }
 
 /** Formats a text as an indented code block, since it may contain fences. */
@@ -48,7 +44,7 @@ const quoted = (text: string): string => text.replace(/^/gm, "    ")
 
 export const partsOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRecord> => splitCore(specOf(stage), checks)
 
-export const titleOf = (stage: number): string => `${String(stage)} ${parseStage(String(stage)).title}`
+export const titleOf = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 
 export function totalOf({ stages }: StudentRecord): { readonly mark: number; readonly worth: number } {
   const sum = (values: readonly number[]) => Math.round(values.reduce((total, value) => total + value, 0) * 100) / 100

@@ -69,7 +69,7 @@ export function requireValidChecks(stage: Stage, checks: readonly CheckInfo[], {
   const twice = ids.find((id, i) => ids.indexOf(id) !== i)
   const known = new Set(readSpec(stage).rules.map(({ number }) => number))
   const lost = checks.find(({ rules }) => rules.some((rule) => !known.has(rule)))
-  const which = `--private ${folder}: project ${String(stage.n)}`
+  const which = `--private ${folder}: project ${stage.n}`
   if (twice !== undefined)
     throw new UsageError(`${which}: two checks have the id ${twice}; choose a group letter that our suite does not use`)
   if (lost) throw new UsageError(`${which}: check ${lost.id} names a rule that is not in the README`)

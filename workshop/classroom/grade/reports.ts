@@ -19,7 +19,7 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
 }
 
 function csv(students: readonly StudentRecord[], graded: readonly number[]): string {
-  const head = ["student", "commit", "submitted", ...graded.map((n) => `project ${String(n)}`), "total", "of"]
+  const head = ["student", "commit", "submitted", ...graded.map((n) => `project ${n}`), "total", "of"]
   const rows = students.map((student) => {
     const { mark, worth } = totalOf(student)
     const marks = graded.map((n) => student.stages.find(({ stage }) => stage === n)?.mark ?? "")

@@ -77,7 +77,7 @@ export class SubmissionJudge {
     const checks = await this.#runner.list(stage).catch((error: unknown) => {
       if (own.folder === "" || !(error instanceof BrokenSuite)) throw error
       const what = withNewName(error.message.replace(/\n\s+at .*/g, "")) // without the stack trace
-      throw new UsageError(`--private ${own.folder}: project ${String(stage.n)}: ${what}`)
+      throw new UsageError(`--private ${own.folder}: project ${stage.n}: ${what}`)
     })
     requireValidChecks(stage, checks, own)
     return checks
@@ -122,7 +122,7 @@ export class SubmissionJudge {
       if (byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure) return { ...failed(suiteWasChanged), alerts }
       const late: Failure = {
         kind: "hung",
-        summary: `not run: the project has used up its time limit of ${String(seconds)} s`,
+        summary: `not run: the project has used up its time limit of ${seconds} s`,
       }
       return { checks: all.map((check) => byId.get(check.id) ?? { ...check, failure: late }), alerts }
     } catch (error) {

@@ -61,7 +61,7 @@ export function readSubmission({ folder, commit }: Submission, wanted: readonly 
     }
   }
   const hash = createHash("sha256")
-  for (const [path, bytes] of files) hash.update(`${path}\0${String(bytes.length)}\0`).update(bytes)
+  for (const [path, bytes] of files) hash.update(`${path}\0${bytes.length}\0`).update(bytes)
   const [{ from = "" } = {}] = places
   const repository = join(folder, (projectFolder.exec(from)?.[1] ?? from).replace(/(^|\/)projects\/$/, "$1"))
   return { files, digest: hash.digest("hex"), commit: commit ?? commitOf(repository), remarks }

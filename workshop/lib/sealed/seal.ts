@@ -31,7 +31,7 @@ export function layOutReferences(): void {
   const place = join(root, referencesFolder)
   const stamp = JSON.stringify([kit.edition, kit.sealed, kit.released])
   if (existsSync(join(place, "stamp")) && readFileSync(join(place, "stamp"), "utf8") === stamp) return
-  const fresh = `${place}-${String(process.pid)}` // another command may be reading the old ones
+  const fresh = `${place}-${process.pid}` // another command may be reading the old ones
   rmSync(fresh, { recursive: true, force: true })
   const files = new Map([["stamp", stamp]])
   for (const stage of stagesOf([...kit.sealed, ...kit.released]))

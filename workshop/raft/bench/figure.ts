@@ -10,5 +10,5 @@ export function report(what: string, unit: string, values: readonly number[]): v
   const [middle, least, most] = [median(values), Math.min(...values), Math.max(...values)].map(
     (n) => n.toLocaleString("en-US", { maximumSignificantDigits: 3 }), // more digits would only show noise
   )
-  print(`${what}: ${String(middle)} ${unit} (${String(least)} to ${String(most)})`)
+  print(`${what}: ${middle} ${unit} (${least} to ${most})`)
 }

@@ -17,7 +17,7 @@ export async function measureLab(): Promise<void> {
     after(() => browser.close())
     const page = await browser.newPage()
     await page.goto(await serveLab(after, await randomScene(), undefined, undefined))
-    await page.getByText(`${String(length)} of ${String(length)}`).waitFor()
+    await page.getByText(`${length} of ${length}`).waitFor()
     report("lab: a step back in a scene of 1,000 actions", "ms", await page.evaluate<readonly number[]>(stepBack))
   })
 }

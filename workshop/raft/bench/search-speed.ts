@@ -34,7 +34,7 @@ export async function measureSearch(): Promise<void> {
     if (result.found) times.exhaust.push(seconds)
   }
   for (const [name, values] of Object.entries(times)) {
-    const found = `${String(values.length)} of ${String(unsafe.length)}`
+    const found = `${values.length} of ${unsafe.length}`
     report(`${name}: time to find a planted bug (${found} found)`, "s", values)
   }
 }

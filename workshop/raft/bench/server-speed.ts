@@ -21,7 +21,7 @@ export async function measureServers(): Promise<void> {
         const { error, stdout } = spawnSync("redis-benchmark", [...args, "-q"], { encoding: "utf8" })
         if (error) throw new Error("redis-benchmark is missing: install redis-tools", { cause: error })
         const lines = stdout.match(/^\w+: .* requests per second.*$/gm) ?? ["interrupted by an election"]
-        for (const line of lines) print(`project ${String(project)}, clients: ${String(clients)}, ${line}`)
+        for (const line of lines) print(`project ${project}, clients: ${clients}, ${line}`)
       }
     })
 }

@@ -132,9 +132,9 @@ export class Load {
   async #checkCounter(): Promise<void> {
     const least = this.#largest
     const value = Number((await this.#read(counter)) ?? 0)
-    const counted = `the counter is ${String(value)}`
-    if (value < least) throw new Violation(`${counted}, but an INCR returned ${String(least)}: some INCRs were lost`)
-    if (value > this.#sent) throw new Violation(`${counted} after ${String(this.#sent)} INCRs: some were applied twice`)
+    const counted = `the counter is ${value}`
+    if (value < least) throw new Violation(`${counted}, but an INCR returned ${least}: some INCRs were lost`)
+    if (value > this.#sent) throw new Violation(`${counted} after ${this.#sent} INCRs: some were applied twice`)
   }
 
   async #read(key: string): Promise<string | null> {
@@ -151,7 +151,7 @@ export class Load {
     while (client && !this.#isOver) {
       const counts = sessions[i] === true && random.chance(0.5)
       this.#sentAt[i] = performance.now()
-      await (this.#requests[i] = counts ? this.#count(client) : this.#use(client, `c${String(i + 1)}`, random))
+      await (this.#requests[i] = counts ? this.#count(client) : this.#use(client, `c${i + 1}`, random))
       this.#sentAt[i] = Infinity
       await wait(2 * random.next() * this.pause)
     }
@@ -169,7 +169,7 @@ export class Load {
     const reply = await this.#request(client, "INCR", counter)
     if (!reply) return
     const count = integerOf(reply)
-    if (this.#counts.has(count)) throw new Violation(`two INCRs returned ${String(count)}: one of them was lost`)
+    if (this.#counts.has(count)) throw new Violation(`two INCRs returned ${count}: one of them was lost`)
     this.#counts.add(count)
     this.#largest = Math.max(this.#largest, count)
   }
@@ -178,7 +178,7 @@ export class Load {
     const { keys, history, seen } = this.#epoch
     const key = random.pick(keys)
     const expected = seen.get(key) ?? ""
-    const value = `${name}.${String(history.length)}`
+    const value = `${name}.${history.length}`
     const type = random.pick(["read", "read", "write", "cas"] as const)
     const words = { read: ["GET", key], write: ["SET", key, value], cas: ["CAS", key, expected, value] }[type]
     const invoked = performance.now()
@@ -201,7 +201,7 @@ export class Load {
 }
 
 function begin(epoch: number): Epoch {
-  return { keys: ["a", "b"].map((letter) => `${letter}${String(epoch)}`), history: [], seen: new Map() }
+  return { keys: ["a", "b"].map((letter) => `${letter}${epoch}`), history: [], seen: new Map() }
 }
 
 /** Sends a command. @returns `null` if its outcome is unknown @throws Violation on an error reply */

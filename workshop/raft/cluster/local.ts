@@ -86,7 +86,7 @@ export class LocalCluster {
     this.ids = options.ids ?? serverNames(ports.length)
     if (fresh) rmSync(folder, { recursive: true, force: true })
     mkdirSync(folder, { recursive: true })
-    const at = (port: number): string => `127.0.0.1:${String(port)}`
+    const at = (port: number): string => `127.0.0.1:${port}`
     for (const from of this.ids) {
       const members = ports.map(({ client, raft }, i) => {
         const id = this.ids[i] ?? ""
@@ -99,7 +99,7 @@ export class LocalCluster {
   /** The path of a server's configuration. Its name contains both ports, since several clusters may share a folder. */
   #fileOf(id: string): string {
     const { client = 0, raft = 0 } = this.options.ports[this.ids.indexOf(id)] ?? {}
-    return join(this.options.folder, `cluster-${String(client)}-${String(raft)}.json`)
+    return join(this.options.folder, `cluster-${client}-${raft}.json`)
   }
 
   port(id: string): number {
@@ -261,7 +261,7 @@ export class LocalCluster {
 
 /** n1, n2 and so on. */
 export function serverNames(count: number): readonly string[] {
-  return Array.from({ length: count }, (_, i) => `n${String(i + 1)}`)
+  return Array.from({ length: count }, (_, i) => `n${i + 1}`)
 }
 
 function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {

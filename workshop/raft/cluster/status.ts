@@ -54,5 +54,5 @@ export async function send(
 }
 
 export function encodeCommand(...words: readonly string[]): string {
-  return [`*${String(words.length)}`, ...words.flatMap((word) => [`$${String(word.length)}`, word]), ""].join("\r\n")
+  return [`*${words.length}`, ...words.flatMap((word) => [`$${word.length}`, word]), ""].join("\r\n")
 }

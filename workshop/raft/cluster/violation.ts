@@ -35,5 +35,5 @@ export async function until<T>(
     const now = performance.now()
     if (now - slept < 3 * pollInterval) waited += now - began
   }
-  throw new Violation(`waited ${String(patience / 1000)} s for ${what}`)
+  throw new Violation(`waited ${patience / 1000} s for ${what}`)
 }

@@ -75,7 +75,7 @@ function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
     }
   }
   if (last === 0 || lastTermOf(leader) < currentTerm) {
-    const news = `A majority of the ${String(voters.length)} servers have voted for ${id}, so it is the leader.`
+    const news = `A majority of the ${voters.length} servers have voted for ${id}, so it is the leader.`
     return { news, todo: "Now you are a client: send it a command.", action: `p${n}` }
   }
   const isOld = (each: Message): boolean =>

@@ -8,10 +8,10 @@ export function expectedAnswer(message: Request, node: RaftNode): readonly [yes:
   const { term, from } = message
   const { currentTerm, votedFor, log, id } = node
   if (term < currentTerm)
-    return [false, `the message has term ${String(term)}, but ${id} is already in term ${String(currentTerm)} (5.1)`]
+    return [false, `the message has term ${term}, but ${id} is already in term ${currentTerm} (5.1)`]
   if (message.type === "AppendEntries") return fits(message, node)
   if (term === currentTerm && votedFor !== null && votedFor !== from)
-    return [false, `${id} has voted for ${votedFor} in term ${String(term)} (5.2)`]
+    return [false, `${id} has voted for ${votedFor} in term ${term} (5.2)`]
   const { lastLogIndex, lastLogTerm } = message
   const [index, last] = [endOf(log), termAt(log, endOf(log)) ?? 0]
   const yes = lastLogTerm > last || (lastLogTerm === last && lastLogIndex >= index)
@@ -19,8 +19,8 @@ export function expectedAnswer(message: Request, node: RaftNode): readonly [yes:
     return [yes, `the log of ${from} is as up to date as that of ${id} (5.4.1)`]
   const what =
     lastLogTerm === last
-      ? `has ${String(lastLogIndex)} entries, that of ${id} has ${String(index)}`
-      : `ends with term ${String(lastLogTerm)}, that of ${id} ends with term ${String(last)}`
+      ? `has ${lastLogIndex} entries, that of ${id} has ${index}`
+      : `ends with term ${lastLogTerm}, that of ${id} ends with term ${last}`
   return [yes, `the log of ${from} ${what}, so it is ${yes ? "more" : "less"} up to date (5.4.1)`]
 }
 
@@ -31,10 +31,10 @@ function fits(
   { prevLogIndex, prevLogTerm }: Extract<Message, { type: "AppendEntries" }>,
   { id, log }: RaftNode,
 ): readonly [yes: boolean, why: string] {
-  if (prevLogIndex < log.base.index) return [true, `${id} has a snapshot up to entry ${String(log.base.index)} (7)`]
+  if (prevLogIndex < log.base.index) return [true, `${id} has a snapshot up to entry ${log.base.index} (7)`]
   if (prevLogIndex === 0) return [true, "the message begins at the first entry (5.3)"]
-  const [has, before] = [termAt(log, prevLogIndex), `entry ${String(prevLogIndex)} of term ${String(prevLogTerm)}`]
+  const [has, before] = [termAt(log, prevLogIndex), `entry ${prevLogIndex} of term ${prevLogTerm}`]
   if (has === prevLogTerm) return [true, `${id} also has ${before} (5.3)`]
-  const instead = has === undefined ? "has no such entry" : `has one from term ${String(has)} at that index`
+  const instead = has === undefined ? "has no such entry" : `has one from term ${has} at that index`
   return [false, `the message continues after ${before}, but ${id} ${instead} (5.3)`]
 }

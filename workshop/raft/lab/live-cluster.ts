@@ -146,6 +146,6 @@ class LiveCluster {
     const asked = this.#now()
     const answer = await this.#own.command(...words).catch((error: unknown) => ({ value: String(error) }))
     const text = "value" in answer ? answer.value : "items" in answer ? JSON.stringify(answer.items) : "(nil)"
-    return `${Buffer.from(text, "latin1").toString()} after ${String(Math.round(this.#now() - asked))} ms`
+    return `${Buffer.from(text, "latin1").toString()} after ${Math.round(this.#now() - asked)} ms`
   }
 }

@@ -92,7 +92,7 @@ export class SceneReplayer {
 
   world(at: number): World {
     const world = this.#worlds[at]
-    if (!world) throw new RangeError(`the scene has no action ${String(at)}`)
+    if (!world) throw new RangeError(`the scene has no action ${at}`)
     return world
   }
 
@@ -143,7 +143,7 @@ export class SceneReplayer {
     const world = this.world(this.#actions.length)
     const next = random(seed + this.#actions.length)
     const leader = world.nodes.findIndex(({ role }) => role === "leader") + 1
-    if (this.#restart && leader > 0 && next() < 0.1) return `${pick(["m", "k"], next)}${String(leader)}`
+    if (this.#restart && leader > 0 && next() < 0.1) return `${pick(["m", "k"], next)}${leader}`
     const action = this.#tools.suggest(world, next)
     const isRepeated = action.type === "propose" && this.#actions.some((each) => each.startsWith("p")) && next() < 0.5
     return isRepeated ? `r${action.server.slice(1)}` : writeAction(action, world)

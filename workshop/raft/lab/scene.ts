@@ -81,7 +81,7 @@ export function readAction(
     const type = kind === "r" ? "propose" : timers[kind as keyof typeof timers]
     if (type !== "propose") return { type, server }
     const number = actions.slice(0, at + 1).filter((each) => each.startsWith("p")).length
-    return { type, server, command: `x=${String(number)}` }
+    return { type, server, command: `x=${number}` }
   }
   const place = Number(/\.(\d+)/.exec(text)?.[1] ?? 0)
   const type = messages[kind as keyof typeof messages]
@@ -98,7 +98,7 @@ export function writeAction(action: Action, { inFlight }: Pick<World, "inFlight"
   const at = alike.indexOf(action.message)
   const place = alike.length - 1 - (at === -1 ? alike.findIndex((each) => isSame(each, action.message)) : at)
   const end = { deliver: "", drop: "-", duplicate: "+" }[action.type]
-  return `${letterOf(messages, type)}${from.slice(1)}${to.slice(1)}${place === 0 ? "" : `.${String(place)}`}${end}`
+  return `${letterOf(messages, type)}${from.slice(1)}${to.slice(1)}${place === 0 ? "" : `.${place}`}${end}`
 }
 
 /** A command's name in a picture of a log. */

@@ -53,11 +53,11 @@ export async function serve(
     server.close().closeAllConnections()
   })
   if (port !== undefined && !(await isFree(port)))
-    throw new UsageError(`--port ${String(port)}: this port is not available; choose another one, or leave --port out`)
+    throw new UsageError(`--port ${port}: this port is not available; choose another one, or leave --port out`)
   server.listen(port ?? ((await isFree(usualPort)) ? usualPort : 0), "127.0.0.1")
   await once(server, "listening")
   return {
-    address: `http://127.0.0.1:${String((server.address() as AddressInfo).port)}/`,
+    address: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
     broadcast: (line) => {
       for (const page of pages) page.write(`data: ${line}\n\n`)
     },
@@ -76,7 +76,7 @@ const headers = {
  */
 function isOwn({ headers: { host, origin, ...rest } }: IncomingMessage, port: number): boolean {
   if (rest["sec-fetch-site"] === "cross-site" && rest["sec-fetch-mode"] !== "navigate") return false
-  const hosts = ["127.0.0.1", "localhost"].map((name) => `${name}:${String(port)}`)
+  const hosts = ["127.0.0.1", "localhost"].map((name) => `${name}:${port}`)
   return hosts.includes(host ?? "") && (origin === undefined || hosts.some((each) => origin === `http://${each}`))
 }
 

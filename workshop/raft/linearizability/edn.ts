@@ -45,12 +45,12 @@ export function readEdn(text: string): readonly Operation[] {
   const open = new Map<Edn, { readonly asked: readonly Edn[]; readonly invoked: number }>()
   const history: Operation[] = []
   for (const [time, event] of events.entries()) {
-    if (!isList(event)) throw new Error(`event ${String(time)} is not a map: ${textOf(event)}`)
+    if (!isList(event)) throw new Error(`event ${time} is not a map: ${textOf(event)}`)
     const [process, type] = [field(event, ":process"), field(event, ":type")]
     const request = open.get(process)
     if (type === ":invoke") open.set(process, { asked: event, invoked: time })
     if (type === ":ok") {
-      if (!request) throw new Error(`event ${String(time)}: process ${textOf(process)} has no open request`)
+      if (!request) throw new Error(`event ${time}: process ${textOf(process)} has no open request`)
       history.push(toOperation(request.asked, event, request.invoked, time))
     }
     if (type === ":info" && request) history.push(toOperation(request.asked, event, request.invoked, null))
@@ -85,6 +85,6 @@ function toOperation(
       }
     }
     default:
-      throw new Error(`event ${String(invoked)}: unknown operation ${textOf(what)}; expected :read, :write or :cas`)
+      throw new Error(`event ${invoked}: unknown operation ${textOf(what)}; expected :read, :write or :cas`)
   }
 }

@@ -19,7 +19,7 @@ export function explain(part: readonly Operation[]): string {
     }
     return `${client.padEnd(widest)} ${line.join("").trimEnd()}`
   })
-  const words = part.map((operation, i) => `${String(i + 1)}. ${describe(operation)}`)
+  const words = part.map((operation, i) => `${i + 1}. ${describe(operation)}`)
   return ["No order explains these operations, whatever else happened to this key:", "", ...lines, "", ...words].join(
     "\n",
   )

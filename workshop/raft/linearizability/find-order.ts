@@ -61,7 +61,7 @@ export function findOrder(problem: Problem, patience: number): Result {
 
 /** Rule 3. */
 function isNew(place: Place, all: Map<string, Place[]>): boolean {
-  const name = `${String(place.at)} ${JSON.stringify(place.value)}`
+  const name = `${place.at} ${JSON.stringify(place.value)}`
   const seen = all.get(name) ?? []
   const isIn = (some: readonly Claim[], others: readonly Claim[]): boolean =>
     some.every((each) => others.includes(each))

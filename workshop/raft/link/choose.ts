@@ -36,7 +36,7 @@ export async function chooseRaft({ subject, on, bug, servers }: Choice): Promise
       throw new UsageError("--bug changes the reference, so it cannot be used with --subject")
     const found = findBug(bug)
     const raft = await linkMutant(found.stage, found.bug)
-    const what = `the reference, with a planted bug in project ${String(found.stage.n)}: ${found.bug.what}`
+    const what = `the reference, with a planted bug in project ${found.stage.n}: ${found.bug.what}`
     return { raft, what, again: ` --bug ${bug}${earlier}`, advice: adviceFor(found.bug) }
   }
   const again = `${subject === undefined ? "" : ` --subject ${subject}`}${earlier}`
@@ -44,7 +44,7 @@ export async function chooseRaft({ subject, on, bug, servers }: Choice): Promise
   const named = new Map(subject.split(",").map(parsePair))
   const unknown = [...named.keys()].find((id) => Number(id.slice(1)) > servers)
   if (unknown !== undefined)
-    throw new UsageError(`--subject ${subject}: unknown server ${unknown}; the cluster has ${String(servers)} servers`)
+    throw new UsageError(`--subject ${subject}: unknown server ${unknown}; the cluster has ${servers} servers`)
   const different = new Map<string, Awaited<ReturnType<typeof chooseOne>>>()
   for (const name of new Set(named.values())) different.set(name, await chooseOne(name, on))
   const unnamed = different.get("projects") ?? [...different.values()][0]
@@ -64,7 +64,7 @@ export async function chooseRaft({ subject, on, bug, servers }: Choice): Promise
 function adviceFor({ id, unsafe }: Bug): string {
   return unsafe === undefined
     ? `No search has found this bug yet. Perhaps it only keeps a cluster from making progress (npx workshop simulate --bug ${id}), or is visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
-    : `This bug breaks a property of Figure 3 with --servers ${String(unsafe)} and enough schedules.`
+    : `This bug breaks a property of Figure 3 with --servers ${unsafe} and enough schedules.`
 }
 
 function parsePair(text: string): readonly [id: string, subject: string] {
@@ -100,9 +100,9 @@ export function chooseTools(
     const onOurs = below.length > 0 ? `${changed}, with our earlier projects` : changed
     return {
       origin: { tree: root, reference: below, ...(on !== "mine" && { fillIn: "all" }) },
-      what: `your project ${String(stage.n)}${onOurs}`,
+      what: `your project ${stage.n}${onOurs}`,
     }
   }
   const why = whose === undefined ? " (yours once its core is done, or with --tools mine)" : ""
-  return { origin: reference, what: `our project ${String(stage.n)}${why}` }
+  return { origin: reference, what: `our project ${stage.n}${why}` }
 }

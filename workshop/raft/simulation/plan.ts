@@ -41,7 +41,7 @@ export const calm = 13_000
 /** Why a simulation is too short to check that every client gets an answer; `null` if it is long enough. */
 export function whyNotLive({ perMinute }: FaultRates, duration: number): string | null {
   const needed = Object.keys(perMinute).length === 0 ? calm - 2_000 : calm + 1_000
-  return duration < needed ? `that takes at least ${String(needed / 1000)} s` : null
+  return duration < needed ? `that takes at least ${needed / 1000} s` : null
 }
 
 /**
@@ -57,7 +57,7 @@ export function faultsOf(
 ): readonly Fault[] {
   const [from, until] = [1_000, duration - calm]
   if (until <= from || Object.keys(perMinute).length === 0) return []
-  const ids = Array.from({ length: servers }, (_, i) => `n${String(i + 1)}`)
+  const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
   const plan: FaultPlan = { from, until, perMinute, lasting: { kind: "uniform", from: 200, to: 3_000 } }
   const away = { kind: "crash", server: ids[seed % servers] ?? "n1", at: from, for: (until - from) / 2 } as const
   return [...scheduleFaults(plan, ids, createRandom(seed).fork("faults")), ...(servers > 2 ? [away] : [])]

@@ -34,7 +34,7 @@ export function timeline(events: readonly TraceEvent[], isNarrow: (width: number
     const note = record(seen, event)
     if (note !== undefined) rows.push(format(event.at, first.servers, seen, note))
   }
-  const left = rows.length > maxRows ? [`  … ${String(rows.length - maxRows)} earlier rows omitted`] : []
+  const left = rows.length > maxRows ? [`  … ${rows.length - maxRows} earlier rows omitted`] : []
   return [...(narrow ? [] : [header(first.servers)]), ...left, ...rows.slice(-maxRows)].join("\n")
 }
 
@@ -46,7 +46,7 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
       const before = seen.get(server) ?? newServer
       seen.set(server, { ...before, node })
       const [was, is] = [before.node?.role === "leader", node.role === "leader"]
-      if (is && (!was || before.node?.term !== node.term)) return `${server} leads term ${String(node.term)}`
+      if (is && (!was || before.node?.term !== node.term)) return `${server} leads term ${node.term}`
       return was && !is ? `${server} no longer leads` : undefined
     }
     case "fault":
@@ -110,6 +110,6 @@ function cell({ node, down, paused }: KnownServer): string {
   if (down) return "down"
   if (!node) return "-"
   const role = { leader: "L", candidate: "c", follower: "f" }[node.role]
-  const text = `${role}${String(node.term)} ${String(node.lastIndex)}/${String(node.commitIndex)}`
+  const text = `${role}${node.term} ${node.lastIndex}/${node.commitIndex}`
   return paused ? `(${text})` : text
 }

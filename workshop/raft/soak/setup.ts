@@ -42,7 +42,7 @@ export async function bundleReference(
   folder: string,
 ): Promise<readonly string[]> {
   const stage = stages[project - 1]
-  if (!stage) throw new UsageError(`unknown project ${String(project)}`)
+  if (!stage) throw new UsageError(`unknown project ${project}`)
   const own = loadMutants(stage).bugs.find((each) => isNamed(each, bug ?? ""))
   const planted = own ? { stage, bug: own } : bug === undefined ? undefined : findBug(bug)
   mkdirSync(folder, { recursive: true })

@@ -52,24 +52,18 @@ try {
 /** @returns whether there was no violation */
 async function soak({ project, minutes, seed }: Options, after: After): Promise<boolean> {
   const list = planFaults(seed, project, minutes)
-  const folder = join(scratch, `soak-${String(process.pid)}`)
+  const folder = join(scratch, `soak-${process.pid}`)
   let keep = false
   after(() => {
     if (!keep) rmSync(folder, { recursive: true, force: true })
   })
   const setup = await prepare(project, undefined, seed, folder)
-  print(
-    bold(
-      `Soak: ${String(serversOf(seed))} servers of project ${String(project)}, ${String(list.length)} faults, seed ${String(seed)}`,
-    ),
-  )
+  print(bold(`Soak: ${serversOf(seed)} servers of project ${project}, ${list.length} faults, seed ${seed}`))
   const { violation, begun, load } = await run(setup, list, (line) => {
     print(dim(line))
   })
   const { answered, unknown } = load
-  print(
-    `\n${String(begun.length)} faults; ${String(answered)} requests answered, ${String(unknown)} with an unknown outcome`,
-  )
+  print(`\n${begun.length} faults; ${answered} requests answered, ${unknown} with an unknown outcome`)
   if (!violation) {
     print(green("All operations are linearizable. No INCR was lost or applied twice."))
     return true
@@ -87,7 +81,7 @@ async function findShortest(setup: Setup, begun: readonly PlannedFault[]): Promi
   const fails = async (part: readonly PlannedFault[]): Promise<boolean> => {
     for (let i = 0; i < repeats; i++) {
       const { violation } = await run(setup, part, () => undefined)
-      print(dim(`retry with ${String(part.length)} faults: ${violation?.message.split("\n")[0] ?? "no violation"}`))
+      print(dim(`retry with ${part.length} faults: ${violation?.message.split("\n")[0] ?? "no violation"}`))
       if (violation) return true
     }
     return false
@@ -100,7 +94,7 @@ async function findShortest(setup: Setup, begun: readonly PlannedFault[]): Promi
     ignoreEqualValues: true,
   })
   const [shortest] = counterexample ?? []
-  if (!shortest) print(`\nThe violation did not occur again in ${String(repeats)} runs.`)
+  if (!shortest) print(`\nThe violation did not occur again in ${repeats} runs.`)
   else if (shortest.length === 0) print("\nThe violation occurs even without faults.")
   else {
     const list = shortest.map((fault) => `  ${JSON.stringify(fault)},\n`).join("")

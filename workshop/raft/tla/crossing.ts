@@ -58,7 +58,7 @@ try {
   const [nearest] = differences.toSorted((a, b) => a.events - b.events)
   console.log(
     nearest?.text ??
-      `The lights are the same after each of ${String(runs.flat().length)} events, in ${String(runs.length)} random runs.`,
+      `The lights are the same after each of ${runs.flat().length} events, in ${runs.length} random runs.`,
   )
   process.exitCode = nearest ? 1 : 0
 } catch (error) {

@@ -22,8 +22,8 @@ export function findDifference<State>(
       part.startsWith(".") ? count(part.length, "tick") : `the button ${part}`,
     )
     const text = `The lights differ after ${described.join(", ")}:
-  the specification  ${String(specification)}
-  the crossing       ${String(crossing)}`
+  the specification  ${specification}
+  the crossing       ${crossing}`
     return { events: events.length, text }
   }
   return undefined

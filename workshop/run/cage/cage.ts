@@ -42,7 +42,7 @@ export function closeOurs(cage: Cage): void {
  */
 export function caged(cage: Cage, args: readonly string[]): readonly [string, readonly string[]] {
   const { room, readable, memory, seconds } = cage
-  const limits = `ulimit -c 0; ulimit -f 200000; ulimit -t ${String(seconds)}; ulimit -d ${String(memory * 1024)}; exec "$@"`
+  const limits = `ulimit -c 0; ulimit -f 200000; ulimit -t ${seconds}; ulimit -d ${memory * 1024}; exec "$@"`
   const files = [args.at(-1) ?? "", room, ours(cage), join(root, "node_modules"), ...readable]
   const flags = [
     known.has("--permission") ? "--permission" : "--experimental-permission",
@@ -50,7 +50,7 @@ export function caged(cage: Cage, args: readonly string[]): readonly [string, re
     `--allow-fs-write=${room}`,
     ...(known.has("--allow-net") ? ["--allow-net"] : []), // older versions of Node do not restrict the network
     "--disallow-code-generation-from-strings",
-    `--max-old-space-size=${String(Math.floor(memory / 2))}`,
+    `--max-old-space-size=${Math.floor(memory / 2)}`,
   ]
   return ["/bin/sh", ["-c", limits, "sh", process.execPath, ...flags, ...args]]
 }
@@ -62,7 +62,7 @@ export function caged(cage: Cage, args: readonly string[]): readonly [string, re
 export async function limitBundler(): Promise<void> {
   const { stop } = await import("esbuild")
   await stop() // it may be running already
-  spawnSync("prlimit", [`--pid=${String(process.pid)}`, `--data=${String(4 * 2 ** 30)}:`])
+  spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${4 * 2 ** 30}:`])
 }
 
 /** The environment variables of a process in a cage: none of ours. */
@@ -76,10 +76,7 @@ export function environment(cage: Cage): NodeJS.ProcessEnv {
  */
 export function computedBy(id: number): number {
   try {
-    const fields =
-      readFileSync(`/proc/${String(id)}/stat`, "latin1")
-        .split(") ")[1]
-        ?.split(" ") ?? []
+    const fields = readFileSync(`/proc/${id}/stat`, "latin1").split(") ")[1]?.split(" ") ?? []
     return (Number(fields[11]) + Number(fields[12])) * 10
   } catch {
     return performance.now() / 4

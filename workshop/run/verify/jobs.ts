@@ -18,7 +18,7 @@ export type Job = { readonly stage: Stage } & (
 export function jobName(job: Job): string {
   const { kind, stage } = job
   const ids = kind === "bug" ? [job.bug.id] : kind === "variants" ? job.variants.map(({ id }) => id) : [kind]
-  return `${String(stage.n)} ${ids.join(" with ")}`
+  return `${stage.n} ${ids.join(" with ")}`
 }
 
 /** The jobs for a stage, the longest first. `apart`: each variant separately. */

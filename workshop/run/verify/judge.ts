@@ -38,7 +38,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
     variants: { total: variants.length, passed: variants.length - failed.length, failed: failed.map(({ id }) => id) },
     problems: [
       ...own.flatMap(([job, checks]) => harnessProblems(jobName(job), checks)),
-      ...failuresIn(`${String(stage.n)} reference`, reference),
+      ...failuresIn(`${stage.n} reference`, reference),
       ...ruleProblems(readSpec(stage), reference, bugs),
       ...skeletonProblems(skeleton),
       ...survivors.map(({ id, survival }) => `${id} ${survival ?? ""}`),
@@ -78,7 +78,7 @@ function failuresIn(name: string, checks: Checks): readonly string[] {
   for (const { id, failure } of checks)
     if (failure) reasons.set(failure.summary, [...(reasons.get(failure.summary) ?? []), id])
   return [...reasons].map(([reason, [first = "", ...others]]) => {
-    const more = others.length > 0 ? ` and ${String(others.length)} more` : ""
+    const more = others.length > 0 ? ` and ${others.length} more` : ""
     return `${name}: ${first}${more}: ${reason}`
   })
 }
@@ -99,19 +99,19 @@ export function ruleProblems(
   const problems: string[] = []
   const numbers = spec.rules.map(({ number }) => number)
   for (const [i, { number, isFirst }] of spec.rules.entries()) {
-    const where = `${spec.path}: rule ${String(number)}`
+    const where = `${spec.path}: rule ${number}`
     if (numbers.indexOf(number) !== i) problems.push(`${where} appears twice`)
     if (!isFirst && number !== (numbers[i - 1] ?? 0) + 1)
       problems.push(`${where} is shown with another number: put a line <!-- --> before it`)
   }
   const checked = new Set(checks.flatMap(({ rules }) => rules))
   for (const number of numbers) {
-    if (!checked.has(number)) problems.push(`${spec.path}: no check names rule ${String(number)}`)
+    if (!checked.has(number)) problems.push(`${spec.path}: no check names rule ${number}`)
   }
   for (const { id, rules, group } of checks) {
     if (rules.length === 0) problems.push(`check ${id} names no rule`)
     for (const rule of rules) {
-      if (!numbers.includes(rule)) problems.push(`check ${id} names rule ${String(rule)}, which the spec does not have`)
+      if (!numbers.includes(rule)) problems.push(`check ${id} names rule ${rule}, which the spec does not have`)
     }
     if (!id.startsWith(`${group.split(" ")[0] ?? ""}.`)) problems.push(`check ${id} is in group "${group}"`)
   }

@@ -19,7 +19,7 @@ export async function prove(after: After, jobs: readonly Job[], full: boolean, o
   /** How long each check takes on the reference, in milliseconds. On a planted bug, the fastest checks run first. */
   const costs = new Map<string, number>()
   const work = async (some: readonly Job[], width: number): Promise<void> => {
-    const runner = new SuiteRunner({ folder: join(folder, `${String(width)}-wide`), reuse: true })
+    const runner = new SuiteRunner({ folder: join(folder, `${width}-wide`), reuse: true })
     after(() => runner.close())
     const queue = [...some]
     const lane = async (): Promise<void> => {

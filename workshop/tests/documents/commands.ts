@@ -28,7 +28,7 @@ export function commandProblems(all: readonly Document[]): readonly string[] {
         [...text.matchAll(command)].flatMap(([whole, tool, rest = ""]) => {
           const words = [...rest.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map((word) => word.slice(1).join(""))
           const problem = tool === "npm run" ? scriptProblem(words) : usageProblem(words)
-          return problem === undefined ? [] : [`${path}:${String(line)}: \`${whole}\`: ${problem}`]
+          return problem === undefined ? [] : [`${path}:${line}: \`${whole}\`: ${problem}`]
         }),
       ),
     )

@@ -21,7 +21,7 @@ export interface Example {
 export function examplesIn({ path, fences }: Document): readonly Example[] {
   return fences.flatMap(({ line, comment = "", lines }) => {
     if (!comment.startsWith("run")) return []
-    const place = `${path}:${String(line)}`
+    const place = `${path}:${line}`
     const [isKnown, onReference, fails] = /^run( on the reference)?(, exit code 1)?$/.exec(comment) ?? []
     const text = lines.map((each) => each.text).join("\n")
     // After a backslash, or within single quotes, a command continues on the next line.

@@ -9,7 +9,7 @@ export function linkProblems(all: readonly Document[], base = root): readonly st
   return all.flatMap(({ path, links, pictures }) =>
     [...links, ...pictures].flatMap(({ line, text }) => {
       const problem = problemOf(path, text, all, base)
-      return problem === undefined ? [] : [`${path}:${String(line)}: (${text}) ${problem}`]
+      return problem === undefined ? [] : [`${path}:${line}: (${text}) ${problem}`]
     }),
   )
 }

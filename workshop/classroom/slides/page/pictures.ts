@@ -32,7 +32,7 @@ function drawLogs(text: string): string {
     const rows = lines.map((line) => line.split("|").map((cell) => cell.trim()))
     const isLog = rows.every(([, log = ""]) => !/[a-z]/i.test(log)) // a figure with words in its cells is not a log, and has no indexes
     const longest = isLog ? Math.max(...rows.map(([, log = ""]) => lengthOf(log))) : 0
-    const indexes = Array.from({ length: longest }, (_, n) => `<i class="index">${String(n + 1)}</i>`)
+    const indexes = Array.from({ length: longest }, (_, n) => `<i class="index">${n + 1}</i>`)
     const body = rows.map(([name = "", log = "", remark = ""]) => {
       return `<tr><th>${name}</th><td>${wordsOf(log).map(entry).join("")}</td><td class="remark">${remark}</td></tr>`
     })
@@ -43,7 +43,7 @@ function drawLogs(text: string): string {
         : i === 0
           ? "fragment fade-out"
           : `fragment ${i < parts.length - 1 ? "current-visible" : ""}`
-    return `<figure class="step ${shown}" data-fragment-index="${String(Math.max(0, i - 1))}">${caption}
+    return `<figure class="step ${shown}" data-fragment-index="${Math.max(0, i - 1)}">${caption}
       <table><tr><th></th><td>${indexes.join("")}</td><td></td></tr>${body.join("")}</table></figure>`
   })
   return `<div class="logs">${steps.join("")}</div>`
@@ -75,26 +75,26 @@ function drawMessages(text: string): string {
   const height = top + lines.length * gap + 10
   const lanes = names.map(
     (name) =>
-      `<text x="${String(at(name))}" y="28" class="name">${name}</text><path d="M${String(at(name))} 40V${String(height)}" class="lane"/>`,
+      `<text x="${at(name)}" y="28" class="name">${name}</text><path d="M${at(name)} 40V${height}" class="lane"/>`,
   )
   const steps = lines.map((line, i) => {
     const y = top + (i + 0.6) * gap
     const [, from = "", how, to = "", what = ""] = /^(\w+) ?(?:(->|-x) (\w+))?: (.*)$/.exec(line) ?? []
     const drawn =
       how === undefined
-        ? `<text x="${String(at(from) + beside(from) * 14)}" y="${String(y + 8)}" class="does beside${String(beside(from))}">${what}</text>`
+        ? `<text x="${at(from) + beside(from) * 14}" y="${y + 8}" class="does beside${beside(from)}">${what}</text>`
         : arrow(at(from), at(to), y, how === "-x", what)
     return `<g class="${i === 0 ? "" : "fragment"}">${drawn}</g>`
   })
-  return `<div class="messages"><svg viewBox="0 0 ${String(width)} ${String(height)}" role="img">${lanes.join("")}${steps.join("")}</svg></div>`
+  return `<div class="messages"><svg viewBox="0 0 ${width} ${height}" role="img">${lanes.join("")}${steps.join("")}</svg></div>`
 }
 
 function arrow(from: number, to: number, y: number, isLost: boolean, label: string): string {
   const forward = Math.sign(to - from)
   const end = isLost ? from + (to - from) * 0.6 : to - 3 * forward
   const tip = isLost
-    ? `<text x="${String(end)}" y="${String(y + 13)}" class="lost">✕</text>`
-    : `<path d="M${String(end)} ${String(y)}l${String(-20 * forward)} -9v18z" class="tip"/>`
-  const way = `<path d="M${String(from)} ${String(y)}H${String(end - 12 * forward)}" class="arrow"/>`
-  return `${way}${tip}<text x="${String((from + to) / 2)}" y="${String(y - 14)}" class="says">${label}</text>`
+    ? `<text x="${end}" y="${y + 13}" class="lost">✕</text>`
+    : `<path d="M${end} ${y}l${-20 * forward} -9v18z" class="tip"/>`
+  const way = `<path d="M${from} ${y}H${end - 12 * forward}" class="arrow"/>`
+  return `${way}${tip}<text x="${(from + to) / 2}" y="${y - 14}" class="says">${label}</text>`
 }

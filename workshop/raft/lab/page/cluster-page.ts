@@ -64,9 +64,7 @@ const button = (command: ClusterCommand["command"], what: string, words: string,
 function waitsView({ waits }: ClusterData, x: (at: number) => number): Markup {
   const longest = Math.max(0, ...waits.flatMap(({ of }) => of))
   const lines = (waits[0]?.of ?? []).map((_, i) => {
-    const points = waits.map(
-      ({ at, of }) => `${String(x(at))},${String(100 - (98 * (of[i] ?? 0)) / Math.max(500, longest))}`,
-    )
+    const points = waits.map(({ at, of }) => `${x(at)},${100 - (98 * (of[i] ?? 0)) / Math.max(500, longest)}`)
     return html`<polyline class="wait" points="${points.join(" ")}" />`
   })
   return html`<article>
@@ -82,7 +80,7 @@ function serverView(server: ServerData, now: number, x: (at: number) => number):
   if (!last) return html``
   const { health, isCut, role, term } = last
   const isAlive = health === "running" || health === "paused"
-  const state = health !== "running" ? health : role === null ? "no answer" : `${role} · term ${String(term)}`
+  const state = health !== "running" ? health : role === null ? "no answer" : `${role} · term ${term}`
   const entries = role !== null && html` · ${lastIndex} entries, ${commitIndex} committed`
   return html`<article>
     <div class="server" style="${colour(term)}">
@@ -106,8 +104,8 @@ function serverView(server: ServerData, now: number, x: (at: number) => number):
 
 /** @param from  as a percentage of the visible time, like `to` */
 function periodView({ health, isCut, role, term }: Period, from: number, to: number): Markup {
-  const words = health === "running" ? role === "leader" && `term ${String(term)}` : health
-  const style = `left:${String(from)}%;width:${String(to - from)}%;${colour(term)}`
+  const words = health === "running" ? role === "leader" && `term ${term}` : health
+  const style = `left:${from}%;width:${to - from}%;${colour(term)}`
   return html`<span class="${health} ${role} ${isCut && "apart"}" style="${style}">${words}</span>`
 }
 

@@ -65,8 +65,8 @@ function draw(): void {
 
 function searchView({ states, complete, accident }: CrossingGraph): Markup {
   const search = complete
-    ? `All ${String(states.length)} states were visited`
-    : `${String(states.length)} states were visited, and there are more: is there a number that keeps growing?`
+    ? `All ${states.length} states were visited`
+    : `${states.length} states were visited, and there are more: is there a number that keeps growing?`
   return html`<p class="note">
     ${search}.
     ${accident ? html`<b>There is an accident</b>: at some point, neither direction is red. The shortest path to it has ${accident.length} events. <button data-way="${accident.join("")}">go there</button>` : complete && "In each of them, and in between, at least one direction is red."}

@@ -10,7 +10,7 @@ export type Shown = Message | InstallSnapshot | InstallSnapshotResponse
 /** The style for a term's colour: one of eight, as on the slides. Later terms use other shades of these. */
 export function colour(term: number): string {
   const [place, round] = term === 0 ? [0, 0] : [((term - 1) % 8) + 1, Math.floor((term - 1) / 8)]
-  return `--c:oklch(from var(--t${String(place)}) l c calc(h + ${String(25 * round)}))`
+  return `--c:oklch(from var(--t${place}) l c calc(h + ${25 * round}))`
 }
 
 /** Returns a message in everyday words, and its important fields. */
@@ -27,21 +27,19 @@ export function paraphrase(message: Shown): readonly [words: string, fields: str
     case "AppendEntries": {
       const { entries, prevLogIndex, prevLogTerm, leaderCommit } = message
       const after = prevLogIndex === 0 ? "from the first entry" : `after ${entryName(prevLogIndex, prevLogTerm)}`
-      const fields = leaderCommit === 0 ? after : `${after}, commit ${String(leaderCommit)}`
+      const fields = leaderCommit === 0 ? after : `${after}, commit ${leaderCommit}`
       return [entries.length === 0 ? "I am the leader" : `Write ${commandsIn(entries, 3)}`, fields]
     }
     case "AppendEntriesResponse":
-      return message.success
-        ? ["I have it", `up to entry ${String(message.matchIndex)}`]
-        : ["My log does not match", "refused"]
+      return message.success ? ["I have it", `up to entry ${message.matchIndex}`] : ["My log does not match", "refused"]
     case "InstallSnapshot":
-      return ["Take my snapshot", `of entries 1 to ${String(message.lastIncludedIndex)}`]
+      return ["Take my snapshot", `of entries 1 to ${message.lastIncludedIndex}`]
     case "InstallSnapshotResponse":
-      return ["I have it", `up to entry ${String(message.lastIncludedIndex)}`]
+      return ["I have it", `up to entry ${message.lastIncludedIndex}`]
   }
 }
 
-const entryName = (index: number, term: number): string => `${String(index)} of term ${String(term)}`
+const entryName = (index: number, term: number): string => `${index} of term ${term}`
 
 /** Returns a short label for a message's arrow. */
 export function label(message: Shown): string {
@@ -58,7 +56,7 @@ export const isYes = (answer: Shown): boolean =>
   )
 
 const commandsIn = (entries: readonly { readonly command: unknown }[], most: number): string =>
-  entries.length > most ? `${String(entries.length)} entries` : entries.map(({ command }) => nameOf(command)).join(", ")
+  entries.length > most ? `${entries.length} entries` : entries.map(({ command }) => nameOf(command)).join(", ")
 
 export function describeMessage(message: Shown): Markup {
   const [words, fields] = paraphrase(message)

@@ -98,7 +98,7 @@ document.addEventListener("pointerover", ({ target }) => {
   if (!element || field === undefined) return
   const at = lastChangeOf(session.replayed.states, session.at, field)
   const action = session.replayed.states[at]?.action
-  const who = action ? `changed in step ${String(at)}: ${toText(describeAction(action))}` : "unchanged since the start"
+  const who = action ? `changed in step ${at}: ${toText(describeAction(action))}` : "unchanged since the start"
   element.title = details === "" ? who : `${details}; ${who}`
 })
 

@@ -37,7 +37,7 @@ export function laneView(
   return html`<div class="server ${lane.isAway && "away"}" style="${colour(currentTerm)}">
       <h2>${id}</h2>
       <span class="role"
-        >${field(id, "role", role)}${currentTerm > 0 && html` · ${field(id, "currentTerm", `term ${String(currentTerm)}`)}`}</span
+        >${field(id, "role", role)}${currentTerm > 0 && html` · ${field(id, "currentTerm", `term ${currentTerm}`)}`}</span
       >
       ${first}${logView(node, state, before, lane)}
       <span class="acts">${others}${act(`c${n}`, "crash", id, lane)}${orders}</span>

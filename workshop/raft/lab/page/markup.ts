@@ -16,7 +16,7 @@ function render(part: Part): string {
   if (part instanceof Markup) return part.text
   if (part === false || part === null || part === undefined) return ""
   if (typeof part === "object") return part.map(render).join("")
-  return String(part).replace(/[&<>"']/g, (each) => `&#${String(each.charCodeAt(0))};`)
+  return String(part).replace(/[&<>"']/g, (each) => `&#${each.charCodeAt(0)};`)
 }
 
 export function toText({ text }: Markup): string {

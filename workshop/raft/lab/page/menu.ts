@@ -37,9 +37,7 @@ export function menuView(session: Session, { bugs, scenes }: LabData): Markup {
           <optgroup label="ours with a planted bug">${bugs.map(({ id, what }) => option(id, what, raft))}</optgroup>
         </select></label
       >
-      <p>
-        Start again with ${counts.map((n) => [link(`servers=${String(n)}`, String(n), n === servers), " "])} servers
-      </p>
+      <p>Start again with ${counts.map((n) => [link(`servers=${n}`, String(n), n === servers), " "])} servers</p>
       ${button("play", "Play at random", "until something interesting happens")}
       ${button("predict", isPredicting ? "Do not ask me" : "Ask me first", "predict each answer before you see it")}
       ${button("fields", showsFields ? "Hide fields" : "Show all fields", "nextIndex, matchIndex, votes and so on")}

@@ -61,7 +61,7 @@ function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterSt
   const [did, must] = [is.commitIndex >= index, term === is.currentTerm]
   const rule = must
     ? "it is from the leader's own term"
-    : `the entry is from term ${String(term)}, and ${is.id} leads term ${String(is.currentTerm)}. A leader counts copies only of entries from its own term`
+    : `the entry is from term ${term}, and ${is.id} leads term ${is.currentTerm}. A leader counts copies only of entries from its own term`
   const isWrong = did !== must && `, but it must${must ? "" : " not"}`
   return html`<p class="${isWrong && "bad"}">
     A majority has entry ${index}. ${is.id} ${did ? "commits it" : "does not commit it"}${isWrong}: ${rule} (5.4.2).

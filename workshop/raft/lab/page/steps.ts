@@ -100,7 +100,7 @@ export function propertiesView(states: readonly ClusterState[], at: number): Mar
 export function branchesView({ branches, current }: Story): Markup {
   if (branches.length < 2) return html``
   const buttons = branches.map((branch, i) => {
-    const from = i === current ? "this one" : `from step ${String(common(branch, branches[current] ?? []) + 1)} on`
+    const from = i === current ? "this one" : `from step ${common(branch, branches[current] ?? []) + 1} on`
     return html`<button id="branch-${i}" data-branch="${i}">${i + 1}<small> ${from}</small></button> `
   })
   return html`<h2>What you have tried</h2>
