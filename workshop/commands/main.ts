@@ -189,13 +189,6 @@ program
   .action(call(async () => (await import("./light.ts")).light))
 
 program
-  .command("linearizable")
-  .description("check whether a history in Jepsen's format, of any system, is linearizable")
-  .argument("<file>", "a history in EDN, with the operations read, write and cas")
-  .option("--steps <n>", "the maximum number of search steps for one key", integer("--steps", 1, 1e12), 100000)
-  .action(call(async () => (await import("./linearizable.ts")).linearizable))
-
-program
   .command("cluster")
   .description("run the servers of project 10 or 11 as processes: watch, kill and restart them")
   .addOption(new Option("--project <n>", "which project's servers").choices(["10", "11"]).default("10"))

@@ -14,12 +14,6 @@ export function maintain(program: Command): void {
     .action(call(async () => (await import("./verify.ts")).verify))
 
   program
-    .command("rules")
-    .description("for maintainers: show a project's rules, each with its checks and planted bugs")
-    .argument("<N>", "the project's number, 1 to 11")
-    .action(call(async () => (await import("./rules.ts")).rules))
-
-  program
     .command("kit")
     .description("for instructors: create the repository that students work in, or add solutions to it")
     .argument("<out>", "a new folder; or, with --with-reference, an existing kit")

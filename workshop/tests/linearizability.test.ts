@@ -1,7 +1,6 @@
 import fc from "fast-check"
-import { describe, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import { Random } from "../lib/random.ts"
-import { readEdn } from "../raft/linearizability/edn.ts"
 import { checkLinearizable, type Operation } from "../raft/linearizability/index.ts"
 
 let clients = 0
@@ -122,44 +121,6 @@ test("a search that takes too long is inconclusive, and does not count as a pass
   const history = changes.map(([expected, value]) => by({ type: "cas", expected, value, done: true }, 0, 9))
   const verdict = checkLinearizable(history, 5_000)
   expect(verdict).toMatchObject({ linearizable: null, key: "x" })
-})
-
-describe("Jepsen's histories", () => {
-  const lines = (...events: readonly string[]) => readEdn(events.map((each) => `{${each}}`).join("\n"))
-
-  test("a register, with failed requests and unknown outcomes", () => {
-    const history = lines(
-      ":process 0, :type :invoke, :f :write, :value 1",
-      ":process 1, :type :invoke, :f :cas, :value [1 2]",
-      ":process 0, :type :ok, :f :write, :value 1",
-      ":process 1, :type :fail, :f :cas, :value [1 2]",
-      ":process 0, :type :invoke, :f :read, :value nil",
-      ":process 2, :type :invoke, :f :write, :value 3",
-      ":process 2, :type :info, :f :write, :value 3",
-      ":process 0, :type :ok, :f :read, :value 3",
-    )
-    expect(history).toEqual([
-      { client: "0", key: "register", invoked: 0, returned: 2, type: "write", value: "1" },
-      { client: "2", key: "register", invoked: 5, returned: null, type: "write", value: "3" },
-      { client: "0", key: "register", invoked: 4, returned: 7, type: "read", result: "3" },
-    ])
-    expect(checkLinearizable(history).linearizable).toBe(true)
-  })
-
-  test("several registers: keys precede the values", () => {
-    const [jepsen] = lines(
-      ":process 0, :type :invoke, :f :cas, :value [7 [1 2]]",
-      ":process 0, :type :ok, :f :cas, :value [7 [1 2]]",
-    )
-    expect(jepsen).toMatchObject({ key: "7", type: "cas", expected: "1", value: "2", done: true })
-    const [unanswered] = readEdn('[{:process 3, :type :invoke, :f :write, :value ["0" "x 1 y"]}]')
-    expect(unanswered).toMatchObject({ key: "0", type: "write", value: "x 1 y", returned: null })
-  })
-
-  test("errors name the process or the operation", () => {
-    expect(() => lines(":process 0, :type :ok, :f :read")).toThrow("process 0 has no open request")
-    expect(() => lines(":process 0, :type :invoke, :f :dance")).toThrow("unknown operation :dance")
-  })
 })
 
 test("the explanation describes and draws the operations", () => {

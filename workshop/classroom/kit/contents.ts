@@ -88,7 +88,7 @@ function withoutDeadLinks(path: string, text: string | Buffer, files: Files): st
 }
 
 const leftOut =
-  /^workshop\/(classroom|tests|run\/(verify|vitest-setup)|raft\/bench|commands\/(verify|rules|kit|grade|together|present)\.ts$)/
+  /^workshop\/(classroom|tests|run\/(verify|vitest-setup)|raft\/bench|commands\/(verify|kit|grade|together|present)\.ts$)/
 
 export function commandFiles(): Files {
   const paths = filesIn("workshop").filter((path) => !leftOut.test(path))

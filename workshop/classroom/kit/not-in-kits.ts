@@ -3,7 +3,7 @@ import { UsageError } from "../../lib/stages.ts"
 
 /** Replaces `workshop/commands/maintain.ts` in kits: refuses the commands that only instructors have. */
 export function maintain(program: Command): void {
-  for (const name of ["verify", "rules", "kit", "grade", "together", "present"]) {
+  for (const name of ["verify", "kit", "grade", "together", "present"]) {
     program
       .command(name, { hidden: true })
       .argument("[words...]")
