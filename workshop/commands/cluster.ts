@@ -10,7 +10,8 @@ import { LocalCluster, type Ports, type ServerState } from "../raft/cluster/loca
 import { findCode } from "../raft/link/find-code.ts"
 import { bundleServer } from "../run/bundle.ts"
 import { describeFilledIn } from "../run/fill-in.ts"
-import { temporaryFolder, type EarlierProjects } from "../run/code-source.ts"
+import { makeTree } from "../lib/trees.ts"
+import { type EarlierProjects } from "../run/code-source.ts"
 
 export interface ClusterOptions {
   readonly servers: number
@@ -34,7 +35,7 @@ export async function cluster(options: ClusterOptions): Promise<void> {
   await withCleanUp(async (after) => {
     const ports = await choosePorts(options)
     const folder = join(scratch, `cluster-${project}-${options.port}`) // so that no two clusters share it
-    const { server, filledIn } = await bundleServer(stage, origin, temporaryFolder(after, "program"))
+    const { server, filledIn } = await bundleServer(stage, origin, makeTree("program"))
     const onLine = (id: string, line: string): void => {
       print(dim(`${id} ${line}`))
     }

@@ -5,7 +5,8 @@ import { UsageError, parseStage } from "../lib/stages.ts"
 import { bundleServer } from "../run/bundle.ts"
 import { findBug } from "../run/load-mutants.ts"
 import { describeFilledIn } from "../run/fill-in.ts"
-import { temporaryFolder, type EarlierProjects } from "../run/code-source.ts"
+import { makeTree } from "../lib/trees.ts"
+import { type EarlierProjects } from "../run/code-source.ts"
 import { bold, cyan, dim } from "../lib/text/style.ts"
 import { newScene } from "../raft/lab/scene.ts"
 import { serveCrossing, serveLab } from "../raft/lab/server.ts"
@@ -53,7 +54,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
 }
 
 async function bundleSystem({ bug, subject = "projects", on, project }: LabOptions, after: After): Promise<System> {
-  const folder = temporaryFolder(after, "program")
+  const folder = makeTree("program")
   const servers = `servers of project ${project}`
   if (bug !== undefined) {
     if (kit) throw new UsageError("--cluster --bug: not available in a kit")

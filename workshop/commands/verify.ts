@@ -3,7 +3,6 @@ import { withCleanUp } from "../lib/clean-up.ts"
 import { parseStage, stages, UsageError } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
 import { count, dim, green, mark, red, wrap } from "../lib/text/style.ts"
-import { sweepTrees } from "../run/code-source.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { jobName, jobsOf, type Job } from "../run/verify/jobs.ts"
 import { judge, whySurvived, type StageVerdict } from "../run/verify/judge.ts"
@@ -20,7 +19,6 @@ interface VerifyOptions {
 /** `workshop verify`: proves that every suite is fair (reference and variants pass) and sharp (skeleton and bugs fail). */
 export async function verify(stageText: string | undefined, options: VerifyOptions): Promise<boolean> {
   const { json, full = false, bug } = options
-  sweepTrees()
   const wanted = stageText === undefined ? stages : [parseStage(stageText)]
   const jobs = wanted.flatMap((stage) => jobsOf(stage, full))
   if (bug !== undefined) return await verifyBug(jobs, bug, full)

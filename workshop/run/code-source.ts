@@ -1,11 +1,10 @@
-import { randomBytes } from "node:crypto"
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, statSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
 import { writeFiles, importedStages } from "../lib/files.ts"
-import type { After } from "../lib/clean-up.ts"
 import { hasReference, kit, requireReference, referencesFolder } from "../lib/sealed/kit-info.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
-import { folder, root, scratch, stages, UsageError, type Stage } from "../lib/stages.ts"
+import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
+import { makeTree } from "../lib/trees.ts"
 import type { Edit } from "../suite/mutants.ts"
 
 /** Whose earlier projects the project under test uses. */
@@ -101,29 +100,6 @@ export function conditionsOf(reference: readonly Stage[]): readonly string[] {
   return reference.filter(hasReference).map(({ name }) => `reference-${name.slice(0, 2)}`)
 }
 
-const made: string[] = []
-process.once("exit", () => {
-  for (const tree of made.filter((each) => existsSync(each))) rmSync(tree, { recursive: true })
-})
-
-/** Creates an empty tree with our `imports` map, inside the repository. It is removed when this process ends. */
-export function makeTree(name: string): string {
-  const tree = join(scratch, "trees", `${name}-${randomBytes(4).toString("hex")}-${process.pid}`)
-  made.push(tree)
-  mkdirSync(tree, { recursive: true })
-  const { type, imports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as Record<string, unknown>
-  writeFileSync(join(tree, "package.json"), JSON.stringify({ private: true, type, imports }))
-  return tree
-}
-
-export function temporaryFolder(after: After, name: string): string {
-  const tree = makeTree(name)
-  after(() => {
-    removeTree({ tree })
-  })
-  return tree
-}
-
 /** Copies a folder without installed packages and build output. */
 export function copySources(from: string, to: string): void {
   if (!existsSync(from)) return
@@ -138,27 +114,4 @@ export function addGiven(tree: string, last: Stage): void {
   const given = stages.slice(0, last.n).map((stage) => `${folder("projects", stage)}/given`)
   for (const path of ["projects/not-implemented.ts", ...given])
     if (existsSync(join(root, path))) cpSync(join(root, path), join(tree, path), { recursive: true, force: false })
-}
-
-/** Removes a tree, unless it is the repository itself. */
-export function removeTree({ tree }: Pick<Subject, "tree">): void {
-  if (tree !== root) rmSync(tree, { recursive: true, force: true })
-}
-
-/** Removes what killed processes have left behind. */
-export function sweepTrees(): void {
-  const trees = join(scratch, "trees")
-  if (!existsSync(trees)) return
-  for (const name of readdirSync(trees)) {
-    if (!isAlive(Number(name.split("-").at(-1)))) rmSync(join(trees, name), { recursive: true, force: true })
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0)
-    return true
-  } catch {
-    return false
-  }
 }

@@ -1,6 +1,7 @@
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { writeFiles } from "../lib/files.ts"
 import type { Stage } from "../lib/stages.ts"
+import { makeTree, removeTree } from "../lib/trees.ts"
 import { defaultConfig, type CheckInfo, type Failure, type TestConfig } from "../suite/protocol.ts"
 import type { Cage } from "./cage/cage.ts"
 import { bundleEarlier, bundleProject, toLoadFailure, type BundleOptions, type Bundled } from "./bundle.ts"
@@ -11,8 +12,6 @@ import { SuiteProcess } from "./suite-process.ts"
 import { bundleSuite } from "./suite.ts"
 
 interface RunnerOptions {
-  /** For bundles. It is inside the repository, since the bundles import its packages. */
-  readonly folder: string
   /** Files with additional checks for a stage. */
   readonly more?: (stage: Stage) => readonly string[]
   /** Additional environment variables for the suites' processes. */
@@ -30,6 +29,7 @@ export interface ProjectOptions extends RunOptions, Pick<BundleOptions, "maps"> 
 /** Runs suites. It caches the bundled suites, and keeps processes that have a suite loaded. */
 export class SuiteRunner {
   readonly #options: RunnerOptions
+  readonly #folder = makeTree("bundles")
   readonly #programs = new Map<Stage, Promise<string>>()
   readonly #lists = new Map<Stage, Promise<readonly CheckInfo[]>>()
   readonly #earlier = new Map<Stage, Promise<string>>()
@@ -38,7 +38,7 @@ export class SuiteRunner {
   #projects = 0
   #isClosed = false
 
-  constructor(options: RunnerOptions) {
+  constructor(options: RunnerOptions = {}) {
     this.#options = options
   }
 
@@ -60,8 +60,8 @@ export class SuiteRunner {
   /** Runs a stage's suite, and returns the results sorted by id. */
   async test(stage: Stage, origin: CodeSource, options: ProjectOptions = {}): Promise<readonly CheckOutcome[]> {
     const { config, maps = false, cage, select } = options
-    const { folder, reuse = false } = this.#options
-    const place = join(folder, String(++this.#projects))
+    const { reuse = false } = this.#options
+    const place = join(this.#folder, String(++this.#projects))
     let bundled: Bundled = { module: "", server: [], filledIn: [], files: [] }
     let unloadable: Failure | undefined
     try {
@@ -96,6 +96,7 @@ export class SuiteRunner {
   close(): void {
     this.#isClosed = true
     for (const process of this.#all) process.end()
+    removeTree(this.#folder)
   }
 
   async #take(stage: Stage, cage?: Cage): Promise<SuiteProcess> {
@@ -119,16 +120,15 @@ export class SuiteRunner {
   }
 
   #bundleEarlier(stage: Stage): Promise<string> {
-    const folder = join(this.#options.folder, `before-${stage.name}`)
+    const folder = join(this.#folder, `before-${stage.name}`)
     const bundled = this.#earlier.get(stage) ?? bundleEarlier(stage, folder).then(() => folder)
     this.#earlier.set(stage, bundled)
     return bundled
   }
 
   async #write(stage: Stage): Promise<string> {
-    const { folder, more } = this.#options
-    const file = `suite-${stage.name}.mjs`
-    writeFiles(folder, [[file, await bundleSuite(stage, more?.(stage))]])
-    return join(folder, file)
+    const file = join(this.#folder, `suite-${stage.name}.mjs`)
+    writeFileSync(file, await bundleSuite(stage, this.#options.more?.(stage)))
+    return file
   }
 }

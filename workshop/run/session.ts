@@ -5,15 +5,7 @@ import { requireSuites } from "../lib/sealed/kit-info.ts"
 import { UsageError, type Stage } from "../lib/stages.ts"
 import type { CheckInfo, RunSettings } from "../suite/protocol.ts"
 import { saveResult } from "./saved-results.ts"
-import {
-  findSubject,
-  makeTree,
-  codeSourceFor,
-  sweepTrees,
-  type EarlierProjects,
-  type CodeSource,
-  type Subject,
-} from "./code-source.ts"
+import { findSubject, codeSourceFor, type EarlierProjects, type CodeSource, type Subject } from "./code-source.ts"
 import { byId, type Outcome } from "./outcome.ts"
 import type { RunOptions } from "./run.ts"
 import { SuiteRunner } from "./runner.ts"
@@ -49,17 +41,13 @@ export class Session {
   readonly stage: Stage
   readonly subject: Subject
   readonly on: EarlierProjects
-  readonly #folder: string
   readonly #origin: CodeSource
-  readonly #runner: SuiteRunner
+  readonly #runner = new SuiteRunner()
 
   constructor(after: After, stage: Stage, subjectName: string, on: EarlierProjects) {
     requireSuites()
-    sweepTrees()
     this.stage = stage
     this.on = on
-    this.#folder = makeTree("suite")
-    this.#runner = new SuiteRunner({ folder: this.#folder })
     after(() => this.#runner.close())
     void this.#runner.list(stage).catch(() => undefined) // starts the process while the subject is prepared
     this.subject = findSubject(subjectName, stage)
@@ -108,7 +96,7 @@ export class Session {
   }
 
   typeProblems(): Promise<readonly TypeProblem[]> {
-    return checkTypes(this.stage, this.#origin, this.#folder)
+    return checkTypes(this.stage, this.#origin)
   }
 }
 

@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { sourcesIn } from "../lib/files.ts"
 import { folder, root, scratch, type Stage } from "../lib/stages.ts"
+import { makeTree } from "../lib/trees.ts"
 import type { CodeSource } from "./code-source.ts"
 
 export interface TypeProblem {
@@ -16,13 +17,9 @@ const native = join(root, `node_modules/@typescript/typescript-${process.platfor
 const compiler = existsSync(native) ? [native] : [process.execPath, join(root, "node_modules/typescript-7/bin/tsc")]
 
 /** Returns the type errors in a project's own files. Checks run despite type errors, which often explain a failure. */
-export async function checkTypes(
-  stage: Stage,
-  { tree, reference }: CodeSource,
-  place: string,
-): Promise<readonly TypeProblem[]> {
+export async function checkTypes(stage: Stage, { tree, reference }: CodeSource): Promise<readonly TypeProblem[]> {
   const own = folder(reference.includes(stage.n) ? "solutions" : "projects", stage)
-  const config = join(place, "types.json")
+  const config = join(makeTree("types"), "types.json")
   const settings = {
     extends: join(root, "tsconfig.json"),
     // Reuses results for unchanged files, which halves the time.

@@ -6,7 +6,8 @@ import { collector } from "../suite/check.ts"
 import { loadProject } from "../suite/load-project.ts"
 import { defaultConfig, type TimeLimits } from "../suite/protocol.ts"
 import { bundleProject, refuseToLoad } from "./bundle.ts"
-import { codeSourceFor, findSubject, makeTree } from "./code-source.ts"
+import { makeTree } from "../lib/trees.ts"
+import { codeSourceFor, findSubject } from "./code-source.ts"
 
 /**
  * Loads the project under test when Vitest runs a suite, as in an editor. `vitest.config.ts` says whether it is the student's or ours.

@@ -9,7 +9,6 @@ import { SubmissionJudge } from "../classroom/grade/submission-judge.ts"
 import { readSubmission } from "../classroom/grade/submissions.ts"
 import { furtherRules } from "../lib/core.ts"
 import { readSpec } from "../lib/spec.ts"
-import { makeTree } from "../run/code-source.ts"
 import { parseStage, parseStages, root } from "../lib/stages.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { makeFolder } from "./make-folder.ts"
@@ -24,17 +23,16 @@ const options = {
   private: nothingPrivate,
   trust: false,
 } as const
-const bundles = makeTree("class-test")
 
 describe("an instructor's private folder", () => {
   const open = (files: Readonly<Record<string, string>>) => () => openPrivate(makeFolder(files))
 
   async function checksOf(n: string, files: Readonly<Record<string, string>>): Promise<readonly CheckInfo[]> {
-    const judge = new SubmissionJudge(bundles, { ...options, private: open(files)() })
+    const judge = new SubmissionJudge({ ...options, private: open(files)() })
     try {
       return await judge.checksOf(parseStage(n))
     } finally {
-      await judge.close()
+      judge.close()
     }
   }
 
@@ -83,13 +81,13 @@ describe("an instructor's private folder", () => {
 
 test.each(["1", "5"])("in the cage, our project %s passes a check from each group", async (n) => {
   const stage = parseStage(n)
-  const judge = new SubmissionJudge(bundles, options)
+  const judge = new SubmissionJudge(options)
   try {
     const solved = readSubmission({ student: "x", folder: join(root, "solutions"), submitted: null }, [stage])
     const { checks } = await judge.judge(stage, solved, (all) => all.filter(({ id }) => id.endsWith(".1")))
     expect(checks.filter(({ failure }) => failure)).toEqual([])
   } finally {
-    await judge.close()
+    judge.close()
   }
 })
 

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from "vitest"
 import { LocalCluster } from "../raft/cluster/local.ts"
 import { encodeCommand, send } from "../raft/cluster/status.ts"
 import { bundleReference } from "../raft/soak/setup.ts"
-import { temporaryFolder } from "../run/code-source.ts"
+import { makeTree } from "../lib/trees.ts"
 
 /** Common Redis clients with their default settings, on a cluster of three servers. */
 
@@ -17,8 +17,8 @@ let local: LocalCluster
 
 beforeAll(async () => {
   const after = (step: () => unknown) => undo.push(step)
-  const server = await bundleReference(11, undefined, temporaryFolder(after, "clients-program"))
-  local = await LocalCluster.open(after, server, temporaryFolder(after, "clients-data"))
+  const server = await bundleReference(11, undefined, makeTree("clients-program"))
+  local = await LocalCluster.open(after, server, makeTree("clients-data"))
   local.heal()
   await local.leader()
 })

@@ -25,7 +25,8 @@ import { withCleanUp } from "../lib/clean-up.ts"
 import { freePort } from "../lib/ports.ts"
 import { parseStage } from "../lib/stages.ts"
 import { bundleProject } from "../run/bundle.ts"
-import { reference, temporaryFolder } from "../run/code-source.ts"
+import { makeTree } from "../lib/trees.ts"
+import { reference } from "../run/code-source.ts"
 
 /** Tests of given code. Suites cannot test it, since it works before a student has written anything. */
 
@@ -49,7 +50,7 @@ test("with a secret, only the intended process accepts a packet, and only once, 
 
 test("if several servers start in the same folder at once, exactly one of them gets the lock", async () => {
   await withCleanUp(async (after) => {
-    const folder = temporaryFolder(after, "lock-test")
+    const folder = makeTree("lock-test")
     const path = join(folder, "n1.journal")
     for (let round = 0; round < 30; round++) {
       const all = await Promise.allSettled([1, 2, 3].map(() => openLocked(path, () => round)))
@@ -136,7 +137,7 @@ test("when there is room again, only as many clients as fit are woken", async ()
 
 test("a server still gets other work done, no matter how much its clients send at once", async () => {
   await withCleanUp(async (after) => {
-    const { module } = await bundleProject(parseStage("10"), reference, temporaryFolder(after, "given-test"))
+    const { module } = await bundleProject(parseStage("10"), reference, makeTree("given-test"))
     const { listen } = (await import(module)) as Pick<System, "listen">
     let [answered, most] = [0, 0] // in one turn of the event loop
     const address = { host: "127.0.0.1", port: await freePort() }

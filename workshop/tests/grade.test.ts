@@ -8,7 +8,8 @@ import type { SubmittedFiles } from "../classroom/grade/submissions.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { bundleProject, toLoadFailure } from "../run/bundle.ts"
 import { limitBundler } from "../run/cage/cage.ts"
-import { makeTree, codeSourceFor } from "../run/code-source.ts"
+import { makeTree } from "../lib/trees.ts"
+import { codeSourceFor } from "../run/code-source.ts"
 import { completed } from "../run/fill-in.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { parseStage, root } from "../lib/stages.ts"
@@ -27,13 +28,13 @@ const options = {
   config: { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 },
   private: nothingPrivate,
 } as const
-const judge = new SubmissionJudge(makeTree("grade-test"), { ...options, trust: false })
+const judge = new SubmissionJudge({ ...options, trust: false })
 /** Runs suites without a cage, like `workshop test`. */
-const trusting = new SubmissionJudge(makeTree("grade-test"), { ...options, trust: true })
+const trusting = new SubmissionJudge({ ...options, trust: true })
 
-afterAll(async () => {
-  await judge.close()
-  await trusting.close()
+afterAll(() => {
+  judge.close()
+  trusting.close()
 })
 
 const contract = "../../projects/04-the-log/contract.ts"

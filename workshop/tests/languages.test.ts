@@ -9,14 +9,15 @@ import { SubmissionJudge } from "../classroom/grade/submission-judge.ts"
 import { readSubmission } from "../classroom/grade/submissions.ts"
 import { addShared, fileIn, skeletonIn } from "../commands/language.ts"
 import { parseStage, root, stages } from "../lib/stages.ts"
-import { layOut, makeTree, codeSourceFor, type Subject } from "../run/code-source.ts"
+import { makeTree } from "../lib/trees.ts"
+import { layOut, codeSourceFor, type Subject } from "../run/code-source.ts"
 import { bundleProject } from "../run/bundle.ts"
 import { SuiteRunner } from "../run/runner.ts"
 import { writeFiles } from "../lib/files.ts"
 
 /** A few checks from each suite on projects in Python. The weekly workflow runs all checks, and also tests projects in Go. */
 
-const runner = new SuiteRunner({ folder: makeTree("languages"), reuse: true })
+const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
 const python = spawnSync("python3", ["-c", "import sys; print(sys.executable)"], { encoding: "utf8" })
@@ -85,9 +86,9 @@ test.skipIf(!hasPython)("`grade` runs other languages only with --trust", async 
   const intake = readSubmission({ student: "ann", folder: tree, submitted: null }, [stage])
   const judged = async (trust: boolean): Promise<readonly unknown[]> => {
     const options = { on: "mine", seconds: 60, memory: 1024, config: {}, trust, private: nothingPrivate } as const
-    const judge = new SubmissionJudge(makeTree("judge"), options)
+    const judge = new SubmissionJudge(options)
     const { checks } = await judge.judge(stage, intake, (all) => all.filter(({ id }) => id === "4d.3"))
-    await judge.close()
+    judge.close()
     return checks.map(({ failure }) => failure?.summary)
   }
   expect(await judged(true)).toEqual([undefined])

@@ -4,7 +4,7 @@ import { afterAll, expect, test } from "vitest"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { readSpec } from "../lib/spec.ts"
 import { parseStage, root } from "../lib/stages.ts"
-import { makeTree } from "../run/code-source.ts"
+import { makeTree } from "../lib/trees.ts"
 import { codeSourceOf } from "../run/load-mutants.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { SuiteRunner } from "../run/runner.ts"
@@ -16,7 +16,7 @@ const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), 
 /** Learners' typical mistakes: changes to our solutions, each with a check and the message that it must fail with. */
 const mistakes = changesIn("tests/learners.diff")
 
-const runner = new SuiteRunner({ folder: makeTree("learners"), reuse: true })
+const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
 async function outcomeOf(ids: readonly string[], edit: readonly Edit[]): Promise<readonly CheckOutcome[]> {

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs"
 import { join } from "node:path"
 import { writeFiles } from "../lib/files.ts"
-import { makeTree } from "../run/code-source.ts"
+import { makeTree } from "../lib/trees.ts"
 
 /** Creates a folder with these files, by path. It is removed after the tests. */
 export function makeFolder(files: Readonly<Record<string, string | Buffer>> = {}): string {

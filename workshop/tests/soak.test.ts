@@ -5,7 +5,7 @@ import { Load, type Connect } from "../raft/cluster/load.ts"
 import { planFaults, type PlannedFault } from "../raft/soak/fault-list.ts"
 import { run } from "../raft/soak/one-run.ts"
 import { prepare } from "../raft/soak/setup.ts"
-import { temporaryFolder } from "../run/code-source.ts"
+import { makeTree } from "../lib/trees.ts"
 
 /** Runs a load test on a store in this process. `reply` gets the correct answer, and may return a wrong one. */
 async function judge(reply: (words: readonly string[], correct: string | null) => string | null): Promise<string> {
@@ -54,7 +54,7 @@ test("a seed determines the list of faults", () => {
 
 async function soak(seed: number, bug: string | undefined, faults: readonly PlannedFault[]): Promise<string> {
   return await withCleanUp(async (after) => {
-    const setup = await prepare(11, bug, seed, temporaryFolder(after, "soak"))
+    const setup = await prepare(11, bug, seed, makeTree("soak"))
     const story: string[] = []
     const { violation } = await run(setup, faults, (line) => story.push(line))
     return violation ? [violation.message, ...story].join("\n") : "all is well"

@@ -2,7 +2,7 @@ import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, 
 import { dirname, join, resolve } from "node:path"
 import { folder as folderOf, stages, UsageError } from "../../lib/stages.ts"
 import { oneLine } from "../../lib/text/style.ts"
-import { makeTree } from "../../run/code-source.ts"
+import { makeTree } from "../../lib/trees.ts"
 import { time } from "./marks.ts"
 import type { Submission } from "./submissions.ts"
 import { submissionsInBranches } from "./branches.ts"

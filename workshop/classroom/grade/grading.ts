@@ -3,7 +3,6 @@ import { isInterrupted, withCleanUp } from "../../lib/clean-up.ts"
 import { filesIn, hashOf } from "../../lib/files.ts"
 import type { Stage } from "../../lib/stages.ts"
 import { limitBundler } from "../../run/cage/cage.ts"
-import { sweepTrees, temporaryFolder } from "../../run/code-source.ts"
 import type { CheckInfo, TestConfig } from "../../suite/protocol.ts"
 import { markOf, type Scheme } from "./marks.ts"
 import { readRecord, toRecord, writeRecord, type StageRecord } from "./record.ts"
@@ -34,14 +33,13 @@ export async function grade(
   onProgress: (progress: GradeProgress) => void,
 ): Promise<readonly CheckInfo[]> {
   const { submissions, stages, on, out, jobs, seconds, memory, private: own, scheme } = options
-  sweepTrees()
   if (!options.trust) await limitBundler()
   return await withCleanUp(async (after) => {
     after(() => {
       if (isInterrupted()) process.stderr.write("\ninterrupted: run the same command again to continue\n")
     })
     const config = { seedShift: scheme.seeds, ...options.config }
-    const judge = new SubmissionJudge(temporaryFolder(after, "grade"), { ...options, config })
+    const judge = new SubmissionJudge({ ...options, config })
     after(() => judge.close())
     const leftOut = await Promise.all(stages.map((stage) => judge.leftOut(stage)))
     const ours = [versionOf(), own.digest, on, seconds, memory, scheme.seeds, options.trust].join("\n")

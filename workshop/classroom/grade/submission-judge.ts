@@ -7,7 +7,8 @@ import { writeFiles, languageOf } from "../../lib/files.ts"
 import { UsageError, type Stage } from "../../lib/stages.ts"
 import type { Bundled } from "../../run/bundle.ts"
 import type { Cage } from "../../run/cage/cage.ts"
-import { layOut, codeSourceFor, removeTree, type EarlierProjects, type Subject } from "../../run/code-source.ts"
+import { removeTree } from "../../lib/trees.ts"
+import { layOut, codeSourceFor, type EarlierProjects, type Subject } from "../../run/code-source.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import { linkedFor } from "../../raft/link/link.ts"
 import { mustFail } from "../../run/messages.ts"
@@ -54,11 +55,10 @@ export class SubmissionJudge {
   readonly #options: JudgeOptions
   readonly #runner: SuiteRunner
 
-  /** @param bundles  a folder for the suites' bundles. It is inside the repository, since the bundles import its packages */
-  constructor(bundles: string, options: JudgeOptions) {
+  constructor(options: JudgeOptions) {
     this.#options = options
     const { checks, folder } = options.private
-    this.#runner = new SuiteRunner({ folder: bundles, more: checks, env: { WORKSHOP_PRIVATE: folder } })
+    this.#runner = new SuiteRunner({ more: checks, env: { WORKSHOP_PRIVATE: folder } })
   }
 
   async checksOf(stage: Stage): Promise<readonly CheckInfo[]> {
@@ -129,12 +129,12 @@ export class SubmissionJudge {
       if (error instanceof UsageError || isInterrupted()) throw error
       return failed({ kind: "load", summary: `it could not be graded: ${String(error)}` }) // the other submissions can still be graded
     } finally {
-      if (subject) removeTree(subject)
+      if (subject) removeTree(subject.tree)
       rmSync(room, { recursive: true, force: true })
     }
   }
 
-  async close(): Promise<void> {
-    await this.#runner.close()
+  close(): void {
+    this.#runner.close()
   }
 }

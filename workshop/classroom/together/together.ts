@@ -7,7 +7,8 @@ import { parseStage, parseStages, root } from "../../lib/stages.ts"
 import { linkedText } from "../../raft/link/link.ts"
 import { bundleText } from "../../run/bundle.ts"
 import { caged, environment, type Cage } from "../../run/cage/cage.ts"
-import { codeSourceForTool, reference, removeTree } from "../../run/code-source.ts"
+import { removeTree } from "../../lib/trees.ts"
+import { codeSourceForTool, reference } from "../../run/code-source.ts"
 import { isStarted } from "../../run/progress.ts"
 import { layOutFiles } from "../grade/submission-judge.ts"
 import { readSubmission, type Submission } from "../grade/submissions.ts"
@@ -72,7 +73,7 @@ async function raftOf(
   } catch {
     return { why: "does not load" }
   } finally {
-    removeTree(subject)
+    removeTree(subject.tree)
   }
 }
 

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process"
 import { join } from "node:path"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { print } from "../../lib/text/output.ts"
-import { temporaryFolder } from "../../run/code-source.ts"
+import { makeTree } from "../../lib/trees.ts"
 import { LocalCluster } from "../cluster/local.ts"
 import { bundleReference } from "../soak/setup.ts"
 
@@ -10,7 +10,7 @@ import { bundleReference } from "../soak/setup.ts"
 export async function measureServers(): Promise<void> {
   for (const project of [10, 11])
     await withCleanUp(async (after) => {
-      const folder = temporaryFolder(after, "bench")
+      const folder = makeTree("bench")
       const server = await bundleReference(project, undefined, join(folder, "program"))
       const cluster = await LocalCluster.open(after, server, join(folder, "data"))
       cluster.heal()

@@ -1,7 +1,8 @@
 import { setTimeout as wait } from "node:timers/promises"
 import * as z from "zod"
 import { isInterrupted, type After } from "../../lib/clean-up.ts"
-import { reference, temporaryFolder } from "../../run/code-source.ts"
+import { makeTree } from "../../lib/trees.ts"
+import { reference } from "../../run/code-source.ts"
 import { Load, type Client, type Connect } from "../cluster/load.ts"
 import { LocalCluster, serverNames, type ServerState } from "../cluster/local.ts"
 import { Violation } from "../cluster/violation.ts"
@@ -45,7 +46,7 @@ export async function serveCluster(
   const files = await pageFiles("cluster", {})
   let live: LiveCluster | undefined
   const { address, broadcast } = await serve(after, port, files, async (asked) => live?.carryOut(command.parse(asked)))
-  const folder = temporaryFolder(after, "live")
+  const folder = makeTree("live")
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBeCut: true })
   cluster.heal()
   const { connectCluster } = await linkClient(reference)

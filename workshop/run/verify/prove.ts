@@ -1,8 +1,7 @@
 import { availableParallelism } from "node:os"
-import { join } from "node:path"
 import type { After } from "../../lib/clean-up.ts"
 import { convincing, defaultConfig, type CheckInfo, type TimeLimits } from "../../suite/protocol.ts"
-import { temporaryFolder } from "../code-source.ts"
+import { makeTree } from "../../lib/trees.ts"
 import type { CheckOutcome } from "../outcome.ts"
 import { SuiteRunner, type ProjectOptions } from "../runner.ts"
 import { layOutSkeletons, subjectOf, type Job } from "./jobs.ts"
@@ -14,12 +13,12 @@ const waiting: readonly number[] = [1, 3, 10, 11]
 
 /** Runs jobs that compute with one process for each core, and jobs that wait with twice as many. `full`: with ten times as many seeds. */
 export async function prove(after: After, jobs: readonly Job[], full: boolean, onResult: OnResult): Promise<void> {
-  const folder = temporaryFolder(after, "verify")
+  const folder = makeTree("verify")
   layOutSkeletons(folder)
   /** How long each check takes on the reference, in milliseconds. On a planted bug, the fastest checks run first. */
   const costs = new Map<string, number>()
   const work = async (some: readonly Job[], width: number): Promise<void> => {
-    const runner = new SuiteRunner({ folder: join(folder, `${width}-wide`), reuse: true })
+    const runner = new SuiteRunner({ reuse: true })
     after(() => runner.close())
     const queue = [...some]
     const lane = async (): Promise<void> => {

@@ -1,0 +1,41 @@
+import { randomBytes } from "node:crypto"
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { writeFiles } from "./files.ts"
+import { root, scratch } from "./stages.ts"
+
+/** Trees are temporary folders inside the repository. Code in a tree can import our packages, and has its own `#NN-name`. */
+const trees = join(scratch, "trees")
+
+const made: string[] = []
+process.once("exit", () => {
+  made.forEach(removeTree)
+})
+
+/** Creates an empty tree. It is removed when this process exits. */
+export function makeTree(name: string): string {
+  if (made.length === 0) removeOldTrees()
+  const tree = join(trees, `${name}-${randomBytes(4).toString("hex")}-${process.pid}`)
+  const { type, imports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as Record<string, unknown>
+  writeFiles(tree, [["package.json", JSON.stringify({ private: true, type, imports })]])
+  made.push(tree)
+  return tree
+}
+
+export function removeTree(tree: string): void {
+  rmSync(tree, { recursive: true, force: true })
+}
+
+/** Removes the trees of processes that were killed. */
+function removeOldTrees(): void {
+  for (const name of existsSync(trees) ? readdirSync(trees) : [])
+    if (!isAlive(Number(name.split("-").at(-1)))) removeTree(join(trees, name))
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
+}
