@@ -46,7 +46,7 @@ jobs:
         env:
           PROJECT: ${{ matrix.project }}
 
-  # `npm test` runs only some checks on Python, and none on Go: Debian's golang-go is 81 MB, and takes 10 s of processor time to install.
+  # `npm test` runs only some checks of each suite on these languages.
   languages:
     name: projects in ${{ matrix.language }}
     runs-on: ubuntu-latest

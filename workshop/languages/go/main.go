@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"log"
+	"math"
 	"os"
 	"reflect"
 	"runtime"
 	"runtime/debug"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -22,28 +24,38 @@ var functions = map[string]any{
 }
 var input, output = json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 
-// An endless loop stops the program, which prints where it was.
-var timeLimit = time.AfterFunc(time.Hour, func() {
+// ticks counts tenths of a second during a call. On a busy machine, ticks are skipped while this program cannot run.
+var ticks atomic.Int64
+
+// watch stops the program in an endless loop, and prints where it was.
+func watch() {
+	for ticks.Add(1) < 10 {
+		time.Sleep(100 * time.Millisecond)
+	}
 	stacks := make([]byte, 1<<16)
-	runtime.Stack(stacks, true)
-	_, stack, _ := strings.Cut(string(stacks), "goroutine 1 ")
+	_, stack, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "goroutine 1 ")
 	log.Fatal("it took too long: ", stack)
-})
+}
+
+func read(line any) {
+	ticks.Store(math.MinInt64) // there may be no call for hours
+	if input.Decode(line) != nil {
+		os.Exit(0)
+	}
+	ticks.Store(0)
+}
 
 func main() {
 	os.Stdout = os.Stderr // what you print is not an answer
+	go watch()
 	for {
 		var call struct {
 			ID   int
 			Call string
 			Args []JSON
 		}
-		if input.Decode(&call) != nil {
-			return
-		}
-		timeLimit.Reset(time.Second)
+		read(&call)
 		results, problem := run(reflect.ValueOf(functions[call.Call]), call.Args)
-		timeLimit.Stop()
 		if err := output.Encode(map[string]any{"id": call.ID, "results": results, "error": problem}); err != nil {
 			log.Fatal(err)
 		}
@@ -74,7 +86,6 @@ func run(function reflect.Value, args []JSON) (results []any, problem any) {
 func (machine Machine) apply(state, command JSON) (JSON, JSON) {
 	output.Encode(map[string]any{"ask": machine.Apply, "args": []JSON{state, command}})
 	var answer struct{ Value struct{ State, Result JSON } }
-	input.Decode(&answer)
-	timeLimit.Reset(time.Second)
+	read(&answer)
 	return answer.Value.State, answer.Value.Result
 }
