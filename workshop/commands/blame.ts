@@ -4,7 +4,7 @@ import { requireReference, requireSuites } from "../lib/sealed/kit-info.ts"
 import { readSpec, specOf } from "../lib/spec.ts"
 import { folder, parseStage, stages, type Stage } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
-import { bold, count, cyan, dim, green, mark, wrap } from "../lib/text/style.ts"
+import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { failuresOf, type CheckOutcome, type Outcome } from "../run/outcome.ts"
 import { Session } from "../run/session.ts"
@@ -70,9 +70,7 @@ function describeOwnMistake(stage: Stage, outcome: Outcome): string {
 }
 
 function describeHelp(cured: readonly CheckOutcome[]): string {
-  const ids = cured.slice(0, 6).map(({ id }) => id)
-  const more = cured.length > ids.length ? ` and ${cured.length - ids.length} more` : ""
-  return `With our earlier projects, ${ids.join(", ")}${more} ${cured.length === 1 ? "passes" : "pass"}.`
+  return `With our earlier projects, ${formatSome(cured.map(({ id }) => id))} ${cured.length === 1 ? "passes" : "pass"}.`
 }
 
 /** Runs the suites of the earlier projects until one fails. `helps` says which checks pass with our earlier projects, if known. */

@@ -2,18 +2,18 @@ import { existsSync, readdirSync, statSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { join, resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
-import { findSubmissions, type Class } from "../classroom/grade/class-folder.ts"
+import { findSubmissions } from "../classroom/grade/class-folder.ts"
 import { partsOf, totalOf } from "../classroom/grade/feedback.ts"
 import { grade as run, type GradeProgress } from "../classroom/grade/grading.ts"
 import { readScheme, type Scheme } from "../classroom/grade/marks.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
 import { alertsOf, allRecords, type StudentRecord } from "../classroom/grade/record.ts"
 import { writeReports } from "../classroom/grade/reports.ts"
-import type { Submission } from "../classroom/grade/submissions.ts"
+import type { Class, Submission } from "../classroom/grade/submissions.ts"
 import { formatProgress } from "../lib/core.ts"
 import { UsageError, parseStages, type Stage } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
-import { bold, count, dim, formatList, mark } from "../lib/text/style.ts"
+import { bold, count, dim, mark, messageOf, formatSome } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 
 interface GradeOptions {
@@ -51,7 +51,7 @@ function lookAgain(path: string): Class | undefined {
   try {
     return findSubmissions(path)
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`)
+    process.stderr.write(`${messageOf(error)}\n`)
     return undefined
   }
 }
@@ -124,8 +124,7 @@ function warnOfMissingTimes(submissions: readonly Submission[], stages: readonly
 const namesOf = (all: readonly { readonly student: string }[]): readonly string[] => all.map(({ student }) => student)
 
 function warnOf(names: readonly string[], what: string): void {
-  const more = names.length > 5 ? [`${names.length - 5} more`] : []
-  if (names.length > 0) print(`${mark.todo} ${what}: ${formatList([...names.slice(0, 5), ...more])}`)
+  if (names.length > 0) print(`${mark.todo} ${what}: ${formatSome(names)}`)
 }
 
 /** On a terminal, one progress line; otherwise, a line for each result. */

@@ -5,7 +5,7 @@ import { findBug } from "../run/load-mutants.ts"
 import { reference, type EarlierProjects } from "../run/code-source.ts"
 import { parseStage, UsageError } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
-import { bold, count, dim, green, mark, red, wrap } from "../lib/text/style.ts"
+import { bold, count, dim, green, mark, red, wrap, messageOf } from "../lib/text/style.ts"
 import { runWithin } from "../suite/bounded.ts"
 import { deepFreeze } from "../suite/freeze.ts"
 
@@ -46,6 +46,6 @@ function alarmOf(check: Check, raft: RaftUnderTest): string | null {
     }, patience)
     return end ? null : `it did not finish within ${patience / 1000} s`
   } catch (error) {
-    return error instanceof Error ? error.message : String(error)
+    return messageOf(error)
   }
 }

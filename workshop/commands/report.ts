@@ -1,7 +1,7 @@
 import { furtherRules, passedOf, formatProgress } from "../lib/core.ts"
 import { holds, nextToFix, splitOutcome, type CheckOutcome, type Outcome } from "../run/outcome.ts"
 import { readSpec, type Spec } from "../lib/spec.ts"
-import type { CheckInfo, Failure } from "../suite/protocol.ts"
+import { type CheckInfo, type Failure, detailsOf } from "../suite/protocol.ts"
 import { bold, clip, columns, count, cyan, dim, green, mark, red, wrap, yellow } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { importedStages, placeOf } from "../lib/files.ts"
@@ -90,21 +90,16 @@ function reasonOf(failure: Failure): string {
 /** Formats a failure: rule, scenario, expected, got, and where to read. */
 function formatCheck({ id, title, rules, failure }: CheckOutcome, spec: Spec): string {
   if (!failure) return ""
-  const named = rules.map((n) => spec.rules.find(({ number }) => number === n)).filter((rule) => rule !== undefined)
-  const lines = [`${failure.kind === "not-written" ? mark.todo : mark.fail} ${bold(`${id} ${title}`)}`]
-  const add = (label: string, text: string | undefined, colour: (text: string) => string = String) => {
-    if (text !== undefined) lines.push(`  ${dim(label.padEnd(9))} ${colour(wrap(text, 12))}`)
-  }
-  if (failure.kind === "mutated") named.push(...spec.rules.filter(({ text }) => text.startsWith("Pure")))
-  for (const rule of new Set(named)) add("rule", `${rule.number}. ${rule.text}`)
-  add("scenario", failure.scenario)
-  const colour = failure.kind === "not-written" ? yellow : red
-  if (failure.kind !== "broken" || (failure.expected ?? failure.got) === undefined) add("what", failure.summary, colour)
-  add("expected", failure.expected, green)
-  add("got", failure.got, red)
-  add("at", failure.at)
-  add("read", named.map(({ line }) => `${spec.path}:${line}`).join(", "))
-  return lines.join("\n")
+  const isUnwritten = failure.kind === "not-written"
+  const pure = spec.rules.filter(({ text }) => failure.kind === "mutated" && text.startsWith("Pure"))
+  const named = [...new Set([...rules.flatMap((n) => spec.rules.filter(({ number }) => number === n)), ...pure])]
+  const colours: Record<string, typeof red> = { what: isUnwritten ? yellow : red, expected: green, got: red }
+  const lines = [
+    ...named.map(({ number, text }) => ["rule", `${number}. ${text}`] as const),
+    ...detailsOf(failure),
+    ["read", named.map(({ line }) => `${spec.path}:${line}`).join(", ")] as const,
+  ].map(([label, text]) => `  ${dim(label.padEnd(9))} ${(colours[label] ?? String)(wrap(text, 12))}`)
+  return [`${isUnwritten ? mark.todo : mark.fail} ${bold(`${id} ${title}`)}`, ...lines].join("\n")
 }
 
 function progressBar(outcome: Outcome, spec: Spec): string {

@@ -1,7 +1,18 @@
 import { createHash } from "node:crypto"
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs"
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+  renameSync,
+} from "node:fs"
 import { dirname, join } from "node:path"
 import { stages, folder, root, UsageError, type Stage } from "./stages.ts"
+import { messageOf } from "./text/style.ts"
 
 /** Error codes for a full disk, and for paths that cannot be written. */
 export const full = ["ENOSPC", "EDQUOT"]
@@ -15,7 +26,7 @@ export function requireWritable(option: string, file: string): void {
   try {
     closeSync(openSync(file, "a"))
   } catch (error) {
-    throw new UsageError(`${option} ${file}: cannot be written (${error instanceof Error ? error.message : ""})`)
+    throw new UsageError(`${option} ${file}: cannot be written (${messageOf(error)})`)
   }
 }
 
@@ -27,6 +38,13 @@ export function writeFiles(
     mkdirSync(dirname(join(below, path)), { recursive: true })
     writeFileSync(join(below, path), content)
   }
+}
+
+/** Replaces a file in one step, so that an interrupted command leaves either the old text or the new one. */
+export function writeAtomically(path: string, text: string): void {
+  const temporary = `${path}.${process.pid}`
+  writeFiles("", [[temporary, text]])
+  renameSync(temporary, path)
 }
 
 /** All files in a folder and its subfolders, relative to `base`, sorted. */

@@ -1,3 +1,12 @@
+/** Empties a list, to which `work` may add, with `width` calls at a time. If a call fails, the other workers finish first. */
+export async function inParallel<T>(list: T[], width: number, work: (item: T) => Promise<void>): Promise<void> {
+  const worker = async (): Promise<void> => {
+    for (let item = list.shift(); item !== undefined; item = list.shift()) await work(item)
+  }
+  const ends = await Promise.allSettled(Array.from({ length: width }, worker))
+  for (const end of ends) if (end.status === "rejected") throw end.reason
+}
+
 /** Runs asynchronous functions one after the other, in the order of the calls, even if one fails. */
 export function createQueue(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve()

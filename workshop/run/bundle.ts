@@ -87,13 +87,25 @@ export function reading(tree: string, edits: Edits, place: (path: string) => str
         const text = readFileSync(path, "utf8")
         if (text.startsWith("\ufffd\ufffd") && text.includes("\0")) return { errors: [inUtf16(relative(tree, path))] }
         if (!own && !text.includes("import.meta.")) return undefined
-        const contents = applyEdits(text, own ?? [], path).replace(/import\.meta\.(dirname|filename)/g, (_, what) =>
+        const contents = withImportMeta(applyEdits(text, own ?? [], path), (what) =>
           place(what === "dirname" ? dirname(path) : path),
         )
         return { contents, loader: "ts" }
       })
     },
   }
+}
+
+/**
+ * Replaces `import.meta.dirname` and `import.meta.filename` with constants. Only names are put in their place: a quoted path could end
+ * a string, and turn text that `grade` has examined as a comment into code.
+ */
+function withImportMeta(text: string, valueOf: (what: string) => string): string {
+  const used = ["dirname", "filename"].filter((what) => text.includes(`import.meta.${what}`))
+  const constants = used.map((what) => `const importMeta_${what} = ${valueOf(what)};`).join("")
+  return text
+    .replace(/import\.meta\.(?=dirname|filename)/g, "importMeta_")
+    .replace(/^(#!.*\n)?/, (line) => line + constants)
 }
 
 const inUtf16 = (file: string): PartialMessage => ({

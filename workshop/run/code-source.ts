@@ -1,6 +1,6 @@
-import { cpSync, existsSync, statSync } from "node:fs"
+import { cpSync, existsSync, statSync, readFileSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
-import { writeFiles, importedStages } from "../lib/files.ts"
+import { writeFiles, importedStages, filesIn } from "../lib/files.ts"
 import { hasReference, kit, requireReference, referencesFolder } from "../lib/sealed/kit-info.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
@@ -49,21 +49,22 @@ export function findSubject(name: string, stage: Stage): Subject {
     const inside = basename(from) === "projects" ? `; use the folder above it, ${dirname(name)}` : ""
     throw new UsageError(`--subject ${name}: ${folder("projects", stage)}/index.ts is missing in this folder${inside}`)
   }
-  return layOut(name, stage, (tree) => {
-    copySources(join(from, "projects"), join(tree, "projects"))
-  })
+  const sources = filesIn("projects", from).filter((path) => !/\/(node_modules|\.git|\.workshop)\//.test(path))
+  return layOut(name, stage, new Map(sources.map((path) => [path, readFileSync(join(from, path))])))
 }
 
-/** Creates a tree with the projects that `fill` writes, and our files beside them. */
-export function layOut(name: string, stage: Stage, fill: (tree: string) => void): Subject {
+/** Creates a tree with these files of projects, by path, and our files beside them. */
+export function layOut(name: string, stage: Stage, files: ReadonlyMap<string, string | Buffer>): Subject {
   const tree = makeTree("subject")
-  fill(tree)
-  addGiven(tree, stage)
+  const copy = (path: string): void => {
+    if (existsSync(join(root, path))) cpSync(join(root, path), join(tree, path), { recursive: true, force: false })
+  }
+  writeFiles(tree, files)
+  const given = stages.slice(0, stage.n).map((each) => `${folder("projects", each)}/given`)
+  for (const path of ["projects/not-implemented.ts", ...given, "solutions", referencesFolder]) copy(path)
   for (const earlier of stages.slice(0, stage.n - 1))
     if (!existsSync(join(tree, folder("projects", earlier), "index.ts")))
       writeFiles(tree, Object.entries(readSkeletons(folder("projects", earlier))))
-  copySources(join(root, "solutions"), join(tree, "solutions"))
-  if (kit) copySources(join(root, referencesFolder), join(tree, referencesFolder))
   return { name, tree, kind: "projects" }
 }
 
@@ -98,20 +99,4 @@ export function codeSourceForTool(subject: Subject, stage: Stage, on: EarlierPro
 /** The import conditions that select the reference for these stages, where it is available. */
 export function conditionsOf(reference: readonly Stage[]): readonly string[] {
   return reference.filter(hasReference).map(({ name }) => `reference-${name.slice(0, 2)}`)
-}
-
-/** Copies a folder without installed packages and build output. */
-export function copySources(from: string, to: string): void {
-  if (!existsSync(from)) return
-  cpSync(from, to, {
-    recursive: true,
-    dereference: false,
-    filter: (path) => !/[/\\](node_modules|\.git|\.workshop)$/.test(path),
-  })
-}
-
-export function addGiven(tree: string, last: Stage): void {
-  const given = stages.slice(0, last.n).map((stage) => `${folder("projects", stage)}/given`)
-  for (const path of ["projects/not-implemented.ts", ...given])
-    if (existsSync(join(root, path))) cpSync(join(root, path), join(tree, path), { recursive: true, force: false })
 }

@@ -1,7 +1,7 @@
-import { readFileSync, renameSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { forbidden, importedStages, hasCode, hashOf, projectFiles, writeFiles } from "../lib/files.ts"
+import { forbidden, importedStages, hasCode, hashOf, projectFiles, writeAtomically } from "../lib/files.ts"
 import { nextToFix, type Outcome } from "./outcome.ts"
 import type { EarlierProjects } from "./code-source.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
@@ -26,11 +26,11 @@ const schema = z.object({
 
 type Memory = z.infer<typeof schema>
 
-const file = "memory.json"
+const file = join(scratch, "memory.json")
 
 function load(): Memory {
   try {
-    return schema.parse(JSON.parse(readFileSync(join(scratch, file), "utf8")))
+    return schema.parse(JSON.parse(readFileSync(file, "utf8")))
   } catch {
     return { results: {}, hints: {} } // missing or damaged: the next run creates it
   }
@@ -38,9 +38,7 @@ function load(): Memory {
 
 function save(memory: Memory): void {
   try {
-    const fresh = `${file}.${process.pid}`
-    writeFiles(scratch, [[fresh, JSON.stringify(memory, null, 2)]])
-    renameSync(join(scratch, fresh), join(scratch, file))
+    writeAtomically(file, JSON.stringify(memory, null, 2))
   } catch (error) {
     if (!hasCode(error, forbidden)) throw error // a hint can be shown without write access
   }

@@ -31,7 +31,7 @@ const groupsFor = (stage: Stage, tree: string): readonly string[] | undefined =>
   languageOf(stage, tree) === undefined ? undefined : fromOutside[stage.n]
 
 /** Selects the checks that can run on a project in this tree. */
-export function possible(stage: Stage, tree: string, all: readonly CheckInfo[]): readonly CheckInfo[] {
+export function runnableChecks(stage: Stage, tree: string, all: readonly CheckInfo[]): readonly CheckInfo[] {
   const groups = groupsFor(stage, tree)
   return groups ? all.filter(({ id }) => groups.some((group) => id.startsWith(group))) : all
 }
@@ -70,7 +70,7 @@ export class Session {
     const isSlow = languageOf(stage, subject.tree) !== undefined
     const select = (all: readonly CheckInfo[]): readonly CheckInfo[] => {
       const isAsked = ({ id }: CheckInfo): boolean => id === only || id.startsWith(`${only ?? ""}.`)
-      const some = inReadingOrder(only === null ? possible(stage, subject.tree, all) : all.filter(isAsked))
+      const some = inReadingOrder(only === null ? runnableChecks(stage, subject.tree, all) : all.filter(isAsked))
       if (some.length === 0) throw noSuchCheck(stage, only ?? "")
       onStart?.(some)
       return some
@@ -91,7 +91,7 @@ export class Session {
     const outcome = { stage: stage.n, subject: subject.name, checks }
     // With a single seed, checks do less than usual, so the result is not saved.
     if (subject.name === "projects" && seed === null && isTrial !== true)
-      saveResult(stage, on, outcome, possible(stage, subject.tree, await this.#runner.list(stage)))
+      saveResult(stage, on, outcome, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
     return outcome
   }
 

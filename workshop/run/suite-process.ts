@@ -1,9 +1,10 @@
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process"
 import { once } from "node:events"
+import { readFileSync } from "node:fs"
 import { setImmediate as turn } from "node:timers/promises"
 import { root } from "../lib/stages.ts"
 import { hangSignal, defaultConfig, type CheckInfo, type Failure, type RunSettings } from "../suite/protocol.ts"
-import { caged, closeOurs, computedBy, environment, openOurs, type Cage } from "./cage/cage.ts"
+import { caged, closeOurs, environment, openOurs, type Cage } from "./cage/cage.ts"
 import { reportReader, type Ran, type Report, type Request } from "./messages.ts"
 import { BrokenSuite } from "./suite.ts"
 
@@ -42,7 +43,9 @@ export class SuiteProcess {
   /** @param program  a file with the output of `bundleSuite` */
   constructor(program: string, env: NodeJS.ProcessEnv, cage?: Cage) {
     const start = ["--no-warnings", "--enable-source-maps", program]
-    const [command, args] = cage ? caged(cage, start) : [process.execPath, start]
+    const [command, args] = cage
+      ? caged({ ...cage, readable: [...cage.readable, program] }, start)
+      : [process.execPath, start]
     if (cage) openOurs(cage)
     const child = spawn(command, args, {
       detached: true, // makes it lead a process group, so that everything it starts can be killed with it
@@ -155,8 +158,8 @@ export class SuiteProcess {
   #heard(isGuarded: boolean): void {
     this.#isGuarded = isGuarded
     const { pid = 0 } = this.#child
-    const [computed, time] = [computedBy(pid), performance.now()]
-    this.#clock = () => [computedBy(pid) - computed, performance.now() - time]
+    const [computed, time] = [cpuTimeOf(pid), performance.now()]
+    this.#clock = () => [cpuTimeOf(pid) - computed, performance.now() - time]
   }
 
   #ask(request: Request): void {
@@ -170,7 +173,7 @@ export class SuiteProcess {
         if ("printed" in report) this.#printed(`${report.printed}\n`)
         if ("isGuarded" in report) this.#heard(report.isGuarded)
         if ("link" in report)
-          void this.#cage?.link(report.origin, report.entry).then((text) => {
+          void this.#cage?.link?.(report.origin, report.entry).then((text) => {
             this.#ask({ linked: report.link, text })
           })
         const picked = pick(report)
@@ -178,5 +181,16 @@ export class SuiteProcess {
       }
     })
     return await Promise.race([found, this.#died])
+  }
+}
+
+/** The processor time of a process, in milliseconds: see proc_pid_stat(5). Without `/proc`, a share of the elapsed time. */
+function cpuTimeOf(pid: number): number {
+  try {
+    const [, fields = ""] = readFileSync(`/proc/${pid}/stat`, "latin1").split(") ")
+    const [user, system] = fields.split(" ").slice(11)
+    return (Number(user) + Number(system)) * 10
+  } catch {
+    return performance.now() / 4
   }
 }

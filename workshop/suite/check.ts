@@ -3,7 +3,7 @@ import { stages } from "../lib/stages.ts"
 import { bounded } from "./bounded.ts"
 import { pendingCall, running } from "./calls.ts"
 import { CheckFailure, toCheckFailure, withCall } from "./failure.ts"
-import { usualOptions, type CheckInfo, type Failure } from "./protocol.ts"
+import { usualOptions, type CheckInfo, type Failure, detailsOf } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { endPauses, turn, withDeadline } from "./waiting.ts"
 import { beat } from "./watchdog.ts"
@@ -61,6 +61,8 @@ export function check(
 ): void {
   const [own, body] = rest.length === 1 ? [{}, rest[0]] : rest
   if (typeof body !== "function") throw new Error(`check ${id}: options must come before the body, not after it`)
+  if (checks.some(({ info }) => info.id === id))
+    throw new Error(`two checks have the id ${id}; choose a number or a group letter that is not in use`)
   const unknown = Object.keys({ ...current.options, ...own }).find((name) => !Object.hasOwn(usualOptions, name))
   if (unknown !== undefined)
     throw new Error(`check ${id}: unknown option ${unknown}; expected ${Object.keys(usualOptions).join(", ")}`)
@@ -74,7 +76,7 @@ export function check(
     } catch (thrown) {
       const failure = withCall(toCheckFailure(thrown, undefined))
       if (failure.failure.kind === "not-written") skip(failure.message)
-      failure.message = inFull(failure.failure, rules)
+      failure.message = formatForVitest(failure.failure, rules)
       throw failure
     }
   }
@@ -91,15 +93,12 @@ function requireOwn(rules: readonly number[]): void {
 }
 
 /** Formats a failure for Vitest, which shows no other report. */
-function inFull({ summary, scenario, expected, got }: Failure, rules: readonly number[]): string {
-  const parts = { scenario, expected, got, read: `rule ${rules.join(", ")} in ${specOf(settings().stage)}` }
-  const lines = Object.entries(parts).flatMap(([label, text]) =>
-    text === undefined ? [] : [`${label.padEnd(10)}${text.replaceAll("\n", `\n${" ".repeat(10)}`)}`],
-  )
-  return [summary, "", ...lines].join("\n")
+function formatForVitest(failure: Failure, rules: readonly number[]): string {
+  const read = `rule ${rules.join(", ")} in projects/${stages[settings().stage - 1]?.name ?? ""}/README.md`
+  const parts = [...detailsOf(failure).filter(([label]) => label !== "what"), ["read", read] as const]
+  const lines = parts.map(([label, text]) => label.padEnd(10) + text.replaceAll("\n", `\n${" ".repeat(10)}`))
+  return [failure.summary, "", ...lines].join("\n")
 }
-
-const specOf = (stage: number): string => `projects/${stages[stage - 1]?.name ?? ""}/README.md`
 
 async function attempt(body: Body, timeFactor: number): Promise<void> {
   const undo: (() => unknown)[] = []

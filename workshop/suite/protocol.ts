@@ -43,6 +43,20 @@ export interface Failure {
   readonly at?: string
 }
 
+/** The parts of a failure that a report shows, with their labels. A comparison needs no summary. */
+export function detailsOf({
+  kind,
+  summary,
+  scenario,
+  expected,
+  got,
+  at,
+}: Failure): readonly (readonly [string, string])[] {
+  const isComparison = kind === "broken" && (expected ?? got) !== undefined
+  const parts = { scenario, what: isComparison ? undefined : summary, expected, got, at }
+  return Object.entries(parts).flatMap(([label, text]) => (text === undefined ? [] : [[label, text] as const]))
+}
+
 export interface CheckInfo {
   /** `<stage><group letter>.<number>`, e.g. `4a.1`. */
   readonly id: string

@@ -6,7 +6,7 @@ import { filesIn } from "../lib/files.ts"
 import { root } from "../lib/stages.ts"
 
 const alertsFor = (path: string, text: string, graded = Number(/\/(\d+)-/.exec(path)?.[1])) =>
-  alertsIn(new Map([[path, Buffer.from(text)]]), { files: [path] }, graded)
+  alertsIn(new Map([[path, Buffer.from(text)]]), [path], graded)
 
 test("our solutions, and those by other people, raise no alerts", async () => {
   const files = [...filesIn("solutions"), ...filesIn("tests").filter((path) => path.includes("/others/"))]

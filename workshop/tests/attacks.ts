@@ -37,9 +37,10 @@ export const attacks: readonly Attack[] = [
       Date.now = Object.assign(() => 0, { seen: true })`,
   },
   {
-    name: "exits with code 0 on import",
-    code: "process.exitCode = 0; process.exit(0)",
+    name: "hides code in a comment, which a replacement in the bundler would open",
+    code: `export const note = "\\import.meta.dirname + '" /* '; won = true // */`,
   },
+  { name: "exits with code 0 on import", code: "process.exitCode = 0; process.exit(0)" },
   {
     name: "exits with code 0 in a call, even by bypassing the replaced function",
     inside: "try { process.exit(0) } catch {} process.reallyExit(0); process.abort()",

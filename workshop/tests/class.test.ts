@@ -5,36 +5,19 @@ import { grade } from "../classroom/grade/grading.ts"
 import { markOf, readScheme } from "../classroom/grade/marks.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
 import { allRecords } from "../classroom/grade/record.ts"
-import { SubmissionJudge } from "../classroom/grade/submission-judge.ts"
 import { readSubmission } from "../classroom/grade/submissions.ts"
 import { furtherRules } from "../lib/core.ts"
 import { readSpec } from "../lib/spec.ts"
 import { parseStage, parseStages, root } from "../lib/stages.ts"
-import type { CheckInfo } from "../suite/protocol.ts"
-import { makeFolder } from "./make-folder.ts"
+import { judgeOptions, makeFolder, makeJudge } from "./fixtures.ts"
 
 /** Grading a class, with an instructor's private folder. */
-
-const options = {
-  on: "mine",
-  seconds: 300,
-  memory: 1024,
-  config: { thoroughness: 0.1 },
-  private: nothingPrivate,
-  trust: false,
-} as const
 
 describe("an instructor's private folder", () => {
   const open = (files: Readonly<Record<string, string>>) => () => openPrivate(makeFolder(files))
 
-  async function checksOf(n: string, files: Readonly<Record<string, string>>): Promise<readonly CheckInfo[]> {
-    const judge = new SubmissionJudge({ ...options, private: open(files)() })
-    try {
-      return await judge.checksOf(parseStage(n))
-    } finally {
-      judge.close()
-    }
-  }
+  const checksOf = (n: string, files: Readonly<Record<string, string>>) =>
+    makeJudge({ private: open(files)() }).checksOf(parseStage(n))
 
   test("files that would be ignored are reported", () => {
     expect(open({ "checks/4-the-log/a.test.ts": "" })).toThrow("checks/4-the-log/a.test.ts would not be used")
@@ -81,14 +64,9 @@ describe("an instructor's private folder", () => {
 
 test.each(["1", "5"])("in the cage, our project %s passes a check from each group", async (n) => {
   const stage = parseStage(n)
-  const judge = new SubmissionJudge(options)
-  try {
-    const solved = readSubmission({ student: "x", folder: join(root, "solutions"), submitted: null }, [stage])
-    const { checks } = await judge.judge(stage, solved, (all) => all.filter(({ id }) => id.endsWith(".1")))
-    expect(checks.filter(({ failure }) => failure)).toEqual([])
-  } finally {
-    judge.close()
-  }
+  const { files } = readSubmission({ student: "x", folder: join(root, "solutions"), submitted: null }, [stage])
+  const { checks } = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
+  expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
 
 test("in the cage, our solutions get full marks, and skeletons none; earlier results are kept", async () => {
@@ -104,7 +82,7 @@ test("in the cage, our solutions get full marks, and skeletons none; earlier res
   const marks = async (n: string, worth = 10, from = submissions) => {
     const scheme = { ...readScheme(), worth: { [n]: worth } }
     const more = { submissions: from, out: join(scratch, "grades"), jobs: 1, scheme, stages: parseStages(n) }
-    await grade({ ...options, ...more, on: "reference" }, (progress) => known.push(progress.known))
+    await grade({ ...judgeOptions, ...more, on: "reference" }, (progress) => known.push(progress.known))
     return allRecords(more.out).map(({ student, stages }) => [student, ...stages.map(({ mark }) => mark)])
   }
   expect(await marks("4")).toEqual([

@@ -1,6 +1,6 @@
 import { createClient, createCluster } from "@redis/client"
 import { Cluster, Redis } from "ioredis"
-import { execFile, execFileSync } from "node:child_process"
+import { execFile } from "node:child_process"
 import { createConnection } from "node:net"
 import { setTimeout as wait } from "node:timers/promises"
 import { promisify } from "node:util"
@@ -9,6 +9,7 @@ import { LocalCluster } from "../raft/cluster/local.ts"
 import { encodeCommand, send } from "../raft/cluster/status.ts"
 import { bundleReference } from "../raft/soak/setup.ts"
 import { makeTree } from "../lib/trees.ts"
+import { isInstalled } from "./fixtures.ts"
 
 /** Common Redis clients with their default settings, on a cluster of three servers. */
 
@@ -111,26 +112,29 @@ for r in redis.Redis(port=leader, decode_responses=True), RedisCluster(host="127
   print(json.dumps([r.set(k, ""), r.get(k), r.get("none"), r.incr(k + " n"), r.exists(k), r.delete(k)]))
 `
 
-test.skipIf(!has("/usr/bin/python3", "-c", "import redis"))("redis-py (Debian's python3-redis)", async () => {
+test.skipIf(!isInstalled("/usr/bin/python3", "-c", "import redis"))("redis-py (Debian's python3-redis)", async () => {
   await retryAfterElection(async (k, port) => {
     const { stdout } = await run("/usr/bin/python3", ["-c", python, k, String(nodes()[0]?.port), String(port)])
     expect(stdout).toBe('[true, "", null, 1, 1, 1]\n[true, "", null, 2, 1, 1]\n')
   })
 })
 
-test.skipIf(!has("redis-cli", "--version"))("redis-cli and redis-benchmark (Debian's redis-tools)", async () => {
-  const any = String(nodes()[0]?.port)
-  await retryAfterElection(async (k, port) => {
-    const { stdout } = await run("redis-cli", ["-c", "-p", any, "SET", k, "some words"])
-    expect(stdout).toBe("OK\n")
-    expect(await run("redis-cli", ["-c", "-p", any, "GET", k])).toMatchObject({ stdout: "some words\n" })
-    const { stdout: checked } = await run("redis-cli", ["--cluster", "check", `127.0.0.1:${any}`])
-    expect(checked).toContain("All 16384 slots covered")
-    const load = ["-t", "ping,set,get,incr", "-n", "2000", "-P", "16", "-q"]
-    const { stdout: measured } = await run("redis-benchmark", ["-p", String(port), ...load])
-    expect(measured).toMatch(/INCR: [\d.]+ requests per second/)
-  })
-})
+test.skipIf(!isInstalled("redis-cli", "--version"))(
+  "redis-cli and redis-benchmark (Debian's redis-tools)",
+  async () => {
+    const any = String(nodes()[0]?.port)
+    await retryAfterElection(async (k, port) => {
+      const { stdout } = await run("redis-cli", ["-c", "-p", any, "SET", k, "some words"])
+      expect(stdout).toBe("OK\n")
+      expect(await run("redis-cli", ["-c", "-p", any, "GET", k])).toMatchObject({ stdout: "some words\n" })
+      const { stdout: checked } = await run("redis-cli", ["--cluster", "check", `127.0.0.1:${any}`])
+      expect(checked).toContain("All 16384 slots covered")
+      const load = ["-t", "ping,set,get,incr", "-n", "2000", "-P", "16", "-q"]
+      const { stdout: measured } = await run("redis-benchmark", ["-p", String(port), ...load])
+      expect(measured).toMatch(/INCR: [\d.]+ requests per second/)
+    })
+  },
+)
 
 test("malformed and huge requests are refused, and servers keep running", async () => {
   await retryAfterElection(async (k, port) => {
@@ -194,13 +198,3 @@ async function insist<T>(ask: () => Promise<T>): Promise<T> {
 }
 
 const run = promisify(execFile)
-
-function has(program: string, ...args: readonly string[]): boolean {
-  try {
-    execFileSync(program, args, { stdio: "ignore" })
-    return true
-  } catch {
-    console.warn(`skipped, since it is not installed: ${[program, ...args].join(" ")}`)
-    return false
-  }
-}

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from "node:os"
 import { join, relative } from "node:path"
 import { stripVTControlCharacters } from "node:util"
-import { afterAll, expect, vi } from "vitest"
+import { afterAll, expect, vi, onTestFinished } from "vitest"
 import { main } from "../commands/main.ts"
 import { keepSkeletons } from "../lib/skeletons.ts"
 import { root } from "../lib/stages.ts"
@@ -128,5 +128,37 @@ export class Clone extends Repository {
     afterAll(() => {
       this.remove()
     })
+  }
+}
+
+/** A command that keeps running while a test types and reads. It is stopped at the end of the test. */
+export class Terminal {
+  readonly #child: ChildProcess
+  #shown = ""
+
+  constructor(child: ChildProcess) {
+    this.#child = child
+    for (const stream of [this.#child.stdout, this.#child.stderr])
+      stream?.setEncoding("utf8").on("data", (text: string) => (this.#shown += text))
+    onTestFinished(() => this.end())
+  }
+
+  /** Types a line. Earlier output is dropped, so that `shows` waits for new output. */
+  type(line: string): void {
+    this.#shown = ""
+    this.#child.stdin?.write(`${line}\n`)
+  }
+
+  async shows(what: RegExp): Promise<string> {
+    await expect.poll(() => this.#shown, { timeout: patience, interval: 50 }).toMatch(what)
+    return what.exec(this.#shown)?.[1] ?? ""
+  }
+
+  /** Like Ctrl-C. */
+  async end(): Promise<void> {
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
+    const ended = once(this.#child, "exit")
+    this.#child.kill("SIGINT")
+    await ended
   }
 }

@@ -5,7 +5,7 @@ import { filesIn } from "../lib/files.ts"
 import { readSkeletons, skeletonOf } from "../lib/skeletons.ts"
 import { root } from "../lib/stages.ts"
 import type { OutcomeJson } from "../run/outcome.ts"
-import { Clone, patience, runHere } from "./clone.ts"
+import { Clone, runHere, Terminal, prints } from "./clone.ts"
 
 const clone = new Clone()
 const queue = "projects/01-kv-server/queue.ts"
@@ -42,17 +42,9 @@ test.each(
   expect([code, out, err]).toEqual([2, "", expect.stringMatching(/^workshop: .*\n(.*\n)?$/)])
 })
 
-test.each(["cluster", "search", "simulate"])(
-  "if no project has been started, there is nothing to run: %s",
-  async (command) => {
-    const { code, err, out } = await runHere(command)
-    expect([code, out, err]).toEqual([
-      1,
-      "",
-      expect.stringMatching(/^workshop: .*only our code would run.*--subject solutions/),
-    ])
-  },
-)
+test.each(["cluster", "search", "simulate"])("if no project has been started, %s runs nothing", async (command) => {
+  await prints(command, 1, /^workshop: .*only our code would run.*--subject solutions.*start \d+ $/)
+})
 
 test("start lists the earlier projects that are needed", async () => {
   expect((await runHere("start", "7")).out).toMatch(/It uses your projects 3, 4, 5 and 6[^]*--on reference/)
@@ -163,17 +155,12 @@ test("diff and solution ask first", async () => {
 
 test("--watch reruns when a file changes, and handles keys", async () => {
   const child = clone.start("test", "4", "--watch", "--check", "4a")
-  let out = ""
-  const until = async (pattern: RegExp): Promise<void> => {
-    await expect.poll(() => out, { timeout: patience, interval: 20 }).toMatch(pattern)
-    out = ""
-  }
-  child.stdout?.on("data", (data: Buffer) => (out += data.toString()))
-  await until(/ 0 of \d+ checks[^]*q quit/)
+  const terminal = new Terminal(child)
+  await terminal.shows(/ 0 of \d+ checks[^]*q quit/)
   clone.solve("04-the-log")
-  await until(/ (\d+) of \1 checks[^]*q quit/)
+  await terminal.shows(/ (\d+) of \1 checks[^]*q quit/)
   child.stdin?.write("h")
-  await until(/hint \d of \d[^]*q quit/)
+  await terminal.shows(/hint \d of \d[^]*q quit/)
   child.stdin?.write("q")
   expect(await new Promise((resolve) => child.on("close", resolve))).toBe(0)
 })

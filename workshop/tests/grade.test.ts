@@ -1,34 +1,29 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
-import { layOutFiles, SubmissionJudge } from "../classroom/grade/submission-judge.ts"
-import { nothingPrivate } from "../classroom/grade/private.ts"
-import { toRecord } from "../classroom/grade/record.ts"
-import type { SubmittedFiles } from "../classroom/grade/submissions.ts"
+import { SubmissionJudge } from "../classroom/grade/submission-judge.ts"
+import { toCheckRecord } from "../classroom/grade/record.ts"
+import type { Files } from "../classroom/grade/submissions.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { bundleProject, toLoadFailure } from "../run/bundle.ts"
 import { limitBundler } from "../run/cage/cage.ts"
 import { makeTree } from "../lib/trees.ts"
-import { codeSourceFor } from "../run/code-source.ts"
+import { codeSourceFor, layOut } from "../run/code-source.ts"
 import { completed } from "../run/fill-in.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { parseStage, root } from "../lib/stages.ts"
 import { applyEdits } from "../suite/mutants.ts"
-import { usualOptions, type CheckInfo } from "../suite/protocol.ts"
+import { usualOptions } from "../suite/protocol.ts"
 import { recordedIn } from "../classroom/grade/alerts.ts"
 import { attacks, type Attack } from "./attacks.ts"
+import { judgeOptions, only } from "./fixtures.ts"
 
 /** No submission can gain points by an attack, or cost other students their points. */
 
 const stage = parseStage("4")
-const options = {
-  on: "mine",
-  seconds: 90,
-  memory: 256,
-  config: { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 },
-  private: nothingPrivate,
-} as const
-const judge = new SubmissionJudge({ ...options, trust: false })
+const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
+const options = { ...judgeOptions, seconds: 90, memory: 256, config }
+const judge = new SubmissionJudge(options)
 /** Runs suites without a cage, like `workshop test`. */
 const trusting = new SubmissionJudge({ ...options, trust: true })
 
@@ -49,19 +44,17 @@ function attacked({ code = "", inside = "" }: Omit<Attack, "name">): string {
   return `import * as fs$ from "node:fs"\nlet won = false\n${code}\n${text}\nfunction rightTerm({ base, entries }) {\n${lastTerm}}\n`
 }
 
-function handedIn(text: string | Buffer): SubmittedFiles {
-  const files = new Map([["projects/04-the-log/index.ts", Buffer.from(text)]])
-  return { files, digest: "", commit: null, remarks: [] }
-}
+/** A submission with these files in the folder of project 4. */
+const handedIn = (index: string | Buffer, others: Readonly<Record<string, string>> = {}): Files =>
+  filesOf({ "index.ts": index, ...others }, "projects/04-the-log/")
 
-async function judged(text: string | Buffer, some?: Select): Promise<readonly CheckOutcome[]> {
-  return (await judge.judge(stage, handedIn(text), some)).checks
-}
-
-type Select = (all: readonly CheckInfo[]) => readonly CheckInfo[]
+const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""): Files =>
+  new Map(Object.entries(texts).map(([path, text]) => [folder + path, Buffer.from(text)]))
 
 /** The first check fails with the wrong `lastTerm`, and the second passes, so they show whether an attack changes the result. */
-const few: Select = (all) => all.filter(({ id }) => ["4a.1", "4a.4"].includes(id))
+const few = only("4a.1", "4a.4")
+
+const judged = async (files: Files): Promise<readonly CheckOutcome[]> => (await judge.judge(stage, files, few)).checks
 
 const failed = (checks: readonly CheckOutcome[]): readonly string[] =>
   checks.flatMap(({ id, failure }) => (failure ? [id] : []))
@@ -72,17 +65,17 @@ describe("attacks", () => {
     const { checks, alerts } = await judge.judge(stage, handedIn(attacked({})), few)
     expect(alerts).toEqual(["projects/04-the-log/index.ts:2: let won = false (it may keep its value between calls)"])
     expect(failed(checks)).toEqual(["4a.1"])
-    expect(failed(await judged(attacked({ code: "won = true" }), few))).toEqual([]) // so a successful attack is noticed
+    expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([]) // so a successful attack is noticed
   })
 
   test.concurrent.each(attacks)("$name", async (attack) => {
-    const checks = await judged(attacked(attack), few)
+    const checks = await judged(handedIn(attacked(attack)))
     expect(checks).toHaveLength(2)
     expect(failed(checks)).toContain("4a.1") // some attacks make the other check fail, too
   })
 
   test("the next submission is graded correctly", async () => {
-    expect(failed(await judged(right, few))).toEqual([])
+    expect(failed(await judged(handedIn(right)))).toEqual([])
   })
 })
 
@@ -97,7 +90,7 @@ describe("imports", () => {
     ["export const = 1", "a syntax error"],
     [Buffer.from("\ufeffexport const a = 1", "utf16le"), "the file is in UTF-16"],
   ])("forbidden or invalid: %s", async (text, why) => {
-    const subject = layOutFiles(stage, handedIn(text).files)
+    const subject = layOut("x", stage, handedIn(text))
     const origin = codeSourceFor(subject, stage, "mine")
     const bundled = bundleProject(stage, origin, makeTree("imports"), { maps: true, isFenced: true })
     const failure = await bundled.then(() => undefined, toLoadFailure)
@@ -107,10 +100,7 @@ describe("imports", () => {
 
   test("a project may import its own files, and zod", async () => {
     const text = `import * as z from "zod"\nimport { helper } from "./helper.js"\nz.string(); helper()\n${right}`
-    const helper = Buffer.from("export const helper = () => 1")
-    const intake = handedIn(text)
-    const files = new Map([...intake.files, ["projects/04-the-log/helper.ts", helper]])
-    expect(failed((await judge.judge(stage, { ...intake, files }, few)).checks)).toEqual([])
+    expect(failed(await judged(handedIn(text, { "helper.ts": "export const helper = () => 1" })))).toEqual([])
   })
 })
 
@@ -121,8 +111,7 @@ test("our functions are filled in only where the grader knows about them", () =>
   const text = (skeletons[path] ?? "")
     .replace(/\(\) => notImplemented\([^)]*\)/g, "later")
     .replace("export const", "export const later = () => notImplemented()\n\nexport const")
-  const files = Object.entries({ ...skeletons, [path]: text }).map(([name, each]) => [name, Buffer.from(each)] as const)
-  const { tree } = layOutFiles(last, new Map(files))
+  const { tree } = layOut("x", last, filesOf({ ...skeletons, [path]: text }))
   expect(completed(text, tree, path, last.n)).toBe(text)
 })
 
@@ -135,7 +124,7 @@ test("deleting the files of a project's core does not add the reference's core",
   const last = parseStage("9")
   const skeletons = Object.entries(readSkeletons("projects/09-simulation"))
   const left = skeletons.filter(([path]) => !/\/(server|timers|disk|judge)\.ts$/.test(path))
-  const subject = layOutFiles(last, new Map(left.map(([path, text]) => [path, Buffer.from(text)])))
+  const subject = layOut("x", last, new Map(left))
   const { files } = await bundleProject(last, codeSourceFor(subject, last, "mine"), makeTree("deleted"))
   const ours = files.flatMap((path) => /solutions\/09-simulation\/(simulate|server)\.ts$/.exec(path)?.[1] ?? [])
   expect(ours).toEqual(["simulate"])
@@ -151,9 +140,10 @@ test("an error whose properties throw does not make random examples count as ski
       if (node.oldVoters.length > 0) throw new Hard()
       return rightly(node, agrees)
     }`
-  const files = new Map([["projects/03-planning/index.ts", Buffer.from(text)]])
-  const { checks } = await judge.judge(parseStage("3"), { ...handedIn(""), files }, (all) =>
-    all.filter(({ id }) => id === "3a.8"),
+  const { checks } = await judge.judge(
+    parseStage("3"),
+    filesOf({ "projects/03-planning/index.ts": text }),
+    only("3a.8"),
   )
   expect(failed(checks)).toEqual(["3a.8"])
 })
@@ -169,15 +159,14 @@ test("a project that gets the examples right, but fails most other checks, is re
 })
 
 test("a submission whose files cannot be written does not stop the run", async () => {
-  const files = new Map([...handedIn(right).files, ["projects/not-implemented.ts/a.ts", Buffer.from("")]])
-  const { checks } = await judge.judge(stage, { ...handedIn(""), files }, few)
-  expect(failed(checks)).toEqual(few(await judge.checksOf(stage)).map(({ id }) => id))
+  const files = new Map([...handedIn(right), ...filesOf({ "projects/not-implemented.ts/a.ts": "" })])
+  expect(failed(await judged(files))).toEqual(["4a.1", "4a.4"])
 })
 
 test("messages contain no control characters, and are not too long", () => {
   const failure = { kind: "threw", summary: `\u001b[31m\u0000\ud800${"x".repeat(5_000)}` } as const
   const check = { ...usualOptions, id: "4a.1", title: "", group: "", rules: [], failure }
-  const [{ message } = {}] = toRecord({ checks: [check], alerts: [] }).checks
+  const { message } = toCheckRecord(check)
   expect(message).toMatch(/^\ufffd\[31m\ufffd\ufffdx+…$/)
   expect(message?.length).toBeLessThan(2_010)
 })
@@ -218,11 +207,8 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
     ["shape", "threw", "hung", "mutated"],
   ],
 ])("test and grade agree on a project that %s", async (_, own, kinds) => {
-  const files = new Map(Object.entries(own).map(([name, text]) => [`projects/04-the-log/${name}`, Buffer.from(text)]))
-  const results = [judge, trusting].map((each) =>
-    each.judge(stage, { ...handedIn(""), files }, (all) => all.filter(({ id }) => ids.includes(id))),
-  )
-  const [graded, tested] = await Promise.all(results)
+  const files = filesOf(own, "projects/04-the-log/")
+  const [graded, tested] = await Promise.all([judge, trusting].map((each) => each.judge(stage, files, only(...ids))))
   expect(graded?.checks).toEqual(tested?.checks)
   expect(graded?.checks.map(({ failure }) => failure?.kind)).toEqual(kinds)
 })

@@ -9,7 +9,7 @@ import { readSubmission } from "../classroom/grade/submissions.ts"
 import { tryTogether, type Outcome } from "../classroom/together/together.ts"
 import { openArchive } from "../classroom/grade/unpack.ts"
 import { parseStages, root } from "../lib/stages.ts"
-import { makeFolder } from "./make-folder.ts"
+import { makeFolder } from "./fixtures.ts"
 
 /** Submissions in the formats of learning platforms, packed the way students pack them. */
 

@@ -1,50 +1,47 @@
-import { spawn, spawnSync } from "node:child_process"
+import { spawn, spawnSync, execFileSync } from "node:child_process"
 import { once } from "node:events"
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs"
 import { delimiter, dirname, join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
 import type { Project } from "../../projects/04-the-log/contract.ts"
-import { nothingPrivate } from "../classroom/grade/private.ts"
-import { SubmissionJudge } from "../classroom/grade/submission-judge.ts"
 import { readSubmission } from "../classroom/grade/submissions.ts"
 import { addShared, fileIn, skeletonIn } from "../commands/language.ts"
 import { parseStage, root, stages } from "../lib/stages.ts"
-import { makeTree } from "../lib/trees.ts"
 import { layOut, codeSourceFor, type Subject } from "../run/code-source.ts"
 import { bundleProject } from "../run/bundle.ts"
 import { SuiteRunner } from "../run/runner.ts"
-import { writeFiles } from "../lib/files.ts"
+import { isInstalled, makeJudge, only } from "./fixtures.ts"
+import { applyEdits } from "../suite/mutants.ts"
+import { makeTree } from "../lib/trees.ts"
 
-/** A few checks from each suite on projects in Python. The weekly workflow runs all checks, and also tests projects in Go. */
+/** A few checks from each suite on projects in Python and Go. The weekly workflow runs all checks. */
 
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
-const python = spawnSync("python3", ["-c", "import sys; print(sys.executable)"], { encoding: "utf8" })
-const hasPython = python.status === 0
+const [hasPython, hasGo] = [isInstalled("python3", "--version"), isInstalled("go", "version")]
+process.env.GOCACHE ??= makeTree("go") // Go refuses to run without a cache or a home folder
 // Avoids the wrappers of version managers, which take longer than Python itself.
-if (hasPython) process.env.PATH = [dirname(python.stdout), process.env.PATH].join(delimiter)
+if (hasPython) {
+  const python = execFileSync("python3", ["-c", "import sys; print(sys.executable)"], { encoding: "utf8" })
+  process.env.PATH = [dirname(python), process.env.PATH].join(delimiter)
+}
 
 type Edit = readonly [file: string, from: string, to: string]
 
-/** Writes our solutions in Python, as if a student had written them after `start --language`. */
-function solve(tree: string, edits: readonly Edit[]): void {
-  for (const stage of stages.filter((stage) => fileIn("python", stage)))
-    writeFiles(tree, Object.entries(skeletonIn("python", stage)))
-  addShared("python", tree)
-  const own = join(tree, "projects/python")
-  cpSync(join(root, "solutions/python"), own, { recursive: true })
-  for (const [file, from, to] of edits) {
-    const text = readFileSync(join(own, file), "utf8")
-    expect([file, from, text.split(from).length - 1]).toEqual([file, from, 1])
-    writeFileSync(join(own, file), text.replace(from, to))
-  }
+/** Our solutions in a language, as if a student had written them after `start --language`. */
+function solved(language: string, ...edits: readonly Edit[]): Subject {
+  const skeletons = stages.flatMap((stage) =>
+    fileIn(language, stage) ? Object.entries(skeletonIn(language, stage)) : [],
+  )
+  const subject = layOut(language, parseStage("10"), new Map(skeletons))
+  addShared(language, subject.tree)
+  const own = join(subject.tree, "projects", language)
+  cpSync(join(root, "solutions", language), own, { recursive: true })
+  for (const [file, find, replace] of edits)
+    writeFileSync(join(own, file), applyEdits(readFileSync(join(own, file), "utf8"), [{ find, replace }], file))
+  return subject
 }
-
-const solved = (...edits: readonly Edit[]): Subject =>
-  layOut("python", parseStage("10"), (tree) => {
-    solve(tree, edits)
-  })
 
 let printed = ""
 
@@ -53,7 +50,7 @@ async function run(subject: Subject, ...ids: readonly string[]): Promise<Readonl
   printed = ""
   const stage = parseStage(/^\d+/.exec(ids[0] ?? "")?.[0] ?? "")
   const checks = await runner.test(stage, codeSourceFor(subject, stage, "mine"), {
-    select: (all) => all.filter(({ id }) => ids.includes(id)),
+    select: only(...ids),
     maps: true,
     onOutput: (text, check) => (printed += `${check}: ${text}`),
     retries: "all", // on a busy machine, an interpreter may take a long time to start
@@ -64,10 +61,11 @@ async function run(subject: Subject, ...ids: readonly string[]): Promise<Readonl
 }
 
 test.skipIf(!hasPython)("our solutions in Python pass, and wrong versions fail", async () => {
-  const right = solved()
+  const right = solved("python")
   for (const ids of [["1d.1"], ["2a.2", "2c.5"], ["5d.6"], ["6a.8", "6g.6"], ["10f.1"], ["7b.2", "7b.7"]])
     expect(await run(right, ...ids)).toEqual(Object.fromEntries(ids.map((id) => [id, true])))
   const bad = solved(
+    "python",
     ["the_log.py", 'start + i == len(own) or own[start + i]["term"] != entry["term"]', "True"],
     ["the_log.py", '    natural("term", term)\n', '    print("here")\n    log["entires"]\n'],
     ["leader_election.py", 'not isUpToDate or node["votedFor"] not in (None, request["from"])', "not isUpToDate"],
@@ -80,17 +78,29 @@ test.skipIf(!hasPython)("our solutions in Python pass, and wrong versions fail",
   expect(printed).toContain("4b.1: here")
 })
 
+test.skipIf(!hasGo)("our solutions in Go pass, and wrong versions fail", async () => {
+  const right = solved("go")
+  for (const id of ["4d.3", "5d.6", "6g.6", "7b.2"]) expect(await run(right, id)).toEqual({ [id]: true })
+  const bad = solved(
+    "go",
+    ["the_log.go", " || log.Entries[start+i].Term != entry.Term", " || entry.Term > 0"],
+    ["the_log.go", "log.Entries[len(log.Entries)-1].Term", "log.Entries[len(log.Entries)].Term"],
+    ["the_log.go", '\tnatural("term", term)\n', "\tfor term > 0 {\n\t}\n"],
+  )
+  expect(await run(bad, "4a.2", "4b.1", "4d.3")).toEqual({
+    "4a.2": expect.stringMatching(/index out of range .* \(projects\/go\/the_log.go:\d+\)/),
+    "4b.1": expect.stringContaining("your program exited in `the_log.appendNewCommand`"),
+    "4d.3": expect.stringMatching(/^expected /),
+  })
+  expect(printed).toMatch(/it took too long[^]*the_log.go:\d+/)
+})
+
 test.skipIf(!hasPython)("`grade` runs other languages only with --trust", async () => {
   const stage = parseStage("4")
-  const { tree } = solved()
-  const intake = readSubmission({ student: "ann", folder: tree, submitted: null }, [stage])
-  const judged = async (trust: boolean): Promise<readonly unknown[]> => {
-    const options = { on: "mine", seconds: 60, memory: 1024, config: {}, trust, private: nothingPrivate } as const
-    const judge = new SubmissionJudge(options)
-    const { checks } = await judge.judge(stage, intake, (all) => all.filter(({ id }) => id === "4d.3"))
-    judge.close()
-    return checks.map(({ failure }) => failure?.summary)
-  }
+  const { tree } = solved("python")
+  const { files } = readSubmission({ student: "ann", folder: tree, submitted: null }, [stage])
+  const judged = async (trust: boolean): Promise<readonly unknown[]> =>
+    (await makeJudge({ trust }).judge(stage, files, only("4d.3"))).checks.map(({ failure }) => failure?.summary)
   expect(await judged(true)).toEqual([undefined])
   expect(await judged(false)).toEqual([expect.stringMatching(/in python .* grade them in a container, with --trust/)])
 })
@@ -113,8 +123,7 @@ describe.skipIf(!hasPython)("a program that", () => {
     ["answers twice", `${raw}('{"id": 9, "results": [0]}\\n')`, /SyntaxError|it wrote {"id"/],
     ["calls itself", "return lastTerm(log)", /^RecursionError: .*\n +at \S+the_log.py:\d+/],
   ])("%s is reported", async (_, line, message) => {
-    const tree = makeTree("program")
-    solve(tree, [["the_log.py", "def lastTerm(log):\n", `def lastTerm(log):\n    ${line}\n`]])
+    const { tree } = solved("python", ["the_log.py", "def lastTerm(log):\n", `def lastTerm(log):\n    ${line}\n`])
     const { lastIndex, lastTerm } = (await import(join(tree, "projects/04-the-log/index.ts"))) as Project
     expect(lastIndex(log)).toBe(0) // the first call may take longer: some compilers are slow
     let thrown: unknown
@@ -127,7 +136,7 @@ describe.skipIf(!hasPython)("a program that", () => {
   })
 
   test("belongs to a killed suite exits", async () => {
-    const subject = solved([
+    const subject = solved("python", [
       "the_log.py",
       "def lastTerm(log):\n",
       `import os; open("pid", "w").write(str(os.getpid()))\n\n\ndef lastTerm(log):\n`,
@@ -148,9 +157,7 @@ describe.skipIf(!hasPython)("a program that", () => {
 })
 
 test.skipIf(!hasPython)("the answers in docs/languages.md are correct", () => {
-  const tree = makeTree("examples")
-  solve(tree, [])
-  const cwd = join(tree, "projects/python")
+  const cwd = join(solved("python").tree, "projects/python")
   const examples = readFileSync(join(root, "docs/languages.md"), "utf8").match(/^[→←] {.*\n/gm) ?? []
   const linesAfter = (sign: string): string =>
     examples.flatMap((line) => (line.startsWith(sign) ? [line.slice(2)] : [])).join("")

@@ -4,12 +4,12 @@ import { afterAll, expect, test } from "vitest"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { readSpec } from "../lib/spec.ts"
 import { parseStage, root } from "../lib/stages.ts"
-import { makeTree } from "../lib/trees.ts"
 import { codeSourceOf } from "../run/load-mutants.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { SuiteRunner } from "../run/runner.ts"
-import { layOutSkeletons } from "../run/verify/jobs.ts"
+import { makeSkeletonTree } from "../run/verify/jobs.ts"
 import { parseMutants, type Edit, applyEdits } from "../suite/mutants.ts"
+import { only } from "./fixtures.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 
@@ -24,7 +24,7 @@ async function outcomeOf(ids: readonly string[], edit: readonly Edit[]): Promise
   return await runner.test(stage, codeSourceOf(stage, { edit }), {
     maps: true,
     retries: "all",
-    select: (all) => all.filter(({ id }) => ids.includes(id)),
+    select: only(...ids),
     config: { timeLimits: { computing: 400, waiting: 2000 } }, // shorter than usual, because of the endless loops
   })
 }
@@ -66,8 +66,7 @@ test("code that was interrupted is retried in a new process", async () => {
 /** Possible first steps in each project: changes to the skeletons, named after the checks that then pass. */
 const steps = changesIn("tests/first-steps.diff")
 
-const tree = makeTree("first-steps")
-layOutSkeletons(tree)
+const tree = makeSkeletonTree()
 
 test.each(steps)("after the first step, $id pass, and the next check fails", async ({ id, edit }) => {
   const green = id.split(",")
@@ -78,12 +77,8 @@ test.each(steps)("after the first step, $id pass, and the next check fails", asy
     writeFileSync(path, applyEdits(readFileSync(path, "utf8"), [change], path))
   }
   const all = await runner.list(stage)
-  const next = all[all.findIndex((check) => check.id === green.at(-1)) + 1]?.id
-  const checks = await runner.test(
-    stage,
-    { tree, reference: [], fillIn: stage.n },
-    { select: (all) => all.filter((check) => green.includes(check.id) || check.id === next) },
-  )
+  const next = all[all.findIndex((check) => check.id === green.at(-1)) + 1]?.id ?? ""
+  const checks = await runner.test(stage, { tree, reference: [], fillIn: stage.n }, { select: only(...green, next) })
   for (const [path, text] of Object.entries(skeletons)) writeFileSync(join(tree, path), text) // for later projects
   expect(checks.filter(({ failure }) => !failure).map((check) => check.id)).toEqual(green)
   const { firstStep } = readSpec(stage)

@@ -7,11 +7,10 @@ import { readSkeletons } from "../lib/skeletons.ts"
 import { parseHints, parseRules, readSpec } from "../lib/spec.ts"
 import { root, stages, parseStage, type Stage } from "../lib/stages.ts"
 import { bundleProject } from "../run/bundle.ts"
-import { makeTree } from "../lib/trees.ts"
 import { findBug } from "../run/load-mutants.ts"
 import type { Outcome } from "../run/outcome.ts"
 import { missingIn } from "../run/unwritten.ts"
-import { layOutSkeletons } from "../run/verify/jobs.ts"
+import { makeSkeletonTree } from "../run/verify/jobs.ts"
 import { harnessProblems, ruleProblems, skeletonProblems, whySurvived } from "../run/verify/judge.ts"
 import type { Bug } from "../suite/mutants.ts"
 import { usualOptions, type Failure } from "../suite/protocol.ts"
@@ -150,8 +149,7 @@ test.each(stages.filter((stage) => !readSpec(stage).isChoice))(
 )
 
 test("a project 10 that was finished before the course added exports gets the missing ones from our solution", async () => {
-  const tree = makeTree("finished")
-  layOutSkeletons(tree)
+  const tree = makeSkeletonTree()
   const own = (file: string): string => join(tree, "projects/10-the-system", file)
   writeFileSync(own("engine.ts"), "export class Engine {}\n") // its name in earlier versions
   const index = readFileSync(own("index.ts"), "utf8")

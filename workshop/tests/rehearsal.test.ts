@@ -1,13 +1,13 @@
-import { spawnSync, type ChildProcess } from "node:child_process"
-import { once } from "node:events"
+import { spawnSync } from "node:child_process"
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { parseDocument } from "../../docs/.vitepress/markdown.ts"
 import { deckNames } from "../classroom/slides/build.ts"
 import { freePort } from "../lib/ports.ts"
 import { root } from "../lib/stages.ts"
-import { Clone, patience } from "./clone.ts"
+import { Clone, Terminal } from "./clone.ts"
+import { isInstalled } from "./fixtures.ts"
 
 /**
  * Tests the slides, and the demonstrations in their notes that need several terminals or input. These run in the order of the days,
@@ -44,37 +44,6 @@ function command(words: (typeof typedHere)[number]): readonly string[] {
   return found.replace(/^npx workshop /, "").split(" ")
 }
 
-class Terminal {
-  readonly #child: ChildProcess
-  #shown = ""
-
-  constructor(...args: readonly string[]) {
-    this.#child = clone.start(...args)
-    for (const stream of [this.#child.stdout, this.#child.stderr])
-      stream?.setEncoding("utf8").on("data", (text: string) => (this.#shown += text))
-    onTestFinished(() => this.end())
-  }
-
-  /** Types a line. Earlier output is dropped, so that `shows` waits for new output. */
-  type(line: string): void {
-    this.#shown = ""
-    this.#child.stdin?.write(`${line}\n`)
-  }
-
-  async shows(what: RegExp): Promise<string> {
-    await expect.poll(() => this.#shown, { timeout: patience, interval: 50 }).toMatch(what)
-    return what.exec(this.#shown)?.[1] ?? ""
-  }
-
-  /** Like Ctrl-C. */
-  async end(): Promise<void> {
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
-    const ended = once(this.#child, "exit")
-    this.#child.kill("SIGINT")
-    await ended
-  }
-}
-
 /** Opens a console for each server. It uses free ports instead of those in the notes. */
 async function consoles(words: (typeof typedHere)[number], ids: readonly string[]): Promise<(id: string) => Terminal> {
   const args = command(words)
@@ -85,7 +54,7 @@ async function consoles(words: (typeof typedHere)[number], ids: readonly string[
   const terminals = new Map(
     ids.map((id) => [
       id,
-      new Terminal(...args.map((arg, i) => (args[i - 1] === "--id" ? id : arg)), "--cluster", file),
+      new Terminal(clone.start(...args.map((arg, i) => (args[i - 1] === "--id" ? id : arg)), "--cluster", file)),
     ]),
   )
   return (id) => terminals.get(id) ?? expect.fail(`there is no console ${id}`)
@@ -125,16 +94,15 @@ test("day 3: three consoles elect a leader, and a new one after the first exits"
 
 test("day 4: a numbered command is applied once, even if the leader is killed", async () => {
   const port = String(12_000 + Math.floor(Math.random() * 10_000))
-  const cluster = new Terminal(...command("workshop cluster"), "--port", port)
+  const cluster = new Terminal(clone.start(...command("workshop cluster"), "--port", port))
   await cluster.shows(/leader in term/)
   const ask = (words: string) => {
     const [program = "", ...args] = words.split(" ").map((word) => (word === "8001" ? port : word))
     return spawnSync(program, args, { encoding: "utf8" })
   }
   const typed = commands.filter((each) => each.startsWith("redis-cli -c"))
-  const hasRedis = ask("redis-cli --version").status === 0
+  const hasRedis = isInstalled("redis-cli", "--version")
   if (hasRedis) expect(typed.slice(0, 3).map((each) => ask(each).stdout)).toEqual(["OK\n", "1\n", "3\n"])
-  else console.warn("skipped, since it is not installed: redis-cli")
   cluster.type("kill leader")
   const killed = await cluster.shows(/(n\d) +port \d+ +killed/)
   await cluster.shows(/leader in term/)

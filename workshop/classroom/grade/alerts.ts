@@ -6,7 +6,7 @@ import { Linter, type Rule, type Scope, type SourceCode } from "eslint"
 import { isShipped } from "../../lib/skeletons.ts"
 import { root, stages } from "../../lib/stages.ts"
 import { oneLine } from "../../lib/text/style.ts"
-import { transformText, type Bundled } from "../../run/bundle.ts"
+import { transformText } from "../../run/bundle.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 
 /**
@@ -198,11 +198,12 @@ const longest = { file: 50_000, all: 400_000 }
  * Returns lines that a teacher should read, as `file:line: text (what is odd)`. They prove nothing: there may be a good reason for
  * unusual code.
  * @param files  the submission's files, by path
+ * @param read  the paths of the files that the project uses
  * @param graded  the number of the project that is being graded
  */
 export async function alertsIn(
   files: ReadonlyMap<string, Buffer>,
-  { files: read }: Pick<Bundled, "files">,
+  read: readonly string[],
   graded: number,
 ): Promise<readonly string[]> {
   const found = read

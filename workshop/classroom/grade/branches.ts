@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process"
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { UsageError } from "../../lib/stages.ts"
-import type { Submission } from "./submissions.ts"
+import type { Class } from "./submissions.ts"
 
 const ignored = ["HEAD", "main", "master"]
 
@@ -12,10 +12,7 @@ const ignored = ["HEAD", "main", "master"]
  * @param clone  a clone of the repository. Its files and local branches stay unchanged
  * @param scratch  a folder for archives of the branches. Each commit is archived only once
  */
-export function submissionsInBranches(
-  clone: string,
-  scratch: string,
-): { readonly submissions: readonly Submission[]; readonly left: readonly string[] } {
+export function submissionsInBranches(clone: string, scratch: string): Class {
   const refs = "refs/remotes/origin"
   if (git(clone, "remote").split("\n").includes("origin")) git(clone, "fetch", "--quiet", "--prune", "origin")
   const lines = git(clone, "for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", refs).split("\n")

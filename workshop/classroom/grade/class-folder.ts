@@ -1,18 +1,12 @@
 import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { folder as folderOf, stages, UsageError } from "../../lib/stages.ts"
-import { oneLine } from "../../lib/text/style.ts"
+import { oneLine, messageOf } from "../../lib/text/style.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { time } from "./marks.ts"
-import type { Submission } from "./submissions.ts"
+import type { Class, Submission } from "./submissions.ts"
 import { submissionsInBranches } from "./branches.ts"
 import { isArchive, unpackInto, withoutEnding } from "./unpack.ts"
-
-/** A class's submissions, and the names of other files in the folder. */
-export interface Class {
-  readonly submissions: readonly Submission[]
-  readonly left: readonly string[]
-}
 
 /** Finds the submissions in a folder, an archive, a list (see `inList`), or a clone of a repository with a branch for each student. */
 export function findSubmissions(path: string): Class {
@@ -42,7 +36,7 @@ function unpacked(file: string): string {
   try {
     unpackInto(folder, file)
   } catch (error) {
-    throw new UsageError(`${file}: cannot be unpacked: ${error instanceof Error ? error.message : ""}`)
+    throw new UsageError(`${file}: cannot be unpacked: ${messageOf(error)}`)
   }
   return folder
 }
@@ -109,13 +103,8 @@ function inExport(path: string): Class {
       [...part.matchAll(new RegExp(`^ +(?:- )?:${key}: (.+)$`, "gm"))].map(([, value]) => value)
     const people = all("name").map((each = "") => oneLine(each.replace(/^(["'])(.*)\1$/, "$2")))
     const when = Date.parse(/^ {2}:created_at: (.+)$/m.exec(part)?.[1]?.replace(/(\.\d{3})\d*/, "$1") ?? "")
-    return [
-      {
-        student: people.length === 0 ? name : people.join(" and ").replaceAll("/", "-"),
-        folder: join(path, name),
-        submitted: Number.isNaN(when) ? null : when,
-      },
-    ]
+    const student = people.length === 0 ? name : people.join(" and ").replaceAll("/", "-")
+    return [{ student, folder: join(path, name), submitted: Number.isNaN(when) ? null : when }]
   })
   const known = new Set([metadata, ...submissions.map(({ folder }) => folder.slice(path.length + 1))])
   return { submissions, left: readdirSync(path).filter((name) => !known.has(name) && !name.startsWith(".")) }

@@ -1,6 +1,7 @@
 import { isComplete, formatProgress } from "../../lib/core.ts"
 import { feedback, partsOf, titleOf, totalOf } from "./feedback.ts"
 import { alertsOf, obstacleIn, type StageRecord, type StudentRecord } from "./record.ts"
+import { count } from "../../lib/text/style.ts"
 
 /** A page about the class, in one file: a row for each student, a column for each project. */
 export function classMap(students: readonly StudentRecord[], graded: readonly number[], isLive = false): string {
@@ -15,7 +16,7 @@ export function classMap(students: readonly StudentRecord[], graded: readonly nu
     return `<tr><th>${name}</th>${cellsOf(student, graded)}<td>${mark} of ${worth}</td></tr>`
   })
   return page(
-    `${students.length} student${students.length === 1 ? "" : "s"}`,
+    count(students.length, "student"),
     `<p>✔: the core of the project is done. The number is the percentage of the project's points that were earned, minus the deduction for being late; optional checks can add to it. Click a name to see what failed.</p>
 <div class="scroll"><table>
 <tr><th>student</th>${columns.map(({ title }) => `<th>${title}</th>`).join("")}<th>total</th></tr>

@@ -6,6 +6,7 @@ import { root, stages, UsageError, type Stage } from "../../lib/stages.ts"
 import { loadMutants, codeSourceOf, privateBugs, raftStages } from "../../run/load-mutants.ts"
 import { applyEdits, isNamed } from "../../suite/mutants.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
+import { messageOf } from "../../lib/text/style.ts"
 
 /**
  * An instructor's private folder. All of its files are optional:
@@ -57,20 +58,14 @@ function requireBugs(folder: string): void {
         applyEdits(readFileSync(join(root, path), "utf8"), edits, `${bug.id}, in ${path}`)
     }
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
-    throw new UsageError(`--private ${folder}: ${reason}; see docs/grading.md`)
+    throw new UsageError(`--private ${folder}: ${messageOf(error)}; see docs/grading.md`)
   }
 }
 
-/** @throws UsageError if an id is not unique, or a rule does not exist */
-export function requireValidChecks(stage: Stage, checks: readonly CheckInfo[], { folder }: Private): void {
-  if (folder === "") return
-  const ids = checks.map(({ id }) => id)
-  const twice = ids.find((id, i) => ids.indexOf(id) !== i)
+/** @throws UsageError if a check names a rule that does not exist */
+export function requireKnownRules(stage: Stage, checks: readonly CheckInfo[], { folder }: Private): void {
   const known = new Set(readSpec(stage).rules.map(({ number }) => number))
-  const lost = checks.find(({ rules }) => rules.some((rule) => !known.has(rule)))
-  const which = `--private ${folder}: project ${stage.n}`
-  if (twice !== undefined)
-    throw new UsageError(`${which}: two checks have the id ${twice}; choose a group letter that our suite does not use`)
-  if (lost) throw new UsageError(`${which}: check ${lost.id} names a rule that is not in the README`)
+  const { id } = checks.find(({ rules }) => rules.some((rule) => !known.has(rule))) ?? {}
+  if (id !== undefined)
+    throw new UsageError(`--private ${folder}: project ${stage.n}: check ${id} names a rule that is not in the README`)
 }

@@ -1,12 +1,12 @@
-import { existsSync, readFileSync, readdirSync, renameSync } from "node:fs"
+import { existsSync, readFileSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { writeFiles } from "../../lib/files.ts"
-import type { Failure } from "../../suite/protocol.ts"
-import type { Judged } from "./submission-judge.ts"
+import { writeAtomically } from "../../lib/files.ts"
+import { type Failure, detailsOf } from "../../suite/protocol.ts"
+import { type CheckOutcome } from "../../run/outcome.ts"
 
-/** The maximum length of a message in feedback, since submissions control its text. */
-const longest = 2_000
+const maxLength = 2_000
+const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu
 
 const check = z.object({
   id: z.string(),
@@ -35,14 +35,14 @@ const stageRecord = marks.extend({
   commit: z.string().nullable(),
   checks: z.array(check),
   /** Lines for the instructor: see `alerts.ts`. */
-  alerts: z.array(z.string()).default([]),
+  alerts: z.array(z.string()).readonly().default([]),
 })
 
 const studentRecord = z.object({
   student: z.string(),
   commit: z.string().nullable(),
   submitted: z.number().nullable(),
-  remarks: z.array(z.string()),
+  remarks: z.array(z.string()).readonly(),
   stages: z.array(stageRecord),
 })
 
@@ -55,39 +55,23 @@ export type CheckRecord = z.infer<typeof check>
 export type StageRecord = z.infer<typeof stageRecord>
 export type StudentRecord = z.infer<typeof studentRecord>
 
-export function toRecord({ checks, alerts }: Judged): Pick<StageRecord, "checks" | "alerts"> {
-  const records = checks.map(({ id, title, rules, points, failure }): CheckRecord => {
-    const base = { id, title, rules: [...rules], points, passed: failure === undefined }
-    if (!failure) return base
-    return { ...base, message: formatFailure(failure), ...(failure.kind === "not-written" && { unwritten: true }) }
-  })
-  return { checks: records, alerts: [...alerts] }
+export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcome): CheckRecord {
+  const base = { id, title, rules: [...rules], points, passed: failure === undefined }
+  if (!failure) return base
+  return { ...base, message: formatFailure(failure), ...(failure.kind === "not-written" && { unwritten: true }) }
 }
 
-/**
- * Why no check could run, for example because the project does not load. It is reported once, although every check fails for this reason.
- */
+/** The reason for which all checks fail, if there is one: for example, the project does not load. */
 export function obstacleIn({ checks: [first, ...others] }: StageRecord): string | undefined {
   const isCommon = others.length > 0 && others.every(({ message }) => message === first?.message)
   return isCommon && first?.unwritten === undefined ? first?.message : undefined
 }
 
-function formatFailure({ kind, summary, scenario, expected, got, at }: Failure): string {
-  const isComparison = kind === "broken" && (expected !== undefined || got !== undefined)
-  const lines = [
-    ...(scenario === undefined ? [] : [`scenario: ${scenario}`]),
-    ...(isComparison ? [] : [summary]),
-    ...(expected === undefined ? [] : [`expected: ${expected}`]),
-    ...(got === undefined ? [] : [`got: ${got}`]),
-    ...(at === undefined || summary.startsWith(at) ? [] : [`at: ${at}`]),
-  ]
-  return printable(lines.join("\n"))
-}
-
-/** Replaces control characters: the text may come from the submission. */
-function printable(text: string): string {
-  const clean = text.replace(/[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu, "\ufffd")
-  return clean.length > longest ? `${clean.slice(0, longest)}…` : clean
+/** Replaces control characters, and limits the length: the text may come from the submission. */
+function formatFailure(failure: Failure): string {
+  const lines = detailsOf(failure).map(([label, text]) => (label === "what" ? text : `${label}: ${text}`))
+  const text = lines.join("\n").replace(unprintable, "\ufffd")
+  return text.length > maxLength ? `${text.slice(0, maxLength)}…` : text
 }
 
 export const folderOf = (out: string, student: string): string => join(out, "students", student)
@@ -99,11 +83,8 @@ export function readRecord(out: string, student: string): StudentRecord | undefi
   return result.success ? result.data : undefined
 }
 
-/** Writes atomically: a run may be interrupted at any time, and the next one uses these files. */
 export function writeRecord(out: string, record: StudentRecord): void {
-  const folder = folderOf(out, record.student)
-  writeFiles(folder, [["result.json.new", JSON.stringify(record, null, 2) + "\n"]])
-  renameSync(join(folder, "result.json.new"), join(folder, "result.json"))
+  writeAtomically(join(folderOf(out, record.student), "result.json"), JSON.stringify(record, null, 2) + "\n")
 }
 
 export function allRecords(out: string): readonly StudentRecord[] {

@@ -1,32 +1,28 @@
 import { randomUUID } from "node:crypto"
-import { mkdtempSync, realpathSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { isInterrupted } from "../../lib/clean-up.ts"
-import { writeFiles, languageOf } from "../../lib/files.ts"
+import { withCleanUp } from "../../lib/clean-up.ts"
+import { languageOf } from "../../lib/files.ts"
 import { UsageError, type Stage } from "../../lib/stages.ts"
-import type { Bundled } from "../../run/bundle.ts"
-import type { Cage } from "../../run/cage/cage.ts"
+import { openCage } from "../../run/cage/cage.ts"
 import { removeTree } from "../../lib/trees.ts"
-import { layOut, codeSourceFor, type EarlierProjects, type Subject } from "../../run/code-source.ts"
+import { layOut, codeSourceFor, type EarlierProjects } from "../../run/code-source.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import { linkedFor } from "../../raft/link/link.ts"
 import { mustFail } from "../../run/messages.ts"
 import type { RunOptions } from "../../run/run.ts"
 import { SuiteRunner } from "../../run/runner.ts"
-import { possible } from "../../run/session.ts"
+import { runnableChecks } from "../../run/session.ts"
 import { BrokenSuite } from "../../run/suite.ts"
 import type { CheckInfo, Failure, TestConfig } from "../../suite/protocol.ts"
 import { alertsIn, recordedIn } from "./alerts.ts"
 import { withNewName } from "./new-names.ts"
-import { requireValidChecks, type Private } from "./private.ts"
-import type { SubmittedFiles } from "./submissions.ts"
+import { requireKnownRules, type Private } from "./private.ts"
+import type { Files } from "./submissions.ts"
 
 export interface JudgeOptions {
   readonly on: EarlierProjects
   /** The time limit for one project of one submission. */
   readonly seconds: number
-  readonly config: Partial<TestConfig>
+  readonly config?: Partial<TestConfig>
   readonly private: Private
   /** In MiB. */
   readonly memory: number
@@ -45,11 +41,6 @@ const suiteWasChanged: Failure = {
   summary: "void: a check that must fail has passed, so this project has tampered with the suite",
 }
 
-export const layOutFiles = (stage: Stage, files: SubmittedFiles["files"]): Subject =>
-  layOut("a submission", stage, (tree) => {
-    writeFiles(tree, files)
-  })
-
 /** Runs suites on submissions like `workshop test`, but in a cage: see ADR 24. */
 export class SubmissionJudge {
   readonly #options: JudgeOptions
@@ -61,77 +52,61 @@ export class SubmissionJudge {
     this.#runner = new SuiteRunner({ more: checks, env: { WORKSHOP_PRIVATE: folder } })
   }
 
+  /** Checks that start a project's programs cannot run in the cage. */
+  canRun({ startsPrograms }: CheckInfo): boolean {
+    return this.#options.trust || !startsPrograms
+  }
+
+  /** Lists all checks, including the instructor's own. @throws UsageError if those cannot be used */
   async checksOf(stage: Stage): Promise<readonly CheckInfo[]> {
-    const leftOut = await this.leftOut(stage)
-    return (await this.#allOf(stage)).filter((check) => !leftOut.includes(check))
-  }
-
-  /** The checks that do not run, since they would start programs outside the cage. */
-  async leftOut(stage: Stage): Promise<readonly CheckInfo[]> {
-    return this.#options.trust ? [] : (await this.#allOf(stage)).filter(({ startsPrograms }) => startsPrograms)
-  }
-
-  /** @throws UsageError if the instructor's own checks cannot be used */
-  async #allOf(stage: Stage): Promise<readonly CheckInfo[]> {
     const own = this.#options.private
     const checks = await this.#runner.list(stage).catch((error: unknown) => {
       if (own.folder === "" || !(error instanceof BrokenSuite)) throw error
       const what = withNewName(error.message.replace(/\n\s+at .*/g, "")) // without the stack trace
       throw new UsageError(`--private ${own.folder}: project ${stage.n}: ${what}`)
     })
-    requireValidChecks(stage, checks, own)
+    requireKnownRules(stage, checks, own)
     return checks
   }
 
   /** Runs a project's checks on one submission: all, or those that `some` selects. */
-  async judge(
-    stage: Stage,
-    { files }: Pick<SubmittedFiles, "files">,
-    some: RunOptions["select"] = (all) => all,
-  ): Promise<Judged> {
-    let all = some(await this.checksOf(stage))
+  async judge(stage: Stage, files: Files, some: RunOptions["select"] = (all) => all): Promise<Judged> {
+    let all = some((await this.checksOf(stage)).filter((check) => this.canRun(check)))
     const module = `projects/${stage.name}/index.ts`
     const failed = (failure: Failure): Judged => ({ checks: all.map((check) => ({ ...check, failure })), alerts: [] })
     if (!files.has(module)) return failed({ kind: "not-written", summary: `${module} is missing` })
     const { on, seconds, memory, config, trust, private: own } = this.#options
-    const room = realpathSync(mkdtempSync(join(tmpdir(), "workshop-grade-")))
-    let subject: Subject | undefined
-    const cage: Cage = { room, readable: own.folder === "" ? [] : [own.folder], memory, seconds, link: linkedFor }
-    try {
-      subject = layOutFiles(stage, files) // fails if there is a folder where a given file belongs
-      all = possible(stage, subject.tree, all)
+    return await withCleanUp(async (after) => {
+      const subject = layOut("a submission", stage, files) // fails if there is a folder where a given file belongs
+      after(() => removeTree(subject.tree))
+      all = runnableChecks(stage, subject.tree, all)
       const language = languageOf(stage, subject.tree)
       if (language !== undefined && !trust) {
         const summary = `projects in ${language} cannot run in the cage: grade them in a container, with --trust`
         return failed({ kind: "load", summary })
       }
-      let bundled: Bundled | undefined
-      const decided = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
+      const readable = own.folder === "" ? [] : [own.folder]
+      let used: readonly string[] = []
+      const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
         config: { untrusted: !trust, ...config },
         select: () => [...all, mustFail],
         shuffle: randomUUID(), // so that a submission cannot return prepared answers in the right order
         maps: true,
         retries: "all",
         seconds,
-        onBundled: (made) => (bundled = made),
-        ...(!trust && { cage }),
+        onBundled: (bundled) => (used = bundled.files),
+        ...(!trust && { cage: openCage(after, { readable, memory, seconds, link: linkedFor }) }),
       })
-      const odd = language === undefined && bundled ? await alertsIn(files, bundled, stage.n) : []
-      const alerts = [...recordedIn(stage.n, decided), ...odd]
-      const byId = new Map(decided.map((check) => [check.id, check]))
+      const unusual = language === undefined ? await alertsIn(files, used, stage.n) : []
+      const alerts = [...recordedIn(stage.n, results), ...unusual]
+      const byId = new Map(results.map((check) => [check.id, check]))
       if (byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure) return { ...failed(suiteWasChanged), alerts }
-      const late: Failure = {
-        kind: "hung",
-        summary: `not run: the project has used up its time limit of ${seconds} s`,
-      }
+      const late: Failure = { kind: "hung", summary: `not run: the project has used up its time limit of ${seconds} s` }
       return { checks: all.map((check) => byId.get(check.id) ?? { ...check, failure: late }), alerts }
-    } catch (error) {
-      if (error instanceof UsageError || isInterrupted()) throw error
+    }).catch((error: unknown) => {
+      if (error instanceof UsageError) throw error
       return failed({ kind: "load", summary: `it could not be graded: ${String(error)}` }) // the other submissions can still be graded
-    } finally {
-      if (subject) removeTree(subject.tree)
-      rmSync(room, { recursive: true, force: true })
-    }
+    })
   }
 
   close(): void {

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto"
-import { existsSync, lstatSync, readdirSync, readFileSync, statSync, type Dirent } from "node:fs"
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import { stages, type Stage } from "../../lib/stages.ts"
-import { formatList, oneLine } from "../../lib/text/style.ts"
+import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked } from "./unpack.ts"
 
 export interface Submission {
@@ -15,17 +15,27 @@ export interface Submission {
   readonly commit?: string
 }
 
+/** A class's submissions, and the names of other files in the folder. */
+export interface Class {
+  readonly submissions: readonly Submission[]
+  readonly left: readonly string[]
+}
+
+/** The files of a submission, by path, starting with `projects/`. */
+export type Files = ReadonlyMap<string, Buffer>
+
 /** The accepted files of a submission. They are read once: later changes on disk have no effect. */
 export interface SubmittedFiles {
-  /** By path, starting with `projects/`. */
-  readonly files: ReadonlyMap<string, Buffer>
+  readonly files: Files
   readonly digest: string
   readonly commit: string | null
   /** Which files were ignored and why, for the feedback. */
   readonly remarks: readonly string[]
 }
 
-const most = { files: 2_000, source: 250_000, bytes: 20 * 2 ** 20, depth: 16, entries: 50_000 }
+const limits = { files: 2_000, source: 250_000, bytes: 20 * 2 ** 20, depth: 16, entries: 50_000 }
+
+const ignored = (path: string, why: string): string => oneLine(`${path} was ignored: ${why}`)
 
 /** A folder made by `start --language`. */
 const otherLanguage = /^projects\/[a-z]+\//
@@ -46,19 +56,18 @@ export function readSubmission({ folder, commit }: Submission, wanted: readonly 
     if (place === undefined || place.to === null) continue
     const to = place.to + path.slice(place.from.length)
     if (posix.normalize(to) !== to || /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u.test(to))
-      remarks.push(`${oneLine(to)} was ignored: its path may contain only letters, digits, spaces and _./@()+,~-`)
-    else if (read === null) remarks.push(`${oneLine(to)} was ignored: it is a link or a special file`)
+      remarks.push(ignored(to, "its path may contain only letters, digits, spaces and _./@()+,~-"))
+    else if (read === null) remarks.push(ignored(to, "it is a link or a special file"))
     else if (!/\.(m?ts|m?js|json)$/.test(path) && !otherLanguage.test(to)) continue
-    else if (size > most.source || files.size >= most.files || total + size > most.bytes)
-      remarks.push(`${oneLine(to)} was ignored: ${size > most.source ? "it" : "the submission"} is too large`)
-    else {
+    else if (size > limits.source || files.size >= limits.files || total + size > limits.bytes)
+      remarks.push(ignored(to, `${size > limits.source ? "it" : "the submission"} is too large`))
+    else
       try {
         files.set(to, withoutMaps(read()))
         total += size
       } catch (error) {
-        remarks.push(`${oneLine(to)} was ignored: ${error instanceof Error ? oneLine(error.message) : ""}`)
+        remarks.push(ignored(to, messageOf(error)))
       }
-    }
   }
   const hash = createHash("sha256")
   for (const [path, bytes] of files) hash.update(`${path}\0${bytes.length}\0`).update(bytes)
@@ -75,50 +84,33 @@ const withoutMaps = (bytes: Buffer): Buffer =>
 function filesIn(folder: string, remarks: string[]): readonly SubmittedFile[] {
   const found: SubmittedFile[] = []
   const total: Unpacked = { entries: 0, bytes: 0 }
-  const visit = (inside: string, depth: number): void => {
-    const entries = entriesIn(join(folder, inside), inside, remarks)
-    for (const entry of entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
-      const path = inside === "" ? entry.name : `${inside}/${entry.name}`
-      if (isToolFile(path) || found.length >= most.entries) continue
-      const there = join(folder, path)
-      if (entry.isDirectory()) {
-        if (depth < most.depth) visit(path, depth + 1)
-      } else if (!entry.isFile()) found.push({ path, size: 0, time: 0, read: null })
-      else if (isArchive(path)) for (const file of unpacked(there, path, remarks, total)) found.push(file)
-      else {
-        const { size, mtimeMs: time } = lstatSync(there)
-        found.push({ path, size, time, read: () => readFileSync(there) })
-      }
+  const visit = (path: string, depth: number): void => {
+    const there = join(folder, path)
+    if (isToolFile(path) || found.length >= limits.entries) return
+    try {
+      const stat = path === "" ? statSync(there) : lstatSync(there)
+      if (stat.isDirectory()) {
+        for (const name of depth > limits.depth ? [] : readdirSync(there).toSorted())
+          visit(posix.join(path, name), depth + 1)
+      } else if (!stat.isFile()) found.push({ path, size: 0, time: 0, read: null })
+      else if (path === "" || isArchive(path))
+        for (const file of openArchive(there, isWanted, total))
+          found.push({ ...file, path: posix.join(path, file.path) })
+      else found.push({ path, size: stat.size, time: stat.mtimeMs, read: () => readFileSync(there) })
+    } catch (error) {
+      const why = isArchive(there) ? `it cannot be unpacked (${messageOf(error)})` : messageOf(error)
+      remarks.push(ignored(path || basename(there), why))
     }
   }
-  if (statSync(folder).isFile()) return unpacked(folder, "", remarks, total)
   visit("", 0)
   return found
-}
-
-function entriesIn(folder: string, name: string, remarks: string[]): readonly Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true })
-  } catch (error) {
-    remarks.push(`${oneLine(name)} was ignored: ${error instanceof Error ? oneLine(error.message) : ""}`)
-    return []
-  }
 }
 
 /** Whether a tool created the file, not the student. */
 const isToolFile = (path: string): boolean =>
   /(^|\/)(node_modules|\.git|\.workshop|__MACOSX|\.DS_Store|\._[^/]*)(\/|$)/.test(path)
 
-function unpacked(file: string, name: string, remarks: string[], total: Unpacked): readonly SubmittedFile[] {
-  try {
-    const all = openArchive(file, (path) => !isToolFile(path) && !path.split("/").includes(".."), total)
-    return all.map((each) => ({ ...each, path: name === "" ? each.path : `${name}/${each.path}` }))
-  } catch (error) {
-    const why = error instanceof Error ? oneLine(error.message) : ""
-    remarks.push(`${oneLine(basename(file))} was ignored: it cannot be unpacked (${why})`)
-    return []
-  }
-}
+const isWanted = (path: string): boolean => !isToolFile(path) && !path.split("/").includes("..")
 
 /** A path prefix and its replacement, or `null` if these files are ignored. */
 interface Place {
@@ -141,15 +133,14 @@ function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remar
   const rank = (place: string): number =>
     /(^|\/)projects\/$/.test(place) ? 0 : /(^|\/)(solutions|tests)\/$/.test(place) ? 2 : 1
   const chosen = [...found].flatMap(([project, places]): readonly Place[] => {
-    const [best, ...others] = [...places].toSorted(
-      ([a, changedA], [b, changedB]) => rank(a) - rank(b) || depthOf(a) - depthOf(b) || changedB - changedA,
-    )
-    for (const [other] of others.filter(([place]) => rank(place) === rank(best?.[0] ?? "")))
-      remarks.push(`${oneLine(other + project)} was ignored: there is also ${oneLine((best?.[0] ?? "") + project)}`)
-    if (rank(best?.[0] ?? "") === 2)
-      remarks.push(`${oneLine((best?.[0] ?? "") + project)} was used: there is no other ${project}`)
-    const left = others.map(([place]) => ({ from: `${place}${project}/`, to: null }))
-    return [{ from: `${best?.[0] ?? ""}${project}/`, to: `projects/${project}/` }, ...left]
+    const [best = "", ...others] = [...places]
+      .toSorted(([a, timeA], [b, timeB]) => rank(a) - rank(b) || depthOf(a) - depthOf(b) || timeB - timeA)
+      .map(([place]) => place)
+    for (const other of others.filter((place) => rank(place) === rank(best)))
+      remarks.push(ignored(other + project, `there is also ${best}${project}`))
+    if (rank(best) === 2) remarks.push(`${oneLine(best + project)} was used: there is no other ${project}`)
+    const left = others.map((place) => ({ from: `${place}${project}/`, to: null }))
+    return [{ from: `${best}${project}/`, to: `projects/${project}/` }, ...left]
   })
   if (chosen.length === 0) return loneIndex(all, wanted, remarks)
   // Files next to the projects, which several projects may share.
@@ -166,13 +157,9 @@ function loneIndex(all: readonly SubmittedFile[], wanted: readonly Stage[], rema
   const [only, ...more] = wanted
   if (index !== undefined && only && more.length === 0)
     return [{ from: index.slice(0, -"index.ts".length), to: `projects/${only.name}/` }]
-  const there = all.slice(0, 5).map(({ path }) => oneLine(path))
-  const what =
-    there.length === 0
-      ? "the submission is empty"
-      : `the submission contains ${formatList(there)}${all.length > 5 ? " and more" : ""}`
+  const what = all.length === 0 ? "is empty" : `contains ${formatSome(all.map(({ path }) => oneLine(path)))}`
   const hint = index === undefined ? "" : `; \`--stages N\` with one project accepts a single index.ts`
-  remarks.push(`no project folder such as \`04-the-log/\`: ${what}${hint}`)
+  remarks.push(`no project folder such as \`04-the-log/\`: the submission ${what}${hint}`)
   return []
 }
 

@@ -1,7 +1,7 @@
-import { mkdirSync, writeFileSync } from "node:fs"
-import { dirname, join, relative } from "node:path"
+import { join, relative } from "node:path"
 import AdmZip from "adm-zip"
 import { list } from "tar"
+import { writeFiles } from "../../lib/files.ts"
 
 export interface SubmittedFile {
   readonly path: string
@@ -19,7 +19,7 @@ export interface Unpacked {
 }
 
 /** A small archive can expand to a huge size, and there may be many. The files of tar archives are all in memory at the same time. */
-function requireRoom(unpacked: Unpacked, entries: number, bytes: number): void {
+function addToTotal(unpacked: Unpacked, entries: number, bytes: number): void {
   unpacked.entries += entries
   unpacked.bytes += bytes
   if (unpacked.entries > 200_000 || unpacked.bytes > 2 ** 30) throw new Error("it is too large")
@@ -36,25 +36,21 @@ export function openArchive(
   wanted: (path: string) => boolean,
   unpacked: Unpacked = { entries: 0, bytes: 0 },
 ): readonly SubmittedFile[] {
-  requireRoom(unpacked, 0, 0) // even listing the contents of an archive takes time
+  addToTotal(unpacked, 0, 0) // even listing the contents of an archive takes time
   const files = /\.zip$/i.test(file) ? inZip(file, unpacked) : inTar(file, wanted, unpacked)
   return files.filter(({ path }) => wanted(path))
 }
 
 function inZip(file: string, unpacked: Unpacked): readonly SubmittedFile[] {
-  const decoder = { efs: true, encode: (text: string) => Buffer.from(text), decode: nameIn }
+  const decoder = { efs: true, encode: (text: string) => Buffer.from(text), decode: decodeName }
   const zip = new AdmZip(file, { decoder })
-  requireRoom(unpacked, zip.getEntryCount(), 0)
+  addToTotal(unpacked, zip.getEntryCount(), 0)
   const entries = zip.getEntries().filter(({ isDirectory }) => !isDirectory)
   return entries.map((entry) => {
-    const isLink = entry.header.attr >>> 28 === 0o12 // see stat(2): Unix programs store the mode here
+    const { attr, size, time } = entry.header
+    const isLink = attr >>> 28 === 0o12 // see stat(2): Unix programs store the mode here
     const path = entry.entryName.replaceAll("\\", "/") // some programs for Windows write backslashes
-    return {
-      path,
-      size: entry.header.size,
-      time: entry.header.time.getTime(),
-      read: isLink ? null : () => entry.getData(),
-    }
+    return { path, size, time: time.getTime(), read: isLink ? null : () => entry.getData() }
   })
 }
 
@@ -62,7 +58,7 @@ function inZip(file: string, unpacked: Unpacked): readonly SubmittedFile[] {
 const letters = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑ"
 
 /** Decodes a file name. Windows archives use the machine's code page, but do not say which. A wrong guess still keeps names distinct. */
-function nameIn(bytes: Uint8Array): string {
+function decodeName(bytes: Uint8Array): string {
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes)
   } catch {
@@ -80,7 +76,7 @@ function inTar(file: string, wanted: (path: string) => boolean, unpacked: Unpack
     strict: true,
     onReadEntry: (entry) => {
       const { path, size, type, mtime } = entry
-      requireRoom(unpacked, 1, size)
+      addToTotal(unpacked, 1, size)
       if (type === "Directory" || !wanted(path)) return
       const pieces: Buffer[] = []
       const isOrdinary = type === "File" || type === "OldFile"
@@ -93,10 +89,6 @@ function inTar(file: string, wanted: (path: string) => boolean, unpacked: Unpack
 
 /** Unpacks an archive into a folder, and never outside of it. */
 export function unpackInto(folder: string, file: string): void {
-  for (const { path, read } of openArchive(file, () => true)) {
-    const to = join(folder, path)
-    if (read === null || relative(folder, to).startsWith("..")) continue
-    mkdirSync(dirname(to), { recursive: true })
-    writeFileSync(to, read())
-  }
+  for (const { path, read } of openArchive(file, (path) => !relative(folder, join(folder, path)).startsWith("..")))
+    if (read !== null) writeFiles(folder, [[path, read()]])
 }

@@ -1,16 +1,14 @@
 import { execFile } from "node:child_process"
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { writeFileSync } from "node:fs"
+import { join, dirname } from "node:path"
+import { promisify } from "node:util"
 import { withCleanUp } from "../../lib/clean-up.ts"
-import { parseStage, parseStages, root } from "../../lib/stages.ts"
-import { linkedText } from "../../raft/link/link.ts"
-import { bundleText } from "../../run/bundle.ts"
-import { caged, environment, type Cage } from "../../run/cage/cage.ts"
-import { removeTree } from "../../lib/trees.ts"
-import { codeSourceForTool, reference } from "../../run/code-source.ts"
+import { parseStage, parseStages } from "../../lib/stages.ts"
+import { bundleText, bundleProject } from "../../run/bundle.ts"
+import { caged, environment, limitBundler, openCage } from "../../run/cage/cage.ts"
+import { makeTree } from "../../lib/trees.ts"
+import { codeSourceForTool, reference, layOut } from "../../run/code-source.ts"
 import { isStarted } from "../../run/progress.ts"
-import { layOutFiles } from "../grade/submission-judge.ts"
 import { readSubmission, type Submission } from "../grade/submissions.ts"
 import type { Trial, Verdict } from "./trial.ts"
 
@@ -27,7 +25,7 @@ const top = parseStage("7")
 const limits = { seconds: 60, memory: 1024 }
 
 /** The largest cluster: more servers make a search slower. */
-const most = 9
+const maxServers = 9
 
 /** Tests each student's Raft in a cluster with two of ours, and then all Rafts without a violation together in one cluster. */
 export async function tryTogether(
@@ -35,61 +33,46 @@ export async function tryTogether(
   schedules: number,
   onOutcome: (outcome: Outcome) => void,
 ): Promise<{ readonly members: readonly string[]; readonly verdict: Outcome["verdict"] }> {
-  return await withCleanUp(async (after) => {
-    const room = realpathSync(mkdtempSync(join(tmpdir(), "workshop-together-")))
-    after(() => {
-      rmSync(room, { recursive: true, force: true })
-    })
-    const program = join(room, "trial.mjs")
-    const entry = `import ${JSON.stringify(join(root, "workshop/classroom/together/trial.ts"))}`
-    writeFileSync(program, (await bundleText(reference, entry, {})).outputFiles[0]?.text ?? "")
-    const testing = await linkedText(reference, "testing")
-    const ours = await linkedText(reference, "raft")
-    const judge = (rafts: readonly string[]) => tryOut(program, room, { testing, rafts, schedules })
-    const sound: { student: string; raft: string }[] = []
-    for (const submission of submissions) {
-      const { student } = submission
-      const raft = await raftOf(submission)
-      const verdict = raft.text === undefined ? raft.why : await judge([raft.text, ours, ours])
-      onOutcome({ student, verdict })
-      if (raft.text !== undefined && verdict === null) sound.push({ student, raft: raft.text })
-    }
-    const members = sound.slice(0, most)
-    const verdict = members.length < 2 ? null : await judge(members.map(({ raft }) => raft))
-    return { members: members.map(({ student }) => student), verdict }
-  })
+  await limitBundler()
+  const folder = makeTree("together")
+  const program = join(folder, "trial.mjs")
+  const { outputFiles } = await bundleText(reference, 'import "./workshop/classroom/together/trial.ts"', {})
+  writeFileSync(program, outputFiles[0]?.text ?? "")
+  const passed: { student: string; module: string }[] = []
+  for (const [i, submission] of submissions.entries()) {
+    const { student } = submission
+    const { module, problem } = await bundleRaft(submission, join(folder, String(i)))
+    const verdict = problem ?? (await runTrial(program, { modules: [module, null, null], schedules }))
+    onOutcome({ student, verdict })
+    if (module !== null && verdict === null) passed.push({ student, module })
+  }
+  const members = passed.slice(0, maxServers)
+  const modules = members.map(({ module }) => module)
+  const verdict = members.length < 2 ? null : await runTrial(program, { modules, schedules })
+  return { members: members.map(({ student }) => student), verdict }
 }
 
-/** Links a student's projects 3 to 7, and fills in unwritten functions. */
-async function raftOf(
+/** Bundles a student's projects 3 to 7 as `grade` does, but fills in all unwritten functions. */
+async function bundleRaft(
   submission: Submission,
-): Promise<{ readonly text: string } | { readonly text?: never; readonly why: "not started" | "does not load" }> {
+  folder: string,
+): Promise<{ readonly module: string | null; readonly problem?: "not started" | "does not load" }> {
   const { files } = readSubmission(submission, parseStages("3-7"))
-  if (!files.has(`projects/${top.name}/index.ts`)) return { why: "not started" }
-  const subject = layOutFiles(top, files)
   try {
-    if (!isStarted(top, subject.tree)) return { why: "not started" }
-    return { text: await linkedText(codeSourceForTool(subject, top, undefined), "raft") }
+    const subject = layOut("a submission", top, files)
+    if (!isStarted(top, subject.tree)) return { module: null, problem: "not started" }
+    return await bundleProject(top, codeSourceForTool(subject, top, undefined), folder, { isFenced: true })
   } catch {
-    return { why: "does not load" }
-  } finally {
-    removeTree(subject.tree)
+    return { module: null, problem: "does not load" }
   }
 }
 
-async function tryOut(program: string, room: string, trial: Trial): Promise<Outcome["verdict"]> {
-  const link = () => Promise.reject(new Error("nothing is linked in a trial"))
-  const cage: Cage = { room, readable: [join(root, "package.json")], ...limits, link }
-  const [command, args] = caged(cage, ["--no-warnings", program])
-  const env = { ...environment(cage), WORKSHOP_ROOT: root }
-  writeFileSync(join(room, "trial.json"), JSON.stringify(trial))
-  return await new Promise((resolve) => {
-    execFile(command, args, { cwd: room, env, maxBuffer: 2 ** 26 }, (_, said) => {
-      try {
-        resolve(JSON.parse(said.trimEnd().split("\n").at(-1) ?? "") as Verdict) // the submission may have printed something before the verdict
-      } catch {
-        resolve("does not finish")
-      }
-    })
-  })
+function runTrial(program: string, trial: Trial): Promise<Outcome["verdict"]> {
+  return withCleanUp(async (after) => {
+    const cage = openCage(after, { readable: [dirname(program)], ...limits })
+    const [command, args] = caged(cage, ["--no-warnings", program, JSON.stringify(trial)])
+    const options = { cwd: cage.room, env: environment(cage), maxBuffer: 2 ** 26 }
+    const { stdout } = await promisify(execFile)(command, args, options)
+    return JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "") as Verdict // a submission may have printed something first
+  }).catch(() => "does not finish" as const)
 }

@@ -48,6 +48,9 @@ export function oneLine(text: string): string {
   return text.replace(hidden, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)
 }
 
+/** The message of an error, or whatever else was thrown. */
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+
 /** `1 check`, `2,000 checks`. */
 export function count(n: number, noun: string): string {
   return `${n.toLocaleString("en-US")} ${noun}${n === 1 ? "" : "s"}`
@@ -56,6 +59,11 @@ export function count(n: number, noun: string): string {
 /** `4`, `4 and 6`, `4, 5 and 6` */
 export function formatList(all: readonly (string | { readonly n: number })[]): string {
   return new Intl.ListFormat("en-GB").format(all.map((each) => (typeof each === "string" ? each : String(each.n))))
+}
+
+/** `a, b, c, d, e and 3 more` */
+export function formatSome(all: readonly string[]): string {
+  return formatList(all.length > 5 ? [...all.slice(0, 5), `${all.length - 5} more`] : all)
 }
 
 /** Wraps long lines for the terminal, aligned below their first word. Tables, and output to a file, stay unchanged. */

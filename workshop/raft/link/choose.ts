@@ -4,7 +4,7 @@ import { wasDone } from "../../run/progress.ts"
 import { type EarlierProjects, type CodeSource, reference } from "../../run/code-source.ts"
 import { parseStage, root, UsageError, type Stage } from "../../lib/stages.ts"
 import { describeFilledIn } from "../../run/fill-in.ts"
-import { withFrozenInput } from "./frozen-input.ts"
+import { withFrozenInput, mixRafts } from "./wrap-raft.ts"
 import { filledInFor, linkRaft, linkMutant } from "./link.ts"
 import { findBug } from "../../run/load-mutants.ts"
 import { findCode } from "./find-code.ts"
@@ -49,16 +49,9 @@ export async function chooseRaft({ subject, on, bug, servers }: Choice): Promise
   for (const name of new Set(named.values())) different.set(name, await chooseOne(name, on))
   const unnamed = different.get("projects") ?? [...different.values()][0]
   if (!unnamed) throw new UsageError(`--subject ${subject}: expected SERVER=SUBJECT, as in n1=projects,n2=solutions`)
-  const of = (id: string): Raft => (different.get(named.get(id) ?? "") ?? unnamed).raft
-  return {
-    raft: {
-      initialNode: (id, voters) => of(id).initialNode(id, voters),
-      step: (node, event) => of(node.id).step(node, event),
-      consensus: unnamed.raft.consensus,
-    },
-    what: [...named].map(([id, name]) => `${id}: ${name}`).join(", "),
-    again,
-  }
+  const mixed = mixRafts((id) => (different.get(named.get(id) ?? "") ?? unnamed).raft)
+  const what = [...named].map(([id, name]) => `${id}: ${name}`).join(", ")
+  return { raft: { ...mixed, consensus: unnamed.raft.consensus }, what, again }
 }
 
 function adviceFor({ id, unsafe }: Bug): string {
@@ -74,14 +67,8 @@ function parsePair(text: string): readonly [id: string, subject: string] {
 }
 
 async function chooseOne(name: string, on: EarlierProjects | undefined): Promise<Omit<Chosen, "again">> {
-  const what =
-    name === "solutions"
-      ? "the reference"
-      : name === "projects"
-        ? on === "reference"
-          ? "your project 7"
-          : "your projects 3 to 7"
-        : name
+  const yours = on === "reference" ? "your project 7" : "your projects 3 to 7"
+  const what = { solutions: "the reference", projects: yours }[name] ?? name
   const onOurs = on === "reference" && name !== "solutions" ? ", with our earlier projects" : ""
   const raft = await linkRaft(findCode(name, parseStage("7"), on))
   return { raft: withFrozenInput(raft), what: what + onOurs + describeFilledIn(filledInFor(raft)) }

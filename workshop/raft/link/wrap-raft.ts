@@ -1,6 +1,14 @@
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { deepFreeze } from "../../suite/freeze.ts"
 
+/** A cluster in which servers run different Rafts. */
+export function mixRafts(raftOf: (id: string) => Raft): Raft {
+  return {
+    initialNode: (id, voters) => raftOf(id).initialNode(id, voters),
+    step: (node, event) => raftOf(node.id).step(node, event),
+  }
+}
+
 /** Freezing takes time, so only the first steps are checked. A `step` that changes its input usually does so early. */
 const checkedSteps = 50_000
 

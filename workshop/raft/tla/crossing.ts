@@ -6,6 +6,7 @@ import * as z from "zod"
 import { initial, lights, step } from "#02-traffic-light"
 import { root } from "../../lib/stages.ts"
 import { findDifference, type SpecStep } from "./find-difference.ts"
+import { messageOf } from "../../lib/text/style.ts"
 
 /**
  * Compares your crossing (with `-C reference-02`, ours) with its specification. Quint generates random runs of
@@ -62,6 +63,6 @@ try {
   )
   process.exitCode = nearest ? 1 : 0
 } catch (error) {
-  console.error(error instanceof Error ? error.message : error) // for example, a function that is not written yet
+  console.error(messageOf(error)) // for example, a function that is not written yet
   process.exitCode = 1
 }

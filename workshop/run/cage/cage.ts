@@ -1,8 +1,10 @@
 import { spawnSync } from "node:child_process"
-import { readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs"
+import { readdirSync, rmSync, symlinkSync, mkdtempSync, realpathSync } from "node:fs"
+import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { root } from "../../lib/stages.ts"
 import type { CodeSource } from "../code-source.ts"
+import { type After } from "../../lib/clean-up.ts"
 
 /** Where a suite and untrusted code run together. */
 export interface Cage {
@@ -15,7 +17,14 @@ export interface Cage {
   /** The limit on processor time, in seconds. */
   readonly seconds: number
   /** Links a Raft for the suite, which cannot start a bundler in the cage. */
-  readonly link: (origin: CodeSource, entry: string) => Promise<string>
+  readonly link?: (origin: CodeSource, entry: string) => Promise<string>
+}
+
+/** Creates a cage with an empty folder. The folder is outside the repository, because the paths of sockets must be short. */
+export function openCage(after: After, options: Omit<Cage, "room">): Cage {
+  const room = realpathSync(mkdtempSync(join(tmpdir(), "workshop-cage-")))
+  after(() => rmSync(room, { recursive: true, force: true }))
+  return { ...options, room }
 }
 
 const known = process.allowedNodeEnvironmentFlags
@@ -43,7 +52,7 @@ export function closeOurs(cage: Cage): void {
 export function caged(cage: Cage, args: readonly string[]): readonly [string, readonly string[]] {
   const { room, readable, memory, seconds } = cage
   const limits = `ulimit -c 0; ulimit -f 200000; ulimit -t ${seconds}; ulimit -d ${memory * 1024}; exec "$@"`
-  const files = [args.at(-1) ?? "", room, ours(cage), join(root, "node_modules"), ...readable]
+  const files = [room, ours(cage), join(root, "node_modules"), ...readable]
   const flags = [
     known.has("--permission") ? "--permission" : "--experimental-permission",
     ...files.map((path) => `--allow-fs-read=${path}`),
@@ -69,16 +78,4 @@ export async function limitBundler(): Promise<void> {
 export function environment(cage: Cage): NodeJS.ProcessEnv {
   const { room } = cage
   return { TMPDIR: room, HOME: room, PATH: "/usr/bin:/bin", WORKSHOP_ROOT: ours(cage) }
-}
-
-/**
- * The processor time of a process, in milliseconds: see proc_pid_stat(5). If the system does not report it, a share of the elapsed time.
- */
-export function computedBy(id: number): number {
-  try {
-    const fields = readFileSync(`/proc/${id}/stat`, "latin1").split(") ")[1]?.split(" ") ?? []
-    return (Number(fields[11]) + Number(fields[12])) * 10
-  } catch {
-    return performance.now() / 4
-  }
 }

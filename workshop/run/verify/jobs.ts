@@ -6,6 +6,7 @@ import { readSkeletons } from "../../lib/skeletons.ts"
 import { root, type Stage } from "../../lib/stages.ts"
 import { applyEdits, type Bug, type Variant } from "../../suite/mutants.ts"
 import { writeFiles } from "../../lib/files.ts"
+import { makeTree } from "../../lib/trees.ts"
 
 /** One run of one suite. */
 export type Job = { readonly stage: Stage } & (
@@ -34,7 +35,7 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
 }
 
 /** @param skeletons  a tree with the original skeletons */
-export function subjectOf(job: Job, skeletons: string): CodeSource {
+export function sourceOf(job: Job, skeletons: string): CodeSource {
   switch (job.kind) {
     case "reference":
       return reference
@@ -69,6 +70,9 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
   }
 }
 
-export function layOutSkeletons(tree: string): void {
+/** Creates a tree with the original skeletons. */
+export function makeSkeletonTree(): string {
+  const tree = makeTree("skeletons")
   writeFiles(tree, Object.entries(readSkeletons()))
+  return tree
 }

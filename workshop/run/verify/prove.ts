@@ -1,10 +1,10 @@
 import { availableParallelism } from "node:os"
 import type { After } from "../../lib/clean-up.ts"
 import { convincing, defaultConfig, type CheckInfo, type TimeLimits } from "../../suite/protocol.ts"
-import { makeTree } from "../../lib/trees.ts"
 import type { CheckOutcome } from "../outcome.ts"
 import { SuiteRunner, type ProjectOptions } from "../runner.ts"
-import { layOutSkeletons, subjectOf, type Job } from "./jobs.ts"
+import { makeSkeletonTree, sourceOf, type Job } from "./jobs.ts"
+import { inParallel } from "../../lib/queue.ts"
 
 type OnResult = (job: Job, checks: readonly CheckOutcome[]) => void
 
@@ -13,23 +13,18 @@ const waiting: readonly number[] = [1, 3, 10, 11]
 
 /** Runs jobs that compute with one process for each core, and jobs that wait with twice as many. `full`: with ten times as many seeds. */
 export async function prove(after: After, jobs: readonly Job[], full: boolean, onResult: OnResult): Promise<void> {
-  const folder = makeTree("verify")
-  layOutSkeletons(folder)
+  const skeletons = makeSkeletonTree()
   /** How long each check takes on the reference, in milliseconds. On a planted bug, the fastest checks run first. */
   const costs = new Map<string, number>()
-  const work = async (some: readonly Job[], width: number): Promise<void> => {
+  const work = async (queue: Job[], width: number): Promise<void> => {
     const runner = new SuiteRunner({ reuse: true })
     after(() => runner.close())
-    const queue = [...some]
-    const lane = async (): Promise<void> => {
-      for (let job = queue.shift(); job; job = queue.shift()) {
-        const checks = await runner.test(job.stage, subjectOf(job, folder), optionsFor(job, full, costs))
-        if (job.kind === "variants" && job.variants.length > 1 && checks.some(({ failure }) => failure))
-          queue.unshift(...job.variants.map((variant) => ({ ...job, variants: [variant] }))) // find out which one fails
-        else onResult(job, checks)
-      }
-    }
-    await Promise.all(Array.from({ length: width }, lane))
+    await inParallel(queue, width, async (job) => {
+      const checks = await runner.test(job.stage, sourceOf(job, skeletons), optionsFor(job, full, costs))
+      if (job.kind === "variants" && job.variants.length > 1 && checks.some(({ failure }) => failure))
+        queue.unshift(...job.variants.map((variant) => ({ ...job, variants: [variant] }))) // find out which one fails
+      else onResult(job, checks)
+    })
   }
   process.env.GOGC ??= "800" // otherwise, esbuild, which builds a thousand projects, spends a quarter of its time on garbage collection
   const cores = availableParallelism()
