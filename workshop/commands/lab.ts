@@ -12,8 +12,7 @@ import { newScene } from "../raft/lab/scene.ts"
 import { serveCrossing, serveLab } from "../raft/lab/server.ts"
 import { courseScenes, findScene } from "../raft/lab/saved-scenes.ts"
 import { serveCluster, type System } from "../raft/lab/live-cluster.ts"
-import { loadForPage } from "../raft/link/find-code.ts"
-import { bundleReference } from "../raft/soak/setup.ts"
+import { loadForPage, bundleReference } from "../raft/link/find-code.ts"
 
 export interface LabOptions {
   readonly port: number | undefined

@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram"
 import { once } from "node:events"
-import { UsageError, integer } from "../lib/stages.ts"
+import { UsageError } from "../lib/stages.ts"
 import { handleKeys } from "../lib/text/keys.ts"
 import { print } from "../lib/text/output.ts"
 import { bold, dim, green, red, yellow } from "../lib/text/style.ts"
@@ -29,9 +29,10 @@ export function isDangerous({ NS, EW }: Lights): boolean {
 /** `workshop light`: shows two traffic lights in the terminal, controlled by UDP datagrams, until `q` or Ctrl-C. */
 export async function light(options: { readonly port: number; readonly controller: string }): Promise<void> {
   const { port } = options
-  const [, host = "", to = ""] = /^([^:]+):(\d+)$/.exec(options.controller) ?? []
-  if (host === "") throw new UsageError(`--controller ${options.controller}: expected HOST:PORT, as in 127.0.0.1:20001`)
-  const controller = integer("--controller", 0, 65_535)(to)
+  const [, host = "", to] = /^([^:]+):(\d+)$/.exec(options.controller) ?? []
+  const controller = Number(to)
+  if (!(controller > 0 && controller < 65_536))
+    throw new UsageError(`--controller ${options.controller}: expected HOST:PORT, as in 127.0.0.1:20001`)
   const socket = createSocket("udp4")
   socket.bind(port, "127.0.0.1")
   await once(socket, "listening").catch(() => {
@@ -51,14 +52,9 @@ export async function light(options: { readonly port: number; readonly controlle
     else if (/^(NS|EW)-B$/.test(datagram)) press(datagram)
     else print(`invalid datagram ${JSON.stringify(datagram.slice(0, 40))}: expected NS- or EW-, then G, Y, R or B`)
   })
-  const buttons = new Map([
-    ["n", "NS-B"],
-    ["e", "EW-B"],
-  ])
   if (!process.stdin.isTTY) return // without a terminal, this runs until it is killed
   await handleKeys((key) => {
-    const button = buttons.get(key)
-    if (button !== undefined) press(button)
+    if (key === "n" || key === "e") press(key === "n" ? "NS-B" : "EW-B")
   })
   socket.close()
 }

@@ -4,14 +4,9 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { Command, CommanderError, Option } from "commander"
 import { print } from "../lib/text/output.ts"
-import { call } from "./call.ts"
+import { call, integer, whose } from "../lib/command-line.ts"
 import { maintain } from "./maintain.ts"
-import { integer, marker, root, scratch, UsageError } from "../lib/stages.ts"
-
-/** Exit codes. */
-const ok = 0
-const no = 1
-const wrongUsage = 2
+import { marker, root, scratch, UsageError } from "../lib/stages.ts"
 
 export const program = new Command("workshop")
   .description("Build Raft in eleven projects. Without a command, it shows your progress and the next step.")
@@ -28,34 +23,22 @@ export const program = new Command("workshop")
 
 const stageHelp = "the project's number, 1 to 11"
 const currentHelp = `${stageHelp} (default: your current one)`
-const onOption = (help: string) => new Option("--on <whose>", help).choices(["mine", "reference"]).default("mine")
-/** By default, unwritten functions are filled in. With `mine`, they are not. */
-const ownOption = (help: string) =>
-  new Option("--on <whose>", `${help} (default: yours, with ours for anything not written yet)`).choices([
-    "mine",
-    "reference",
-  ])
-const yesOption = () => new Option("-y, --yes", "do not ask")
+/** For tools. By default, unwritten functions are filled in. With `mine`, they are not. */
+const onOption = (help: string) => whose("on", `${help} (default: yours, with ours for anything not written yet)`)
+const projectOption = (help: string) => new Option("--project <n>", help).choices(["10", "11"]).default("10")
+const subjectHelp = "projects (yours), solutions (the reference), or a folder that contains projects/"
 
 program
   .command("test")
   .description("run a project's hidden suite")
   .argument("[N]", currentHelp)
-  .option(
-    "--subject <what>",
-    "projects (yours), solutions (the reference), or a folder that contains projects/",
-    "projects",
-  )
-  .addOption(onOption("whose earlier projects it uses"))
+  .option("--subject <what>", subjectHelp, "projects")
+  .addOption(whose("on", "whose earlier projects it uses").default("mine"))
   .addOption(
     new Option("--watch", "run again whenever a file changes; h shows the next hint").conflicts(["json", "seed"]),
   )
   .option("--json <file>", "write the result as JSON (- for standard output)")
-  .option(
-    "--seed <seed>",
-    "run only this seed of the random schedules, and print every step",
-    integer("--seed", 0, 1e9),
-  )
+  .option("--seed <seed>", "run only this seed of the random schedules, and print every step", integer(0))
   .option("--check <id>", "run only this check (4c.7), or this group of checks (4c)")
   .option("--bug <id>", "in project 8: show which of your own checks detect this planted bug")
   .action(call(async () => (await import("./test.ts")).test))
@@ -68,35 +51,30 @@ program
 
 const raftOptions = (command: Command, servers: number): Command =>
   command
-    .option("--servers <n>", "how many servers", integer("--servers", 1, 9), servers)
+    .option("--servers <n>", "how many servers", integer(1, 9), servers)
     .option(
       "--subject <what>",
       "whose Raft: projects (yours), solutions (the reference), a folder, or n1=projects,n2=solutions (default: projects)",
     )
-    .addOption(ownOption("whose earlier projects your project 7 and your tools use"))
+    .addOption(onOption("whose earlier projects your project 7 and your tools use"))
     .option(
       "--bug <id>",
       "the reference with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
     )
-    .addOption(
-      new Option(
-        "--tools <whose>",
-        "whose project 8 (or 9) to use as the tool (default: yours once it passes its checks)",
-      ).choices(["mine", "reference"]),
-    )
+    .addOption(whose("tools", "whose project 8 (or 9) to use as the tool (default: yours once it passes its checks)"))
 
 raftOptions(program.command("search"), 3)
   .description("search a Raft for violations of Figure 3 with random schedules, and report a short counterexample")
-  .option("--seed <seed>", "the seed of the first schedule", integer("--seed", 0, 1e9), 1)
-  .option("--schedules <n>", "the number of schedules to try", integer("--schedules", 1, 1e9), 20000)
+  .option("--seed <seed>", "the seed of the first schedule", integer(0), 1)
+  .option("--schedules <n>", "the number of schedules to try", integer(1), 20000)
   .action(call(async () => (await import("./search.ts")).search))
 
 raftOptions(program.command("exhaust"), 3)
   .description("search a Raft for violations with all possible schedules within bounds")
-  .option("--terms <n>", "the highest term", integer("--terms", 0, 100), 2)
-  .option("--entries <n>", "the maximum number of entries in a log", integer("--entries", 0, 100), 1)
-  .option("--messages <n>", "the maximum number of distinct messages in flight", integer("--messages", 0, 100), 3)
-  .option("--crashes <n>", "the maximum number of crashes", integer("--crashes", 0, 100), 0)
+  .option("--terms <n>", "the highest term", integer(0, 100), 2)
+  .option("--entries <n>", "the maximum number of entries in a log", integer(0, 100), 1)
+  .option("--messages <n>", "the maximum number of distinct messages in flight", integer(0, 100), 3)
+  .option("--crashes <n>", "the maximum number of crashes", integer(0, 100), 0)
   .option("--rounds", "treat a whole election or replication round as one step: less exact, but faster")
   .action(call(async () => (await import("./search.ts")).exhaust))
 
@@ -104,31 +82,31 @@ raftOptions(program.command("simulate"), 5)
   .description(
     "simulate a cluster and its clients under faults, show a timeline, and check safety, liveness and linearizability",
   )
-  .option("--seed <seed>", "the seed of all random choices", integer("--seed", 0, 1e9), 1)
-  .option("--seconds <n>", "how long to run, in simulated time", integer("--seconds", 1, 86_400), 30)
+  .option("--seed <seed>", "the seed of all random choices", integer(0), 1)
+  .option("--seconds <n>", "how long to run, in simulated time", integer(1, 86_400), 30)
   .addOption(
     new Option("--faults <which>", "how many faults to inject").choices(["none", "some", "many"]).default("some"),
   )
   .option("--trace <file>", "write every event as a line of JSON")
   .option("--until-failure", "try seeds until one fails")
-  .option("--seeds <n>", "with --until-failure: the number of seeds to try", integer("--seeds", 1, 1e9), 1000)
+  .option("--seeds <n>", "with --until-failure: the number of seeds to try", integer(1), 1000)
   .action(call(async () => (await import("./simulate.ts")).simulate))
 
 program
   .command("lab")
   .description("run a cluster of your own Raft by hand in the browser, and see why each server acts as it does")
   .argument("[scene]", "a scene's file, or its name; traffic-light is project 2")
-  .option("--subject <what>", "whose Raft: projects (yours), solutions (the reference), or a folder")
-  .addOption(ownOption("whose earlier projects your project 7 uses"))
+  .option("--subject <what>", `whose Raft: ${subjectHelp}`)
+  .addOption(onOption("whose earlier projects your project 7 uses"))
   .option("--bug <id>", "the reference with this planted bug instead")
-  .option("--servers <n>", "how many servers, 2 to 7", integer("--servers", 2, 7), 3)
+  .option("--servers <n>", "how many servers, 2 to 7", integer(2, 7), 3)
   .option(
     "--cluster",
     "run real servers of project 10 or 11 instead: kill them, disconnect them, and see what clients see",
     false,
   )
-  .addOption(new Option("--project <n>", "with --cluster: which project's servers").choices(["10", "11"]).default("10"))
-  .option("--port <port>", "the port to listen on (default: 8020, or any free one)", integer("--port", 1, 65_535))
+  .addOption(projectOption("with --cluster: which project's servers"))
+  .option("--port <port>", "the port to listen on (default: 8020, or any free one)", integer(1, 65_535))
   .option("--no-open", "only print the address")
   .action(call(async () => (await import("./lab.ts")).lab))
 
@@ -147,7 +125,7 @@ program
   .addOption(
     new Option("--subject <what>", "yours, or the reference").choices(["projects", "solutions"]).default("projects"),
   )
-  .addOption(ownOption("whose earlier projects it uses"))
+  .addOption(onOption("whose earlier projects it uses"))
   .option("-e, --eval <code>", "run this TypeScript code instead; it can import projects, such as #04-the-log")
   .passThroughOptions()
   .action(call(async () => (await import("./run-program.ts")).run))
@@ -162,21 +140,21 @@ program
   .command("diff")
   .description("compare your files with the reference; asks first")
   .argument("<N>", stageHelp)
-  .addOption(yesOption())
+  .option("-y, --yes", "do not ask")
   .action(call(async () => (await import("./solution.ts")).diff))
 
 program
   .command("solution")
   .description("show where the reference is; asks first")
   .argument("<N>", stageHelp)
-  .addOption(yesOption())
+  .option("-y, --yes", "do not ask")
   .action(call(async () => (await import("./solution.ts")).solution))
 
 program
   .command("reset")
   .description("restore a project's skeleton; keeps a dated copy of your work")
   .argument("<N>", stageHelp)
-  .addOption(yesOption())
+  .option("-y, --yes", "do not ask")
   .action(call(async () => (await import("./reset.ts")).reset))
 
 maintain(program)
@@ -184,23 +162,23 @@ maintain(program)
 program
   .command("light")
   .description("the traffic light's hardware, for project 2: two lights driven by UDP datagrams")
-  .option("--port <port>", "the UDP port that receives the colours", integer("--port", 0, 65_535), 20000)
+  .option("--port <port>", "the UDP port that receives the colours", integer(0, 65_535), 20000)
   .option("--controller <host:port>", "where button presses are sent", "127.0.0.1:20001")
   .action(call(async () => (await import("./light.ts")).light))
 
 program
   .command("cluster")
   .description("run the servers of project 10 or 11 as processes: watch, kill and restart them")
-  .addOption(new Option("--project <n>", "which project's servers").choices(["10", "11"]).default("10"))
-  .option("--servers <n>", "how many servers", integer("--servers", 1, 9), 3)
+  .addOption(projectOption("which project's servers"))
+  .option("--servers <n>", "how many servers", integer(1, 9), 3)
   .option(
     "--port <port>",
     "the first server's port for clients; the others use the following ports",
-    integer("--port", 2024, 65_000),
+    integer(2024, 65_000),
     8001,
   )
-  .option("--subject <what>", "projects (yours), solutions (the reference), or a folder", "projects")
-  .addOption(ownOption("whose earlier projects it uses"))
+  .option("--subject <what>", subjectHelp, "projects")
+  .addOption(onOption("whose earlier projects it uses"))
   .option("--fresh", "delete the data of an earlier cluster", false)
   .action(call(async () => (await import("./cluster.ts")).cluster))
 
@@ -218,10 +196,10 @@ export async function main(args: readonly string[]): Promise<void> {
     else print((await import("./board.ts")).board())
   } catch (error) {
     if (error instanceof CommanderError) {
-      process.exitCode = error.exitCode === 0 ? ok : wrongUsage // commander has already printed the error
+      process.exitCode = error.exitCode === 0 ? 0 : 2 // commander has already printed the error
       return
     }
-    process.exitCode = error instanceof UsageError ? error.exitCode : no
+    process.exitCode = error instanceof UsageError ? error.exitCode : 1
     process.stderr.write(`workshop: ${describeError(error)}\n`)
   }
 }

@@ -1,6 +1,5 @@
-import { Option, type Command } from "commander"
-import { call } from "./call.ts"
-import { integer } from "../lib/stages.ts"
+import type { Command } from "commander"
+import { call, integer, whose } from "../lib/command-line.ts"
 
 /** The commands for instructors and maintainers. A kit has `classroom/kit/not-in-kits.ts` in place of this file. */
 export function maintain(program: Command): void {
@@ -38,10 +37,6 @@ export function maintain(program: Command): void {
     .argument("<submissions>", "as for grade")
     .action(call(async () => (await import("./together.ts")).together))
 
-  grading(program)
-}
-
-function grading(program: Command): void {
   program
     .command("grade")
     .description("for instructors: run the suites on a whole class, and write grades and feedback")
@@ -50,29 +45,16 @@ function grading(program: Command): void {
       "a clone of a repository with a branch for each student, a folder with a subfolder for each, or a list",
     )
     .option("--stages <which>", "1-7, or 4, or 1,3-5", "1-7")
-    .addOption(
-      new Option("--on <whose>", "whose earlier projects each project uses")
-        .choices(["mine", "reference"])
-        .default("mine"),
-    )
+    .addOption(whose("on", "whose earlier projects each project uses").default("mine"))
     .option("--out <dir>", "the folder for results; unchanged submissions are not graded again", "grades")
-    .option(
-      "--jobs <n>",
-      "how many submissions to grade at once (default: one for each core)",
-      integer("--jobs", 1, 1e6),
-    )
+    .option("--jobs <n>", "how many submissions to grade at once (default: one for each core)", integer(1))
     .option(
       "--private <dir>",
       "a folder with your own points, deadlines, seeds, checks and planted bugs: see docs/grading.md",
     )
     .option("--watch", "grade each branch that is pushed, and update the pages, until Ctrl-C")
     .option("--trust", "run submissions with all your permissions, including the checks that start their programs")
-    .option("--seconds <n>", "the time limit for one project of one submission", integer("--seconds", 1, 1e6), 300)
-    .option(
-      "--memory <n>",
-      "the memory limit for one project of one submission, in MiB",
-      integer("--memory", 1, 1e6),
-      2048,
-    )
+    .option("--seconds <n>", "the time limit for one project of one submission", integer(1), 300)
+    .option("--memory <n>", "the memory limit for one project of one submission, in MiB", integer(1), 2048)
     .action(call(async () => (await import("./grade.ts")).grade))
 }

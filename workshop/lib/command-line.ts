@@ -1,4 +1,5 @@
-import { print } from "../lib/text/output.ts"
+import { InvalidArgumentError, Option } from "commander"
+import { print } from "./text/output.ts"
 
 /** Imports a command only when it is called, so that the rest start fast. A command returns text to print, or whether it succeeded. */
 export function call<A extends unknown[]>(load: () => Promise<(...args: A) => unknown>): (...args: A) => Promise<void> {
@@ -9,3 +10,15 @@ export function call<A extends unknown[]>(load: () => Promise<(...args: A) => un
     if (typeof answer === "boolean") process.exitCode = answer ? 0 : 1
   }
 }
+
+/** Returns a parser for an option that is an integer between two limits. */
+export function integer(least: number, most = 1e9): (text: string) => number {
+  return (text) => {
+    if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text)
+    throw new InvalidArgumentError(`Expected a number from ${least} to ${most}.`)
+  }
+}
+
+/** An option that chooses between the student's projects and ours. */
+export const whose = (name: string, help: string): Option =>
+  new Option(`--${name} <whose>`, help).choices(["mine", "reference"])

@@ -12,15 +12,12 @@ export async function freePort(): Promise<number> {
 }
 
 export async function isFree(port: number): Promise<boolean> {
-  const server = createServer()
-  server.listen(port, "127.0.0.1")
-  const free = await once(server, "listening").then(
-    () => true,
-    () => false,
-  )
-  if (!free) return false
-  const closed = once(server, "close")
-  server.close()
-  await closed
+  const server = createServer().listen(port, "127.0.0.1")
+  try {
+    await once(server, "listening")
+  } catch {
+    return false
+  }
+  await once(server.close(), "close")
   return true
 }

@@ -69,12 +69,3 @@ export function stagesOf(numbers: readonly number[]): readonly Stage[] {
 export function folder(kind: "projects" | "solutions" | "tests", stage: Stage): string {
   return `${kind}/${stage.name}`
 }
-
-/** Returns a parser for an option that is an integer between two limits. */
-export const integer =
-  (option: string, least: number, most: number) =>
-  (text: string): number => {
-    const number = Number(text)
-    if (/^\d+$/.test(text) && number >= least && number <= most) return number
-    throw new UsageError(`${option} ${text}: expected a number from ${least} to ${most}`)
-  }

@@ -110,8 +110,8 @@ export function mixtures(): readonly Mixture[] {
 }
 
 /** Finds a planted bug by its id, such as `commit-old-term` or `6/commit-old-term`. */
-export function findBug(id: string): { readonly stage: Stage; readonly bug: Bug } {
-  const all = raftMutants().flatMap(({ stage, bugs }) => bugs.map((bug) => ({ stage, bug })))
+export function findBug(id: string, among = raftStages): { readonly stage: Stage; readonly bug: Bug } {
+  const all = among.flatMap((stage) => loadMutants(stage).bugs.map((bug) => ({ stage, bug })))
   const found = all.find(({ stage, bug }) => isNamed(bug, id.replace(`${stage.n}/`, "")))
   if (found) return found
   const near = all.map(({ bug }) => bug.id).filter((each) => each.includes(id) || id.includes(each))

@@ -7,7 +7,7 @@ import { promisify } from "node:util"
 import { afterAll, beforeAll, expect, test } from "vitest"
 import { LocalCluster } from "../raft/cluster/local.ts"
 import { encodeCommand, send } from "../raft/cluster/status.ts"
-import { bundleReference } from "../raft/soak/setup.ts"
+import { bundleReference } from "../raft/link/find-code.ts"
 import { makeTree } from "../lib/trees.ts"
 import { isInstalled } from "./fixtures.ts"
 

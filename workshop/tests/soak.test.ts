@@ -2,10 +2,9 @@ import { expect, test } from "vitest"
 import type { RespValue } from "../../projects/10-the-system/contract.ts"
 import { withCleanUp } from "../lib/clean-up.ts"
 import { Load, type Connect } from "../raft/cluster/load.ts"
-import { planFaults, type PlannedFault } from "../raft/soak/fault-list.ts"
-import { run } from "../raft/soak/one-run.ts"
-import { prepare } from "../raft/soak/setup.ts"
+import { planFaults, runSoak, type PlannedFault } from "../raft/soak/run-soak.ts"
 import { makeTree } from "../lib/trees.ts"
+import { messageOf } from "../lib/text/style.ts"
 
 /** Runs a load test on a store in this process. `reply` gets the correct answer, and may return a wrong one. */
 async function judge(reply: (words: readonly string[], correct: string | null) => string | null): Promise<string> {
@@ -25,13 +24,7 @@ async function judge(reply: (words: readonly string[], correct: string | null) =
   return await withCleanUp(async (after) => {
     const load = new Load(after, { connect, addresses: [], pause: 0 })
     await load.progress(200)
-    return await load
-      .stop()
-      .then(() => load.check())
-      .then(
-        () => "all is well",
-        (error: Error) => error.message,
-      )
+    return await load.checkDuring(Promise.resolve()).then(() => "all is well", messageOf)
   })
 }
 
@@ -53,12 +46,11 @@ test("a seed determines the list of faults", () => {
 })
 
 async function soak(seed: number, bug: string | undefined, faults: readonly PlannedFault[]): Promise<string> {
-  return await withCleanUp(async (after) => {
-    const setup = await prepare(11, bug, seed, makeTree("soak"))
-    const story: string[] = []
-    const { violation } = await run(setup, faults, (line) => story.push(line))
-    return violation ? [violation.message, ...story].join("\n") : "all is well"
-  })
+  const story: string[] = []
+  const { violation } = await runSoak({ project: 11, seed, bug, faults, folder: makeTree("soak") }, (line) =>
+    story.push(line),
+  )
+  return violation ? [violation.message, ...story].join("\n") : "all is well"
 }
 
 const long = { timeout: 1_200_000 }

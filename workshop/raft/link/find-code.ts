@@ -1,5 +1,5 @@
 import { importedStages } from "../../lib/files.ts"
-import type { Stage } from "../../lib/stages.ts"
+import { type Stage, parseStage } from "../../lib/stages.ts"
 import {
   findSubject,
   codeSourceForTool,
@@ -8,6 +8,8 @@ import {
   type CodeSource,
 } from "../../run/code-source.ts"
 import { isStarted, NothingWritten } from "../../run/progress.ts"
+import { bundleServer } from "../../run/bundle.ts"
+import { codeSourceOf, findBug, raftStages } from "../../run/load-mutants.ts"
 
 /**
  * Finds the code that a tool runs. Our code replaces the functions that the student has not written yet.
@@ -39,4 +41,18 @@ export async function loadForPage<T>(
     if (name !== "projects" || !isUnwritten) throw error
     return await load(reference, `our ${thing}, since yours is not written yet`)
   }
+}
+
+/**
+ * Bundles our server of project 10 or 11, and returns the command that starts it.
+ * @param bug  a planted bug of this project, or of projects 4 to 7
+ */
+export async function bundleReference(
+  project: number,
+  bug: string | undefined,
+  folder: string,
+): Promise<readonly string[]> {
+  const stage = parseStage(String(project))
+  const planted = bug === undefined ? undefined : findBug(bug, [stage, ...raftStages])
+  return (await bundleServer(stage, planted ? codeSourceOf(planted.stage, planted.bug) : reference, folder)).server
 }

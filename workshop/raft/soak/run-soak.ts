@@ -1,41 +1,95 @@
+import { writeFileSync } from "node:fs"
+import { join } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
+import fc from "fast-check"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { reference } from "../../run/code-source.ts"
 import { clients, Load } from "../cluster/load.ts"
 import { LocalCluster, serverNames } from "../cluster/local.ts"
 import { Violation } from "../cluster/violation.ts"
 import { linkClient } from "../link/link.ts"
-import { allFaults, restore } from "./faults.ts"
-import { rate, type PlannedFault } from "./fault-list.ts"
-import { serversOf, type Setup } from "./setup.ts"
+import { allFaults, faults, restore } from "./faults.ts"
+import { root } from "../../lib/stages.ts"
+import { bundleReference } from "../link/find-code.ts"
 
-export interface Outcome {
-  readonly violation: Violation | null
-  readonly begun: readonly PlannedFault[]
-  readonly load: Load
+type Kind = keyof typeof allFaults
+
+export interface PlannedFault {
+  readonly kind: Kind
+  /** The servers that it affects: 0 is the leader at that time, and the others are its followers. */
+  readonly on: readonly number[]
+  /**
+   * The number of requests that are answered between the start of the previous fault and the start of this one. So faults may
+   * overlap, but none begins while the cluster is unavailable.
+   */
+  readonly after: number
+  /** In milliseconds. */
+  readonly lasts: number
+}
+
+/** About how many requests clients send per second. It is low, because the log of project 10 is never compacted. */
+const rate = 100
+
+/** Plans faults for this many minutes. The same seed always gives the same list. */
+export function planFaults(seed: number, project: number, minutes: number): readonly PlannedFault[] {
+  const all = [...Array(serversOf(seed)).keys()]
+  const fault = fc.record({
+    kind: fc.constantFrom(...(Object.keys(project === 11 ? allFaults : faults) as Kind[])),
+    on: fc.subarray(all, { minLength: 1, maxLength: all.length >> 1 }),
+    after: fc.integer({ min: 10, max: 200 }),
+    lasts: fc.integer({ min: 200, max: 3_000 }),
+  })
+  const list = fc.sample(fault, { seed, numRuns: Math.round((minutes * 60 * rate) / 105) })
+  return list.map((each) => (each.kind === "all at once" ? { ...each, on: all } : each))
+}
+
+export const serversOf = (seed: number): 3 | 5 => (seed & 4 ? 5 : 3)
+
+interface Soak {
+  readonly project: number
+  /** Determines the clients' requests, the number of servers and their options. */
+  readonly seed: number
+  readonly folder: string
+  readonly faults: readonly PlannedFault[]
+  /** A planted bug, to test the soak itself. */
+  readonly bug?: string | undefined
+}
+
+/** The command that starts a server. In project 11, logs are compacted often, and the seed decides on leases and on a secret. */
+async function serverCommand({ project, seed, folder, bug }: Soak): Promise<readonly string[]> {
+  const [node = "", ...program] = await bundleReference(project, bug, join(folder, "program"))
+  const command = [node, "--import", join(root, "workshop/raft/soak/server-faults.js"), ...program]
+  if (project !== 11) return command
+  const secret = join(folder, "secret")
+  writeFileSync(secret, "a secret of this cluster\n")
+  return [
+    ...command,
+    "--compact-at",
+    "100",
+    ...(seed & 1 ? ["--lease"] : []),
+    ...(seed & 2 ? ["--secret-file", secret] : []),
+  ]
 }
 
 /**
  * Runs servers under load, injects these faults, and checks what clients observe. At the end, all servers are killed, and
  * restored from a copy of the leader's files.
  */
-export function run(
-  { server, seed, folder }: Setup,
-  list: readonly PlannedFault[],
-  say: (line: string) => void,
-): Promise<Outcome> {
+export function runSoak(soak: Soak, say: (line: string) => void): Promise<{ violation: Violation | null; load: Load }> {
+  const { seed, folder } = soak
   return withCleanUp(async (after) => {
     const ids = serverNames(serversOf(seed))
-    const cluster = await LocalCluster.open(after, server, folder, { ids, canBeCut: true })
+    const cluster = await LocalCluster.open(after, await serverCommand(soak), join(folder, "data"), {
+      ids,
+      canBeCut: true,
+    })
     cluster.heal()
     const { connectCluster: connect } = await linkClient(reference)
     const load = new Load(after, { connect, addresses: cluster.addresses, pause: (1000 * clients) / rate, seed })
-    const begun: PlannedFault[] = []
     /** The servers that a fault is affecting at the moment. */
     const busy = new Set<string>()
 
-    const inject = async (planned: PlannedFault): Promise<void> => {
-      const { kind, on, lasts } = planned
+    const inject = async ({ kind, on, lasts }: PlannedFault): Promise<void> => {
       for (const id of ids) if (!busy.has(id)) cluster.requireAlive(id)
       const leader = await cluster.currentLeader()
       const leaderFirst = ids.toSorted((a, b) => Number(b === leader) - Number(a === leader))
@@ -44,7 +98,6 @@ export function run(
       const log = (what: string): void => {
         say(`${String(Math.round(process.uptime())).padStart(6)} s  ${kind} ${what}: ${victims.join(", ")}`)
       }
-      begun.push(planned)
       log("begins")
       for (const id of victims) busy.add(id)
       await allFaults[kind]({ cluster, after, victims, lasting: wait(lasts) })
@@ -60,16 +113,16 @@ export function run(
     }
 
     try {
-      await load.checkDuring(injectAll(list))
+      await load.checkDuring(injectAll(soak.faults))
       await cluster.leader()
       await restore(cluster)
       await cluster.leader()
       await load.check()
-      return { violation: null, begun, load }
+      return { violation: null, load }
     } catch (violation) {
       if (!(violation instanceof Violation)) throw violation
       for (const id of ids) say(`Last output of ${id}:\n${cluster.linesOf(id).join("\n")}`)
-      return { violation, begun, load }
+      return { violation, load }
     }
   })
 }
