@@ -1,12 +1,11 @@
 import { withCleanUp } from "../lib/clean-up.ts"
 import { importedStages, languageOf } from "../lib/files.ts"
 import { requireReference, requireSuites } from "../lib/sealed/kit-info.ts"
-import { readSpec, specOf } from "../lib/spec.ts"
-import { folder, parseStage, stages, type Stage } from "../lib/stages.ts"
+import { folder, parseStage, stages, type Stage, titleOf } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
 import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
-import { failuresOf, type CheckOutcome, type Outcome } from "../run/outcome.ts"
+import { failuresOf, type CheckOutcome, type Outcome, isWrong } from "../run/outcome.ts"
 import { Session } from "../run/session.ts"
 import { doesNotLoad, firstFailure, sumOf } from "./report.ts"
 
@@ -17,11 +16,10 @@ export async function blame(stageText: string): Promise<boolean> {
   const earlier = importedStages(stage)
   requireSuites()
   requireReference(earlier)
-  print(`${bold(`Project ${stage.n} · ${stage.title}`)} ${dim("(whose fault?)")}\n`)
+  print(`${bold(titleOf(stage))} ${dim("(whose fault?)")}\n`)
   const own = await run(stage, "mine", earlier.length === 0 ? "your own" : "on your own earlier projects")
-  const failed = failures(own)
-  const [first] = failed
-  if (!first) {
+  const failed = failuresOf(own)
+  if (failed.length === 0) {
     print(green(`\nNo mistake found: project ${stage.n} passes on your own projects.`))
     return true
   }
@@ -31,9 +29,9 @@ export async function blame(stageText: string): Promise<boolean> {
     print((await findEarlierMistake(stage, before, "")) ?? describeOwnMistake(stage, own))
     return false
   }
-  const isWritten = failed.some(({ failure }) => failure?.kind !== "not-written")
-  const onOurs = isWritten && earlier.length > 0 ? await run(stage, "reference", "on our earlier projects") : own
-  const still = failures(onOurs)
+  const onOurs =
+    failed.some(isWrong) && earlier.length > 0 ? await run(stage, "reference", "on our earlier projects") : own
+  const still = failuresOf(onOurs)
   const cured = failed.filter(({ id }) => !still.some((check) => check.id === id))
   if (cured.length === 0) print(describeOwnMistake(stage, onOurs))
   else {
@@ -53,20 +51,19 @@ async function run(stage: Stage, on: EarlierProjects, what: string): Promise<Out
     new Session(after, stage, "projects", on).run({ onCheck }, { seed: null, only: null, isTrial: on === "reference" }),
   )
   progress.clear()
-  const sign = failures(outcome).length === 0 ? mark.pass : mark.fail
-  print(`  ${sign} ${`project ${stage.n} ${what}`.padEnd(42)} ${sumOf(outcome, readSpec(stage))}`)
+  const sign = failuresOf(outcome).length === 0 ? mark.pass : mark.fail
+  print(`  ${sign} ${`project ${stage.n} ${what}`.padEnd(42)} ${sumOf(outcome)}`)
   return outcome
 }
 
-const failures = (outcome: Outcome): readonly CheckOutcome[] => failuresOf(outcome, specOf(outcome.stage))
-
 function describeOwnMistake(stage: Stage, outcome: Outcome): string {
   const what = doesNotLoad(outcome) ? "Its files do not load:" : "The first check that fails:"
-  const isWritten = failures(outcome).some(({ failure }) => failure?.kind !== "not-written")
-  const n = String(stage.n)
-  const whose = isWritten ? `The mistake is in project ${n} itself.` : `Project ${n} is not finished.`
+  const { n } = stage
+  const whose = failuresOf(outcome).some(isWrong)
+    ? `The mistake is in project ${n} itself.`
+    : `Project ${n} is not finished.`
   const verdict = bold(`\n${whose} ${what}`)
-  return [verdict, firstFailure(outcome, readSpec(stage)), next(stage)].join("\n\n")
+  return [verdict, firstFailure(outcome), next(stage)].join("\n\n")
 }
 
 function describeHelp(cured: readonly CheckOutcome[]): string {
@@ -77,7 +74,7 @@ function describeHelp(cured: readonly CheckOutcome[]): string {
 async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps: string): Promise<string | undefined> {
   for (const each of earlier) {
     const outcome = await run(each, "mine", "itself")
-    const first = failures(outcome).find(({ failure }) => failure?.kind !== "not-written") // unwritten functions were filled in with ours
+    const first = failuresOf(outcome).find(isWrong) // unwritten functions were filled in with ours
     if (!first) continue
     const rules = `${first.rules.length === 1 ? "rule" : "rules"} ${first.rules.join(", ")}`
     const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own check ${first.id} fails, too`
@@ -85,7 +82,7 @@ async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps
     return [
       wrap(verdict, 0),
       bold(`Look at project ${each.n}${where}.`),
-      firstFailure(outcome, readSpec(each)),
+      firstFailure(outcome),
       next(each, helps === "" ? undefined : stage),
     ].join("\n\n")
   }

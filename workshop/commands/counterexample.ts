@@ -4,8 +4,6 @@ import { chooseRaft, type Choice } from "../raft/link/choose.ts"
 import { linkTesting } from "../raft/link/link.ts"
 import { reference, type EarlierProjects } from "../run/code-source.ts"
 import { nextToFix, type Outcome } from "../run/outcome.ts"
-import { readSpec } from "../lib/spec.ts"
-import type { Stage } from "../lib/stages.ts"
 import { runWithin } from "../suite/bounded.ts"
 
 /** In milliseconds of processor time. Short, because the student did not ask for this search. */
@@ -15,8 +13,8 @@ const patience = 2_000
 const visible = /^[5-7]/
 
 /** After a failed check, searches for a violation of Figure 3 with the same cause. Returns lines that say how to see the shortest one. */
-export async function counterexample(stage: Stage, outcome: Outcome, on: EarlierProjects): Promise<readonly string[]> {
-  const next = nextToFix(outcome, readSpec(stage))
+export async function counterexample(outcome: Outcome, on: EarlierProjects): Promise<readonly string[]> {
+  const next = nextToFix(outcome)
   if (!next?.failure || !visible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind)) return []
   console.log = () => undefined // the student's code now runs thousands of times in this process
   const choice = { subject: undefined, on: on === "reference" ? on : undefined, bug: undefined, servers: 3 }

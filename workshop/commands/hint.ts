@@ -1,12 +1,12 @@
 import { hintsSeen, savedResult, saveHintsSeen } from "../run/saved-results.ts"
 import { namedStage } from "../run/progress.ts"
 import { hintsPath, readSpec } from "../lib/spec.ts"
-import type { Stage } from "../lib/stages.ts"
+import { type Stage, titleOf } from "../lib/stages.ts"
 import { bold, dim, wrap } from "../lib/text/style.ts"
 
 export function hint(stageText: string | undefined): string {
   const stage = namedStage(stageText)
-  return `${dim(`Project ${stage.n} · ${stage.title}`)}\n\n${nextHint(stage)}`
+  return `${dim(titleOf(stage))}\n\n${nextHint(stage)}`
 }
 
 /** The next hint: if possible, one for the checks that fail; otherwise the next in order. Once all have been shown, the last one is repeated. */

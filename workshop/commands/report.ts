@@ -1,5 +1,5 @@
 import { furtherRules, passedOf, formatProgress } from "../lib/core.ts"
-import { holds, nextToFix, splitOutcome, type CheckOutcome, type Outcome } from "../run/outcome.ts"
+import { passes, nextToFix, splitOutcome, type CheckOutcome, type Outcome, isWrong } from "../run/outcome.ts"
 import { readSpec, type Spec } from "../lib/spec.ts"
 import { type CheckInfo, type Failure, detailsOf } from "../suite/protocol.ts"
 import { bold, clip, columns, count, cyan, dim, green, mark, red, wrap, yellow } from "../lib/text/style.ts"
@@ -7,16 +7,16 @@ import type { EarlierProjects } from "../run/code-source.ts"
 import { importedStages, placeOf } from "../lib/files.ts"
 import { isDone } from "../run/progress.ts"
 import type { Listener, Part, Session } from "../run/session.ts"
-import { stages, folder, type Stage } from "../lib/stages.ts"
+import { stages, folder, type Stage, titleOf } from "../lib/stages.ts"
 import { outputPrinter, print } from "../lib/text/output.ts"
 import { onOurs } from "./start.ts"
 import type { TypeProblem } from "../run/types.ts"
 
 /** The first failure in full, or why the files do not load. */
-export function firstFailure(outcome: Outcome, spec: Spec): string {
-  const first = holds(outcome, spec) ? undefined : nextToFix(outcome, spec) // optional parts need not be written
+export function firstFailure(outcome: Outcome): string {
+  const first = passes(outcome) ? undefined : nextToFix(outcome) // optional parts need not be written
   if (!first?.failure) return ""
-  if (!doesNotLoad(outcome)) return formatCheck(first, spec)
+  if (!doesNotLoad(outcome)) return formatCheck(first, readSpec(outcome.stage))
   return `${mark.fail} ${red(wrap(first.failure.summary, 2))}\n  ${dim("No check could run.")}`
 }
 
@@ -102,16 +102,16 @@ function formatCheck({ id, title, rules, failure }: CheckOutcome, spec: Spec): s
   return [`${isUnwritten ? mark.todo : mark.fail} ${bold(`${id} ${title}`)}`, ...lines].join("\n")
 }
 
-function progressBar(outcome: Outcome, spec: Spec): string {
-  const { core } = splitOutcome(outcome, spec)
+function progressBar(outcome: Outcome): string {
+  const { core } = splitOutcome(outcome)
   const width = Math.max(0, Math.min(30, columns() - 42))
   const full = core.length === 0 ? 0 : Math.floor((passedOf(core) / core.length) * width)
   return cyan("━".repeat(full)) + dim("─".repeat(width - full))
 }
 
 /** `45 of 55 checks pass`, or `core done · further 4 of 38`. */
-export function sumOf(outcome: Outcome, spec: Spec): string {
-  const parts = splitOutcome(outcome, spec)
+export function sumOf(outcome: Outcome): string {
+  const parts = splitOutcome(outcome)
   const { length } = parts.core
   return parts.further.length > 0
     ? formatProgress(parts)
@@ -121,7 +121,7 @@ export function sumOf(outcome: Outcome, spec: Spec): string {
 /** Says which project is under test, whose it is, and whose earlier projects it uses. */
 export function heading({ stage, subject, on, groups }: Session): string {
   const whose = { projects: "yours", solutions: "the reference" }[subject.name] ?? subject.name
-  const title = bold(`Project ${stage.n} · ${stage.title}`)
+  const title = bold(titleOf(stage))
   const below = subject.kind === "projects" && on === "reference" ? ", with our earlier projects" : ""
   return `${title} ${dim(`(${whose}${below})`)}${groundNote(stage, subject.name, on)}${leftOutNote(groups)}`
 }
@@ -142,13 +142,12 @@ function groundNote(stage: Stage, subject: string, on: EarlierProjects): string 
 
 export async function printOutcome(session: Session, outcome: Outcome, { only }: Part): Promise<void> {
   const types = session.typeProblems()
-  const spec = readSpec(session.stage)
-  const first = firstFailure(outcome, spec)
+  const first = firstFailure(outcome)
   if (first !== "") print(`\n${first}`)
-  print(`\n${progressBar(outcome, spec)} ${bold(sumOf(outcome, spec))}`)
+  print(`\n${progressBar(outcome)} ${bold(sumOf(outcome))}`)
   const problems = await types
   if (problems.length > 0 && !doesNotLoad(outcome)) print("\n" + formatTypeErrors(session.stage, problems))
-  if (session.subject.name === "projects" && only === null) print("\n" + whatNext(session.stage, outcome, session.on))
+  if (session.subject.name === "projects" && only === null) print("\n" + whatNext(outcome, session.on))
 }
 
 function formatTypeErrors(stage: Stage, types: readonly TypeProblem[]): string {
@@ -160,18 +159,18 @@ function formatTypeErrors(stage: Stage, types: readonly TypeProblem[]): string {
   return [`${yellow("!")} ${wrap(title, 2)}`, ...lines, ...more].join("\n")
 }
 
-function whatNext(stage: Stage, outcome: Outcome, on: EarlierProjects): string {
+function whatNext(outcome: Outcome, on: EarlierProjects): string {
+  const { stage } = outcome
   const n = String(stage.n)
-  const spec = readSpec(stage)
-  const first = nextToFix(outcome, spec)
-  if (!first || holds(outcome, spec)) return afterwards(stage, first)
+  const first = nextToFix(outcome)
+  if (!first || passes(outcome)) return afterwards(stage, first)
   if (doesNotLoad(outcome)) return `Next: fix that, then run ${cyan(`npx workshop test ${n}`)} again`
   const [, earlier = n] = /README of project (\d+)/.exec(first.failure?.summary ?? "") ?? []
   if (earlier !== n) {
     const lack = `${bold(first.id)} needs more of your project ${earlier}:`
     return wrap(`Next: ${lack} ${cyan(`npx workshop test ${earlier}`)}`, 6)
   }
-  const canBlame = on === "mine" && first.failure?.kind !== "not-written" && importedStages(stage).length > 0
+  const canBlame = on === "mine" && isWrong(first) && importedStages(stage).length > 0
   const whoseFault = canBlame ? [`      whose fault?    ${cyan(`npx workshop blame ${n}`)}`] : []
   const onOurs = on === "reference" ? " --on reference" : ""
   return [

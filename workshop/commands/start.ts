@@ -4,7 +4,7 @@ import { hasReference, kit } from "../lib/sealed/kit-info.ts"
 import { furtherRules } from "../lib/core.ts"
 import { readSpec } from "../lib/spec.ts"
 import { keepsOnly } from "../run/unwritten.ts"
-import { folder, root, type Stage } from "../lib/stages.ts"
+import { folder, root, type Stage, titleOf } from "../lib/stages.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { bold, count, cyan, dim, formatList, wrap } from "../lib/text/style.ts"
 import { importedStages, languageOf, ownFileOf } from "../lib/files.ts"
@@ -47,7 +47,7 @@ export function start(stageText: string | undefined, { language }: { readonly la
   )
   const unfinished = importedStages(stage).filter((each) => !isDone(each))
   const lines = [
-    bold(`Project ${n} · ${stage.title}`),
+    bold(titleOf(stage)),
     "",
     firstStep(stage, spec),
     "",

@@ -1,16 +1,16 @@
 import { writeFileSync } from "node:fs"
 import { requireWritable } from "../lib/files.ts"
-import { holds, toJson, type Outcome } from "../run/outcome.ts"
+import { passes, toJson } from "../run/outcome.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { namedStage } from "../run/progress.ts"
 import { withCleanUp } from "../lib/clean-up.ts"
 import { Session } from "../run/session.ts"
-import { readSpec, specOf } from "../lib/spec.ts"
 import { UsageError } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
 import { counterexample } from "./counterexample.ts"
 import { heading, listener, printOutcome } from "./report.ts"
 import { watch } from "./watch.ts"
+import { formatJson } from "../lib/text/style.ts"
 
 export interface TestOptions {
   readonly subject: string
@@ -37,16 +37,11 @@ export async function test(stageText: string | undefined, options: TestOptions):
     if (options.watch) return await watch(session, part)
     if (!quiet) print(heading(session))
     const outcome = await session.run(quiet ? {} : listener(stage), part)
-    if (options.json !== undefined) writeJson(options.json, outcome)
+    if (quiet) process.stdout.write(formatJson(toJson(outcome)))
+    else if (options.json !== undefined) writeFileSync(options.json, formatJson(toJson(outcome)))
     if (!quiet) await printOutcome(session, outcome, part)
     if (!quiet && options.subject === "projects" && part.only === null)
-      for (const line of await counterexample(stage, outcome, options.on)) print(`      ${line}`)
-    return holds(outcome, readSpec(stage))
+      for (const line of await counterexample(outcome, options.on)) print(`      ${line}`)
+    return passes(outcome)
   })
-}
-
-function writeJson(file: string, outcome: Outcome): void {
-  const text = JSON.stringify(toJson(outcome, specOf(outcome.stage)), null, 2) + "\n"
-  if (file === "-") process.stdout.write(text)
-  else writeFileSync(file, text)
 }

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs"
 import { withCleanUp } from "../lib/clean-up.ts"
 import { parseStage, stages, UsageError } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
-import { count, dim, green, mark, red, wrap } from "../lib/text/style.ts"
+import { count, dim, green, mark, red, wrap, formatJson } from "../lib/text/style.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { jobName, jobsOf, type Job } from "../run/verify/jobs.ts"
 import { judge, whySurvived, type StageVerdict } from "../run/verify/judge.ts"
@@ -37,7 +37,7 @@ export async function verify(stageText: string | undefined, options: VerifyOptio
   const effort = `${count(results.size, "run")} in ${((performance.now() - start) / 1000).toFixed(1)} s`
   print(dim("project    reference      skeleton       planted bugs   variants"))
   verdicts.forEach(printVerdict)
-  if (json !== undefined) writeFileSync(json, `${JSON.stringify(verdicts, null, 2)}\n`)
+  if (json !== undefined) writeFileSync(json, formatJson(verdicts))
   print(`\n${isGood ? green("The suites are fair and sharp.") : red("Not yet.")} ${dim(effort)}`)
   return isGood
 }

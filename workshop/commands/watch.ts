@@ -1,11 +1,10 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { stampOf } from "../lib/files.ts"
-import { readSpec } from "../lib/spec.ts"
 import { UsageError } from "../lib/stages.ts"
 import { handleKeys } from "../lib/text/keys.ts"
 import { print } from "../lib/text/output.ts"
 import { dim } from "../lib/text/style.ts"
-import { holds } from "../run/outcome.ts"
+import { passes } from "../run/outcome.ts"
 import type { Part, Session } from "../run/session.ts"
 import { nextHint } from "./hint.ts"
 import { heading, listener, printOutcome } from "./report.ts"
@@ -24,7 +23,7 @@ export async function watch(session: Session, part: Part): Promise<boolean> {
     const outcome = await run
     if (isOver) return
     session.prepare()
-    allPass = holds(outcome, readSpec(stage))
+    allPass = passes(outcome)
     await printOutcome(session, outcome, part)
     print(`\n${help}`)
   }

@@ -40,6 +40,9 @@ function mostDone(checks: readonly Checked[]): string | undefined {
 
 export const passedOf = (checks: readonly Checked[]): number => checks.filter(({ passed }) => passed).length
 
+export const pointsOf = (checks: readonly { readonly points: number }[]): number =>
+  checks.reduce((sum, { points }) => sum + points, 0)
+
 export const isComplete = (checks: readonly Checked[]): boolean =>
   checks.length > 0 && checks.every(({ passed }) => passed)
 

@@ -10,7 +10,7 @@ import {
   writeFileSync,
   renameSync,
 } from "node:fs"
-import { dirname, join } from "node:path"
+import { dirname, join, relative } from "node:path"
 import { stages, folder, root, UsageError, type Stage } from "./stages.ts"
 import { messageOf } from "./text/style.ts"
 
@@ -52,11 +52,7 @@ export function filesIn(path: string, base = root): readonly string[] {
   if (!existsSync(join(base, path))) return []
   return readdirSync(join(base, path), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) =>
-      join(entry.parentPath, entry.name)
-        .slice(base.length + 1)
-        .replaceAll("\\", "/"),
-    )
+    .map((entry) => relative(base, join(entry.parentPath, entry.name)).replaceAll("\\", "/"))
     .toSorted()
 }
 
@@ -64,14 +60,15 @@ export function sourcesIn(path: string, base = root): readonly string[] {
   return filesIn(path, base).filter((file) => file.endsWith(".ts"))
 }
 
-export function hashOf(paths: readonly string[], base = root): string {
+/** The SHA-256 of files, by path. */
+export function hashFiles(files: Iterable<readonly [path: string, content: string | Buffer]>): string {
   const hash = createHash("sha256")
-  for (const path of paths)
-    hash
-      .update(path)
-      .update("\0")
-      .update(readFileSync(join(base, path)))
+  for (const [path, content] of files) hash.update(`${path}\0${content.length}\0`).update(content)
   return hash.digest("hex")
+}
+
+export function readFiles(paths: readonly string[], base = root): Map<string, Buffer> {
+  return new Map(paths.map((path) => [path, readFileSync(join(base, path))]))
 }
 
 /** The file that contains a project in another language, according to a line that `start --language` wrote. */

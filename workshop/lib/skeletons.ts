@@ -1,8 +1,9 @@
-import { execFileSync } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { filesIn, forbidden, hasCode, sourcesIn } from "./files.ts"
 import { folder, root, scratch, stages, type Stage } from "./stages.ts"
+import { git } from "./git.ts"
+import { memoize } from "./memoize.ts"
 
 const shared = "projects/not-implemented.ts"
 
@@ -11,33 +12,18 @@ const list = join(root, "workshop/lib/skeletons.txt")
 
 export type Skeletons = Readonly<Record<string, string>>
 
-/** Runs git with a separate index, so that the student's index stays unchanged. */
-function git(index: string, ...args: readonly string[]): string {
-  const env = { ...process.env, GIT_INDEX_FILE: index }
-  return execFileSync("git", args, { cwd: root, env, encoding: "utf8", stdio: "pipe" }).trim()
-}
-
-const known = new Map<Stage, string>()
-let hashes: string | undefined
-
 /** A folder with the original project. Without git, this is a copy made by the first command. */
-function shippedFolder(stage: Stage): string {
-  const copy = known.get(stage) ?? keepSkeleton(stage)
-  known.set(stage, copy)
-  return copy
-}
-
-function keepSkeleton(stage: Stage): string {
+const shippedFolder = memoize((stage: Stage): string => {
   const own = folder("projects", stage)
-  const hash = new RegExp(`^(\\w+) ${own}$`, "m").exec((hashes ??= readFileSync(list, "utf8")))?.[1] ?? ""
+  const hash = new RegExp(`^(\\w+) ${own}$`, "m").exec(readFileSync(list, "utf8"))?.[1] ?? ""
   const copy = join(scratch, "skeletons", `${stage.name}-${hash}`)
   if (existsSync(copy)) return copy
   const fresh = `${copy}-${process.pid}` // another command may be doing the same
   try {
     mkdirSync(fresh, { recursive: true })
     try {
-      git(`${fresh}.index`, "read-tree", hash)
-      git(`${fresh}.index`, "checkout-index", "--all", `--prefix=${fresh}/`)
+      git(root, ["read-tree", hash], `${fresh}.index`)
+      git(root, ["checkout-index", "--all", `--prefix=${fresh}/`], `${fresh}.index`)
     } catch {
       cpSync(join(root, own), fresh, { recursive: true })
     }
@@ -48,7 +34,7 @@ function keepSkeleton(stage: Stage): string {
     if (!hasCode(error, forbidden)) throw error
     return join(root, own) // this folder is read-only
   }
-}
+})
 
 /** Call this before the student writes anything: without git, there is no other copy. */
 export function keepSkeletons(): void {
@@ -57,17 +43,12 @@ export function keepSkeletons(): void {
 
 /** The original files of one stage, or of all of `projects/`. */
 export function readSkeletons(below = "projects"): Skeletons {
-  const given = below === "projects" ? [shared] : []
-  const wanted = stages.filter((stage) => folder("projects", stage).startsWith(below))
-  return Object.fromEntries([
-    ...given.map((path) => [path, skeletonOf(path)]),
-    ...wanted.flatMap((stage) =>
-      filesIn(".", shippedFolder(stage)).map((file) => {
-        const path = `${folder("projects", stage)}/${file}`
-        return [path, skeletonOf(path)]
-      }),
-    ),
-  ]) as Skeletons
+  const paths = stages.flatMap((stage) =>
+    filesIn(".", shippedFolder(stage)).map((file) => `${folder("projects", stage)}/${file}`),
+  )
+  return Object.fromEntries(
+    [shared, ...paths].filter((path) => path.startsWith(below)).map((path) => [path, skeletonOf(path)]),
+  )
 }
 
 /** The original text of a file; empty if there was none. */
@@ -93,12 +74,10 @@ export function changedFiles(stage: Stage, tree = root): readonly string[] {
 export function currentList(): string {
   const index = join(scratch, "skeletons.index")
   mkdirSync(scratch, { recursive: true })
-  git(index, "read-tree", "--empty")
-  git(index, "add", "projects")
-  const lines = stages.map((stage) => {
-    const own = folder("projects", stage)
-    return `${git(index, "write-tree", `--prefix=${own}/`)} ${own}\n`
-  })
+  git(root, ["read-tree", "--empty"], index)
+  git(root, ["add", "projects"], index)
+  const paths = stages.map((stage) => folder("projects", stage))
+  const lines = paths.map((path) => `${git(root, ["write-tree", `--prefix=${path}/`], index)} ${path}\n`)
   rmSync(index)
   return lines.join("")
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { folder, parseStage, root, UsageError, type Stage } from "./stages.ts"
+import { memoize } from "./memoize.ts"
 
 export interface Rule {
   readonly number: number
@@ -35,13 +36,7 @@ export interface Spec {
 /** Hints are not in the README, where everybody would see all of them. */
 export const hintsPath = (stage: Stage): string => `${folder("projects", stage)}/HINTS.md`
 
-const known = new Map<Stage, Spec>()
-
-export function readSpec(stage: Stage): Spec {
-  const spec = known.get(stage) ?? parseSpec(stage)
-  known.set(stage, spec)
-  return spec
-}
+export const readSpec = memoize(parseSpec)
 
 function parseSpec(stage: Stage): Spec {
   const path = `${folder("projects", stage)}/README.md`

@@ -69,3 +69,5 @@ export function stagesOf(numbers: readonly number[]): readonly Stage[] {
 export function folder(kind: "projects" | "solutions" | "tests", stage: Stage): string {
   return `${kind}/${stage.name}`
 }
+
+export const titleOf = ({ n, title }: Stage): string => `Project ${n} · ${title}`

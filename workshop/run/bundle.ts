@@ -3,16 +3,7 @@ import { isBuiltin } from "node:module"
 import { basename, dirname, join, relative } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { pathToFileURL } from "node:url"
-import type {
-  BuildFailure,
-  BuildOptions,
-  BuildResult,
-  OnResolveResult,
-  PartialMessage,
-  Plugin,
-  TransformOptions,
-  TransformResult,
-} from "esbuild"
+import type * as esbuild from "esbuild"
 import { ownFileOf, writeFiles } from "../lib/files.ts"
 import { createQueue } from "../lib/queue.ts"
 import { cachedBundle } from "../lib/bundle-cache.js"
@@ -42,14 +33,14 @@ export const bundling = {
   platform: "node",
   target: "node20",
   logLevel: "silent",
-} as const satisfies BuildOptions
+} as const satisfies esbuild.BuildOptions
 
 /** Removes comments, spaces and local names. Functions and classes keep their names, which appear in messages. */
 export const unreadable = {
   minify: true,
   keepNames: true,
   legalComments: "none",
-} as const satisfies BuildOptions
+} as const satisfies esbuild.BuildOptions
 
 /** Resolves each project from the given code source, and fills in unwritten functions. */
 const fromOrigin = ({ tree, reference, fillIn, edits = {} }: CodeSource) =>
@@ -57,12 +48,12 @@ const fromOrigin = ({ tree, reference, fillIn, edits = {} }: CodeSource) =>
     absWorkingDir: tree,
     conditions: [...conditionsOf(stagesOf(reference))],
     plugins: [...(fillIn ? [fillInPlugin(tree, fillIn)] : []), reading(tree, edits, JSON.stringify)],
-  }) satisfies BuildOptions
+  }) satisfies esbuild.BuildOptions
 
-export type Built = BuildResult<{ write: false; metafile: true }>
+export type Built = esbuild.BuildResult<{ write: false; metafile: true }>
 
 /** Bundles a piece of TypeScript with everything that it imports, except packages. */
-export async function bundleText(origin: CodeSource, contents: string, more: BuildOptions): Promise<Built> {
+export async function bundleText(origin: CodeSource, contents: string, more: esbuild.BuildOptions): Promise<Built> {
   const { build } = await import("esbuild") // rarely needed: most bundles are cached
   return await next(() =>
     build({
@@ -78,7 +69,7 @@ export async function bundleText(origin: CodeSource, contents: string, more: Bui
 }
 
 /** Applies edits to files as they are read, and keeps each file's `import.meta`, which would otherwise be the bundle's. */
-export function reading(tree: string, edits: Edits, place: (path: string) => string): Plugin {
+export function reading(tree: string, edits: Edits, place: (path: string) => string): esbuild.Plugin {
   return {
     name: "reading",
     setup: (builder) => {
@@ -108,14 +99,14 @@ function withImportMeta(text: string, valueOf: (what: string) => string): string
     .replace(/^(#!.*\n)?/, (line) => line + constants)
 }
 
-const inUtf16 = (file: string): PartialMessage => ({
+const inUtf16 = (file: string): esbuild.PartialMessage => ({
   text: "the file is in UTF-16, but Node.js reads UTF-8: save it as UTF-8",
   location: { file, line: 1 },
 })
 
 /** Packages are not bundled. A missing package is still reported, with the line that imports it. */
-const installed = new Map<string, OnResolveResult>()
-const packagesStay: Plugin = {
+const installed = new Map<string, esbuild.OnResolveResult>()
+const packagesStay: esbuild.Plugin = {
   name: "packages stay outside",
   setup: (builder) => {
     builder.onResolve({ filter: /^[^./#]/ }, async ({ path, kind, resolveDir, pluginData }) => {
@@ -160,7 +151,7 @@ async function tooLong(): Promise<never> {
 const next = createQueue()
 
 /** Converts a student's TypeScript to JavaScript. */
-export async function transformText(text: string, options: TransformOptions): Promise<TransformResult> {
+export async function transformText(text: string, options: esbuild.TransformOptions): Promise<esbuild.TransformResult> {
   const { transform } = await import("esbuild")
   return await next(() => transform(text, { ...options, tsconfigRaw: {} }))
 }
@@ -168,7 +159,7 @@ export async function transformText(text: string, options: TransformOptions): Pr
 export interface BundleOptions {
   readonly maps?: boolean
   /** A folder with the output of `bundleEarlier`, to import earlier projects from. */
-  readonly earlier?: string
+  readonly earlier?: string | undefined
   /** Whether to restrict imports to harmless modules: see `cage/fence.ts`. */
   readonly isFenced?: boolean
 }
@@ -212,10 +203,7 @@ export async function bundleProject(
       throw Object.assign(new Error("the bundler has stopped"), { errors })
     }
   })
-  writeFiles(
-    "",
-    files.map(({ path, contents }) => [path, contents] as const),
-  )
+  for (const { path, contents } of files) writeFiles("", [[path, contents]])
   const bundled = { module: join(folder, "index.mjs"), files: Object.keys(metafile.inputs) }
   const own = program !== undefined && !origin.reference.includes(stage.n) ? ownFileOf(stage, tree) : undefined
   if (own !== undefined)
@@ -229,8 +217,8 @@ export async function bundleProject(
   }
 }
 
-/** Bundles our solutions to all projects before a stage: they are the same for all of its planted bugs. */
-export async function bundleEarlier(stage: Stage, folder: string): Promise<void> {
+/** Bundles our solutions to all projects before a stage: they are the same for all of its planted bugs. @returns `folder` */
+export async function bundleEarlier(stage: Stage, folder: string): Promise<string> {
   const { build } = await import("esbuild")
   const from = fromOrigin(reference)
   await build({
@@ -241,9 +229,10 @@ export async function bundleEarlier(stage: Stage, folder: string): Promise<void>
     splitting: true,
     plugins: [...from.plugins, packagesStay],
   })
+  return folder
 }
 
-const importing = (stage: Stage, folder: string): Plugin => ({
+const importing = (stage: Stage, folder: string): esbuild.Plugin => ({
   name: "earlier projects stay outside",
   setup: (builder) => {
     builder.onResolve({ filter: /^#\d/ }, ({ path }) =>
@@ -272,7 +261,7 @@ export function refuseToLoad(error: unknown): never {
 
 /** The bundler's first error, as a check failure. */
 export function toLoadFailure(error: unknown): Failure {
-  const [first] = (error as Partial<BuildFailure>).errors ?? []
+  const [first] = (error as Partial<esbuild.BuildFailure>).errors ?? []
   if (!first) throw error
   const [, project] = /^Could not resolve "(#[^"/]*)"/.exec(first.text) ?? []
   const what =

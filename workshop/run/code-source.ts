@@ -1,6 +1,6 @@
-import { cpSync, existsSync, statSync, readFileSync } from "node:fs"
+import { cpSync, existsSync, statSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
-import { writeFiles, importedStages, filesIn } from "../lib/files.ts"
+import { writeFiles, importedStages, filesIn, readFiles } from "../lib/files.ts"
 import { hasReference, kit, requireReference, referencesFolder } from "../lib/sealed/kit-info.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
@@ -50,7 +50,7 @@ export function findSubject(name: string, stage: Stage): Subject {
     throw new UsageError(`--subject ${name}: ${folder("projects", stage)}/index.ts is missing in this folder${inside}`)
   }
   const sources = filesIn("projects", from).filter((path) => !/\/(node_modules|\.git|\.workshop)\//.test(path))
-  return layOut(name, stage, new Map(sources.map((path) => [path, readFileSync(join(from, path))])))
+  return layOut(name, stage, readFiles(sources, from))
 }
 
 /** Creates a tree with these files of projects, by path, and our files beside them. */

@@ -1,17 +1,15 @@
-import { createHash } from "node:crypto"
+import { randomInt } from "node:crypto"
 import type { CheckInfo, Failure, FailureKind, TimeLimits, RunSettings } from "../suite/protocol.ts"
 import type { Cage } from "./cage/cage.ts"
-import { byId, type CheckOutcome } from "./outcome.ts"
+import { byId, isWrong, type CheckOutcome } from "./outcome.ts"
 import type { Ran } from "./messages.ts"
 import { ProcessDied, type SuiteProcess } from "./suite-process.ts"
 
 export interface RunOptions {
-  /** Why the project's files cannot be loaded. If this is set, every check fails for this reason, and no process is started. */
-  readonly unloadable?: Failure
   /** Selects and orders the checks. Default: all. */
   readonly select?: (all: readonly CheckInfo[]) => readonly CheckInfo[]
-  /** A seed for the order of the checks. Default: the suite's order. */
-  readonly shuffle?: string
+  /** Whether to run the checks in random order. */
+  readonly shuffle?: boolean
   readonly onCheck?: (check: CheckOutcome, milliseconds: number) => void
   readonly onOutput?: (text: string, check: string) => void
   readonly isEnough?: (check: CheckOutcome) => boolean
@@ -24,9 +22,9 @@ export interface RunOptions {
 }
 
 /** The failures that can happen to correct code on a busy machine. Endless loops are recognized by processor time instead. */
-const timeoutKinds: ReadonlySet<FailureKind> = new Set(["late", "stuck"])
+const timeoutKinds: ReadonlySet<FailureKind | undefined> = new Set(["late", "stuck"])
 
-interface Processes {
+export interface ProcessPool {
   open(): Promise<SuiteProcess>
   close(process: SuiteProcess): void
 }
@@ -34,7 +32,7 @@ interface Processes {
 /** Runs one suite on one project. If a process dies, one check fails, and a new process runs the rest. */
 export class SuiteRun {
   readonly #options: RunOptions
-  readonly #processes: Processes
+  readonly #processes: ProcessPool
   readonly #open = new Set<SuiteProcess>()
   readonly #decided = new Map<string, CheckOutcome>()
   /** Checks that are repeated, in a new process and with longer limits. */
@@ -46,10 +44,11 @@ export class SuiteRun {
   #hasDied = false
   #isOver = false
 
-  constructor(settings: RunSettings, options: RunOptions, processes: Processes) {
+  /** @param unloadable  why the project's files cannot be loaded. If this is set, every check fails for this reason */
+  constructor(settings: RunSettings, options: RunOptions, processes: ProcessPool, unloadable?: Failure) {
     this.#settings = settings
     this.#options = options
-    this.#unloadable = options.unloadable
+    this.#unloadable = unloadable
     this.#processes = processes
   }
 
@@ -61,7 +60,7 @@ export class SuiteRun {
       for (const process of this.#open) process.end()
     }
     const timer = seconds === undefined ? undefined : setTimeout(end, 1000 * seconds)
-    const queue = shuffle === undefined ? inBatches(checks) : shuffled(inBatches(checks), shuffle)
+    const queue = shuffle === true ? shuffled(inBatches(checks)) : inBatches(checks)
     // The longest checks are last, so every second process starts from the end.
     const lanes = Array.from({ length: Math.min(width, checks.length) }, (_, i) =>
       this.#work(() => (i % 2 === 0 ? queue.shift() : queue.pop())),
@@ -145,9 +144,8 @@ export class SuiteRun {
     if (!failure || failure.kind === "hung") return false
     if (interrupted) return true
     if (!timeoutKinds.has(failure.kind) || this.#confirmed.has(failure.kind) || retries === undefined) return false
-    const isWrong = ({ failure }: CheckOutcome) =>
-      failure && failure.kind !== "not-written" && !timeoutKinds.has(failure.kind)
-    return retries === "all" || ![...this.#decided.values()].some(isWrong)
+    const isOtherFailure = (check: CheckOutcome) => isWrong(check) && !timeoutKinds.has(check.failure?.kind)
+    return retries === "all" || ![...this.#decided.values()].some(isOtherFailure)
   }
 
   #decide(check: CheckOutcome, milliseconds: number): void {
@@ -157,13 +155,8 @@ export class SuiteRun {
   }
 }
 
-function shuffled(batches: readonly (readonly CheckInfo[])[], by: string): (readonly CheckInfo[])[] {
-  const placeOf = ([first]: readonly CheckInfo[]): string =>
-    createHash("sha256")
-      .update(`${by} ${first?.id ?? ""}`)
-      .digest("hex")
-  const places = batches.map((batch) => [placeOf(batch), batch] as const)
-  return places.toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, batch]) => batch)
+function shuffled<T>(items: T[]): T[] {
+  return Array.from({ length: items.length }).flatMap(() => items.splice(randomInt(items.length), 1))
 }
 
 /** Groups each check with those that must follow it in the same process. */

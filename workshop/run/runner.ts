@@ -6,10 +6,11 @@ import { defaultConfig, type CheckInfo, type Failure, type TestConfig } from "..
 import type { Cage } from "./cage/cage.ts"
 import { bundleEarlier, bundleProject, toLoadFailure, type BundleOptions, type Bundled } from "./bundle.ts"
 import { byId, type CheckOutcome } from "./outcome.ts"
-import { SuiteRun, type RunOptions } from "./run.ts"
+import { SuiteRun, type ProcessPool, type RunOptions } from "./run.ts"
 import type { CodeSource } from "./code-source.ts"
 import { SuiteProcess } from "./suite-process.ts"
 import { bundleSuite } from "./suite.ts"
+import { memoize } from "../lib/memoize.ts"
 
 interface RunnerOptions {
   /** Files with additional checks for a stage. */
@@ -30,9 +31,12 @@ export interface ProjectOptions extends RunOptions, Pick<BundleOptions, "maps"> 
 export class SuiteRunner {
   readonly #options: RunnerOptions
   readonly #folder = makeTree("bundles")
-  readonly #programs = new Map<Stage, Promise<string>>()
-  readonly #lists = new Map<Stage, Promise<readonly CheckInfo[]>>()
-  readonly #earlier = new Map<Stage, Promise<string>>()
+  readonly #program = memoize(async (stage: Stage) => {
+    const file = join(this.#folder, `suite-${stage.name}.mjs`)
+    writeFileSync(file, await bundleSuite(stage, this.#options.more?.(stage)))
+    return file
+  })
+  readonly #earlier = memoize((stage: Stage) => bundleEarlier(stage, join(this.#folder, `before-${stage.name}`)))
   readonly #all = new Set<SuiteProcess>()
   readonly #spare = new Map<SuiteProcess, Stage>()
   #projects = 0
@@ -43,11 +47,7 @@ export class SuiteRunner {
   }
 
   /** Lists all checks of a suite, sorted by id, without running any. */
-  list(stage: Stage): Promise<readonly CheckInfo[]> {
-    const list = this.#lists.get(stage) ?? this.prepare(stage)
-    this.#lists.set(stage, list)
-    return list
-  }
+  readonly list = memoize((stage: Stage) => this.prepare(stage))
 
   /** Starts a process in advance, so that the next run does not have to wait for it. */
   async prepare(stage: Stage): Promise<readonly CheckInfo[]> {
@@ -65,12 +65,8 @@ export class SuiteRunner {
     let bundled: Bundled = { module: "", server: [], filledIn: [], files: [] }
     let unloadable: Failure | undefined
     try {
-      const earlier = reuse && origin.reference.includes(stage.n) ? await this.#bundleEarlier(stage) : undefined
-      bundled = await bundleProject(stage, origin, place, {
-        maps,
-        isFenced: cage !== undefined,
-        ...(earlier !== undefined && { earlier }),
-      })
+      const earlier = reuse && origin.reference.includes(stage.n) ? await this.#earlier(stage) : undefined
+      bundled = await bundleProject(stage, origin, place, { maps, earlier, isFenced: cage !== undefined })
     } catch (error) {
       unloadable = toLoadFailure(error)
     }
@@ -78,19 +74,15 @@ export class SuiteRunner {
     const room = cage && { ...cage, readable: [...cage.readable, place] }
     const kind = origin.reference.includes(stage.n) ? "solutions" : "projects"
     const settings = { ...defaultConfig, ...config, ...bundled, stage: stage.n, tree: origin.tree, kind } as const
-    const run = new SuiteRun(
-      settings,
-      { ...options, ...(unloadable && { unloadable }) },
-      {
-        open: () => this.#take(stage, room),
-        close: (process) => {
-          if (reuse && process.isClean && !cage) this.#spare.set(process, stage)
-          else this.#end(process)
-        },
+    const pool: ProcessPool = {
+      open: () => this.#take(stage, room),
+      close: (process) => {
+        if (reuse && process.isClean && !cage) this.#spare.set(process, stage)
+        else this.#end(process)
       },
-    )
+    }
     const all = await this.list(stage)
-    return await run.all(select?.(all) ?? all)
+    return await new SuiteRun(settings, options, pool, unloadable).all(select?.(all) ?? all)
   }
 
   close(): void {
@@ -105,9 +97,7 @@ export class SuiteRunner {
       if (loaded === stage) return process
       this.#end(process) // suites run one after the other, so the previous one is no longer needed
     }
-    const program = this.#programs.get(stage) ?? this.#write(stage)
-    this.#programs.set(stage, program)
-    const file = await program
+    const file = await this.#program(stage)
     if (this.#isClosed) throw new Error("the runner is closed")
     const started = new SuiteProcess(file, this.#options.env ?? {}, cage)
     this.#all.add(started)
@@ -117,18 +107,5 @@ export class SuiteRunner {
   #end(process: SuiteProcess): void {
     process.end()
     this.#all.delete(process)
-  }
-
-  #bundleEarlier(stage: Stage): Promise<string> {
-    const folder = join(this.#folder, `before-${stage.name}`)
-    const bundled = this.#earlier.get(stage) ?? bundleEarlier(stage, folder).then(() => folder)
-    this.#earlier.set(stage, bundled)
-    return bundled
-  }
-
-  async #write(stage: Stage): Promise<string> {
-    const file = join(this.#folder, `suite-${stage.name}.mjs`)
-    writeFileSync(file, await bundleSuite(stage, this.#options.more?.(stage)))
-    return file
   }
 }

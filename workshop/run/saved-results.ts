@@ -1,12 +1,19 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { forbidden, importedStages, hasCode, hashOf, projectFiles, writeAtomically } from "../lib/files.ts"
+import {
+  forbidden,
+  importedStages,
+  hasCode,
+  hashFiles,
+  readFiles,
+  projectFiles,
+  writeAtomically,
+} from "../lib/files.ts"
 import { nextToFix, type Outcome } from "./outcome.ts"
 import type { EarlierProjects } from "./code-source.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { suiteSources } from "./suite.ts"
-import { readSpec } from "../lib/spec.ts"
 import { scratch, type Stage } from "../lib/stages.ts"
 
 /** The last result of each stage on the student's own projects, and the number of hints shown, in `.workshop/memory.json`. */
@@ -45,11 +52,12 @@ function save(memory: Memory): void {
 }
 
 /** @param all  all checks of the suite. Those that did not run keep their last result */
-export function saveResult(stage: Stage, on: EarlierProjects, { checks }: Outcome, all: readonly CheckInfo[]): void {
+export function saveResult(outcome: Outcome, on: EarlierProjects, all: readonly CheckInfo[]): void {
+  const { stage, checks } = outcome
   const memory = load()
   const isWhole = checks.length === all.length
   const before = isWhole ? undefined : memory.results[stage.n]
-  const next = nextToFix({ checks }, readSpec(stage))
+  const next = nextToFix(outcome)
   memory.results[stage.n] = {
     checks: all.map(({ id, rules }) => {
       const ran = checks.find((check) => check.id === id)
@@ -87,5 +95,5 @@ export function saveHintsSeen({ n }: Stage, seen: number): void {
 function fingerprint(stage: Stage, on: EarlierProjects): string {
   const below = on === "mine" ? importedStages(stage) : []
   const own = [...below, stage].flatMap((each) => projectFiles(each))
-  return hashOf([...own, ...suiteSources(stage)]).slice(0, 16)
+  return hashFiles(readFiles([...own, ...suiteSources(stage)])).slice(0, 16)
 }

@@ -71,7 +71,9 @@ export class Session {
     const select = (all: readonly CheckInfo[]): readonly CheckInfo[] => {
       const isAsked = ({ id }: CheckInfo): boolean => id === only || id.startsWith(`${only ?? ""}.`)
       const some = inReadingOrder(only === null ? runnableChecks(stage, subject.tree, all) : all.filter(isAsked))
-      if (some.length === 0) throw noSuchCheck(stage, only ?? "")
+      const expected = `expected a check such as ${stage.n}a.1, or a group such as ${stage.n}a`
+      if (some.length === 0)
+        throw new UsageError(`--check ${only}: unknown check or group in project ${stage.n}; ${expected}`)
       onStart?.(some)
       return some
     }
@@ -88,10 +90,10 @@ export class Session {
       },
       width: widthFor(stage, isSlow),
     })
-    const outcome = { stage: stage.n, subject: subject.name, checks }
+    const outcome = { stage, subject: subject.name, checks }
     // With a single seed, checks do less than usual, so the result is not saved.
     if (subject.name === "projects" && seed === null && isTrial !== true)
-      saveResult(stage, on, outcome, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
+      saveResult(outcome, on, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
     return outcome
   }
 
@@ -109,11 +111,4 @@ function widthFor({ n }: Stage, isSlow: boolean): number {
 /** By id, but slow checks last. */
 function inReadingOrder(checks: readonly CheckInfo[]): readonly CheckInfo[] {
   return checks.toSorted((a, b) => Number(a.expensive) - Number(b.expensive) || byId(a, b))
-}
-
-function noSuchCheck({ n }: Stage, only: string): UsageError {
-  const example = `${n}a`
-  return new UsageError(
-    `--check ${only}: unknown check or group in project ${n}; expected a check such as ${example}.1, or a group such as ${example}`,
-  )
 }

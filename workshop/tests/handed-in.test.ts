@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process"
 import { mkdirSync, symlinkSync, utimesSync, cpSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
@@ -10,6 +9,7 @@ import { tryTogether, type Outcome } from "../classroom/together/together.ts"
 import { openArchive } from "../classroom/grade/unpack.ts"
 import { parseStages, root } from "../lib/stages.ts"
 import { makeFolder } from "./fixtures.ts"
+import { git as runGit } from "../lib/git.ts"
 
 /** Submissions in the formats of learning platforms, packed the way students pack them. */
 
@@ -18,9 +18,7 @@ const read = (folder: string) => readSubmission({ student: "x", folder, submitte
 /** Finds submissions. @returns each student with the project files that were handed in */
 const seen = (path: string) => {
   const { submissions, left } = findSubmissions(path)
-  const projects = submissions.map((each) => {
-    return [each.student, ...readSubmission(each, parseStages("4")).files.keys()]
-  })
+  const projects = submissions.map(({ student, folder }) => [student, ...read(folder).files.keys()])
   return { projects, left }
 }
 const zip = (files: Readonly<Record<string, string | Buffer>>) => {
@@ -30,6 +28,7 @@ const zip = (files: Readonly<Record<string, string | Buffer>>) => {
 }
 const save = (bytes: Buffer) => join(makeFolder({ "class.zip": bytes }), "class.zip")
 const index = "projects/04-the-log/index.ts"
+const identity = ["-c", "user.name=x", "-c", "user.email=x@example.org", "-c", "init.defaultBranch=main"]
 
 test("Moodle: a folder for each student, with their archives", () => {
   const deep = zip({ "final/raft/projects/04-the-log/index.ts": "", "__MACOSX/projects/04-the-log/._index.ts": "" })
@@ -223,12 +222,11 @@ test("links inside a submission are not followed", () => {
 
 test("the commit is reported, even in a worktree; an invalid .git is ignored", () => {
   const folder = makeFolder({ "projects/README.md": "" })
-  const git = (...args: readonly string[]) => spawnSync("git", ["-C", folder, ...args], { encoding: "utf8" }).stdout
-  git("init", "--quiet")
-  git("-c", "user.name=x", "-c", "user.email=x@x", "commit", "--quiet", "--allow-empty", "-m", "x")
-  git("worktree", "add", "--quiet", "--detach", "tree")
+  runGit(folder, ["init"])
+  runGit(folder, [...identity, "commit", "--allow-empty", "-m", "x"])
+  runGit(folder, ["worktree", "add", "--detach", "tree"])
   mkdirSync(join(folder, "tree/projects"))
-  const commit = git("rev-parse", "HEAD").trim()
+  const commit = runGit(folder, ["rev-parse", "HEAD"])
   expect([read(folder).commit, read(join(folder, "tree")).commit]).toEqual([commit, commit])
   for (const text of ["gitdir: /etc/.git/worktrees/x", "what?"])
     expect(read(makeFolder({ "projects/README.md": "", ".git": text })).commit).toBeNull()
@@ -240,11 +238,7 @@ const scratch = makeFolder()
 const clone = join(scratch, "raft-course")
 const election = "projects/07-leader-election/index.ts"
 
-function git(...args: readonly string[]): void {
-  const identity = ["-c", "user.name=x", "-c", "user.email=x@example.org", "-c", "init.defaultBranch=main"]
-  const { status, stderr } = spawnSync("git", [...identity, "-C", clone, ...args], { encoding: "utf8" })
-  expect([args, status, stderr]).toEqual([args, 0, expect.anything()])
-}
+const git = (...args: readonly string[]): string => runGit(clone, [...identity, ...args])
 
 function push(branch: string, change?: readonly [from: string, to: string]): void {
   const file = join(clone, election)
@@ -256,7 +250,7 @@ function push(branch: string, change?: readonly [from: string, to: string]): voi
 }
 
 beforeAll(() => {
-  spawnSync("git", ["init", "--quiet", "--bare", join(scratch, "origin.git")])
+  runGit(scratch, ["init", "--bare", "origin.git"])
   for (const { name } of parseStages("3-7"))
     cpSync(join(root, "solutions", name), join(clone, "projects", name), { recursive: true })
   git("init", "--quiet")

@@ -12,6 +12,7 @@ import { root, stages } from "../lib/stages.ts"
 import { Clone, Repository } from "./clone.ts"
 import { linkProblems } from "./documents/links.ts"
 import { documents } from "../../docs/.vitepress/pages.ts"
+import { git } from "../lib/git.ts"
 
 /** The repository of an instructor who has written in `projects/`, and the kits made from it. */
 const scratch = mkdtempSync(join(tmpdir(), "workshop-kits-"))
@@ -32,8 +33,7 @@ afterAll(() => {
   rmSync(scratch, { recursive: true, force: true })
 })
 
-const commits = (): readonly string[] =>
-  execFileSync("git", ["log", "--format=%H"], { cwd: student.path, encoding: "utf8" }).trim().split("\n")
+const commits = (): readonly string[] => git(student.path, ["log", "--format=%H"]).split("\n")
 
 /** Returns our secret lines: long ones that are not also in the skeletons or the command. */
 function linesOf(kind: "solutions" | "tests"): readonly string[] {
@@ -57,8 +57,7 @@ describe("a kit", () => {
 
   test("has one commit, and no uncommitted files", () => {
     expect(commits()).toHaveLength(1)
-    const status = execFileSync("git", ["status", "--porcelain"], { cwd: student.path, encoding: "utf8" })
-    expect(status).toBe("")
+    expect(git(student.path, ["status", "--porcelain"])).toBe("")
   })
 
   test("has the original skeletons, and none of the instructor's work", () => {

@@ -8,7 +8,6 @@ import { parseHints, parseRules, readSpec } from "../lib/spec.ts"
 import { root, stages, parseStage, type Stage } from "../lib/stages.ts"
 import { bundleProject } from "../run/bundle.ts"
 import { findBug } from "../run/load-mutants.ts"
-import type { Outcome } from "../run/outcome.ts"
 import { missingIn } from "../run/unwritten.ts"
 import { makeSkeletonTree } from "../run/verify/jobs.ts"
 import { harnessProblems, ruleProblems, skeletonProblems, whySurvived } from "../run/verify/judge.ts"
@@ -19,24 +18,27 @@ const broken: Failure = { kind: "broken", summary: "expected 1, got 2" }
 const harness: Failure = { kind: "harness", summary: "oops" }
 const notWritten: Failure = { kind: "not-written", summary: "`f` is not written yet" }
 
-function outcome(...checks: readonly (readonly [id: string, rules: readonly number[], failure?: Failure])[]): Outcome {
-  return {
-    stage: 4,
-    subject: "x",
-    checks: checks.map(([id, rules, failure]) => ({ ...usualOptions, id, rules, failure, title: id, group: "4a A" })),
-  }
+function results(...checks: readonly (readonly [id: string, rules: readonly number[], failure?: Failure])[]) {
+  return checks.map(([id, rules, failure]) => ({ ...usualOptions, id, rules, failure, title: id, group: "4a A" }))
 }
+
+const rule = (number: number, isFurther = false) => ({
+  number,
+  text: "",
+  line: 1,
+  isFirst: false,
+  isFurther,
+  isInCore: false,
+})
 
 const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
 
 describe("verify", () => {
   test("a bug is killed only if a check of a rule that it breaks fails", () => {
-    expect(whySurvived(outcome(["4a.1", [3], broken]).checks, bug)).toBeUndefined()
-    expect(whySurvived(outcome(["4a.1", [3]]).checks, bug)).toBe("survives: no check of its rules fails")
-    expect(whySurvived(outcome(["4a.1", [2], broken]).checks, bug)).toMatch(/none is a check of rule 3/)
-    expect(whySurvived(outcome(["4a.1", [3], harness]).checks, bug)).toMatch(
-      /^survives: no check of its rules fails except/,
-    )
+    expect(whySurvived(results(["4a.1", [3], broken]), bug)).toBeUndefined()
+    expect(whySurvived(results(["4a.1", [3]]), bug)).toBe("survives: no check of its rules fails")
+    expect(whySurvived(results(["4a.1", [2], broken]), bug)).toMatch(/none is a check of rule 3/)
+    expect(whySurvived(results(["4a.1", [3], harness]), bug)).toMatch(/^survives: no check of its rules fails except/)
   })
 
   test("a bug that was merged with another one is still found by its old id", () => {
@@ -45,28 +47,25 @@ describe("verify", () => {
   })
 
   test("an error in the suite itself is reported", () => {
-    expect(harnessProblems("x", outcome(["4a.1", [1], harness], ["4a.2", [1], broken]).checks)).toHaveLength(1)
+    expect(harnessProblems("x", results(["4a.1", [1], harness], ["4a.2", [1], broken]))).toHaveLength(1)
   })
 
   test("on a skeleton, every check must fail with NotImplemented", () => {
-    expect(skeletonProblems(outcome(["4a.1", [1], notWritten]).checks)).toEqual([])
-    expect(skeletonProblems(outcome(["4a.1", [1]], ["4a.2", [1], broken]).checks)).toHaveLength(2)
+    expect(skeletonProblems(results(["4a.1", [1], notWritten]))).toEqual([])
+    expect(skeletonProblems(results(["4a.1", [1]], ["4a.2", [1], broken]))).toHaveLength(2)
   })
 
   test("each rule needs a check, and each check needs rules that exist", () => {
-    const spec = {
-      path: "README.md",
-      rules: [1, 2].map((number) => ({ number, text: "", line: 1, isFirst: false, isFurther: false, isInCore: false })),
-    }
-    const { checks } = outcome(["4a.1", [1]], ["4a.2", [3]])
+    const spec = { path: "README.md", rules: [rule(1), rule(2)] }
+    const checks = results(["4a.1", [1]], ["4a.2", [3]])
     expect(ruleProblems(spec, checks, [])).toEqual([
       "README.md: no check names rule 2",
       "check 4a.2 names rule 3, which the spec does not have",
     ])
-    expect(ruleProblems(spec, outcome(["4a.1", [1, 2]]).checks, [bug])).toEqual([
+    expect(ruleProblems(spec, results(["4a.1", [1, 2]]), [bug])).toEqual([
       "bug b breaks rule 3, which the spec does not have",
     ])
-    expect(ruleProblems(spec, outcome(["4b.1", [1, 2]]).checks, [])).toEqual(['check 4b.1 is in group "4a A"'])
+    expect(ruleProblems(spec, results(["4b.1", [1, 2]]), [])).toEqual(['check 4b.1 is in group "4a A"'])
   })
 })
 
@@ -74,7 +73,7 @@ describe("specs", () => {
   test("a rule that is added later gets the next free number, and a list of its own", () => {
     const problems = (...lines: readonly string[]) => {
       const rules = parseRules(["## Rules", ...lines].join("\n"))
-      const { checks } = outcome(["4a.1", rules.map(({ number }) => number)])
+      const checks = results(["4a.1", rules.map(({ number }) => number)])
       return ruleProblems({ path: "README.md", rules }, checks, [])
     }
     expect(problems("1. a", "2. b", "", "<!-- -->", "", "4. d", "", "### 4b", "", "3. c")).toEqual([])
@@ -115,14 +114,7 @@ test("a module that VitePress loads twice runs the right code within its time li
 
 test("a check is in the core if all of its rules are; if students can choose a chapter, the one in which they got furthest counts", () => {
   const check = (id: string, passed: boolean, ...rules: readonly number[]) => ({ id, passed, rules })
-  const rules = [1, 2, 3].map((number) => ({
-    number,
-    text: "",
-    line: 1,
-    isFirst: false,
-    isFurther: number === 3,
-    isInCore: false,
-  }))
+  const rules = [rule(1), rule(2), rule(3, true)]
   const checks = [check("1a.1", false, 1), check("1b.1", true, 2), check("1b.2", true, 2, 3)]
   const whole = splitCore({ rules, isChoice: false }, checks)
   expect(whole.core.map(({ id }) => id)).toEqual(["1a.1", "1b.1"])

@@ -1,8 +1,9 @@
-import { execFileSync } from "node:child_process"
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { UsageError } from "../../lib/stages.ts"
 import type { Class } from "./submissions.ts"
+import { git } from "../../lib/git.ts"
+import { messageOf } from "../../lib/text/style.ts"
 
 const ignored = ["HEAD", "main", "master"]
 
@@ -13,27 +14,25 @@ const ignored = ["HEAD", "main", "master"]
  * @param scratch  a folder for archives of the branches. Each commit is archived only once
  */
 export function submissionsInBranches(clone: string, scratch: string): Class {
+  const run = (...args: readonly string[]): string => {
+    try {
+      return git(clone, args)
+    } catch (error) {
+      throw new UsageError(`${clone}: ${messageOf(error).trim()}`)
+    }
+  }
   const refs = "refs/remotes/origin"
-  if (git(clone, "remote").split("\n").includes("origin")) git(clone, "fetch", "--quiet", "--prune", "origin")
-  const lines = git(clone, "for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", refs).split("\n")
+  if (run("remote").split("\n").includes("origin")) run("fetch", "--quiet", "--prune", "origin")
+  const lines = run("for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", refs).split("\n")
   const branches = lines.flatMap((line) => {
     const [commit = "", name = ""] = line.split(" ")
     return name === "" || ignored.includes(name) ? [] : [{ commit, name }]
   })
-  const begun = branches.filter(({ commit }) => git(clone, "ls-tree", "--name-only", commit, "projects") !== "")
+  const begun = branches.filter(({ commit }) => run("ls-tree", "--name-only", commit, "projects") !== "")
   const submissions = begun.map(({ commit, name }) => {
     const folder = join(scratch, `${commit}.tar`)
-    if (!existsSync(folder)) git(clone, "archive", "--format=tar", `--output=${folder}`, commit, "projects")
+    if (!existsSync(folder)) run("archive", "--format=tar", `--output=${folder}`, commit, "projects")
     return { student: name.replaceAll("/", "-"), folder, submitted: null, commit }
   })
   return { submissions, left: branches.filter((each) => !begun.includes(each)).map(({ name }) => name) }
-}
-
-function git(clone: string, ...args: readonly string[]): string {
-  try {
-    return execFileSync("git", ["-C", clone, ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] }).trim()
-  } catch (error) {
-    const said = error instanceof Error && "stderr" in error ? String(error.stderr).trim() : String(error)
-    throw new UsageError(`${clone}: git ${args[0] ?? ""} failed: ${said}`)
-  }
 }

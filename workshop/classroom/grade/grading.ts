@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto"
 import { isInterrupted, withCleanUp } from "../../lib/clean-up.ts"
-import { filesIn, hashOf } from "../../lib/files.ts"
+import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
 import type { Stage } from "../../lib/stages.ts"
 import { limitBundler } from "../../run/cage/cage.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
@@ -67,4 +67,4 @@ export async function grade(
 }
 
 const versionOf = (): string =>
-  hashOf(["package-lock.json", ...["tests", "solutions", "workshop"].flatMap((path) => filesIn(path))])
+  hashFiles(readFiles(["package-lock.json", ...["tests", "solutions", "workshop"].flatMap((path) => filesIn(path))]))

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { splitCore } from "../../lib/core.ts"
+import { pointsOf, splitCore } from "../../lib/core.ts"
 import { specOf } from "../../lib/spec.ts"
 import { stages, UsageError, type Stage } from "../../lib/stages.ts"
 import type { CheckRecord, Marks } from "./record.ts"
@@ -88,6 +88,5 @@ function lateness({ due, late }: Scheme, n: number, submitted: number | null): n
   return days <= 0 ? 0 : Math.min(late.most, days * late.perDay)
 }
 
-const pointsOf = (checks: readonly CheckRecord[]): number => checks.reduce((sum, { points }) => sum + points, 0)
 const earned = (checks: readonly CheckRecord[]): number => pointsOf(checks.filter(({ passed }) => passed))
 const hundredths = (value: number): number => Math.round(value * 100) / 100

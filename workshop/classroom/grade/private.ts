@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { join, resolve } from "node:path"
-import { filesIn, hashOf } from "../../lib/files.ts"
+import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { root, stages, UsageError, type Stage } from "../../lib/stages.ts"
 import { loadMutants, codeSourceOf, privateBugs, raftStages } from "../../run/load-mutants.ts"
@@ -45,7 +45,7 @@ export function openPrivate(path: string): Private {
   return {
     folder,
     checks: ({ name }) => used.filter((file) => file.startsWith(`checks/${name}/`)).map((file) => join(folder, file)),
-    digest: counting.length === 0 ? nothingPrivate.digest : hashOf(counting, folder),
+    digest: counting.length === 0 ? nothingPrivate.digest : hashFiles(readFiles(counting, folder)),
   }
 }
 

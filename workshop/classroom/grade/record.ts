@@ -4,6 +4,7 @@ import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
 import { type Failure, detailsOf } from "../../suite/protocol.ts"
 import { type CheckOutcome } from "../../run/outcome.ts"
+import { formatJson } from "../../lib/text/style.ts"
 
 const maxLength = 2_000
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu
@@ -84,7 +85,7 @@ export function readRecord(out: string, student: string): StudentRecord | undefi
 }
 
 export function writeRecord(out: string, record: StudentRecord): void {
-  writeAtomically(join(folderOf(out, record.student), "result.json"), JSON.stringify(record, null, 2) + "\n")
+  writeAtomically(join(folderOf(out, record.student), "result.json"), formatJson(record))
 }
 
 export function allRecords(out: string): readonly StudentRecord[] {

@@ -3,6 +3,7 @@ import { join } from "node:path"
 import { classMap, wall } from "./class-map.ts"
 import { feedback, stageFeedback, titleOf, totalOf } from "./feedback.ts"
 import { folderOf, type StudentRecord } from "./record.ts"
+import { formatJson } from "../../lib/text/style.ts"
 
 /** Writes the instructor's page and table, and students' feedback. If `isLive`, also writes `wall.html`, and pages reload themselves. */
 export function writeReports(out: string, students: readonly StudentRecord[], isLive = false): void {
@@ -14,7 +15,7 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
   for (const student of students) {
     const folder = folderOf(out, student.student)
     writeFileSync(join(folder, "feedback.md"), feedback(student))
-    writeFileSync(join(folder, "results.json"), JSON.stringify(gradescope(student), null, 2) + "\n")
+    writeFileSync(join(folder, "results.json"), formatJson(gradescope(student)))
   }
 }
 

@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { languageOf } from "../../lib/files.ts"
 import { UsageError, type Stage } from "../../lib/stages.ts"
@@ -90,7 +89,7 @@ export class SubmissionJudge {
       const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
         config: { untrusted: !trust, ...config },
         select: () => [...all, mustFail],
-        shuffle: randomUUID(), // so that a submission cannot return prepared answers in the right order
+        shuffle: true, // so that a submission cannot return prepared answers in the right order
         maps: true,
         retries: "all",
         seconds,

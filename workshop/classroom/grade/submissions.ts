@@ -1,9 +1,9 @@
-import { createHash } from "node:crypto"
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import { stages, type Stage } from "../../lib/stages.ts"
 import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked } from "./unpack.ts"
+import { hashFiles } from "../../lib/files.ts"
 
 export interface Submission {
   readonly student: string
@@ -69,11 +69,9 @@ export function readSubmission({ folder, commit }: Submission, wanted: readonly 
         remarks.push(ignored(to, messageOf(error)))
       }
   }
-  const hash = createHash("sha256")
-  for (const [path, bytes] of files) hash.update(`${path}\0${bytes.length}\0`).update(bytes)
   const [{ from = "" } = {}] = places
   const repository = join(folder, (projectFolder.exec(from)?.[1] ?? from).replace(/(^|\/)projects\/$/, "$1"))
-  return { files, digest: hash.digest("hex"), commit: commit ?? commitOf(repository), remarks }
+  return { files, digest: hashFiles(files), commit: commit ?? commitOf(repository), remarks }
 }
 
 /** Removes the word `sourceMappingURL`, since the bundler would open any file that such a comment points to. */

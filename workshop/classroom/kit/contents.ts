@@ -1,10 +1,11 @@
 import { readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import * as z from "zod"
-import { filesIn } from "../../lib/files.ts"
+import { filesIn, readFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../lib/skeletons.ts"
 import { folder, root, stages, type Stage } from "../../lib/stages.ts"
 import { referencesFolder } from "../../lib/sealed/kit-info.ts"
+import { formatJson } from "../../lib/text/style.ts"
 
 /** The sealed parts of a kit: they can be run, but not read. */
 export interface Sealed {
@@ -58,10 +59,7 @@ export function plainFiles(sealed: Sealed): Files {
 }
 
 function ownFile(path: string, sealed: Sealed): string {
-  const rows = stages.map(({ n, name, title }) => {
-    const link = `[${title}](projects/${name}/README.md)`
-    return `| ${String(n).padEnd(2)} | ${link.padEnd(60)} |`
-  })
+  const rows = stages.map(({ n, name, title }) => `| ${n} | [${title}](projects/${name}/README.md) |`)
   const text = read(`workshop/classroom/kit/files/${path.split("/").at(-1) ?? ""}.in`)
   return partsFor(sealed, text).replace("PROJECTS", rows.join("\n"))
 }
@@ -97,7 +95,7 @@ export function commandFiles(): Files {
 }
 
 export function referenceFiles(stage: Stage): Files {
-  return new Map(filesIn(folder("solutions", stage)).map((path) => [path, read(path)]))
+  return readFiles(filesIn(folder("solutions", stage)))
 }
 
 /** The development packages that a kit and a student's editor use. */
@@ -124,5 +122,5 @@ export function packageFor(text: string): string {
     },
     devDependencies: Object.fromEntries(Object.entries(devDependencies).filter(([name]) => used.includes(name))),
   }
-  return JSON.stringify(made, null, 2) + "\n"
+  return formatJson(made)
 }

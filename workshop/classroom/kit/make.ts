@@ -1,13 +1,14 @@
 import { execSync } from "node:child_process"
 import { chmodSync, existsSync, readdirSync, statSync, readFileSync } from "node:fs"
 import { join, relative } from "node:path"
-import { filesIn, version, writeFiles } from "../../lib/files.ts"
+import { filesIn, version, writeFiles, hashFiles } from "../../lib/files.ts"
 import type { Kit } from "../../lib/sealed/kit-info.ts"
 import { UsageError, folder, marker, root, stages, type Stage } from "../../lib/stages.ts"
 import { commandFiles, plainFiles, referenceFiles, type Files, type Sealed } from "./contents.ts"
-import { editionOf, sealReferences, sealSuites } from "./seals.ts"
+import { sealReferences, sealSuites } from "./seals.ts"
 import { skeletonOf } from "../../lib/skeletons.ts"
-import { formatList } from "../../lib/text/style.ts"
+import { formatList, formatJson } from "../../lib/text/style.ts"
+import { git } from "../../lib/git.ts"
 
 export interface Order extends Sealed {
   /** The projects with a readable reference. */
@@ -38,16 +39,12 @@ async function composeKit({ suites, references, released }: Order): Promise<File
     about: "made by `npx workshop kit`, and read by the command: do not edit",
     version: version(),
     from: commit(),
-    edition: editionOf(files),
+    edition: hashFiles([...files].filter(([path]) => path.startsWith("sealed/"))).slice(0, 16),
     suites,
     sealed: references ? stages.map(({ n }) => n) : [],
     released: released.map(({ n }) => n),
   }
-  return files.set(marker, formatKit(kit))
-}
-
-function formatKit(kit: Kit): string {
-  return JSON.stringify(kit, null, 2) + "\n"
+  return files.set(marker, formatJson(kit))
 }
 
 function commit(): string | null {
@@ -71,11 +68,10 @@ function writeKit(out: string, files: Files): void {
 
 /** Creates a git repository with one commit. Returns git's message if this failed. */
 function beginHistory(out: string): string | undefined {
-  // Ignore the repository that the command was called from.
-  const env = { ...process.env, GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined }
-  const message = "The workshop, before any work"
   try {
-    execSync(`git init -q -b main && git add -A && git commit -q -m "${message}"`, { cwd: out, env, stdio: "pipe" })
+    git(out, ["init", "-b", "main"])
+    git(out, ["add", "-A"])
+    git(out, ["commit", "-qm", "The workshop, before any work"])
     return undefined
   } catch (error) {
     return String(error).trim().split("\n").at(-1) // git's message
@@ -94,7 +90,7 @@ export function release(out: string, kit: Kit, which: readonly Stage[]): readonl
   if (fresh.length === 0) return []
   const files: Files = new Map(fresh.flatMap((stage) => [...referenceFiles(stage)]))
   const released = [...kit.released, ...fresh.map(({ n }) => n)].toSorted((a, b) => a - b)
-  writeKit(out, files.set(marker, formatKit({ ...kit, released })))
+  writeKit(out, files.set(marker, formatJson({ ...kit, released })))
   return fresh
 }
 

@@ -1,5 +1,4 @@
 import { reference, type CodeSource } from "../../run/code-source.ts"
-import { createHash } from "node:crypto"
 import { join, relative } from "node:path"
 import { build, transform, type Plugin } from "esbuild"
 import { bundling, unreadable } from "../../run/bundle.ts"
@@ -24,12 +23,6 @@ export async function sealReferences(): Promise<Files> {
   const files: Files = new Map()
   for (const stage of stages) files.set(sealedPath.reference(stage), seal(await referenceTexts(stage)))
   return files
-}
-
-export function editionOf(files: Files): string {
-  const hash = createHash("sha256")
-  for (const [path, bytes] of files) if (path.startsWith("sealed/")) hash.update(path).update(bytes)
-  return hash.digest("hex").slice(0, 16)
 }
 
 /** Bundles each file separately, since any of its functions can be filled in. */
@@ -62,14 +55,8 @@ const importsStay: Plugin = {
 async function raftTexts(): Promise<Texts> {
   const texts: Record<string, string> = {}
   // Most of these Rafts are cached already, since the suites use the same ones.
-  const link = async (origin: CodeSource, entry: Entry): Promise<string> => {
-    const { code } = await transform(await linkedText(origin, entry), {
-      ...unreadable,
-      format: "cjs",
-      target: bundling.target,
-    })
-    return code
-  }
+  const link = async (origin: CodeSource, entry: Entry): Promise<string> =>
+    (await transform(await linkedText(origin, entry), { ...unreadable, format: "cjs", target: bundling.target })).code
   for (const entry of allEntries) texts[entry] = await link(reference, entry)
   for (const { stage, bugs, variants } of raftMutants()) {
     for (const mutant of [...bugs, ...variants])

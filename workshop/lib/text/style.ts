@@ -51,6 +51,8 @@ export function oneLine(text: string): string {
 /** The message of an error, or whatever else was thrown. */
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
+export const formatJson = (value: unknown): string => JSON.stringify(value, null, 2) + "\n"
+
 /** `1 check`, `2,000 checks`. */
 export function count(n: number, noun: string): string {
   return `${n.toLocaleString("en-US")} ${noun}${n === 1 ? "" : "s"}`

@@ -130,18 +130,19 @@ export async function linkMutant(stage: Stage, mutant: Bug | Variant): Promise<R
   return evaluate(await mutantText(stage, mutant), ourRequire) as RaftUnderTest
 }
 
-/** The same Raft as text. A kit contains this text. */
-export async function mutantText(stage: Stage, mutant: Bug | Variant): Promise<string> {
-  if (!kit) return await linkedText(codeSourceOf(stage, mutant), "raft")
-  const text = sealedLink(nameOf(stage, mutant))
-  if (text === undefined) throw new UsageError(`this kit does not contain the Raft ${nameOf(stage, mutant)}`)
-  return text
+/** A correct Raft that differs from the reference in each project. */
+export async function linkMixture(mixture: Mixture): Promise<RaftUnderTest> {
+  return evaluate(await editedRaft(mixture), ourRequire) as RaftUnderTest
 }
 
-/** A correct Raft that differs from the reference in each project. */
-export async function linkMixture({ name, origin }: Mixture): Promise<RaftUnderTest> {
+export const mutantText = (stage: Stage, mutant: Bug | Variant) =>
+  editedRaft({ name: nameOf(stage, mutant), origin: codeSourceOf(stage, mutant) })
+
+/** The text of our Raft with some edits. A kit contains this text under its name. */
+async function editedRaft({ name, origin }: Omit<Mixture, "choices">): Promise<string> {
   const text = kit ? sealedLink(name) : await linkedText(origin, "raft")
-  return evaluate(text ?? "", ourRequire) as RaftUnderTest
+  if (text === undefined) throw new UsageError(`this kit does not contain the Raft ${name}`)
+  return text
 }
 
 /**
