@@ -1,8 +1,8 @@
-import { once } from "node:events"
-import { createConnection, createServer, type AddressInfo, type Socket } from "node:net"
+import type { Socket } from "node:net"
 import { awaiting, show, wrapInstance, type After } from "#suite"
 import type { Client, Server } from "../../projects/01-kv-server/contract.ts"
 import { project } from "./project.ts"
+import { listen, openSocket } from "./sockets.ts"
 
 /** Starts the server under test on a free port; it is closed when the check ends. */
 export async function startServer(after: After): Promise<Server> {
@@ -27,15 +27,11 @@ export class Wire {
   #ended = false
 
   static async open(port: number, after: After): Promise<Wire> {
-    const socket = createConnection({ port, host: "127.0.0.1", noDelay: true })
-    after(() => socket.destroy())
-    await awaiting("the server to accept a connection", once(socket, "connect"))
-    return new Wire(socket)
+    return new Wire(await openSocket(after, port))
   }
 
   private constructor(socket: Socket) {
     this.socket = socket
-    socket.on("error", () => undefined)
     socket.on("data", (data: Buffer) => {
       this.#received += data.toString("latin1")
       this.#wake()
@@ -112,8 +108,6 @@ export interface FakeServer {
   readonly received: () => string
   /** How many connections there have been. */
   readonly connections: () => number
-  /** How many connections are open. */
-  readonly open: () => number
   close(): Promise<void>
 }
 
@@ -123,33 +117,16 @@ export async function fakeServer(
   port = 0,
 ): Promise<FakeServer> {
   let received = ""
-  let connections = 0
-  const sockets = new Set<Socket>()
-  const server = createServer((socket) => {
-    connections++
-    sockets.add(socket)
-    socket.on("error", () => undefined)
-    socket.on("close", () => sockets.delete(socket))
+  const listener = await listen(after, port, (socket) => {
     socket.on("data", (data: Buffer) => {
       received += data.toString("latin1")
       onData(socket, data.toString("latin1"))
     })
   })
-  server.listen(port, "127.0.0.1")
-  await once(server, "listening")
-  const close = async () => {
-    if (!server.listening) return
-    const closed = once(server, "close")
-    server.close()
-    for (const socket of sockets) socket.destroy()
-    await closed
-  }
-  after(close)
   return {
-    port: (server.address() as AddressInfo).port,
+    port: listener.port,
     received: () => received,
-    connections: () => connections,
-    open: () => sockets.size,
-    close,
+    connections: () => listener.sockets.length,
+    close: listener.close,
   }
 }

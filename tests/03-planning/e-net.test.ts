@@ -1,7 +1,7 @@
 import { once } from "node:events"
-import { createServer } from "node:net"
 import { awaiting, check, countDials, group, holds, rejects, same, show, turn, turns, until, type After } from "#suite"
 import type { Cluster, NetOptions } from "../../projects/03-planning/contract.ts"
+import { listen } from "../01-kv-server/sockets.ts"
 import { project } from "./project.ts"
 import {
   arrives,
@@ -298,7 +298,7 @@ group("3e", "The network between servers", () => {
     holds(queued <= 4, `${scenario}: peers()`, "at most 4 queued", String(queued))
     const most = "most of them dropped, since a connection buffers only a few MiB"
     holds(dropped >= 60, `${scenario}: peers()`, most, String(dropped))
-    for (const socket of receiver.sockets) receiver.listen(socket.resume())
+    for (const socket of receiver.sockets) receiver.read(socket.resume())
     await until("the last message to arrive, once n2 reads", () =>
       (receiver.payloads.at(-1) ?? "").startsWith("n1>n2:119"),
     )
@@ -327,10 +327,10 @@ group("3e", "The network between servers", () => {
     const cluster = await clusterOf("n1", "n2")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"), (socket) => socket.destroy())
     const one = await startNode(after, cluster, "n1", { backoff: { first: 60_000, max: 60_000 } })
-    await until("n1 to connect to n2", () => receiver.connections > 0)
+    await until("n1 to connect to n2", () => receiver.sockets.length > 0)
     await connected(one, "n2", false)
     await afterRedialDelay()
-    same(receiver.connections, 1, "backoff of 60 s; n2 ends the connection: connections so far")
+    same(receiver.sockets.length, 1, "backoff of 60 s; n2 ends the connection: connections so far")
     await one.net.close()
     await receiver.close()
     const tries = countDials(after, portOf(cluster, "n2"))
@@ -385,7 +385,7 @@ group("3e", "The network between servers", () => {
     one.send("n2", "hello")
     await receiver.receives(1)
     const scenario = "n2 writes a frame to the connection that n1 made: what n1 got, and connections so far"
-    same([one.got, receiver.connections], [[], 1], scenario)
+    same([one.got, receiver.sockets.length], [[], 1], scenario)
     for (const socket of receiver.sockets) socket.end()
     await connected(one, "n2", false)
   })
@@ -418,9 +418,7 @@ group("3e", "The network between servers", () => {
   check("3e.26", [36], "startRaftNet rejects a taken address or an unknown id, and names it", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const port = portOf(cluster, "n1")
-    const squatter = createServer().listen(port, "127.0.0.1")
-    after(() => squatter.close())
-    await awaiting("the suite's own server to listen", once(squatter, "listening"))
+    await listen(after, port)
     const start = (id: string) => project.startRaftNet<Letter>({ cluster, id, codec, onMessage: () => undefined })
     await rejects(start("n1"), undefined, ["127.0.0.1", String(port)], "n1's raft address is taken")
     for (const id of ["n9", "constructor"])
@@ -458,7 +456,7 @@ group("3e", "The network between servers", () => {
     await afterRedialDelay()
     await turns()
     same(
-      [tries.count - before, receiver.connections],
+      [tries.count - before, receiver.sockets.length],
       [0, 1],
       "attempts to reach n3 after close, and connections to n2 in total",
     )
@@ -484,8 +482,8 @@ group("3e", "The network between servers", () => {
   check("3e.30", [47], "a peer that never answers gets a new connection", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await until("the third connection to n2, which has twice been silent for 20 ms", () => {
-      one.send("n2", `to connection ${receiver.connections}`)
-      return receiver.connections >= 3
+      one.send("n2", `to connection ${receiver.sockets.length}`)
+      return receiver.sockets.length >= 3
     })
     await until("a message on the third connection", () => receiver.payloads.includes("n1>n2:to connection 3"))
   })
@@ -503,16 +501,16 @@ group("3e", "The network between servers", () => {
       await receiver.receives(i)
       await until(`answer ${i} from n2`, () => one.got.length >= i)
       late = performance.now() - sent > silence / 4
-      if (late || wasLate) [start, connections] = [performance.now(), receiver.connections]
+      if (late || wasLate) [start, connections] = [performance.now(), receiver.sockets.length]
     }
     const scenario = `silence ${silence}; n2 answers each message at once: new connections`
-    same(receiver.connections - connections, 0, scenario)
+    same(receiver.sockets.length - connections, 0, scenario)
   })
 
   check("3e.32", [47], "a silent peer gets a new connection even if nothing more is sent", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await connected(one, "n2")
     one.send("n2", "the only one")
-    await until("another connection to n2, which has been silent for 20 ms", () => receiver.connections >= 2)
+    await until("another connection to n2, which has been silent for 20 ms", () => receiver.sockets.length >= 2)
   })
 })

@@ -1,8 +1,8 @@
-import { once } from "node:events"
-import { type Socket, createConnection, createServer, type Server } from "node:net"
-import { awaiting, fail, show, until, wrapInstance, type After } from "#suite"
+import type { Socket } from "node:net"
+import { show, until, wrapInstance, type After } from "#suite"
 import type { Cluster, Codec, NetOptions, RaftNet, ServerId } from "../../projects/03-planning/contract.ts"
 import { freePort } from "../../workshop/lib/ports.ts"
+import { listen, openSocket, type Listener } from "../01-kv-server/sockets.ts"
 import { project } from "./project.ts"
 
 /** The messages that the suite sends: any text. */
@@ -41,11 +41,9 @@ export const letter = (from: ServerId, to: ServerId, text: string): Buffer => fr
 
 /** A cluster of these servers, on free ports of this machine. */
 export async function clusterOf(...ids: readonly ServerId[]): Promise<Cluster> {
+  const freeAddress = async () => ({ host: "127.0.0.1", port: await freePort() })
   const members: [ServerId, Cluster[string]][] = []
-  for (const id of ids) {
-    const raft = { host: "127.0.0.1", port: await freePort() }
-    members.push([id, { raft, client: { host: "127.0.0.1", port: 9 } }])
-  }
+  for (const id of ids) members.push([id, { raft: await freeAddress(), client: await freeAddress() }])
   return Object.fromEntries(members)
 }
 
@@ -108,33 +106,27 @@ export async function connected(node: Node, peer: ServerId, expected = true): Pr
 
 /** Listens on a peer's raft address and reads frames. */
 export class FrameReceiver {
-  readonly #server: Server
-  readonly sockets: Socket[] = []
   /** The payloads received, over all connections. */
   readonly payloads: string[] = []
-  connections = 0
+  readonly #listener: Listener
 
+  /** @param onConnection  called instead of `read` */
   static async open(after: After, port: number, onConnection?: (socket: Socket) => void): Promise<FrameReceiver> {
-    const server = createServer()
-    const receiver = new FrameReceiver(server, onConnection)
-    server.listen(port, "127.0.0.1")
-    await once(server, "listening")
-    after(() => receiver.close())
+    const listener = await listen(after, port, onConnection ?? ((socket) => receiver.read(socket)))
+    const receiver: FrameReceiver = new FrameReceiver(listener)
     return receiver
   }
 
-  private constructor(server: Server, onConnection: ((socket: Socket) => void) | undefined) {
-    this.#server = server
-    server.on("connection", (socket: Socket) => {
-      this.connections++
-      this.sockets.push(socket)
-      socket.on("error", () => undefined)
-      if (onConnection) onConnection(socket)
-      else this.listen(socket)
-    })
+  private constructor(listener: Listener) {
+    this.#listener = listener
   }
 
-  listen(socket: Socket): void {
+  /** All connections so far, including closed ones. */
+  get sockets(): readonly Socket[] {
+    return this.#listener.sockets
+  }
+
+  read(socket: Socket): void {
     let buffer = Buffer.alloc(0)
     socket.on("data", (chunk: Buffer) => {
       buffer = Buffer.concat([buffer, chunk])
@@ -151,13 +143,8 @@ export class FrameReceiver {
     await until(`${count} frames on the wire`, () => this.payloads.length >= count)
   }
 
-  /** Ends all connections and stops listening, as when a process dies. */
-  async close(): Promise<void> {
-    for (const socket of this.sockets.splice(0)) socket.destroy()
-    if (!this.#server.listening) return
-    const closed = once(this.#server, "close")
-    this.#server.close()
-    await closed
+  close(): Promise<void> {
+    return this.#listener.close()
   }
 }
 
@@ -169,16 +156,11 @@ export class RawSender {
   ended = false
 
   static async open(after: After, port: number): Promise<RawSender> {
-    const socket = createConnection({ port, host: "127.0.0.1", noDelay: true })
-    after(() => socket.destroy())
-    const refused = (error: unknown) => fail("broken", `the server does not accept a connection: ${String(error)}`)
-    await awaiting("the server to accept a connection", once(socket, "connect").catch(refused))
-    return new RawSender(socket)
+    return new RawSender(await openSocket(after, port))
   }
 
   private constructor(socket: Socket) {
     this.socket = socket
-    socket.on("error", () => undefined)
     socket.on("data", (chunk: Buffer) => (this.answer += chunk.toString("latin1")))
     socket.on("close", () => (this.ended = true))
   }

@@ -4,8 +4,8 @@ import { join } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, type After } from "#suite"
 import type { Address, Cluster, RaftServer, ServerOptions, Timing } from "../../projects/10-the-system/contract.ts"
+import { clusterOf } from "../03-planning/wire.ts"
 import { servers } from "../raft/build.ts"
-import { freePort } from "../../workshop/lib/ports.ts"
 import { project } from "./project.ts"
 import { Wire } from "./wire.ts"
 
@@ -25,12 +25,7 @@ export function folder(after: After): string {
 }
 
 /** The addresses of this many servers on this machine, on free ports. */
-export async function layOut(count: number): Promise<Cluster> {
-  const somewhere = async () => ({ host: "127.0.0.1", port: await freePort() })
-  const members: [string, Cluster[string]][] = []
-  for (const id of servers(count)) members.push([id, { raft: await somewhere(), client: await somewhere() }])
-  return Object.fromEntries(members)
-}
+export const layOut = (count: number): Promise<Cluster> => clusterOf(...servers(count))
 
 /** Calls `look` until its result is not undefined. Fails if that takes longer than the check may last. */
 export async function until<T>(what: string, look: () => Promise<T | undefined> | T | undefined): Promise<T> {

@@ -1,21 +1,11 @@
 import type { Socket } from "node:net"
 import type { After } from "#suite"
-import { fakeServer, replyEnd, type FakeServer } from "../01-kv-server/wire.ts"
+import { listen, type Listener } from "../01-kv-server/sockets.ts"
+import { replyEnd } from "../01-kv-server/wire.ts"
 
 /** RESP as it goes over the wire, made without any of the student's code. */
 
 export { request, Wire } from "../01-kv-server/wire.ts"
-
-/** Splits a text into complete messages, as they are on the wire, and the rest. */
-function cut(text: string): { readonly whole: readonly string[]; readonly rest: string } {
-  const whole: string[] = []
-  let rest = text
-  for (let end = replyEnd(rest, 0); end !== null; end = replyEnd(rest, 0)) {
-    whole.push(rest.slice(0, end))
-    rest = rest.slice(end)
-  }
-  return { whole, rest }
-}
 
 function wordsOf(message: string): readonly string[] {
   const words: string[] = []
@@ -35,20 +25,15 @@ export type Script = (words: readonly string[]) => string
 export class ScriptedServer {
   readonly asked: (readonly string[])[] = []
   script: Script
-  readonly #server: FakeServer
+  readonly #server: Listener
 
   static async start(after: After, script: Script): Promise<ScriptedServer> {
-    const unfinished = new WeakMap<Socket, string>()
-    const server = await fakeServer(after, (socket, data) => {
-      const { whole, rest } = cut((unfinished.get(socket) ?? "") + data)
-      unfinished.set(socket, rest)
-      for (const message of whole) scripted.#answer(socket, wordsOf(message))
-    })
-    const scripted = new ScriptedServer(server, script)
+    const server = await listen(after, 0, (socket) => scripted.#serve(socket))
+    const scripted: ScriptedServer = new ScriptedServer(server, script)
     return scripted
   }
 
-  private constructor(server: FakeServer, script: Script) {
+  private constructor(server: Listener, script: Script) {
     this.#server = server
     this.script = script
   }
@@ -59,7 +44,18 @@ export class ScriptedServer {
 
   /** How many connections are open. */
   get connections(): number {
-    return this.#server.open()
+    return this.#server.sockets.filter(({ closed }) => !closed).length
+  }
+
+  #serve(socket: Socket): void {
+    let rest = ""
+    socket.on("data", (data: Buffer) => {
+      rest += data.toString("latin1")
+      for (let end = replyEnd(rest, 0); end !== null; end = replyEnd(rest, 0)) {
+        this.#answer(socket, wordsOf(rest.slice(0, end)))
+        rest = rest.slice(end)
+      }
+    })
   }
 
   #answer(socket: Socket, words: readonly string[]): void {

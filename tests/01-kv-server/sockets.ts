@@ -1,0 +1,41 @@
+import { once } from "node:events"
+import { createConnection, createServer, type AddressInfo, type Socket } from "node:net"
+import { awaiting, fail, type After } from "#suite"
+
+/** The suites' own sockets, here and in later projects. They use none of the code under test, and are closed when the check ends. */
+
+export async function openSocket(after: After, port: number): Promise<Socket> {
+  const socket = createConnection({ port, host: "127.0.0.1", noDelay: true })
+  after(() => socket.destroy())
+  const refused = (error: unknown) => fail("broken", `the server does not accept a connection: ${String(error)}`)
+  await awaiting("the server to accept a connection", once(socket, "connect").catch(refused))
+  return socket.on("error", () => undefined)
+}
+
+export interface Listener {
+  readonly port: number
+  /** All connections so far, including closed ones. */
+  readonly sockets: readonly Socket[]
+  /** Ends all connections and stops listening, as when a process dies. */
+  readonly close: () => Promise<void>
+}
+
+export async function listen(after: After, port: number, onConnection?: (socket: Socket) => void): Promise<Listener> {
+  const sockets: Socket[] = []
+  const server = createServer((socket) => {
+    sockets.push(socket)
+    socket.on("error", () => undefined)
+    onConnection?.(socket)
+  })
+  server.listen(port, "127.0.0.1")
+  await once(server, "listening")
+  const close = async () => {
+    if (!server.listening) return
+    const closed = once(server, "close")
+    server.close()
+    for (const socket of sockets) socket.destroy()
+    await closed
+  }
+  after(close)
+  return { port: (server.address() as AddressInfo).port, sockets, close }
+}
