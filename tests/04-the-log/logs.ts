@@ -3,6 +3,7 @@ import { fail, holds, same, show, subject } from "#suite"
 import type { AppendResult, Entry, Index, Log, Project, Term } from "../../projects/04-the-log/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
 import { entries } from "../raft/build.ts"
+import { intercept } from "../raft/intercept.ts"
 import { entry, log } from "../raft/shapes.ts"
 
 export { compacted, entries, logOf } from "../raft/build.ts"
@@ -35,18 +36,13 @@ const frozen = subject<Project>({
 })
 
 /** Calls each function again with unfrozen copies of its arguments, and checks that it does not change them. */
-export const project: Project = new Proxy(frozen, {
-  get: (_, name): unknown => {
-    const found: unknown = Reflect.get(frozen, name)
-    if (typeof found !== "function") return found
-    return (...args: readonly unknown[]): unknown => {
-      const answer: unknown = found(...args)
-      const copies = structuredClone(args)
-      Reflect.apply(Reflect.get(exported(), name) as () => unknown, undefined, copies)
-      same(copies, args, `the arguments of ${String(name)}, after the call`)
-      return answer
-    }
-  },
+export const project: Project = intercept(frozen, (call, args, name) => {
+  const answer = call(...args)
+  const copies = structuredClone(args)
+  const unwrapped: unknown = Reflect.get(exported(), name)
+  if (typeof unwrapped === "function") unwrapped(...copies)
+  same(copies, args, `the arguments of ${name}, after the call`)
+  return answer
 })
 
 /** A log as a list of its terms, as in the paper's figures. */

@@ -2,12 +2,11 @@ import * as z from "zod"
 import { fail, subject, deepFreeze, settings } from "#suite"
 import type { Action, Always, Moment, Project, Sometimes } from "../../projects/08-testing/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
+import { intercept } from "../raft/intercept.ts"
+import { entry, id, natural } from "../raft/shapes.ts"
 
-const natural = z.int().nonnegative()
-const id = z.string()
 const node = z.looseObject({ id, currentTerm: natural })
 const message = z.looseObject({ type: z.string(), from: id, to: id })
-const entry = z.object({ term: natural, command: z.json() })
 
 const history = z.object({
   leaders: z.record(z.string(), id),
@@ -89,13 +88,9 @@ export function lent<T>(part: T, to = exported()): T {
   return isData ? part : (Object.freeze(Object.fromEntries(all.map(([key, , other]) => [key, other]))) as T)
 }
 
-export const project: Project = new Proxy(direct, {
-  get: (_, name): unknown => {
-    const found: unknown = Reflect.get(direct, name)
-    if (typeof found !== "function" || !settings().untrusted) return found
-    return (...args: readonly unknown[]): unknown => found(...args.map((arg) => lent(arg)))
-  },
-})
+export const project: Project = intercept(direct, (call, args) =>
+  call(...(settings().untrusted ? args.map((arg) => lent(arg)) : args)),
+)
 
 /** The student's `always` property with this name. */
 export function always(name: string): Always {

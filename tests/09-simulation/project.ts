@@ -1,10 +1,10 @@
 import * as z from "zod"
 import { subject, wrapInstance } from "#suite"
 import type { Network, NetworkOptions, Project, Random, VirtualClock } from "../../projects/09-simulation/contract.ts"
+import { natural } from "../raft/shapes.ts"
 
 const name = z.string()
 const millis = z.number().nonnegative()
-const natural = z.int().nonnegative()
 
 /** An object with these methods. */
 function methods(...names: readonly string[]): z.ZodType {

@@ -1,10 +1,8 @@
 import { subject, wrapInstance } from "#suite"
 import * as z from "zod"
 import type { Chapter, FullStep, Project } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { log } from "../raft/shapes.ts"
+import { id, log, natural } from "../raft/shapes.ts"
 
-const natural = z.int().nonnegative()
-const id = z.string()
 const snapshot = z.object({
   lastIncludedIndex: natural,
   lastIncludedTerm: natural,

@@ -1,9 +1,9 @@
 import * as z from "zod"
 
-/** The shapes of project 3's contract, for the suites of projects 3 to 7, 10 and 11. Additional fields are allowed. */
+/** The shapes of project 3's contract, for the suites of projects 3 to 11. Additional fields are allowed. */
 
-const natural = z.int().nonnegative()
-const id = z.string()
+export const natural = z.int().nonnegative()
+export const id = z.string()
 export const entry = z.object({ term: natural, command: z.json() })
 const envelope = { from: id, to: id, term: natural }
 

@@ -1,0 +1,16 @@
+/**
+ * The project, with every call to one of its functions passed through `around`.
+ * @param around  gets the original function, its arguments and its name; its result is the result of the call
+ */
+export function intercept<P extends object>(
+  project: P,
+  around: (call: (...args: readonly unknown[]) => unknown, args: readonly unknown[], name: string) => unknown,
+): P {
+  return new Proxy(project, {
+    get: (_, name): unknown => {
+      const found: unknown = Reflect.get(project, name)
+      if (typeof found !== "function") return found
+      return (...args: readonly unknown[]) => around((...given) => found(...given), args, String(name))
+    },
+  })
+}
