@@ -1,7 +1,7 @@
 import { check, forSeeds, group, holds, same } from "#suite"
-import type { Always, Property } from "../../projects/08-testing/contract.ts"
+import type { Property } from "../../projects/08-testing/contract.ts"
 import { figure3 } from "../raft/reference.ts"
-import { happens } from "./laws.ts"
+import { happens, stateProperty } from "./laws.ts"
 import { walk } from "./schedules.ts"
 import { always, project, says, sometimes } from "./project.ts"
 import { correct, withBugs, withVariants } from "./rafts.ts"
@@ -255,15 +255,9 @@ group("8a", "Properties", () => {
   `)
 
   check("8a.22", [11], "`inspect` returns the first broken property's name and sentence", () => {
-    const property = (name: string, broken: Always["broken"]): Always => ({
-      kind: "always",
-      name,
-      of: "state",
-      broken,
-    })
-    const fine = property("fine", () => null)
-    const late = property("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
-    const wrong = property("wrong", () => "all wrong")
+    const fine = stateProperty("fine", () => null)
+    const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
+    const wrong = stateProperty("wrong", () => "all wrong")
     const rare = happens("rare", "step", () => true)
     const moment = momentOf("n1", "n2 7", "")
     const asks = (properties: readonly Property[], expected: unknown) => {

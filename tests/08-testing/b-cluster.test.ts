@@ -10,7 +10,7 @@ import { walk } from "./schedules.ts"
 import { project } from "./project.ts"
 import { correct, withBug, withVariant } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
-import { counters, notebooks } from "./toys.ts"
+import { brokenClocks, counters, notebooks } from "./toys.ts"
 import { formatAction, formatSchedule, textOf } from "./format.ts"
 
 const twice = await withBug("vote-twice")
@@ -226,12 +226,8 @@ group("8b", "The cluster", () => {
   })
 
   check("8b.19", [19], "a step that throws counts as a violation", () => {
-    const failing = toy((node, { type }) => {
-      if (type === "electionTimeout" && node.commitIndex === 2) throw new RangeError("the clock is broken")
-      return type === "heartbeatTimeout" ? { set: { commitIndex: node.commitIndex + 1 } } : undefined
-    })
     const schedule = scheduleOf(1, "timeout n1, heartbeat n1, timeout n1, heartbeat n1, timeout n1, heartbeat n1")
-    const { violation, schedule: taken } = project.replay(failing, schedule, [])
+    const { violation, schedule: taken } = project.replay(brokenClocks, schedule, [])
     const scenario = `a step that throws "the clock is broken" at a timeout after two heartbeats\n${formatSchedule(schedule)}`
     same(violation?.property, "step throws", `${scenario}\nreplay: the violated property`)
     const what = violation?.what ?? ""

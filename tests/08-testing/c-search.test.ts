@@ -2,7 +2,6 @@ import { check, fail, group, holds, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type {
   Action,
-  Always,
   Found,
   Moment,
   Raft,
@@ -14,7 +13,7 @@ import { endOf, servers } from "../raft/build.ts"
 import { watched } from "../raft/toy.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
-import { happens, noServer } from "./laws.ts"
+import { happens, noServer, observer, sometimesNames, stateProperty } from "./laws.ts"
 import { concerned, project } from "./project.ts"
 import { correct, withBug, withBugs } from "./rafts.ts"
 import { clocks } from "./toys.ts"
@@ -41,21 +40,9 @@ const quick = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-tw
 const busy = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
 
 /** Broken once entries have been committed in two terms: a search must show that it gets that far. */
-const settled: Always = {
-  kind: "always",
-  name: "all entries are committed in one term",
-  of: "state",
-  broken: ({ history: { committed } }) => (committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null),
-}
-
-/** A property that always holds, and passes every moment to `see`. */
-function witness(see: (moment: Moment) => void): Always {
-  const broken = (moment: Moment) => {
-    see(moment)
-    return null
-  }
-  return { kind: "always", name: "a witness", of: "state", broken }
-}
+const settled = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
+  committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
+)
 
 function formatOptions({ raft: _, properties, onProgress: __, ...numbers }: SearchOptions): string {
   const names = properties ? `, properties: ${properties.map(({ name }) => name).join(", ")}` : ""
@@ -86,8 +73,6 @@ function finds(what: string, options: SearchOptions & Pick<Required<SearchOption
   same(again.schedule.actions.length, schedule.actions.length, `${proof}: possible actions, up to the violation`)
   return { found, searched, scenario }
 }
-
-const three = ["a leader is elected", "an entry is committed", "entries are committed in two terms"]
 
 group("8c", "Search", { timeFactor: 6 }, () => {
   check("8c.1", [20], "the same options give the same result", async () => {
@@ -187,13 +172,13 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   check("8c.8", [22, 24], "with a correct Raft, leaders are elected, and entries are committed in two terms", () => {
     for (const n of [3, 5]) {
       finds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [settled] })
-      let missing: readonly string[] = three
+      let missing: readonly string[] = sometimesNames
       for (const most of [40, 300]) {
         if (missing.length === 0) continue // for most projects, 40 schedules are enough
         const { found, never, schedules } = project.search({ raft: correct, servers: n, seed: 1, schedules: most })
         const scenario = `a search of ${most} schedules on ${n} servers with a correct Raft`
         same({ found, schedules }, { found: null, schedules: most }, scenario)
-        missing = three.filter((name) => never.includes(name))
+        missing = sometimesNames.filter((name) => never.includes(name))
       }
       same(missing, [], `a search of 300 schedules on ${n} servers with a correct Raft: never`)
     }
@@ -211,7 +196,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     ] as const) {
       for (const limit of limits) {
         let moments = 0
-        const options = { raft, servers: 3, seed: 1, ...limit, properties: [witness(() => moments++)] }
+        const options = { raft, servers: 3, seed: 1, ...limit, properties: [observer(() => moments++)] }
         const { searched, lengths } = measured(options)
         const scenario = `${what}\n${formatOptions(options)}`
         same(searched.schedules, limit.schedules, `${scenario}\nschedules`)
@@ -242,8 +227,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     for (let seed = 1; seed <= 9; seed++) {
       let moments = 0
       const one = { ...options, seed, schedules: 1 }
-      const whole = project.search({ ...one, properties: [witness(() => moments++)] }).actions
-      const last: Always = { ...witness(() => 0), broken: () => (--moments === 0 ? "the last moment" : null) }
+      const whole = project.search({ ...one, properties: [observer(() => moments++)] }).actions
+      const last = stateProperty("not the last moment", () => (--moments === 0 ? "the last moment" : null))
       const most = project.search({ ...one, properties: [last] }).actions
       holds(most <= whole, `a correct Raft\n${formatOptions(one)}: actions`, `${most} or more`, String(whole))
     }
@@ -300,7 +285,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     const rare = conditions.map(([name, is], i) => happens(name, i % 2 === 0 ? "step" : "state", is))
     for (let seed = 1; seed <= 16; seed++) {
       const missing = new Map(conditions)
-      const watch = witness((moment) => {
+      const watch = observer((moment) => {
         for (const [name, is] of missing) if (is(moment)) missing.delete(name)
       })
       const options = { raft: correct, servers: 3, seed, schedules: 1 + (seed % 5), actions: 90 }
@@ -308,8 +293,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       same(never.toSorted(), [...missing.keys()].toSorted(), `a correct Raft\n${formatOptions(options)}: never`)
     }
     const { never } = project.search({ raft: clocks, servers: 2, seed: 1, schedules: 3 })
-    const missing = three.filter((name) => never.includes(name))
-    same(missing, three, "a protocol without leaders: which of the three are in `never`")
+    const missing = sometimesNames.filter((name) => never.includes(name))
+    same(missing, sometimesNames, "a protocol without leaders: which of the three are in `never`")
   })
 
   check("8c.14", [25], "a step that throws is found", () => {

@@ -5,12 +5,12 @@ import { requestVote } from "../raft/build.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { actionsOf, scheduleOf } from "./actions.ts"
 import { figure3, replay } from "../raft/reference.ts"
-import { noServer } from "./laws.ts"
+import { noServer, stateProperty } from "./laws.ts"
 import { violating } from "./schedules.ts"
 import { project } from "./project.ts"
 import { correct, withBug, withBugs } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
-import { counters, notebooks } from "./toys.ts"
+import { brokenClocks, counters, notebooks } from "./toys.ts"
 import { formatAction, formatSchedule } from "./format.ts"
 
 const figure8 = await withBug("commit-old-term")
@@ -18,15 +18,10 @@ const figure8 = await withBug("commit-old-term")
 const planted = await withBugs("vote-twice log-gap rep-match-guess count-refusals elected-commits vote-length-only")
 
 /** The sentence about the violation contains the counts of all servers, so it changes when actions are removed. */
-const three: Always = {
-  kind: "always",
-  name: "two heartbeats at most",
-  of: "state",
-  broken: ({ nodes }) => {
-    const counts = nodes.map(({ commitIndex }) => commitIndex)
-    return Math.max(...counts) >= 3 ? `the servers have counted ${counts.join(", ")}` : null
-  },
-}
+const three = stateProperty("two heartbeats at most", ({ nodes }) => {
+  const counts = nodes.map(({ commitIndex }) => commitIndex)
+  return Math.max(...counts) >= 3 ? `the servers have counted ${counts.join(", ")}` : null
+})
 
 /**
  * Shrinks a schedule. The suite's own replay checks that the same property is broken, and that every action is needed.
@@ -144,13 +139,9 @@ group("8d", "Shrink", () => {
   })
 
   check("8d.7", [27, 28], "a schedule that ends with a step that throws can be shrunk", () => {
-    const failing = toy(({ commitIndex }, { type }) => {
-      if (type === "electionTimeout" && commitIndex === 2) throw new RangeError("the clock is broken")
-      return type === "heartbeatTimeout" ? { set: { commitIndex: commitIndex + 1 } } : undefined
-    })
     const beats =
       "timeout n1, heartbeat n2, heartbeat n1, timeout n1, heartbeat n2, heartbeat n1, heartbeat n2, timeout n1"
-    shrinksTo("heartbeat n1, heartbeat n1, timeout n1", failing, scheduleOf(2, beats), figure3)
+    shrinksTo("heartbeat n1, heartbeat n1, timeout n1", brokenClocks, scheduleOf(2, beats), figure3)
   })
 
   check("8d.8", [27, 28], "a duplicate that is needed is kept", () => {

@@ -1,6 +1,7 @@
 import { check, group, same } from "#suite"
 import type { ExhaustProgress } from "../../projects/08-testing/contract.ts"
 import { exhaustRow, exhaustRows, formatSearch } from "./exhaust-rows.ts"
+import { sometimesNames } from "./laws.ts"
 import { project } from "./project.ts"
 import { protocolOf } from "./protocols.ts"
 
@@ -169,9 +170,8 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     const [what, raft] = protocolOf("clocks")
     const options = { raft, bounds: { servers: 2, terms: 1, entries: 0, messages: 0, crashes: 0 } }
     const { never } = project.exhaust(options)
-    const three = ["a leader is elected", "an entry is committed", "entries are committed in two terms"]
     same(
-      three.filter((name) => !never.includes(name)),
+      sometimesNames.filter((name) => !never.includes(name)),
       [],
       `${what}, so none of them ever leads\n${formatSearch(options)}\nwhich of the three are missing from \`never\``,
     )

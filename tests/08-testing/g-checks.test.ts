@@ -77,12 +77,11 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
     )
   }
 
-  for (const [i, percent] of [50, 70, 85].entries()) {
-    const enough = percent
+  for (const [i, enough] of [50, 70, 85].entries()) {
     check(
       `8g.${10 + i}`,
       [43],
-      `your checks find ${percent} of 100 bugs that are not in the catalogue`,
+      `your checks find ${enough} of 100 bugs that are not in the catalogue`,
       { points: 4, afterPrevious: i > 0 }, // each uses the results of the previous one
       async () => {
         await requireSound()

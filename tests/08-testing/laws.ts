@@ -3,6 +3,9 @@ import type { Always, Moment, Property, Sometimes } from "../../projects/08-test
 import { figure3 } from "../raft/reference.ts"
 import { unreadable } from "../raft/notation.ts"
 
+/** The names of the three `sometimes` properties that the spec requires. */
+export const sometimesNames = ["a leader is elected", "an entry is committed", "entries are committed in two terms"]
+
 /** Properties of the protocols in `protocols.ts`, by name. In a row, the `n` of `never-n` is a number. */
 const laws: Readonly<Record<string, (name: string, n: number) => Property>> = {
   "never-n": (name, n) => noServer(name, ({ commitIndex }) => commitIndex === n),
@@ -26,13 +29,24 @@ const laws: Readonly<Record<string, (name: string, n: number) => Property>> = {
   "has-two-votes": (name) => happens(name, "step", ({ after }) => after.votesGranted.length === 2),
 }
 
+export function stateProperty(name: string, broken: Always["broken"]): Always {
+  return { kind: "always", name, of: "state", broken }
+}
+
+/** A property that always holds, and passes every moment to `see`. */
+export function observer(see: (moment: Moment) => void): Always {
+  return stateProperty("an observer", (moment) => {
+    see(moment)
+    return null
+  })
+}
+
 /** A property of a state: broken when `is` is true for any server. */
 export function noServer(name: string, is: (node: RaftNode) => boolean): Always {
-  const broken = ({ nodes }: Moment) => {
+  return stateProperty(name, ({ nodes }) => {
     const bad = nodes.find(is)
     return bad ? `${bad.id} is in a forbidden state` : null
-  }
-  return { kind: "always", name, of: "state", broken }
+  })
 }
 
 export function happens(name: string, of: Sometimes["of"], is: (moment: Moment) => boolean): Sometimes {

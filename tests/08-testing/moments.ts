@@ -1,6 +1,6 @@
-import type { Entry, RaftNode, Term } from "../../projects/03-planning/contract.ts"
+import type { Entry, Json, Log, RaftNode, Term } from "../../projects/03-planning/contract.ts"
 import type { History, Moment } from "../../projects/08-testing/contract.ts"
-import { figure3, emptyHistory, remember } from "../raft/reference.ts"
+import { figure3, remember } from "../raft/reference.ts"
 
 /** Makes moments without any of the student's code. */
 
@@ -8,7 +8,7 @@ import { figure3, emptyHistory, remember } from "../raft/reference.ts"
  * The moment in which one server of a cluster becomes `after`. No property was broken before, so it makes no difference
  * whether a property looks at the whole cluster or only at what has changed.
  */
-export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: History = emptyHistory): Moment {
+export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: History): Moment {
   const before = nodes.find(({ id }) => id === after.id)
   if (!before) throw new Error(`no server ${after.id}`)
   const idle = { before, after: before, effects: [], nodes, history }
@@ -19,27 +19,25 @@ export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: H
 }
 
 /** A log in which the entry at this position has a different command, but the same term. */
-export function otherCommand(log: RaftNode["log"], place: number): RaftNode["log"] {
+export function otherCommand(log: Log, place: number): Log {
   const entry = log.entries[place]
   if (!entry) throw new Error(`no entry at position ${place}`)
   return { ...log, entries: log.entries.with(place, { ...entry, command: "another command" }) }
 }
 
 /** The same log, as if it had been read from a file: new objects, with their properties in a different order. */
-export function reread(log: RaftNode["log"]): RaftNode["log"] {
+export function reread(log: Log): Log {
   const turned = ({ term, command }: Entry): Entry => ({ command: turnedAround(command), term })
   return { base: { ...log.base }, entries: log.entries.map(turned) }
 }
 
-function turnedAround(command: Entry["command"]): Entry["command"] {
-  if (typeof command !== "object" || command === null) return command
-  return JSON.parse(
-    JSON.stringify(Array.isArray(command) ? command : Object.fromEntries(Object.entries(command).reverse())),
-  ) as Entry["command"]
+function turnedAround(command: Json): Json {
+  const isObject = typeof command === "object" && command !== null && !Array.isArray(command)
+  return structuredClone(isObject ? Object.fromEntries(Object.entries(command).reverse()) : command)
 }
 
 /** Entries whose commands are objects. */
-export function spelled(...terms: readonly Term[]): RaftNode["log"] {
+export function spelled(...terms: readonly Term[]): Log {
   const entry = (term: Term, i: number): Entry => ({
     term,
     command: { op: "set", key: "x", value: [i, { term }] },

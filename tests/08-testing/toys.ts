@@ -1,7 +1,7 @@
-import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import type { Json, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { accepted, appendEntries, endOf, requestVote, vote } from "../raft/build.ts"
-import { toy } from "../raft/toy.ts"
+import { toy, type Reaction } from "../raft/toy.ts"
 import { Random } from "../../workshop/lib/random.ts"
 
 /**
@@ -23,6 +23,12 @@ export function counters(n: number): Raft {
   )
 }
 
+/** Servers that count heartbeats, and throw at a timeout after two of them. */
+export const brokenClocks = toy(({ commitIndex }, { type }) => {
+  if (type === "electionTimeout" && commitIndex === 2) throw new RangeError("the clock is broken")
+  return type === "heartbeatTimeout" ? { set: { commitIndex: commitIndex + 1 } } : undefined
+})
+
 export function rings(n: number): Raft {
   return toy((node, { type }) =>
     type === "heartbeatTimeout" ? { set: { commitIndex: (node.commitIndex + 1) % n } } : undefined,
@@ -43,7 +49,7 @@ export const notebooks = toy((node, event) =>
   event.type === "propose" ? { set: { log: noted(node, event.command) } } : undefined,
 )
 
-function noted({ log, currentTerm }: RaftNode, command: RaftNode["log"]["entries"][number]["command"]) {
+function noted({ log, currentTerm }: RaftNode, command: Json) {
   return { ...log, entries: [...log.entries, { term: currentTerm, command }] }
 }
 
@@ -53,14 +59,14 @@ export const diaries = toy((node, { type }) => {
   return { set: { log: noted(node, type) } }
 })
 
+function askForVotes(node: RaftNode): Reaction {
+  const term = node.currentTerm + 1
+  return { set: { currentTerm: term }, send: peers(node).map((to) => requestVote(node.id, to, term)) }
+}
+
 export const callers = toy((node, event) => {
-  const { id, currentTerm, votesGranted } = node
-  if (event.type === "electionTimeout") {
-    return {
-      set: { currentTerm: currentTerm + 1 },
-      send: peers(node).map((to) => requestVote(id, to, currentTerm + 1)),
-    }
-  }
+  const { votesGranted } = node
+  if (event.type === "electionTimeout") return askForVotes(node)
   if (event.type !== "RequestVote" || votesGranted.includes(event.from)) return undefined
   return { set: { votesGranted: [...votesGranted, event.from] } }
 })
@@ -109,13 +115,10 @@ export function rallies(n: number): Raft {
 }
 
 export const heralds = toy((node, event) => {
-  const { id, currentTerm, votesGranted } = node
+  const { id, votesGranted } = node
   switch (event.type) {
     case "electionTimeout":
-      return {
-        set: { currentTerm: currentTerm + 1 },
-        send: peers(node).map((to) => requestVote(id, to, currentTerm + 1)),
-      }
+      return askForVotes(node)
     case "RequestVote":
       return { send: [vote(id, event.from, event.term)] }
     case "RequestVoteResponse":

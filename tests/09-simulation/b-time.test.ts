@@ -1,6 +1,7 @@
 import fc from "fast-check"
 import { check, forAll, group, holds, refuses, same, show } from "#suite"
 import type { VirtualClock } from "../../projects/09-simulation/contract.ts"
+import { createClock } from "../raft/reference.ts"
 import { checksOf, reader } from "../raft/rows.ts"
 import { clockOf, project } from "./project.ts"
 
@@ -97,7 +98,7 @@ group("9b", "Time", () => {
         return [`${name} ${at}`, ...others, ...victim]
       })
       const cell = [...script, "run 4", "run 20"].join(", ")
-      clockRow(`${cell} | ${playOn(plainClock())(cell).join(" ")}`)
+      clockRow(`${cell} | ${playOn(createClock())(cell).join(" ")}`)
     })
   })
 
@@ -213,31 +214,3 @@ group("9b", "Time", () => {
     same(left, 0, "a callback schedules the next one for the same time, 100,000 times: how many are left")
   })
 })
-
-/** The simplest clock: each time, it searches all waiting callbacks for the first one. */
-function plainClock(): VirtualClock {
-  let now = 0
-  let waiting: readonly { readonly time: number; readonly callback: () => void }[] = []
-  return {
-    get now() {
-      return now
-    },
-    at: (time, callback) => {
-      const own = { time, callback }
-      waiting = [...waiting, own]
-      return () => {
-        waiting = waiting.filter((each) => each !== own)
-      }
-    },
-    run: (until) => {
-      for (;;) {
-        const [next] = waiting.filter(({ time }) => time <= until).sort((a, b) => a.time - b.time)
-        if (!next) break
-        waiting = waiting.filter((each) => each !== next)
-        now = next.time
-        next.callback()
-      }
-      now = until
-    },
-  }
-}

@@ -1,6 +1,7 @@
 import { check, group, holds, same, show } from "#suite"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import type { Moment, Raft } from "../../projects/08-testing/contract.ts"
+import type { Raft } from "../../projects/08-testing/contract.ts"
+import { observer } from "../08-testing/laws.ts"
 import { logOf, server } from "../raft/build.ts"
 import { watched } from "../raft/toy.ts"
 import { varied } from "./chances.ts"
@@ -164,12 +165,12 @@ group("9e", "The run", () => {
 
   check("9e.13", [32], "a server has its old state until a step is saved; each save takes a new sample", () => {
     const terms: string[] = []
-    const broken = ({ after, nodes }: Moment) => {
-      terms.push(`${after.id}: ${nodes.map(({ currentTerm }) => currentTerm).join(" ")}`)
-      return null
-    }
+    const properties = [
+      observer(({ after, nodes }) =>
+        terms.push(`${after.id}: ${nodes.map(({ currentTerm }) => currentTerm).join(" ")}`),
+      ),
+    ]
     const [, node] = protocolOf("saving-sender")
-    const properties = [{ kind: "always", name: "watch", of: "state", broken } as const]
     run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(50), duration: 170, properties })
     const scenario = "at 100 n1 begins a step that increments its term and is saved at 150, and n2 has a heartbeat, too"
     same(

@@ -101,7 +101,7 @@ group("9e", "The run", () => {
     )
     const round = ["n1: 1", "n1: 2", "n3: 1", "n3: 2"]
     same(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: in which order`)
-    same(missed(result), [], `${scenario}: which messages are missed`)
+    same(linesOf(result.events, "missed"), [], `${scenario}: which messages are missed`)
     same(times(result, "n1", beats), [100, 200, 300, 400], `${scenario}: heartbeats of n1`)
   })
 
@@ -208,8 +208,3 @@ group("9e", "The run", () => {
     holds(show(seed2) !== show(some), `${scenario}another seed`, "different faults", "the same")
   })
 })
-
-/** The messages that did not arrive, though the network had not lost them. */
-function missed({ events }: Run): readonly (readonly [number, string])[] {
-  return linesOf(events, "missed").map(({ at, why }) => [at, why] as const)
-}

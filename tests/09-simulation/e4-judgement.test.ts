@@ -1,7 +1,8 @@
 import { check, group, holds, refuses, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
-import type { Always, Moment, Property } from "../../projects/08-testing/contract.ts"
+import type { Moment, Property } from "../../projects/08-testing/contract.ts"
 import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
+import { observer, stateProperty } from "../08-testing/laws.ts"
 import { runRow, runRows } from "./run-rows.ts"
 import { project } from "./project.ts"
 import { always, between, crash, never, run } from "./runs.ts"
@@ -9,22 +10,17 @@ import { counter, reset, note, stepsOf, toy } from "./toys.ts"
 
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
 
-/** A property that is broken when `broken` says so. */
-function property(name: string, broken: (moment: Moment) => string | null): Always {
-  return { kind: "always", name, of: "state", broken }
-}
-
 group("9e", "The run", () => {
   check("9e.42", [45], "the first property that is broken ends the run, at once", () => {
     const third = ({ after }: Moment) => (after.id === "n2" && stepsOf(after) === 3 ? `broken at ${after.id}` : null)
     const fine: readonly Property[] = [
       { kind: "sometimes", name: "never", of: "state", happens: () => false },
-      property("fine", () => null),
+      stateProperty("fine", () => null),
     ]
     const options = { node: counter, timers: { heartbeat: 100 } }
     const { violation, events } = run({
       ...options,
-      properties: [...fine, property("first", third), property("second", third)],
+      properties: [...fine, stateProperty("first", third), stateProperty("second", third)],
     })
     const scenario = "two properties are broken by the third heartbeat (100 ms) of n2"
     same(violation, { property: "first", what: "broken at n2", at: 300 }, `${scenario}: violation`)
@@ -35,10 +31,7 @@ group("9e", "The run", () => {
 
   check("9e.43", [45], "a moment has the states before and after, the effects, all servers and the history", () => {
     const moments: Moment[] = []
-    const watch = property("watch", (moment) => {
-      moments.push(moment)
-      return null
-    })
+    const watch = observer((moment) => moments.push(moment))
     const node = toy((self, { type }) => {
       if (type !== "heartbeatTimeout") return undefined
       return { save: true, set: leads(self), send: [note(self.id, "n1", 1)], effects: [reset] }
@@ -62,7 +55,7 @@ group("9e", "The run", () => {
   })
 
   check("9e.55", [45], "a step that has effects is checked even if the state stays the same", () => {
-    const quiet = property("has no effects", ({ effects }) => (effects.length > 0 ? "it has one" : null))
+    const quiet = stateProperty("has no effects", ({ effects }) => (effects.length > 0 ? "it has one" : null))
     const step: typeof counter.step = (state, { type }) => {
       return { state, effects: type === "heartbeatTimeout" ? [reset] : [], because: [] }
     }
@@ -73,7 +66,7 @@ group("9e", "The run", () => {
   })
 
   check("9e.44", [45], "crashes are also checked; the default properties are those of project 8", () => {
-    const stale = property("keeps its role", ({ before, after }) =>
+    const stale = stateProperty("keeps its role", ({ before, after }) =>
       before.role === "leader" && after.role !== "leader" ? "it no longer leads" : null,
     )
     const node = toy((self) => ({ set: leads(self) }))
@@ -82,7 +75,6 @@ group("9e", "The run", () => {
     const expected = { property: "keeps its role", what: "it no longer leads", at: 250 }
     same(violation, expected, "a leader crashes at 250, which breaks a property: violation")
 
-    const lines: string[] = []
     const both = toy((self) => ({ set: { ...leads(self), currentTerm: 1 } }))
     const judged = project.simulate({
       seed: 1,
@@ -91,7 +83,6 @@ group("9e", "The run", () => {
       node: both,
       timers: { election: always(never), heartbeat: 100 },
       workload: null,
-      onTrace: (line) => lines.push(line),
     })
     const label = "three servers become leaders of term 1 at 100, and no `properties` are given: violation"
     same([judged.violation?.property, judged.violation?.at], ["Election Safety", 100], label)

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto"
 import { check, group, holds, same, show } from "#suite"
 import type { Fault, SimulateOptions } from "../../projects/09-simulation/contract.ts"
+import { stateProperty } from "../08-testing/laws.ts"
 import { correct as raft } from "../08-testing/rafts.ts"
 import { endOf, logOf, termIn } from "../raft/build.ts"
 import { runRows } from "./run-rows.ts"
@@ -133,7 +134,7 @@ group("9f", "The trace", () => {
     const missing = expected.filter((line) => !lines.includes(line))
     const scenario = "a client that thinks for 50 ms, messages take 5 ms, a crash from 300 to 350"
     holds(missing.length === 0, scenario, `lines: ${missing.join(", ")}`, show(lines))
-    const property = { kind: "always", name: "luck", of: "state", broken: () => "out of luck" } as const
+    const property = stateProperty("luck", () => "out of luck")
     const broken = run({ node: counter, timers: { heartbeat: 100 }, properties: [property] })
     const last = [
       { at: 100, type: "violation", property: "luck", what: "out of luck" },

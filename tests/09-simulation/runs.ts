@@ -8,6 +8,7 @@ import type {
   Simulated,
   TraceEvent,
 } from "../../projects/09-simulation/contract.ts"
+import { natural } from "../raft/shapes.ts"
 import { project } from "./project.ts"
 
 /** A simulation, and the lines of its trace. */
@@ -77,13 +78,9 @@ export function run(options: Partial<SimulateOptions> & Pick<SimulateOptions, "n
 
 /** The times of one server's steps, optionally only of those for one kind of event. */
 export function times({ events }: Run, server: string, event?: RaftEvent["type"]): readonly number[] {
-  return steps(events, server, event).map(({ at }) => at)
-}
-
-export function steps(events: readonly TraceEvent[], server: string, event?: RaftEvent["type"]): readonly Of<"step">[] {
-  return linesOf(events, "step").filter(
-    (each) => each.server === server && (event === undefined || each.event === event),
-  )
+  return linesOf(events, "step")
+    .filter((step) => step.server === server && (event === undefined || step.event === event))
+    .map(({ at }) => at)
 }
 
 export function linesOf<T extends TraceEvent["type"]>(events: readonly TraceEvent[], type: T): readonly Of<T>[] {
@@ -111,7 +108,6 @@ export const pause = (server: string, at: number, time: number): Fault => ({
 // ---- The trace's lines. -----------------------------------------------------------------------------------------------
 
 const at = z.number()
-const natural = z.int().nonnegative()
 const name = z.string()
 const loose = z.looseObject({})
 const sent = z.looseObject({

@@ -29,9 +29,9 @@ export const counter = toy(() => undefined)
 
 export const reset: Effect = { type: "resetElectionTimer" }
 
-/** Changes something persistent on each event of these types. */
-export function saving(...types: readonly RaftEvent["type"][]): Raft {
-  return toy((_, { type }) => ({ save: types.includes(type) }))
+/** Changes something persistent on each event of this type. */
+export function saving(on: RaftEvent["type"]): Raft {
+  return toy((_, { type }) => ({ save: type === on }))
 }
 
 /** A small message with a number. */
@@ -56,20 +56,21 @@ export const gossip = toy((node, { type }) =>
 )
 
 /** What a single server does with a command: it appends and applies it at once. */
-export function applied(node: RaftNode, event: RaftEvent, at = endOf(node.log) + 1): Reaction | undefined {
+export function applied(node: RaftNode, event: RaftEvent): Reaction | undefined {
   if (event.type !== "propose") return undefined
+  const index = endOf(node.log) + 1
   const entry = { term: node.currentTerm, command: event.command }
   return {
     set: { log: { ...node.log, entries: [...node.log.entries, entry] } },
     effects: [
-      { type: "accepted", index: at, term: entry.term },
-      { type: "apply", index: at, entry },
+      { type: "accepted", index, term: entry.term },
+      { type: "apply", index, entry },
     ],
   }
 }
 
 /** Carries out every proposal at once. */
-export const notary = toy((node, event) => applied(node, event))
+export const notary = toy(applied)
 
 /** Leads from its first event on, and accepts every proposal, but never applies any. */
 export const silent = toy((node, event) => {
