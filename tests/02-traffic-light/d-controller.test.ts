@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from "node:dgram"
 import { once } from "node:events"
-import { awaiting, check, group, holds, rejects, same, turn, turns, wrapInstance, type After } from "#suite"
+import { awaiting, check, group, holds, rejects, same, turns, until, wrapInstance, type After } from "#suite"
 import type { Clock, Controller } from "../../projects/02-traffic-light/contract.ts"
 import { project } from "./project.ts"
 
@@ -188,7 +188,8 @@ group("2d", "The controller", () => {
     const round = ["EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"]
     for (let n = 1; n <= 5; n++) {
       clock.seconds(100)
-      await awaiting(`the datagrams of ${n} rounds of 100 seconds`, untilCount(hardware, 2 + n * round.length))
+      const count = 2 + n * round.length
+      await until(`the datagrams of ${n} rounds of 100 seconds`, () => changes(hardware.datagrams).length >= count)
     }
     await controller.close()
     const expected = ["NS-R", "EW-G", ...Array.from({ length: 5 }, () => round).flat()]
@@ -252,7 +253,3 @@ group("2d", "The controller", () => {
     )
   })
 })
-
-async function untilCount(hardware: Hardware, n: number): Promise<void> {
-  while (changes(hardware.datagrams).length < n) await turn()
-}

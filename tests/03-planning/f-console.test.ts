@@ -1,10 +1,10 @@
 import { awaiting, check, group, holds, same, show, turns, type After } from "#suite"
 import type {
+  Cluster,
   ConsoleCommands,
   NetCommands,
   PeerStatus,
   Ping,
-  RaftNet,
   Packet,
 } from "../../projects/03-planning/contract.ts"
 import { project } from "./project.ts"
@@ -36,14 +36,11 @@ function console1(
     onSend?.(ping)
   }
   const made = project.netCommands({ id: "n1", net: { send, peers: () => peers }, patience })
-  const { commands } = made
   return {
-    commands,
-    onPing: (ping) => {
-      made.onPing(ping)
-    },
+    commands: made.commands,
+    onPing: (ping) => made.onPing(ping),
     sent,
-    ask: (line) => awaiting(`the answer to “${line}”`, project.runLine(made.commands, line)),
+    ask: (line) => answers(line, made.commands),
   }
 }
 
@@ -275,22 +272,14 @@ group("3f", "The console", () => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startConsole("n1", after, cluster)
     await startConsole("n2", after, cluster)
-    requireAlive(
-      await awaiting("the answer to “ping n2”", project.runLine(one.commands, "ping n2")),
-      "n2",
-      "“ping n2”, while n2 is running",
-    )
+    requireAlive(await answers("ping n2", one.commands), "n2", "“ping n2”, while n2 is running")
     mentions(await project.runLine(one.commands, "peers"), ["n2", "connected"], "“peers” after that")
   })
 })
 
 /** A server of the project under test, with its net, codec and commands. */
-async function startConsole(
-  id: string,
-  after: After,
-  cluster: Awaited<ReturnType<typeof clusterOf>>,
-): Promise<NetCommands> {
-  const made: { net?: RaftNet<Packet>; console?: NetCommands } = {}
+async function startConsole(id: string, after: After, cluster: Cluster): Promise<NetCommands> {
+  const made: { console?: NetCommands } = {}
   const net = await project.startRaftNet<Packet>({
     cluster,
     id,

@@ -14,13 +14,11 @@ function client(after: After, options: ClusterClientOptions): Client {
   return made
 }
 
-/** Answers SESSION OPEN with session 7, and follows `script` for everything else. */
-function leading(script: Script): Script {
-  return (words) => (words[0] === "SESSION" && words[1] === "OPEN" ? "$1\r\n7\r\n" : script(words))
-}
-
-/** A server that opens sessions, and follows this script for everything else. */
-const startLeader = (after: After, script: Script) => ScriptedServer.start(after, leading(script))
+/** A server that answers SESSION OPEN with session 7, and follows `script` for everything else. */
+const startLeader = (after: After, script: Script) =>
+  ScriptedServer.start(after, (words) =>
+    words[0] === "SESSION" && words[1] === "OPEN" ? "$1\r\n7\r\n" : script(words),
+  )
 
 const increment = (it: Client) => awaiting("the answer to INCR n", it.command("INCR", "n"))
 
@@ -207,14 +205,9 @@ group("10e", "The client", () => {
   check("10e.12", [37], "the client sends one command at a time, in the order given", async ({ after }) => {
     let open = 0
     let most = 0
-    const server = await startLeader(after, () => "silence")
-    const answers: (() => void)[] = []
-    server.script = leading(() => {
+    const server = await startLeader(after, () => {
       most = Math.max(most, ++open)
-      setImmediate(() => {
-        open--
-        answers.shift()?.()
-      })
+      setImmediate(() => open--)
       return "+OK\r\n"
     })
     const it = client(after, { addresses: [server.address] })
@@ -250,7 +243,7 @@ group("10e", "The client", () => {
 
   check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {
     const test = await TestCluster.start(after)
-    const addresses = Object.values(test.cluster).map((member) => member.client)
+    const { addresses } = test
     const clients = [0, 1, 2].map((i) =>
       client(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)] }),
     )

@@ -4,7 +4,7 @@ import type { Log } from "../../projects/03-planning/contract.ts"
 import type { Saved, Storage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { folder } from "../10-the-system/clusters.ts"
 import { servers } from "../raft/build.ts"
-import { restoredFrom } from "./crashes.ts"
+import { restoredFrom, until } from "./crashes.ts"
 import { Disk, type Outcome } from "./disk.ts"
 import {
   checkRestored,
@@ -188,12 +188,10 @@ group("11a", "The disk", () => {
       const storage = openOn(disk)
       const { saved } = storage
       disk.crashAt = disk.changes + crashAt
-      try {
+      until(disk, () => {
         storage.save(saved, large)
         isDone = true
-      } catch (error) {
-        if (!disk.isDown) throw error
-      }
+      })
       checkRestored(
         restoredFrom(disk.durable),
         isDone ? [large] : [saved, large],

@@ -1,11 +1,11 @@
 import { fail, same } from "#suite"
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { FullEffect, FullEvent, FullMessage, FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { accepted, rejected, vote } from "../raft/build.ts"
+import { accepted, rejected, sentOf, vote } from "../raft/build.ts"
 import { natural } from "../raft/notation.ts"
 import { configurationsIn } from "./configurations.ts"
-import { sentBy, type FullCluster } from "./full-cluster.ts"
-import { eventsOf } from "./notation.ts"
+import type { FullCluster } from "./full-cluster.ts"
+import { eventsOf, handleText } from "./notation.ts"
 
 /** What the rows of a table can contain: events, and the actions in `acts`. */
 
@@ -134,13 +134,12 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
 function collect(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
   cluster.loseAll()
   for (let parts = 0, end = 0; parts < 40; parts++) {
-    const message = sentBy(cluster.heartbeat("n1")).find(({ type, to }) => type === "InstallSnapshot" && to === id)
-    if (message?.type !== "InstallSnapshot") break
+    const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
+    if (!message) break
     same(message.offset, end, `${cluster.story()}\nwhere the next part for ${id} begins`)
     if (message.done) return []
     end += message.data.length
-    const answer = `received ${end}, from ${id}`
-    for (const event of eventsOf(answer, cluster, "n1")) cluster.handle("n1", event)
+    handleText(cluster, "n1", `received ${end}, from ${id}`)
   }
   return fail("broken", `${id} acknowledges each part of the snapshot, but never gets the last one`, {
     scenario: cluster.story(),
@@ -155,8 +154,7 @@ function sendRest(cluster: FullCluster, id: ServerId, place: string): readonly F
     const answer = cluster.inFlight.findLast((message) => message.type === "InstallSnapshotResponse")
     if (!answer || answer.installed) break
     const part = `${answer.received}-${Math.min(answer.received + 100, 300)}`
-    for (const event of eventsOf(`InstallSnapshot ${place} ${part}`, cluster, id))
-      effects.push(...cluster.handle(id, event))
+    effects.push(...handleText(cluster, id, `InstallSnapshot ${place} ${part}`))
   }
   return effects
 }

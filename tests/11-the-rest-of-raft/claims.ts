@@ -1,12 +1,11 @@
 import { same, show } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../projects/03-planning/contract.ts"
 import type { FullEffect, FullMessage, FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { endOf, requestVote } from "../raft/build.ts"
+import { endOf, requestVote, sent, sentOf } from "../raft/build.ts"
 import { natural, type Phrase } from "../raft/notation.ts"
 import { claimOf, type Claim } from "../raft/rows.ts"
 import type { Scene } from "./acts.ts"
 import { configurationsIn } from "./configurations.ts"
-import { sentBy } from "./full-cluster.ts"
 import { fieldsOf } from "./notation.ts"
 import { isOld } from "./format.ts"
 
@@ -48,12 +47,9 @@ function isShared(effect: FullEffect): effect is FullEffect & Effect {
   return ["accepted", "refused", "apply", "resetElectionTimer", "needSnapshot"].includes(effect.type)
 }
 
-const sentOf = <T extends FullMessage["type"]>(effects: readonly FullEffect[], type: T) =>
-  sentBy(effects).filter((message): message is Extract<FullMessage, { readonly type: T }> => message.type === type)
-
 /** The messages of this type go to exactly these servers, and the first one to each has these fields. */
 function sends({ effects }: Place, type: string, { to, ...fields }: Readonly<Record<string, unknown>>): Claim {
-  const found = sentBy(effects).filter((message) => message.type === type)
+  const found = sent(effects).filter((message) => message.type === type)
   const receivers = [to].flat()
   const others = found.filter((message) => !receivers.includes(message.to))
   const first = receivers.map((id) => found.find((message) => message.to === id))
@@ -137,7 +133,7 @@ const reads =
 const measure =
   (what: string, of: (appends: readonly AppendEntries[]) => readonly number[]): Check =>
   ({ effects }, [id = "", sign = "", limit]) => {
-    const got = of(sentOf(effects, "AppendEntries").filter(({ to }) => to === id))
+    const got = of(sentOf(effects, "AppendEntries", id))
     const isSo = got.every((each) => {
       return sign === "<=" ? each <= natural(limit) : sign === ">=" ? each >= natural(limit) : each === natural(limit)
     })
@@ -151,12 +147,12 @@ export const sizeOf = (message: FullMessage): number =>
 const claims: Readonly<Record<string, Check>> = {
   // ---- Any chapter.
   no: ({ effects }, [type]) => {
-    const found = sentBy(effects).filter((message) => message.type === type)
+    const found = sent(effects).filter((message) => message.type === type)
     return [`the ${type}s that are sent`, found, []]
   },
   effects: ({ effects }, types) => ["the effects", effects, types.map((type) => ({ type }))],
   "own term": ({ effects, state }) => {
-    return ["messages from an older term", sentBy(effects).filter(({ term }) => term < state.currentTerm), []]
+    return ["messages from an older term", sent(effects).filter(({ term }) => term < state.currentTerm), []]
   },
   end: ({ state }, [index]) => ["the end of its log", endOf(state.log), natural(index)],
   level: ({ cluster, state }) => {
@@ -170,7 +166,7 @@ const claims: Readonly<Record<string, Check>> = {
 
   // ---- Chapter 2. `conflict 4-5/2`: a refusal names term 2, from index 4 or 5 on.
   conflict: ({ effects }, [text]) => {
-    const got = sentBy(effects).flatMap((each) => ("conflict" in each && each.conflict ? [each.conflict] : []))
+    const got = sent(effects).flatMap((each) => ("conflict" in each && each.conflict ? [each.conflict] : []))
     if (text === undefined) return ["conflicts in its answers", got, []]
     const [indexes = "", term] = text.split("/")
     const [first = 0, last = first] = indexes.split("-").map(natural)
@@ -197,7 +193,7 @@ const claims: Readonly<Record<string, Check>> = {
   installed: (place, [index]) => answers(place, index, { installed: true }),
   /** `offset n2 1000`: all parts that n2 is sent begin at 1000; `offset n2 none`: n2 is sent no part. */
   offset: ({ effects }, [id, ...offsets]) => {
-    const parts = sentOf(effects, "InstallSnapshot").filter(({ to }) => to === id)
+    const parts = sentOf(effects, "InstallSnapshot", id)
     const got = [...new Set(parts.map(({ offset }) => offset))]
     return [`where the parts for ${id} begin`, got, offsets.map(natural)]
   },

@@ -17,6 +17,7 @@ import { addresses } from "../10-the-system/project.ts"
 import type { Stepped } from "../raft/reference.ts"
 import { Network } from "../raft/network.ts"
 import { toDone } from "./full-cluster.ts"
+import { until } from "./crashes.ts"
 import { Disk, type Files } from "./disk.ts"
 import { openOn } from "./saved-states.ts"
 import { project, stepWith } from "./project.ts"
@@ -41,15 +42,13 @@ interface Process {
   replica: FullReplica<string>
 }
 
-type OnReply = (client: string, reply: RespValue, server: ServerId) => void
-
 /**
  * Complete servers, each with its own disk, which loses what was not synced. Outputs are carried out in order, and a server
  * can crash between any two of them, or during a save. Every state that another server or a client could know of is
  * checked for what must hold in any cluster.
  */
 export class DiskCluster extends Network<FullNode, FullMessage> {
-  onReply: OnReply = () => undefined
+  onReply: (client: string, reply: RespValue) => void = () => undefined
   onCrash: (server: ServerId) => void = () => undefined
   readonly #options: ReplicaOptions
   readonly #voters: readonly ServerId[]
@@ -130,7 +129,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       this.#up.set(id, { disk, storage, replica })
       this.begin(replica.node)
     } catch (failure) {
-      if (!disk.isDown) this.#retell(failure)
+      if (!disk.isDown) retell(failure, this.story())
       this.note(() => `${id} loses power again while it starts`)
       this.#down.set(id, this.#left(disk))
     }
@@ -153,11 +152,10 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       const { replica, outputs } = project.handleAll(this.#options, server.replica, inputs)
       server.replica = replica
       this.set(replica.node)
-      const taken = this.#taken
-      if (this.#carryOut(id, outputs, taken)) this.#agree(replica)
+      if (this.#carryOut(id, outputs, this.#taken)) this.#agree(replica)
       else this.crash(id)
     } catch (failure) {
-      this.#retell(failure)
+      retell(failure, this.story())
     }
   }
 
@@ -182,15 +180,10 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   #do(id: ServerId, output: FullOutput<string>): boolean {
     const { storage, disk } = this.process(id)
     if (output.type === "send") this.inFlight = [...this.inFlight, output.message]
-    if (output.type === "reply") this.onReply(output.client, output.reply, id)
+    if (output.type === "reply") this.onReply(output.client, output.reply)
     if (output.type !== "save") return true
-    try {
-      storage.save(output.before, output.after)
-      return !disk.isDown
-    } catch (failure) {
-      if (!disk.isDown) throw failure
-      return false
-    }
+    until(disk, () => storage.save(output.before, output.after))
+    return !disk.isDown
   }
 
   /** After the same entries, all machines must be equal, with or without a snapshot. */
@@ -207,10 +200,6 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       expected: known,
       got: machine,
     })
-  }
-
-  #retell(failure: unknown): never {
-    return retell(failure, this.story())
   }
 
   /** Removes messages to this server from those in flight, the oldest first. */

@@ -6,6 +6,7 @@ import { recover } from "../raft/schedule.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { CountingClients } from "./counting-clients.ts"
 import { DiskCluster } from "./disk-cluster.ts"
+import { timeOutFirst } from "./full-cluster.ts"
 
 interface Size {
   readonly voters: number
@@ -18,7 +19,7 @@ const clients = ["ann", "bob", "cyd", "dan"]
 export function runOnDisks(seed: number, { voters, spare, steps }: Size): void {
   const random = new Random(seed)
   const names = servers(voters + spare)
-  let isCalm = true
+  let isCalm = false
   const cluster = new DiskCluster(names, {
     voters: servers(voters),
     compactAt: random.pick([4, 8, 16]),
@@ -33,7 +34,6 @@ export function runOnDisks(seed: number, { voters, spare, steps }: Size): void {
   cluster.onCrash = (server) => {
     counting.crashed(server)
   }
-  isCalm = false
   const rates = {
     loss: random.pick([0.02, 0.1]),
     crashes: random.pick([1, 3, 6]),
@@ -45,10 +45,7 @@ export function runOnDisks(seed: number, { voters, spare, steps }: Size): void {
   for (const id of names) cluster.boot(id)
   recover(
     cluster,
-    (id) => {
-      for (const each of names) cluster.handle(each, { type: "minimumElectionTimeout" })
-      cluster.handle(id, { type: "electionTimeout" })
-    },
+    (id) => timeOutFirst(cluster, id),
     () => finish(cluster, counting),
     "a leader, and an answer for each client",
   )
@@ -109,7 +106,7 @@ function finish(cluster: DiskCluster, counting: CountingClients): boolean {
     for (const client of wanting) cluster.handle(first.id, counting.ask(client, first.id, false))
     cluster.beat(first.id, 3)
     if (clients.some((client) => counting.wants(client))) continue
-    if (!cluster.isUp(first.id) || cluster.process(first.id).replica.node.role !== "leader") return false
+    if (!cluster.isUp(first.id) || cluster.node(first.id).role !== "leader") return false
     cluster.handle(first.id, counting.ask(last, first.id, true))
     cluster.beat(first.id, 3)
     if (counting.wants(last)) continue

@@ -17,10 +17,6 @@ interface Inode {
 
 type Names = ReadonlyMap<string, Inode>
 
-export class Crash extends Error {
-  override readonly name = "Crash"
-}
-
 const nothing = new Uint8Array()
 
 /**
@@ -56,8 +52,14 @@ export class Disk {
   /** The folder for a process that opens it. */
   open(): Folder {
     return {
-      list: () => this.#look(() => [...this.#now.keys()]),
-      read: (name) => this.#look(() => Uint8Array.from(last(this.#find(name).states))),
+      list: () => {
+        this.#requirePower()
+        return [...this.#now.keys()]
+      },
+      read: (name) => {
+        this.#requirePower()
+        return Uint8Array.from(last(this.#find(name).states))
+      },
       write: (name, bytes) => {
         this.#writing(bytes, (some) => {
           this.#put(name, () => nothing)
@@ -135,32 +137,24 @@ export class Disk {
     return last(this.#names)
   }
 
-  #look<T>(answer: () => T): T {
-    if (this.isDown) throw new Crash("the power is off")
-    return answer()
+  #requirePower(): void {
+    if (this.isDown) throw new Error("the power is off")
   }
 
-  #change(make: () => void, makeHalf: () => void = () => undefined): void {
+  /** @param makeHalf  what happens instead if this is the change that fails */
+  #change(make: () => void, makeHalf?: () => void): void {
     if (this.changes === this.crashAt) this.isDown = true
-    this.#look(() => {
-      if (this.changes++ !== this.failAt) {
-        make()
-        return
-      }
-      this.hasFailed = true
-      makeHalf()
-      throw new Error("ENOSPC: no space left on device")
-    })
+    this.#requirePower()
+    if (this.changes++ !== this.failAt) return make()
+    this.hasFailed = true
+    makeHalf?.()
+    throw new Error("ENOSPC: no space left on device")
   }
 
   #writing(bytes: Uint8Array, make: (some: Uint8Array) => void): void {
     this.#change(
-      () => {
-        make(bytes)
-      },
-      () => {
-        make(bytes.subarray(0, Math.floor(bytes.length / 2)))
-      },
+      () => make(bytes),
+      () => make(bytes.subarray(0, Math.floor(bytes.length / 2))),
     )
   }
 

@@ -59,7 +59,7 @@ function crashOnce(
   for (const each of earlier) cluster.handle("n1", ...each)
   const replies: string[] = []
   cluster.onReply = (client, reply) => replies.push(`${client}: ${show(reply)}`)
-  cluster.inFlight = []
+  cluster.loseAll()
   const { disk } = cluster.process("n1")
   if (where === "between two outputs") outputs = 0
   else disk.crashAt = disk.changes + count
@@ -73,7 +73,7 @@ function crashOnce(
   return {
     sent,
     replies,
-    node: cluster.process("n1").replica.node,
+    node: cluster.node("n1"),
     cluster,
     description,
     outcomes: found.length,

@@ -1,5 +1,5 @@
 import { fail, retell, same } from "#suite"
-import type { Index, Json, Message, RaftEvent, ServerId } from "../../projects/03-planning/contract.ts"
+import type { Index, Json, RaftEvent, ServerId } from "../../projects/03-planning/contract.ts"
 import type {
   FullEffect,
   FullEvent,
@@ -9,8 +9,10 @@ import type {
   Saved,
 } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { entryAt, type Stepped } from "../raft/reference.ts"
+import { sent } from "../raft/build.ts"
 import { formatActed } from "../raft/format.ts"
 import { Network } from "../raft/network.ts"
+import type { DiskCluster } from "./disk-cluster.ts"
 import { Machines } from "./machines.ts"
 import { project, stepWith } from "./project.ts"
 import { isOld, formatFullEvent, formatFullNode } from "./format.ts"
@@ -65,7 +67,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       if (isOld(event)) requireAnswers(event, state, effects)
       this.history.step({ before, after: state, effects: effects.flatMap(toDone) })
       this.machines.step(before, state, effects)
-      const messages = sentBy(effects)
+      const messages = sent(effects)
       for (const message of messages) if (message.type === "Confirm") this.rounds.add(message.round)
       this.inFlight = [...this.inFlight, ...messages]
       return effects
@@ -103,21 +105,18 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     return this.handle(id, { type: "compact", index, data: this.machines.write(id, index, this.#snapshotLength) })
   }
 
-  /** The server loses everything except its persistent state. Messages in flight stay in flight. */
+  /** The server loses everything except its persistent state. */
   restart(id: ServerId): void {
-    this.note(() => `${id} crashes and restarts`)
     const { currentTerm, votedFor, log, snapshot } = this.node(id)
     const node = project.startNode(id, { currentTerm, votedFor, log, snapshot })
-    this.set(node)
-    this.history.begin(node)
+    this.restartAs(node)
     this.machines.restart(node)
   }
 
   /** The server times out until it leads; all messages are delivered. */
   elect(id: ServerId): void {
     for (let round = 0; round < 3 && this.node(id).role !== "leader"; round++) {
-      for (const other of this.ids) this.handle(other, { type: "minimumElectionTimeout" })
-      this.handle(id, { type: "electionTimeout" })
+      timeOutFirst(this, id)
       this.settleOrFail()
     }
     if (this.node(id).role === "leader") return
@@ -126,8 +125,10 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   }
 }
 
-export function sentBy(effects: readonly FullEffect[]): readonly FullMessage[] {
-  return effects.flatMap((effect) => (effect.type === "send" ? [effect.message] : []))
+/** No server has heard from a leader for a while, and this one is the first to time out. */
+export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): void {
+  for (const each of cluster.ids) cluster.handle(each, { type: "minimumElectionTimeout" })
+  cluster.handle(id, { type: "electionTimeout" })
 }
 
 type Done = Stepped["effects"][number]
@@ -145,7 +146,7 @@ function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly F
 export function toDone(effect: FullEffect): readonly Done[] {
   switch (effect.type) {
     case "send":
-      return isOldMessage(effect.message) ? [{ type: "send", message: effect.message }] : []
+      return isOld(effect.message) ? [{ type: "send", message: effect.message }] : []
     case "declined":
     case "readable":
     case "notReadable":
@@ -153,8 +154,4 @@ export function toDone(effect: FullEffect): readonly Done[] {
     default:
       return [effect]
   }
-}
-
-function isOldMessage(message: FullMessage): message is Message {
-  return isOld(message)
 }

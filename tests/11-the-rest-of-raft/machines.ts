@@ -1,4 +1,4 @@
-import { CheckFailure, show } from "#suite"
+import { show } from "#suite"
 import type { Index, Json, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import type {
   Configuration,
@@ -8,6 +8,7 @@ import type {
   Snapshot,
 } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { entryOf } from "../raft/build.ts"
+import { broken } from "../raft/history.ts"
 import { isConfiguration } from "./configurations.ts"
 
 /**
@@ -192,8 +193,4 @@ function snapshotFits(before: FullNode, { id, log, snapshot }: FullNode): void {
       "A snapshot is never replaced by an older one (section 7)",
       `${id} went from a snapshot up to ${before.snapshot.lastIncludedIndex} to one up to ${index}`,
     )
-}
-
-function broken(property: string, what: string): never {
-  throw new CheckFailure({ kind: "broken", summary: what, expected: property, got: what })
 }

@@ -1,5 +1,5 @@
 import type { AppendEntriesResponse, Conflict, ServerId } from "../../projects/03-planning/contract.ts"
-import type { FullEvent, FullNode, FullRequestVote } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type { FullEffect, FullEvent, FullNode, FullRequestVote } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { endOf, servers } from "../raft/build.ts"
 import { eventOf, natural, phrasesOf, positionOf, type Phrase } from "../raft/notation.ts"
 import type { FullCluster } from "./full-cluster.ts"
@@ -29,6 +29,11 @@ export function eventsOf(text: string, cluster: Place, id: ServerId): readonly F
     )
     return { ...eventOf(/^[a-z]+Timeout$|^propose$/.test(name) ? text : phrases.join(", "), node), ...added(given) }
   })
+}
+
+/** Gives a server the events that a text describes. */
+export function handleText(cluster: FullCluster, id: ServerId, text: string): readonly FullEffect[] {
+  return eventsOf(text, cluster, id).flatMap((event) => cluster.handle(id, event))
 }
 
 function added(given: ReadonlyMap<string, readonly string[]>): Added {

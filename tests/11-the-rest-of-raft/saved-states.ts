@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util"
 import { holds, show, wrapInstance } from "#suite"
 import type { Entry, Index, Log, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import type { Folder, Saved, Snapshot, Storage } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { entries, servers } from "../raft/build.ts"
+import { entryOf, servers } from "../raft/build.ts"
 import type { Disk } from "./disk.ts"
 import { project } from "./project.ts"
 
@@ -23,9 +23,7 @@ const known = new Map<string, Entry>()
 /** The entry with this index and term: always the same object, since a server does not copy entries. */
 function entry(index: Index, term: Term): Entry {
   const name = `${index}.${term}`
-  const [made] = entries(index, [term])
-  const found = known.get(name) ?? made
-  if (!found) throw new Error("one term, one entry")
+  const found = known.get(name) ?? entryOf(index, term)
   known.set(name, found)
   return found
 }

@@ -6,7 +6,7 @@ import { natural, phrasesOf } from "../raft/notation.ts"
 import { checksOf, reader } from "../raft/rows.ts"
 import { eventsOf, leadersOf, longHistory, recover, someCommand, type Kind } from "../raft/schedule.ts"
 import { Random } from "../../workshop/lib/random.ts"
-import { FullCluster } from "./full-cluster.ts"
+import { FullCluster, timeOutFirst } from "./full-cluster.ts"
 import { configurationOf } from "./configurations.ts"
 import { project, stepWith } from "./project.ts"
 
@@ -19,7 +19,7 @@ export interface FullSchedule {
   /** Default: all. */
   readonly chapters?: readonly Chapter[]
   /** The length of snapshots, in characters: long ones have several parts. */
-  readonly snapshotLength?: number | undefined
+  readonly snapshotLength?: number
 }
 
 /**
@@ -34,13 +34,12 @@ export const schedules = checksOf(
     const given = new Map(phrasesOf(settings))
     const number = (name: string) => natural(given.get(name)?.[0] ?? "0")
     const chapters = project.chapters.filter((each) => given.get("chapters")?.includes(each) ?? true)
-    const snapshotLength = given.has("snapshotLength") ? number("snapshotLength") : undefined
     const schedule = {
       voters: number("voters"),
       spare: number("spare"),
       steps: number("steps"),
       chapters,
-      snapshotLength,
+      ...(given.has("snapshotLength") && { snapshotLength: number("snapshotLength") }),
     }
     forSeeds(first, last - first + 1, (seed) => runFullSchedule({ seed, ...schedule }))
   }),
@@ -51,7 +50,7 @@ export const schedules = checksOf(
  * Drives a cluster through a random schedule, with all faults of projects 5 to 7. In addition, logs are compacted,
  * members change, clients read and leaders hand over. Then all faults end, and the cluster must recover.
  */
-export function runFullSchedule(schedule: FullSchedule): FullCluster {
+export function runFullSchedule(schedule: FullSchedule): void {
   const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
   const random = new Random(seed)
   const names = servers(voters + spare)
@@ -61,14 +60,10 @@ export function runFullSchedule(schedule: FullSchedule): FullCluster {
   for (let step = 0; step < steps; step++) next(step)
   recover(
     cluster,
-    (id) => {
-      for (const each of names) cluster.handle(each, { type: "minimumElectionTimeout" })
-      cluster.handle(id, { type: "electionTimeout" })
-    },
+    (id) => timeOutFirst(cluster, id),
     ({ id }) => leads(cluster, cluster.node(id)) && isDone(cluster, id, chapters),
     "one leader, its whole log committed on every voter, and a read answered",
   )
-  return cluster
 }
 
 /** What servers have saved after thousands of terms and commands. The last server was down the whole time. */

@@ -4,7 +4,7 @@ import { logOf, servers, termIn, vote } from "../raft/build.ts"
 import { fieldOf, natural, phrasesOf } from "../raft/notation.ts"
 import { FullCluster } from "./full-cluster.ts"
 import { textOf } from "./machines.ts"
-import { eventsOf } from "./notation.ts"
+import { handleText } from "./notation.ts"
 import { project, stepWith } from "./project.ts"
 
 /** Clusters and single servers in the state in which a check begins. They get there only by handling events. */
@@ -44,11 +44,6 @@ function clusterOf(
 ): FullCluster {
   const step = stepWith(chapters, lease)
   return new FullCluster(ids, { step, snapshotLength, saved: Object.fromEntries(ids.map((id) => [id, saved])) })
-}
-
-/** n1 with this past, by itself: no server gets what it sends. */
-export function alone(chapters: readonly Chapter[], past: Past = {}): FullCluster {
-  return clusterOf(chapters, ["n1"], savedAs(past), past)
 }
 
 /** A cluster of `n` servers that n1 leads. No message is in flight, and everything is committed. */
@@ -92,7 +87,7 @@ export function startOf(chapters: readonly Chapter[], text: string): FullCluster
   const past = Object.assign({}, ...fields, lease && { lease }, snapshotLength !== undefined && { snapshotLength })
   if (n !== undefined) return led(chapters, n, past)
   if (given.has("configured")) return configured(chapters, number("configured") ?? 0, past)
-  const cluster = alone(chapters, past)
+  const cluster = clusterOf(chapters, ["n1"], savedAs(past), past) // n1 by itself: no server gets what it sends
   if ("commitIndex" in past) commitUpTo(cluster, natural(given.get("commitIndex")?.[0]))
   if (/undisturbed|asking/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
   if (/asking|elected|flowing/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
@@ -104,8 +99,7 @@ export function startOf(chapters: readonly Chapter[], text: string): FullCluster
 /** n1 hears from its leader, n2, that all entries up to this index are committed. */
 function commitUpTo(cluster: FullCluster, index: number): void {
   const position = `${index}/${termIn(cluster.node("n1").log, index)}`
-  const text = `AppendEntries, prevLog ${position}, leaderCommit ${index}`
-  for (const event of eventsOf(text, cluster, "n1")) cluster.handle("n1", event)
+  handleText(cluster, "n1", `AppendEntries, prevLog ${position}, leaderCommit ${index}`)
 }
 
 /** All others vote for n1. */
@@ -116,8 +110,7 @@ function voteFor(cluster: FullCluster): void {
 
 /** These followers have n1's whole log, and were sent one more entry, which they have not acknowledged. */
 function flow(cluster: FullCluster, followers: readonly ServerId[]): void {
-  for (const id of followers)
-    for (const event of eventsOf(`success all, from ${id}`, cluster, "n1")) cluster.handle("n1", event)
+  for (const id of followers) handleText(cluster, "n1", `success all, from ${id}`)
   cluster.propose("n1", "first")
   cluster.heartbeat("n1")
 }

@@ -2,6 +2,7 @@ import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { FullEvent, FullMessage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { createClock } from "../raft/reference.ts"
 import { servers } from "../raft/build.ts"
+import { leadersOf } from "../raft/schedule.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { FullCluster } from "./full-cluster.ts"
 import { project, stepWith } from "./project.ts"
@@ -157,8 +158,7 @@ export class TimedCluster {
   }
 
   #someLeader(): ServerId {
-    const leaders = this.cluster.nodes.filter(({ role }) => role === "leader").map(({ id }) => id)
-    return this.#random.pick(leaders.length > 0 ? leaders : this.cluster.ids)
+    return this.#random.pick(leadersOf(this.cluster))
   }
 
   #fault(): void {

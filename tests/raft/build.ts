@@ -1,18 +1,17 @@
 import type {
   AppendEntries,
   AppendEntriesResponse,
-  Effect,
   Entry,
+  Envelope,
   Index,
   Log,
-  Message,
   RaftNode,
   RequestVote,
   RequestVoteResponse,
   ServerId,
   Term,
 } from "../../projects/03-planning/contract.ts"
-import { entryAt as entryIn, lastIndex as endOf, termAt as termIn } from "./reference.ts"
+import { lastIndex as endOf, termAt as termIn } from "./reference.ts"
 
 /** States, logs and messages for the suites of projects 5 to 7, made without any code from the project under test. */
 
@@ -89,7 +88,7 @@ export function restarted({ id, voters, oldVoters, currentTerm, votedFor, log }:
 
 // ---- Reading logs, without the project's own functions. ----------------------------------------------------------------
 
-export { endOf, entryIn, termIn }
+export { endOf, termIn }
 
 /** The commands that clients proposed. A log may also have a leader's own entries, whose command is null. */
 export function commands(node: RaftNode): readonly unknown[] {
@@ -134,21 +133,24 @@ export function vote(from: ServerId, to: ServerId, term: Term, voteGranted = tru
   return { type: "RequestVoteResponse", from, to, term, voteGranted }
 }
 
+/** Effects of projects 5 to 7, or outputs of later ones, with messages of type `M`. */
+type Effects<M> = readonly { readonly type: string; readonly message?: M }[]
+
 /** The messages among some effects. */
-export function sent(effects: readonly Effect[]): readonly Message[] {
-  const messages: Message[] = []
-  for (const effect of effects) if (effect.type === "send") messages.push(effect.message)
+export function sent<M>(effects: Effects<M>): readonly M[] {
+  const messages: M[] = []
+  for (const effect of effects) if (effect.type === "send" && effect.message) messages.push(effect.message)
   return messages
 }
 
 /** The messages of one type among some effects. @param to  only those to this server */
-export function sentOf<T extends Message["type"]>(
-  effects: readonly Effect[],
+export function sentOf<M extends Envelope, T extends M["type"]>(
+  effects: Effects<M>,
   type: T,
   to?: ServerId,
-): readonly Extract<Message, { readonly type: T }>[] {
+): readonly Extract<M, { readonly type: T }>[] {
   return sent(effects).filter(
-    (message): message is Extract<Message, { readonly type: T }> =>
+    (message): message is Extract<M, { readonly type: T }> =>
       message.type === type && (to === undefined || message.to === to),
   )
 }

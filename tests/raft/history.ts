@@ -1,4 +1,4 @@
-import { CheckFailure } from "#suite"
+import { fail } from "#suite"
 import type { AppendEntriesResponse, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Violation } from "../../projects/08-testing/contract.ts"
 import { brokenLaw, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
@@ -40,7 +40,7 @@ export class History {
     const different = success && leader ? lastDifference(leader.log, log, matchIndex) : null
     if (different === null) return
     const what = `${id} answers that it has everything up to entry ${matchIndex}, but its entry ${different} is not the leader's`
-    requireNone({ property: "matchIndex is known to be replicated (Figure 2)", what })
+    broken("matchIndex is known to be replicated (Figure 2)", what)
   }
 }
 
@@ -50,7 +50,10 @@ export function obeyLaws(step: Stepped): void {
 }
 
 function requireNone(violation: Violation | null): void {
-  if (!violation) return
-  const { property, what } = violation
-  throw new CheckFailure({ kind: "broken", summary: what, expected: property, got: what })
+  if (violation) broken(violation.property, violation.what)
+}
+
+/** Fails the check because `what` happened, which breaks this property. */
+export function broken(property: string, what: string): never {
+  return fail("broken", what, { expected: property, got: what })
 }

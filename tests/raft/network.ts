@@ -34,6 +34,13 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.#nodes.set(node.id, node)
   }
 
+  /** Replaces a server with the state in which it restarts. Messages in flight stay in flight. */
+  protected restartAs(node: Node): void {
+    this.note(() => `${node.id} crashes and restarts`)
+    this.set(node)
+    this.history.begin(node)
+  }
+
   /** Adds a line to the story. */
   protected note(what: () => string): void {
     this.#story.push(what)

@@ -27,12 +27,14 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   const past = random.chance(0.1) ? longHistory() : {}
   const nodes = names.map((id) => server(id, { voters: names, ...past }))
   const cluster = new Cluster(project, nodes, schedule.elections)
+  const elect = (id?: ServerId) =>
+    schedule.elections === "decree" ? electByDecree(cluster, random) : cluster.timeout(id ?? random.pick(cluster.ids))
   const next = eventsOf(cluster, random, [
     {
       chance: random.pick([6, 12]),
       happen: (step) => cluster.propose(random.pick(leadersOf(cluster)), someCommand(random, step)),
     },
-    { chance: random.pick([3, 6, 12]), happen: () => elect(cluster, schedule, random) },
+    { chance: random.pick([3, 6, 12]), happen: () => elect() },
     {
       chance: random.pick([0, 10]),
       happen: () => cluster.shorten(random.below(cluster.inFlight.length + 1), random.below(3)),
@@ -44,7 +46,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   }
   recover(
     cluster,
-    (id) => (schedule.elections === "decree" ? electByDecree(cluster, random) : cluster.timeout(id)),
+    elect,
     ({ id, currentTerm }) => {
       if (cluster.nodes.some((node) => node.currentTerm > currentTerm)) return false
       cluster.propose(id, "after all faults")
@@ -171,11 +173,6 @@ export function leadersOf({ nodes, ids }: Pick<AnyCluster, "nodes" | "ids">): re
   return leaders.length > 0 ? leaders : ids
 }
 
-function elect(cluster: Cluster, { elections }: Schedule, random: Random): void {
-  if (elections === "project") cluster.timeout(random.pick(cluster.ids))
-  else electByDecree(cluster, random)
-}
-
 /**
  * Elects a leader as Raft would, without any of the project's code: a random majority votes, and of these servers,
  * the one with the most up-to-date log leads (section 5.4.1).
@@ -238,8 +235,7 @@ export function recover(
 /** Whether this leader's heartbeats make all logs the same, and commit everything. */
 function isDone(cluster: Cluster, id: ServerId): boolean {
   for (let round = 0; round < 60; round++) {
-    cluster.heartbeat(id)
-    cluster.settleOrFail()
+    cluster.beat(id, 1)
     const { log } = cluster.node(id)
     if (cluster.hasEqualLogs() && cluster.nodes.every(({ commitIndex }) => commitIndex === endOf(log))) return true
   }

@@ -111,12 +111,9 @@ export class Cluster extends Network<RaftNode, Message> {
     }
   }
 
-  /** A crash and a restart: the server keeps only its persistent state. Messages in flight stay in flight. */
+  /** A crash and a restart: the server keeps only its persistent state. */
   restart(id: ServerId): void {
-    this.note(() => `${id} crashes and restarts`)
-    const node = restarted(this.node(id))
-    this.set(node)
-    this.history.begin(node)
+    this.restartAs(restarted(this.node(id)))
   }
 
   /** Whether all logs are the same. Log Matching holds at every step, so it is enough to compare the last entries. */
