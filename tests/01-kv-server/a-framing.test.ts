@@ -3,7 +3,7 @@ import { check, forAll, group, holds, refuses, same, show } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { array, bulk, bytes, decode, integer, latin1, nothing, project, simple, format } from "./project.ts"
 
-const written: readonly (readonly [value: RespValue, wire: string])[] = [
+const encodings: readonly (readonly [value: RespValue, wire: string])[] = [
   [simple("OK"), "+OK\r\n"],
   [{ type: "error", value: "ERR no" }, "-ERR no\r\n"],
   [integer(42), ":42\r\n"],
@@ -73,7 +73,7 @@ group("1a", "Framing", () => {
   })
 
   check("1a.2", [1], "`encode` writes every kind of message", () => {
-    for (const [value, wire] of written) same(latin1(project.encode(value)), wire, `encode ${show(value)}`)
+    for (const [value, wire] of encodings) same(latin1(project.encode(value)), wire, `encode ${show(value)}`)
   })
 
   check("1a.3", [2], "a bulk string's length counts bytes, whatever their values", () => {
@@ -99,7 +99,7 @@ group("1a", "Framing", () => {
   })
 
   check("1a.6", [5], "the decoder reads every kind of message", () => {
-    for (const [value, wire] of written) same(decode([bytes(wire)]), { values: [value], error: null }, show(wire))
+    for (const [value, wire] of encodings) same(decode([bytes(wire)]), { values: [value], error: null }, show(wire))
     same(decode([bytes("*-1\r\n")]).values, [nothing], "“*-1\\r\\n”, the null array")
     const integers = bytes(":+5\r\n:-0\r\n:00000000000000000000007\r\n")
     same(decode([integers]).values, [integer(5), integer(0), integer(7)], ":+5 :-0 :007")
@@ -119,7 +119,7 @@ group("1a", "Framing", () => {
   })
 
   check("1a.9", [6], "a stream that arrives byte by byte produces the same messages", () => {
-    for (const [value, wire] of written) {
+    for (const [value, wire] of encodings) {
       const chunks = wire.split("").map(bytes)
       same(decode(chunks), { values: [value], error: null }, `${show(wire)}, one byte at a time`)
     }
@@ -130,11 +130,11 @@ group("1a", "Framing", () => {
       values: fc.array(anyValue, { minLength: 1, maxLength: 5 }),
       at: fc.array(fc.double({ min: 0, max: 0.999, noNaN: true }), { maxLength: 6 }),
     })
-    const survive = ({ values, at }: { values: readonly RespValue[]; at: readonly number[] }) => {
+    const roundTrip = ({ values, at }: { values: readonly RespValue[]; at: readonly number[] }) => {
       const chunks = cut(bytes(values.map(wireOf).join("")), at)
       same(decode(chunks), { values, error: null }, chunks.map(format).join(", then "))
     }
-    forAll(example, survive, () => "messages in chunks", 300)
+    forAll(example, roundTrip, () => "messages in chunks", 300)
   })
 
   check("1a.11", [7], "a bulk string may contain line breaks and whole messages", () => {
@@ -168,7 +168,7 @@ group("1a", "Framing", () => {
     same(decode([bytes("\r\n\n  \r\nPING\r\n")]).values, [array(bulk("PING"))], "empty lines, then “PING”")
   })
 
-  const broken = [
+  const malformed = [
     ["$x\r\n", "a length that is not a number"],
     ["$-2\r\n", "a negative length"],
     ["$+3\r\nabc\r\n", "a length with a plus sign"],
@@ -195,7 +195,7 @@ group("1a", "Framing", () => {
   ] as const
 
   check("1a.15", [9], "garbage causes a protocol error in the result; `push` does not throw", () => {
-    for (const [wire, what] of broken) requireProtocolError(wire, `${show(wire)}: ${what}`)
+    for (const [wire, what] of malformed) requireProtocolError(wire, `${show(wire)}: ${what}`)
   })
 
   check("1a.16", [9], "messages before the garbage are still returned", () => {

@@ -11,7 +11,7 @@ setFlagsFromString("--expose-gc")
 const pong = "+PONG\r\n"
 
 /** Fails unless the server at `port` still answers. */
-async function serves(port: number, after: After, scenario: string): Promise<void> {
+async function requireServing(port: number, after: After, scenario: string): Promise<void> {
   const wire = await Wire.open(port, after)
   same(await wire.ask("PING"), pong, `${scenario}; then another client sends PING`)
 }
@@ -139,7 +139,7 @@ group("1d", "The server", () => {
       await turn()
       wire.socket.resetAndDestroy()
     }
-    await serves(port, after, "20 clients send half a request and reset their connection")
+    await requireServing(port, after, "20 clients send half a request and reset their connection")
   })
 
   check("1d.10", [31], "a client that vanishes before it reads its replies does no harm", async ({ after }) => {
@@ -150,7 +150,7 @@ group("1d", "The server", () => {
       await turn()
       wire.socket.resetAndDestroy()
     }
-    await serves(port, after, "10 clients send 50 requests each and reset their connection")
+    await requireServing(port, after, "10 clients send 50 requests each and reset their connection")
   })
 
   check("1d.11", [28, 31], "a half-closed client still gets its replies", async ({ after }) => {
@@ -162,17 +162,17 @@ group("1d", "The server", () => {
 
   check("1d.12", [32], "the server stops reading from a client that does not read its replies", async ({ after }) => {
     const { port } = await startServer(after)
-    const greedy = createConnection({ port, host: "127.0.0.1" })
-    after(() => greedy.destroy())
-    await once(greedy, "connect")
-    greedy.pause()
+    const flooder = createConnection({ port, host: "127.0.0.1" })
+    after(() => flooder.destroy())
+    await once(flooder, "connect")
+    flooder.pause()
     const other = await Wire.open(port, after)
     const chunk = Buffer.from(request("ECHO", "x".repeat(65_536)))
     const limit = 96 * 1024 * 1024
     let sent = 0
     while (sent < limit) {
       sent += chunk.length
-      if (!greedy.write(chunk) && (await stalls(greedy, other))) break
+      if (!flooder.write(chunk) && (await stalls(flooder, other))) break
     }
     holds(
       sent < limit,
@@ -183,9 +183,9 @@ group("1d", "The server", () => {
     const wanted = Math.floor(sent / chunk.length)
     let received = 0
     const reply = `$65536\r\n${"x".repeat(65_536)}\r\n`.length
-    greedy.on("data", (data: Buffer) => (received += data.length)).resume()
+    flooder.on("data", (data: Buffer) => (received += data.length)).resume()
     const all = (async () => {
-      while (received < wanted * reply) await once(greedy, "data")
+      while (received < wanted * reply) await once(flooder, "data")
     })()
     await awaiting("the replies, once the client reads again", all)
     same(received, wanted * reply, `the client reads again: bytes of ${wanted} replies`)
@@ -230,13 +230,13 @@ group("1d", "The server", () => {
     const again = await project.startServer({ port })
     after(() => again.close())
     same(again.port, port, "a new server on the same port, right after close")
-    await serves(port, after, "a new server on the same port")
+    await requireServing(port, after, "a new server on the same port")
   })
 
   check("1d.14", [33], "startServer rejects when the port is taken; closing twice is fine", async ({ after }) => {
     const server = await startServer(after)
     await rejects(project.startServer({ port: server.port }), undefined, [], "a second server on the same port")
-    await serves(server.port, after, "a second server on the same port was refused")
+    await requireServing(server.port, after, "a second server on the same port was refused")
     await server.close()
     await awaiting("the second `server.close` to resolve", server.close())
   })
@@ -279,13 +279,13 @@ group("1d", "The server", () => {
 })
 
 /** Whether `greedy` still cannot write after another client has received 200 replies. */
-async function stalls(greedy: ReturnType<typeof createConnection>, other: Wire): Promise<boolean> {
-  const greedyCan = { write: false }
-  const onDrain = () => (greedyCan.write = true)
-  greedy.once("drain", onDrain)
-  for (let i = 0; i < 200 && !greedyCan.write; i++) {
+async function stalls(flooder: ReturnType<typeof createConnection>, other: Wire): Promise<boolean> {
+  const flooderCan = { write: false }
+  const onDrain = () => (flooderCan.write = true)
+  flooder.once("drain", onDrain)
+  for (let i = 0; i < 200 && !flooderCan.write; i++) {
     same(await other.ask("PING"), pong, "PING from a second client, while the first one is blocked")
   }
-  greedy.off("drain", onDrain)
-  return !greedyCan.write
+  flooder.off("drain", onDrain)
+  return !flooderCan.write
 }

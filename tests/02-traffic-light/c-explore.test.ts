@@ -28,7 +28,7 @@ function distinct(...states: readonly unknown[]): number {
 }
 
 /** The two jugs, with an invariant that fails when the large one holds 4 litres. */
-const never4 = { ...jugs, invariants: { "never 4 litres": ({ large }: { large: number }) => large !== 4 } }
+const jugsWithInvariant = { ...jugs, invariants: { "never 4 litres": ({ large }: { large: number }) => large !== 4 } }
 
 group("2c", "The explorer", () => {
   check("2c.1", [13], "`explore` counts the states of a counter", () => {
@@ -63,7 +63,7 @@ group("2c", "The explorer", () => {
   })
 
   check("2c.4", [15], "a violation has the invariant's name, a state, and events that lead to that state", () => {
-    const { violation, complete } = project.explore(never4)
+    const { violation, complete } = project.explore(jugsWithInvariant)
     holds(violation !== null, "two jugs; invariant: never 4 litres in the large one", "a violation", "null")
     if (violation === null) return
     same(violation.invariant, "never 4 litres", "two jugs: the violated invariant's name")
@@ -73,7 +73,7 @@ group("2c", "The explorer", () => {
   })
 
   check("2c.5", [15], "a violation is reported with as few events as possible", () => {
-    const events = project.explore(never4).violation?.events ?? []
+    const events = project.explore(jugsWithInvariant).violation?.events ?? []
     same(events.length, 6, `two jugs, never 4 litres: number of events to a violation (found: ${events.join(", ")})`)
     const detour = graph([[1, 5], [2], [3], [4], [6], [6], []])
     const short = project.explore({ ...detour, invariants: { "not 6": (state) => state !== 6 } }).violation

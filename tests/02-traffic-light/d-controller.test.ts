@@ -72,13 +72,13 @@ class Hardware {
   }
 }
 
-interface Rig {
+interface Fixture {
   readonly clock: FakeClock
   readonly hardware: Hardware
   readonly controller: Controller
 }
 
-async function rig(after: After): Promise<Rig> {
+async function startFixture(after: After): Promise<Fixture> {
   const clock = new FakeClock()
   const hardware = await Hardware.open(after)
   const target = { host: "127.0.0.1", port: hardware.socket.address().port }
@@ -94,20 +94,20 @@ function changes(datagrams: readonly string[]): readonly string[] {
   const last = new Map<string, string>()
   return datagrams.filter((datagram) => {
     const direction = datagram.slice(0, 2)
-    const news = last.get(direction) !== datagram
+    const isChange = last.get(direction) !== datagram
     last.set(direction, datagram)
-    return news
+    return isChange
   })
 }
 
 group("2d", "The controller", () => {
   check("2d.1", [21], "at the start, the controller sets both lights, the red one first", async ({ after }) => {
-    const { hardware } = await rig(after)
+    const { hardware } = await startFixture(after)
     same(changes(hardware.datagrams), ["NS-R", "EW-G"], "the datagrams at the start")
   })
 
   check("2d.2", [22], "each second of the clock is a tick: after 30, east-west turns yellow", async ({ after }) => {
-    const { clock, hardware } = await rig(after)
+    const { clock, hardware } = await startFixture(after)
     clock.seconds(30)
     await hardware.until("NS-R EW-Y")
     clock.seconds(5)
@@ -116,7 +116,7 @@ group("2d", "The controller", () => {
   })
 
   check("2d.3", [22], "a round of 100 seconds sends the right datagrams and no others", async ({ after }) => {
-    const { clock, hardware, controller } = await rig(after)
+    const { clock, hardware, controller } = await startFixture(after)
     for (const [seconds, shown] of [
       [30, "NS-R EW-Y"],
       [5, "NS-G EW-R"],
@@ -136,7 +136,7 @@ group("2d", "The controller", () => {
   })
 
   check("2d.4", [22], "a press is not a tick: after 14 seconds, it takes effect at 15 seconds", async ({ after }) => {
-    const { clock, hardware, controller } = await rig(after)
+    const { clock, hardware, controller } = await startFixture(after)
     clock.seconds(14)
     hardware.send("NS-B", controller.port)
     // Not a race: even if the press arrives only after the next second, the light changes.
@@ -147,7 +147,7 @@ group("2d", "The controller", () => {
   })
 
   check("2d.5", [23], "the datagrams NS-B and EW-B are presses", async ({ after }) => {
-    const { clock, hardware, controller } = await rig(after)
+    const { clock, hardware, controller } = await startFixture(after)
     clock.seconds(20)
     hardware.send("NS-B", controller.port)
     await hardware.until("NS-R EW-Y")
@@ -158,9 +158,9 @@ group("2d", "The controller", () => {
   })
 
   check("2d.6", [24], "any other datagram is ignored", async ({ after }) => {
-    const { clock, hardware, controller } = await rig(after)
+    const { clock, hardware, controller } = await startFixture(after)
     clock.seconds(20)
-    for (const nonsense of [
+    for (const invalid of [
       "",
       "NS",
       "ns-b",
@@ -174,7 +174,7 @@ group("2d", "The controller", () => {
       "{}",
       "__proto__-B",
     ]) {
-      hardware.send(nonsense, controller.port)
+      hardware.send(invalid, controller.port)
     }
     clock.seconds(9)
     await turns()
@@ -184,7 +184,7 @@ group("2d", "The controller", () => {
   })
 
   check("2d.7", [22, 25], "events are handled one at a time, in order of arrival", async ({ after }) => {
-    const { clock, hardware, controller } = await rig(after)
+    const { clock, hardware, controller } = await startFixture(after)
     const round = ["EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"]
     for (let n = 1; n <= 5; n++) {
       clock.seconds(100)
@@ -197,7 +197,7 @@ group("2d", "The controller", () => {
   })
 
   check("2d.8", [25], "`close` stops the clock and frees the port; nothing is sent after that", async ({ after }) => {
-    const { clock, hardware, controller } = await rig(after)
+    const { clock, hardware, controller } = await startFixture(after)
     await awaiting("`controller.close` to resolve", controller.close())
     same(clock.running, 0, "timers of the clock that are still running after close")
     const before = hardware.datagrams.length
@@ -216,7 +216,7 @@ group("2d", "The controller", () => {
   })
 
   check("2d.11", [25], "presses that arrive while the controller is closing do no harm", async ({ after }) => {
-    const { clock, hardware, controller } = await rig(after)
+    const { clock, hardware, controller } = await startFixture(after)
     clock.seconds(500)
     for (let i = 0; i < 20; i++) hardware.send("NS-B", controller.port)
     const closing = controller.close()
@@ -229,7 +229,7 @@ group("2d", "The controller", () => {
   })
 
   check("2d.10", [21], "startController rejects when its port is taken", async ({ after }) => {
-    const { clock, controller, hardware } = await rig(after)
+    const { clock, controller, hardware } = await startFixture(after)
     const target = { host: "127.0.0.1", port: hardware.socket.address().port }
     const second = project.startController({ clock, port: controller.port, hardware: target })
     await rejects(second, undefined, [], "a second controller on the same port")
@@ -237,7 +237,7 @@ group("2d", "The controller", () => {
   })
 
   check("2d.9", [25], "two controllers in one process do not affect each other", async ({ after }) => {
-    const [one, two] = [await rig(after), await rig(after)]
+    const [one, two] = [await startFixture(after), await startFixture(after)]
     one.clock.seconds(30)
     await one.hardware.until("NS-R EW-Y")
     same(two.hardware.shown, "NS-R EW-G", "30 seconds on the first controller's clock: the second one's lights")

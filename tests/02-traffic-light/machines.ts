@@ -86,13 +86,13 @@ export function distances(edges: readonly (readonly number[])[]): ReadonlyMap<nu
   return found
 }
 
-interface Lamp {
+interface Lights {
   readonly NS: string
   readonly EW: string
 }
 
 /** A crossing with a mistake: east-west may turn green while north-south is still yellow. */
-export const brokenLight: Exploration<Lamp, "tick"> = {
+export const brokenLight: Exploration<Lights, "tick"> = {
   initial: { NS: "green", EW: "red" },
   events: () => ["tick"],
   step: ({ NS, EW }) => {

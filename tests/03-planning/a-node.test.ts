@@ -5,7 +5,7 @@ import { servers } from "../raft/build.ts"
 import { fresh, project, refuses } from "./project.ts"
 
 /** A node with these lists of voters. */
-function between(voters: readonly ServerId[], oldVoters: readonly ServerId[], id = "n1"): RaftNode {
+function withVoters(voters: readonly ServerId[], oldVoters: readonly ServerId[], id = "n1"): RaftNode {
   const node = project.initialNode("n1", ["n1"])
   return { ...node, id, voters, oldVoters }
 }
@@ -76,7 +76,7 @@ group("3a", "One server", () => {
   })
 
   check("3a.7", [4], "while the membership changes, a majority of either list alone is not enough", () => {
-    const node = between(["n1", "n2", "n3"], ["n3", "n4", "n5"])
+    const node = withVoters(["n1", "n2", "n3"], ["n3", "n4", "n5"])
     const scenario = (yes: readonly ServerId[]) => `voters n1 n2 n3, oldVoters n3 n4 n5; ${yes.join(" and ")} agree`
     const cases: readonly (readonly [readonly ServerId[], boolean])[] = [
       [["n1", "n2"], false],
@@ -101,7 +101,7 @@ group("3a", "One server", () => {
       const most = (voting: readonly ServerId[]) =>
         voting.filter((each) => yes.includes(each)).length > voting.length / 2
       const expected = most(voters) && (oldVoters.length === 0 || most(oldVoters))
-      same(isQuorum(between(voters, oldVoters), ...yes), expected, "isQuorum")
+      same(isQuorum(withVoters(voters, oldVoters), ...yes), expected, "isQuorum")
     })
   })
 
@@ -115,9 +115,9 @@ group("3a", "One server", () => {
   })
 
   check("3a.10", [5], "while the membership changes, `others` includes both lists", () => {
-    const node = between(["n1", "n2", "n3"], ["n2", "n4", "n1"])
+    const node = withVoters(["n1", "n2", "n3"], ["n2", "n4", "n1"])
     same(project.others(node).toSorted(), ["n2", "n3", "n4"], "n1 with voters n1 n2 n3 and oldVoters n2 n4 n1")
-    const leaving = between(["n2", "n3"], ["n1", "n2"])
+    const leaving = withVoters(["n2", "n3"], ["n1", "n2"])
     same(
       project.others(leaving).toSorted(),
       ["n2", "n3"],

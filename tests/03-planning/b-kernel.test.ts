@@ -14,15 +14,15 @@ const idle = { go: () => undefined, stay: () => undefined }
 const atTerm = (where: string, { currentTerm }: RaftNode): string => `${where} in term ${currentTerm}`
 
 /** A feature whose parts each report the term that they saw, and increase it by one. */
-function talkative(name: string): Part {
-  const speak = (where: string) => (state: RaftNode) => ({
+function reporting(name: string): Part {
+  const report = (where: string) => (state: RaftNode) => ({
     set: { currentTerm: state.currentTerm + 1 },
     effects: [atTerm(`${name} ${where}`, state)],
   })
   return {
     name,
-    guards: { first: speak("guard 1"), second: speak("guard 2") },
-    handlers: { go: speak("handler"), stay: () => undefined },
+    guards: { first: report("guard 1"), second: report("guard 2") },
+    handlers: { go: report("handler"), stay: () => undefined },
   }
 }
 
@@ -56,7 +56,7 @@ const apply: Part = {
 group("3b", "The kernel", () => {
   check("3b.1", [7, 9], "all guards run before any handler, and each part sees what earlier parts changed", () => {
     const node = fresh()
-    const step = project.compose<RaftNode, string, [Go, Go]>(talkative("a"), talkative("b"))
+    const step = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), reporting("b"))
     const order = ["a guard 1", "a guard 2", "b guard 1", "b guard 2", "a handler", "b handler"]
     const expected = order.map((where, i) => `${where} in term ${i}`)
     same(step(node, go).effects, expected, "two features with two guards and a handler each")
@@ -64,7 +64,7 @@ group("3b", "The kernel", () => {
 
   check("3b.2", [7], "guards see every event, even one that their feature does not handle", () => {
     const node = fresh()
-    const watchman: Part = {
+    const watcher: Part = {
       name: "watchman",
       guards: { watch: (_, event) => ({ effects: [`saw ${event.type}`] }) },
       handlers: idle,
@@ -73,7 +73,7 @@ group("3b", "The kernel", () => {
       name: "other",
       handlers: { elsewhere: () => ({ effects: ["handled"] }) },
     }
-    const step = project.compose<RaftNode, string, [{ readonly type: "elsewhere" }, Go]>(other, watchman)
+    const step = project.compose<RaftNode, string, [{ readonly type: "elsewhere" }, Go]>(other, watcher)
     same(step(node, { type: "elsewhere" }).effects, ["saw elsewhere", "handled"], "an event of another feature")
   })
 
@@ -87,11 +87,11 @@ group("3b", "The kernel", () => {
       },
       handlers: idle,
     }
-    const step = project.compose<RaftNode, string, [Go, Go, Go]>(strict, talkative("a"), climb("climb", 1))
+    const step = project.compose<RaftNode, string, [Go, Go, Go]>(strict, reporting("a"), climb("climb", 1))
     const reported = { effects: ["refused", "climb 1"], because: ["strict.stop", "climb.climb"] }
     const stopped = { state: { commitIndex: 1, lastApplied: 0, currentTerm: 9 }, ...reported }
     same(step(node, go), stopped, "the first feature's guard stops the event")
-    const late = project.compose<RaftNode, string, [Go, Go]>(talkative("a"), strict)
+    const late = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), strict)
     const seen = ["a guard 1 in term 0", "a guard 2 in term 1", "refused"]
     same(late(node, go).effects, seen, "the second feature's guard stops the event: no handler sees it")
     const passed = late(node, stay).because.includes("a.first")
@@ -167,17 +167,17 @@ group("3b", "The kernel", () => {
   check("3b.9", [13], "a step does not modify its arguments; the same input gives the same result", () => {
     const node = fresh()
     const before = show(node)
-    const step = project.compose<RaftNode, string, [Go, Go, Go]>(talkative("a"), climb("climb", 2), apply)
+    const step = project.compose<RaftNode, string, [Go, Go, Go]>(reporting("a"), climb("climb", 2), apply)
     const first = step(node, go)
     same(show(node), before, "the original state, after the step")
     same(show(step(node, go)), show(first), "the same step once more")
-    const other = project.compose<RaftNode, string, [Go, Go, Go]>(talkative("a"), climb("climb", 2), apply)
+    const other = project.compose<RaftNode, string, [Go, Go, Go]>(reporting("a"), climb("climb", 2), apply)
     same(show(other(node, go)), show(first), "the same features, composed again")
   })
 
   check("3b.10", [13], "a field that no part sets keeps the same object", () => {
     const node = fresh()
-    const step = project.compose<RaftNode, string, [Go]>(talkative("a"))
+    const step = project.compose<RaftNode, string, [Go]>(reporting("a"))
     const { state } = step(node, go)
     const isKept = state.log === node.log && state.voters === node.voters
     holds(isKept, "a step that sets the term", "the same objects for log and voters", "other objects")

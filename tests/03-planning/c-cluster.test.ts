@@ -17,14 +17,21 @@ const without = (n: number, key: string): object =>
 function refusesAll(json: unknown, faults: readonly (readonly string[])[], scenario: string): void {
   const lines = refuses(() => project.parseCluster(json), [], scenario).message.split("\n")
   const all = faults.map((words) => words.map((word) => show(word)).join(" and ")).join("; ")
-  holds(assigns(faults, lines), scenario, `an error with a separate line for each fault, naming ${all}`, show(lines))
+  holds(
+    hasLineForEach(faults, lines),
+    scenario,
+    `an error with a separate line for each fault, naming ${all}`,
+    show(lines),
+  )
 }
 
 /** Whether each fault can have a line of its own. A line may contain the words of several faults, but counts for only one. */
-function assigns(faults: readonly (readonly string[])[], lines: readonly string[]): boolean {
+function hasLineForEach(faults: readonly (readonly string[])[], lines: readonly string[]): boolean {
   const [words, ...others] = faults
   if (words === undefined) return true
-  return lines.some((line, i) => words.every((word) => line.includes(word)) && assigns(others, lines.toSpliced(i, 1)))
+  return lines.some(
+    (line, i) => words.every((word) => line.includes(word)) && hasLineForEach(others, lines.toSpliced(i, 1)),
+  )
 }
 
 group("3c", "The cluster's configuration", () => {

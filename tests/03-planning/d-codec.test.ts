@@ -99,10 +99,10 @@ group("3d", "Packets as bytes", () => {
   })
 
   check("3d.3", [19], "any packet is the same after encoding and decoding", () => {
-    const survives = (packet: Packet) => {
+    const roundTrip = (packet: Packet) => {
       same(project.decodeMessage(project.encodeMessage(packet)), packet, "encoded and decoded")
     }
-    forAll(anyPacket, survives, show, 300)
+    forAll(anyPacket, roundTrip, show, 300)
   })
 
   check("3d.4", [20], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', () => {
@@ -208,8 +208,8 @@ group("3d", "Packets as bytes", () => {
 
   check("3d.13", [23], "fields inside `__proto__` are not fields of the packet", () => {
     for (const packet of packets) {
-      const smuggled = bytes(`{"v":1,"__proto__":${JSON.stringify(packet)}}`)
-      refusesBytes(smuggled, [], `a packet whose fields are all inside "__proto__"`)
+      const nested = bytes(`{"v":1,"__proto__":${JSON.stringify(packet)}}`)
+      refusesBytes(nested, [], `a packet whose fields are all inside "__proto__"`)
     }
     const command = '{"__proto__":{"admin":true},"x":1}'
     const entries = [{ term: 1, command: "COMMAND" }]

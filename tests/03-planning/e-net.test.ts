@@ -21,7 +21,7 @@ import {
 } from "./wire.ts"
 
 /** Fails unless this server still accepts messages on a new connection. */
-async function serves(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {
+async function requireServing(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {
   const before = node.got.length
   const sender = await RawSender.open(after, portOf(cluster, "n1"))
   sender.send(letter("n2", "n1", "still there?"))
@@ -197,19 +197,19 @@ group("3e", "The network between servers", () => {
     good.send(letter("n2", "n1", "3"))
     await until("the valid connection's next message", () => one.got.includes("n2:3"))
     same(one.got, ["n2:1", "n2:2", "n2:3"], "what arrived: nothing after the garbage")
-    await serves(after, cluster, one, "garbage arrived on another connection")
+    await requireServing(after, cluster, one, "garbage arrived on another connection")
   })
 
   check("3e.12", [29], "a message with the wrong receiver or sender ends its connection", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after)
-    const strangers: readonly (readonly [string, string, string])[] = [
+    const misaddressed: readonly (readonly [string, string, string])[] = [
       ["n2", "n3", "n3"],
       ["n9", "n1", "n9"],
       ["n1", "n1", "n1"],
       ["constructor", "n1", "constructor"],
       ["n1", "n2", "n2"],
     ]
-    for (const [from, to, word] of strangers) {
+    for (const [from, to, word] of misaddressed) {
       const before = one.log.length
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
       sender.send(letter(from, to, "psst"), letter("n2", "n1", "behind it"))
@@ -220,19 +220,19 @@ group("3e", "The network between servers", () => {
       )
     }
     same(one.got, [], "what arrived")
-    await serves(after, cluster, one, "connections with invalid senders and receivers were cut off")
+    await requireServing(after, cluster, one, "connections with invalid senders and receivers were cut off")
   })
 
   check("3e.13", [30], "`send` does not throw when the receiver is unknown or the server itself", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
-    for (const nobody of ["n9", "n1", "constructor", ""]) {
+    for (const receiverId of ["n9", "n1", "constructor", ""]) {
       const before = one.log.length
-      one.send(nobody, "anyone?")
-      const news = one.log.slice(before)
-      const isNamed = news.some((line) => line.includes(nobody))
-      holds(isNamed, `send to ${show(nobody)}`, "a log line that names it", show(news))
+      one.send(receiverId, "anyone?")
+      const newLines = one.log.slice(before)
+      const isNamed = newLines.some((line) => line.includes(receiverId))
+      holds(isNamed, `send to ${show(receiverId)}`, "a log line that names it", show(newLines))
     }
     one.send("n2", "you")
     await arrives(two, ["n1:you"], "a message to n2 after that")
@@ -372,7 +372,7 @@ group("3e", "The network between servers", () => {
       if (i % 2 === 0) sender.socket.resetAndDestroy()
       else sender.socket.end()
     }
-    await serves(after, cluster, one, "15 connections end in the middle of a frame")
+    await requireServing(after, cluster, one, "15 connections end in the middle of a frame")
     same(one.got, ["n2:still there?"], "everything that arrived")
   })
 
@@ -438,7 +438,7 @@ group("3e", "The network between servers", () => {
     await awaiting("the connection to n2 to end: the net was closed", lost)
     await awaiting("the second `net.close` to resolve", one.net.close())
     const again = await startNode(after, cluster, "n1")
-    await serves(after, cluster, again, "a new net on the same address")
+    await requireServing(after, cluster, again, "a new net on the same address")
   })
 
   check("3e.28", [37], "after `close` no connection is opened, and `send` does nothing", async ({ after }) => {

@@ -26,7 +26,7 @@ interface Console extends NetCommands {
 }
 
 /** n1's console, on a net that only records what is sent; `onSend` may answer at once. */
-function console1(
+function fakeConsole(
   { peers = [peer("n2"), peer("n3")], patience = 10_000 }: { peers?: readonly PeerStatus[]; patience?: number } = {},
   onSend?: (ping: Ping) => void,
 ): Console {
@@ -101,7 +101,7 @@ function mentions(answer: string, words: readonly string[], scenario: string): v
 
 group("3f", "The console", () => {
   check("3f.1", [38], "`ping` sends a Ping, and reports how long the Pong took", async () => {
-    const console = console1()
+    const console = fakeConsole()
     const answer = console.ask("ping n2")
     const ping = await lastPing(console, 1, "“ping n2” typed at n1")
     same(ping, { type: "Ping", from: "n1", to: "n2" }, "what “ping n2” sends")
@@ -110,14 +110,14 @@ group("3f", "The console", () => {
   })
 
   check("3f.2", [38], "the Pong may arrive before `send` has returned", async () => {
-    const console = console1({}, (ping) => {
+    const console = fakeConsole({}, (ping) => {
       console.onPing(pong(ping))
     })
     requireAlive(await console.ask("ping n3"), "n3", "a net so fast that onPing is called by send")
   })
 
   check("3f.3", [38], "two pings at once each get their own answer", async () => {
-    const console = console1()
+    const console = fakeConsole()
     let first = ""
     const one = console.ask("ping n2").then((answer) => (first = answer))
     const two = console.ask("ping n3")
@@ -133,7 +133,7 @@ group("3f", "The console", () => {
   })
 
   check("3f.4", [38], "two pings to one server at once each get an answer", async () => {
-    const console = console1()
+    const console = fakeConsole()
     const both = [console.ask("ping n2"), console.ask("ping n2")]
     await lastPing(console, 2, "“ping n2” twice at once")
     for (const ping of console.sent) console.onPing(pong(ping))
@@ -141,13 +141,13 @@ group("3f", "The console", () => {
   })
 
   check("3f.5", [39], "`ping` reports that a server does not answer", async () => {
-    const console = console1({ patience: 5 })
+    const console = fakeConsole({ patience: 5 })
     requireSilent(await console.ask("ping n2"), "n2", "“ping n2” without a Pong; patience 5 ms")
     requireSilent(await console.ask("ping n3"), "n3", "then “ping n3”, without a Pong")
   })
 
   check("3f.6", [39], "`ping` ignores a Pong with another nonce or from another server", async () => {
-    const wrong = console1({ patience: 250 })
+    const wrong = fakeConsole({ patience: 250 })
     const answer = wrong.ask("ping n2")
     const ping = await lastPing(wrong, 1, "“ping n2”")
     wrong.onPing(pong(ping, { nonce: ping.nonce + 1 }))
@@ -161,7 +161,7 @@ group("3f", "The console", () => {
   })
 
   check("3f.7", [39], "a late Pong does not answer a later ping; a repeated one is harmless", async () => {
-    const console = console1({ patience: 150 })
+    const console = fakeConsole({ patience: 150 })
     requireSilent(await console.ask("ping n2"), "n2", "a first “ping n2” without a Pong")
     const late = await lastPing(console, 1, "a first “ping n2”")
     const second = console.ask("ping n2")
@@ -178,7 +178,7 @@ group("3f", "The console", () => {
   })
 
   check("3f.8", [40], "an unknown server is not pinged; the answer lists the known ones", async () => {
-    const console = console1()
+    const console = fakeConsole()
     for (const line of ["ping", "ping n9", "ping constructor", "ping N2"]) {
       mentions(await console.ask(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
     }
@@ -188,7 +188,7 @@ group("3f", "The console", () => {
   })
 
   check("3f.9", [41], "a Ping is answered by a Pong with the same nonce", async () => {
-    const console = console1()
+    const console = fakeConsole()
     console.onPing({ type: "Ping", from: "n3", to: "n1", nonce: 4711 })
     await turns()
     same(
@@ -199,7 +199,7 @@ group("3f", "The console", () => {
   })
 
   check("3f.10", [41], "a Ping that arrives while `ping` waits is not its answer", async () => {
-    const console = console1({ patience: 150 })
+    const console = fakeConsole({ patience: 150 })
     const answer = console.ask("ping n2")
     const ping = await lastPing(console, 1, "“ping n2”")
     console.onPing({ type: "Ping", from: "n2", to: "n1", nonce: ping.nonce })
@@ -212,7 +212,7 @@ group("3f", "The console", () => {
       peer("n3", { connected: false, queued: 17, dropped: 4 }),
       peer("n4", { address: { host: "::1", port: 9 } }),
     ]
-    const answer = await console1({ peers }).ask("peers")
+    const answer = await fakeConsole({ peers }).ask("peers")
     const lines = answer.split("\n")
     same(lines.length, 3, `the number of lines in the answer to “peers”, with three peers: ${show(answer)}`)
     mentions(lines[0] ?? "", ["n2", "127.0.0.1:7002", "connected"], "the line of n2, which is connected")
@@ -254,7 +254,7 @@ group("3f", "The console", () => {
       holds(line !== undefined, "“help”", `a line with “${usage}” and “${help}”`, show(lines))
     }
     mentions(await answers("help"), ["help"], "“help” itself is a command")
-    mentions(await console1().ask("help"), ["ping <server>", "peers"], "“help” with the commands of netCommands")
+    mentions(await fakeConsole().ask("help"), ["ping <server>", "peers"], "“help” with the commands of netCommands")
   })
 
   check("3f.16", [46], "when a command fails, the answer is the error's message", async () => {

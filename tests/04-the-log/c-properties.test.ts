@@ -178,10 +178,10 @@ group("4g", "Properties of every log and every message", () => {
 
     for (const each of cases.filter((_, number) => number % 499 === 0)) requireMerged(stretched(each, 500))
 
-    const news = entries(2, Array<number>(12_000).fill(3))
+    const newEntries = entries(2, Array<number>(12_000).fill(3))
     onFullStack(() => {
       for (const there of [0, 6_000]) {
-        const { success, log } = quick.appendEntries(logOf(1, ...Array<number>(there).fill(3), 4), 1, 1, news)
+        const { success, log } = quick.appendEntries(logOf(1, ...Array<number>(there).fill(3), 4), 1, 1, newEntries)
         const what = `12,000 entries of term 3, of which the log already has ${there}: success, and the number of entries`
         same([success, log.entries.length], [true, 12_001], what)
       }

@@ -33,11 +33,11 @@ function randomLogs(seed: number): readonly (readonly number[])[] {
 function runWithFaults(cluster: Cluster, random: Random, steps: number): void {
   for (let step = 0; step < steps; step++) {
     const at = random.chance(0.5) ? 0 : random.below(Math.max(1, cluster.inFlight.length))
-    const dice = random.next()
-    if (dice < 0.15) cluster.heartbeat("n1")
-    else if (dice < 0.25) cluster.propose("n1", `command ${step}`)
-    else if (dice < 0.4 || cluster.inFlight.length > 60) cluster.lose(at)
-    else cluster.deliver(at, { keep: dice < 0.5 })
+    const roll = random.next()
+    if (roll < 0.15) cluster.heartbeat("n1")
+    else if (roll < 0.25) cluster.propose("n1", `command ${step}`)
+    else if (roll < 0.4 || cluster.inFlight.length > 60) cluster.lose(at)
+    else cluster.deliver(at, { keep: roll < 0.5 })
   }
 }
 

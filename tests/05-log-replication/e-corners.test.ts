@@ -9,8 +9,8 @@ import { formatStep } from "../raft/format.ts"
 import { makeLogsEqual } from "../raft/schedule.ts"
 import { project, quick, rows } from "./project.ts"
 
-const busy = "leader, log 1 5 5, commitIndex 1, nextIndex n2=3"
-const ledBefore = "log 1 1 2, nextIndex n2=2, matchIndex n2=1"
+const activeLeader = "leader, log 1 5 5, commitIndex 1, nextIndex n2=3"
+const formerLeader = "log 1 1 2, nextIndex n2=2, matchIndex n2=1"
 
 group("5h", "Corner cases", () => {
   rows(`
@@ -26,18 +26,18 @@ group("5h", "Corner cases", () => {
       const node = leader("n1", { currentTerm: 2, log: logOf(1), matchIndex: { n2: 1, n3: 1 } })
       const event = { type: "propose", command } as const
       const proposed = project.step(node, event)
-      const beaten = project.step(proposed.state, { type: "heartbeatTimeout" })
-      const answered = project.step(beaten.state, accepted("n2", "n1", 2, 1)) // the heartbeat may have carried no entries
+      const afterHeartbeat = project.step(proposed.state, { type: "heartbeatTimeout" })
+      const answered = project.step(afterHeartbeat.state, accepted("n2", "n1", 2, 1)) // the heartbeat may have carried no entries
       const entry = { term: 2, command }
       same(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
       const answers = proposed.effects.filter(({ type }) => type === "accepted")
       same(answers, [{ type: "accepted", index: 2, term: 2 }], `${formatStep(node, event)}\nthe answer`)
-      const news = sentOf(
-        [proposed, beaten, answered].flatMap(({ effects }) => effects),
+      const sentEntries = sentOf(
+        [proposed, afterHeartbeat, answered].flatMap(({ effects }) => effects),
         "AppendEntries",
         "n2",
       ).flatMap(({ entries }) => entries)
-      same(news[0], entry, `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry that n2 gets`)
+      same(sentEntries[0], entry, `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry that n2 gets`)
     }
   })
 
@@ -48,14 +48,14 @@ group("5h", "Corner cases", () => {
       candidate                     | propose | unchanged, refused null
 
     5h.5 [15 20] an event changes only those fields of a leader that the rules mention
-      ${busy}, matchIndex n2=1 | propose                           | unchanged but log nextIndex matchIndex, matchIndex n2=1
-      ${busy}, matchIndex n2=1 | heartbeatTimeout or success false | unchanged but nextIndex
-      ${busy}, matchIndex n3=3 | success 2                         | unchanged but nextIndex matchIndex, matchIndex n3=3
+      ${activeLeader}, matchIndex n2=1 | propose                           | unchanged but log nextIndex matchIndex, matchIndex n2=1
+      ${activeLeader}, matchIndex n2=1 | heartbeatTimeout or success false | unchanged but nextIndex
+      ${activeLeader}, matchIndex n3=3 | success 2                         | unchanged but nextIndex matchIndex, matchIndex n3=3
 
     5h.6 [7] a server that no longer leads sends no AppendEntries
-      ${ledBefore}                            | AppendEntries, prevLog 3/2    | AppendEntries to none
-      ${ledBefore} or candidate, ${ledBefore} | heartbeatTimeout then propose | AppendEntries to none
-      ${ledBefore} or candidate, ${ledBefore} | success 3 or success false    | unchanged, effects none
+      ${formerLeader}                            | AppendEntries, prevLog 3/2    | AppendEntries to none
+      ${formerLeader} or candidate, ${formerLeader} | heartbeatTimeout then propose | AppendEntries to none
+      ${formerLeader} or candidate, ${formerLeader} | success 3 or success false    | unchanged, effects none
 
     5h.7 [7] every heartbeatTimeout sends to all followers, even after a proposal
       leader, log 1, matchIndex n2=1 n3=1 | propose then heartbeatTimeout | AppendEntries to n2 n3 | again | AppendEntries to n2 n3

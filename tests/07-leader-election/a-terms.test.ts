@@ -4,9 +4,9 @@ import { rows } from "./project.ts"
 const any = (...texts: readonly string[]): string => texts.join(" or ")
 
 const followers = any("log 1 2 3", "log 1 2 3, votedFor n3, leader n3")
-const standing = "candidate, log 1 2 3"
+const candidate = "candidate, log 1 2 3"
 const leading = "leader, log 1 2 3"
-const everyone = any(followers, standing, leading)
+const anyRole = any(followers, candidate, leading)
 
 const newer = any(
   "RequestVote, term 8, lastLog 1/1", // its log is not up to date, so it gets no vote
@@ -28,73 +28,73 @@ const current = any(answers, "voteGranted, from n3", "RequestVote, lastLog 9/5",
 group("7a", "Terms", () => {
   rows(`
     7a.1 [1] a message from a newer term makes any server a follower in that term
-      ${everyone} | ${newer} | follower, currentTerm 8
+      ${anyRole} | ${newer} | follower, currentTerm 8
 
     7a.2 [1] an answer from a newer term makes any server a follower, too
-      ${everyone} | success false, term 6, from n3     | follower, currentTerm 6, votesGranted none
-      ${everyone} | voteGranted false, term 6, from n3 | follower, currentTerm 6
+      ${anyRole} | success false, term 6, from n3     | follower, currentTerm 6, votesGranted none
+      ${anyRole} | voteGranted false, term 6, from n3 | follower, currentTerm 6
 
     7a.3 [1] in a newer term, a server has no vote yet and knows no leader
-      ${everyone} | voteGranted false, term 7 or success false, term 7 | votedFor null, leader null
+      ${anyRole} | voteGranted false, term 7 or success false, term 7 | votedFor null, leader null
 
     7a.4 [2] an answer from a newer term updates the term, and has no other effect
       candidate       | voteGranted, term 8 | effects none
       leader, log 5 5 | success 2, term 8   | follower, commitIndex 0
 
     7a.5 [3] a request from an older term changes nothing
-      ${everyone} | ${oldRequests} | unchanged
+      ${anyRole} | ${oldRequests} | unchanged
 
     7a.6 [3] a request from an older term gets at most a refusal, in the server's own term
-      ${everyone} | ${oldRequests} | at most a refusal
+      ${anyRole} | ${oldRequests} | at most a refusal
 
     7a.7 [4] an answer from an older term changes nothing
       candidate | voteGranted, term 4 or voteGranted, term 3 | unchanged, effects none
       leader, log 1 5 5 | success 3, term 4 or success false, term 4 or success false, term 1 | unchanged, effects none
 
     7a.8 [5] currentTerm never decreases, whatever message arrives
-      ${everyone} | ${older} | currentTerm 5
-      ${everyone} | ${newer} | currentTerm 8
+      ${anyRole} | ${older} | currentTerm 5
+      ${anyRole} | ${newer} | currentTerm 8
 
     7a.9 [5] within a term, no event takes a vote back or gives it to another server
       log 1 2 3, votedFor n3    | ${older} or ${current} or heartbeatTimeout or propose | votedFor n3
-      ${standing} or ${leading} | ${older} or ${current}                                | votedFor n1
+      ${candidate} or ${leading} | ${older} or ${current}                                | votedFor n1
 
     7a.10 [2] a message from a newer term is handled in the same step: its entries are in the log
-      ${everyone} | AppendEntries, term 6, prevLog 3/3, entries 6 | log 1 2 3 6
+      ${anyRole} | AppendEntries, term 6, prevLog 3/3, entries 6 | log 1 2 3 6
   `)
 })
 
 group("7e", "Losing", () => {
   rows(`
     7e.6 [1 2] a request from a newer term is answered in the same step, in the new term
-      ${everyone} | RequestVote, term 6, lastLog 3/3              | follower, currentTerm 6, votedFor n2, voteGranted
-      ${everyone} | AppendEntries, term 6, prevLog 3/3, entries 6 | follower, currentTerm 6, leader n2, log 1 2 3 6, success 4
+      ${anyRole} | RequestVote, term 6, lastLog 3/3              | follower, currentTerm 6, votedFor n2, voteGranted
+      ${anyRole} | AppendEntries, term 6, prevLog 3/3, entries 6 | follower, currentTerm 6, leader n2, log 1 2 3 6, success 4
   `)
 })
 
 group("7f", "The election timer", () => {
   rows(`
     7f.1 [21] granting a vote resets the timer
-      ${everyone} | RequestVote, term 6, lastLog 3/3 | resetElectionTimer
+      ${anyRole} | RequestVote, term 6, lastLog 3/3 | resetElectionTimer
       votedFor n2 | RequestVote                      | resetElectionTimer
 
     7f.2 [21] a message from the leader of the current term resets the timer, even if it does not fit
-      ${everyone}                 | AppendEntries, term 6, prevLog 3/3 or AppendEntries, term 6, prevLog 9/3 | resetElectionTimer
-      ${followers} or ${standing} | AppendEntries, prevLog 3/3 or AppendEntries, prevLog 9/3                 | resetElectionTimer
+      ${anyRole}                 | AppendEntries, term 6, prevLog 3/3 or AppendEntries, term 6, prevLog 9/3 | resetElectionTimer
+      ${followers} or ${candidate} | AppendEntries, prevLog 3/3 or AppendEntries, prevLog 9/3                 | resetElectionTimer
 
     7f.3 [21] starting an election resets the timer
-      ${followers} or ${standing} | electionTimeout | resetElectionTimer
+      ${followers} or ${candidate} | electionTimeout | resetElectionTimer
 
     7f.4 [22] refusing a vote does not reset the timer, so that a better candidate can stand
-      ${everyone} | RequestVote, term 6, lastLog 1/1 or RequestVote, term 6, lastLog 3/2 | resetElectionTimer false
-      ${everyone} | RequestVote, term 4, lastLog 9/4 | resetElectionTimer false
-      log 1 2 3, votedFor n3 or ${standing} or ${leading} | RequestVote, lastLog 3/3 | resetElectionTimer false
+      ${anyRole} | RequestVote, term 6, lastLog 1/1 or RequestVote, term 6, lastLog 3/2 | resetElectionTimer false
+      ${anyRole} | RequestVote, term 4, lastLog 9/4 | resetElectionTimer false
+      log 1 2 3, votedFor n3 or ${candidate} or ${leading} | RequestVote, lastLog 3/3 | resetElectionTimer false
 
     7f.5 [22] a message from an older term does not reset the timer
-      ${everyone} | ${older} | resetElectionTimer false
+      ${anyRole} | ${older} | resetElectionTimer false
 
     7f.6 [22] answers of any term, heartbeatTimeout and propose do not reset the timer
-      ${everyone} | ${answers} or voteGranted false, term 8 or success false, term 8 | resetElectionTimer false
-      ${everyone} | heartbeatTimeout or propose                                      | resetElectionTimer false
+      ${anyRole} | ${answers} or voteGranted false, term 8 or success false, term 8 | resetElectionTimer false
+      ${anyRole} | heartbeatTimeout or propose                                      | resetElectionTimer false
   `)
 })

@@ -7,34 +7,34 @@ import { formatNode } from "../raft/format.ts"
 import { handledWithElection, project, quick, row, rows } from "./project.ts"
 
 /** A follower that voted for n2, and follows it. The messages come from n2, too. */
-const loyal = "log 1 2 3, votedFor n2, leader n2"
-const everyone = `${loyal} or candidate, log 1 2 3 or leader, log 1 2 3`
+const follower = "log 1 2 3, votedFor n2, leader n2"
+const anyRole = `${follower} or candidate, log 1 2 3 or leader, log 1 2 3`
 
 group("7h", "Corner cases", () => {
   rows(`
     7h.1 [21] every message from a known leader resets the timer, too
-      ${loyal} | AppendEntries, prevLog 3/3 or AppendEntries, prevLog 3/3, entries 5 | resetElectionTimer
-      ${loyal} | AppendEntries, prevLog 9/3                                          | resetElectionTimer
+      ${follower} | AppendEntries, prevLog 3/3 or AppendEntries, prevLog 3/3, entries 5 | resetElectionTimer
+      ${follower} | AppendEntries, prevLog 9/3                                          | resetElectionTimer
 
     7h.2 [3 22] a request from an older term changes nothing, even if its sender is the leader now
-      ${loyal} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | unchanged, at most a refusal
-      ${loyal} | AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3          | unchanged, at most a refusal
+      ${follower} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | unchanged, at most a refusal
+      ${follower} | AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3          | unchanged, at most a refusal
 
     7h.3 [3 4] an older request gets at most a refusal of the same type; an older answer has no effects
-      ${everyone} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | at most a refusal
-      ${everyone} | voteGranted, term 4 or success false, term 4 or success 3, term 4      | effects none
+      ${anyRole} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | at most a refusal
+      ${anyRole} | voteGranted, term 4 or success false, term 4 or success 3, term 4      | effects none
 
     7h.4 [22] votes, winning and a leader's own timeout do not reset the timer
       candidate, servers 5 | voteGranted or voteGranted, term 8 | resetElectionTimer false
       candidate, servers 5, votesGranted n1 n2 | voteGranted or voteGranted, from n3 | resetElectionTimer false
       leader | voteGranted, from n3 or electionTimeout or success 3, term 8 | resetElectionTimer false
-      ${loyal} | voteGranted, term 8 | resetElectionTimer false
+      ${follower} | voteGranted, term 8 | resetElectionTimer false
 
     7h.5 [13 11] \`campaign\` resets the timer, and asks all other servers in a cluster of seven
       servers 7, log 1 2 3 | campaign | currentTerm 6, resetElectionTimer, RequestVote to n2 n3 n4 n5 n6 n7, honest
 
     7h.6 [1 6] a vote does not make the candidate the known leader
-      log 1 2 3 or ${everyone} | RequestVote, term 6, lastLog 3/3, from n3 | follower, votedFor n3, leader null, votesGranted none
+      log 1 2 3 or ${anyRole} | RequestVote, term 6, lastLog 3/3, from n3 | follower, votedFor n3, leader null, votesGranted none
       log 1 2 3, commitIndex 1 | RequestVote, lastLog 3/3, from n3         | unchanged but votedFor, votedFor n3
 
     7h.7 [9] refusing a vote changes nothing in a candidate or a leader, not even its votes
@@ -57,9 +57,9 @@ group("7h", "Corner cases", () => {
 
   rows(`
     7h.12 [1] a newer term counts, however much newer it is
-      ${everyone} | RequestVote, term 2000, lastLog 3/3 or RequestVote, term 5000000000, lastLog 3/3 | voteGranted, votedFor n2
-      ${everyone} | success false, term 2000                                                         | follower, currentTerm 2000
-      ${everyone} | AppendEntries, term 5000000000, prevLog 3/3, entries 5000000000                  | currentTerm 5000000000, success 4
+      ${anyRole} | RequestVote, term 2000, lastLog 3/3 or RequestVote, term 5000000000, lastLog 3/3 | voteGranted, votedFor n2
+      ${anyRole} | success false, term 2000                                                         | follower, currentTerm 2000
+      ${anyRole} | AppendEntries, term 5000000000, prevLog 3/3, entries 5000000000                  | currentTerm 5000000000, success 4
 
     7h.16 [6] a request that arrives again is judged again: the vote is still there, but the log may have changed
       log 1 | RequestVote, lastLog 2/2 | voteGranted | AppendEntries, from n3, prevLog 1/1, entries 5 | log 1 5 | RequestVote, lastLog 2/2 | voteGranted false
@@ -79,23 +79,23 @@ group("7h", "Corner cases", () => {
   )
 
   check("7h.14", [3, 4], "an older term stops a message of any type (project 11 adds some)", () => {
-    const node = serverOf(loyal)
+    const node = serverOf(follower)
     for (const type of ["TimeoutNow", "InstallSnapshot", "InstallSnapshotResponse"]) {
-      const strange = { type, from: "n3", to: "n1", term: 4 }
+      const unknown = { type, from: "n3", to: "n1", term: 4 }
       const scenario = `${formatNode(node)}\nit gets a message of type ${type} and term 4`
-      const { state, effects } = project.step(node, strange as unknown as Message)
+      const { state, effects } = project.step(node, unknown as unknown as Message)
       same([state, effects], [node, []], `${scenario}\nthe state and the effects`)
-      const handled = handledWithElection(node, strange)
+      const handled = handledWithElection(node, unknown)
       same(handled, false, `${scenario}; another feature has a handler for it\nwhether that handler is called`)
     }
   })
 
   check("7h.11", [1], "a newer term counts in a message of any type (project 11 adds some), from any server", () => {
-    row(`${loyal} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
-    const node = serverOf(loyal)
-    const strange = { ...rejected("n2", "n1", 8), type: "InstallSnapshot" } as const
+    row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
+    const node = serverOf(follower)
+    const unknown = { ...rejected("n2", "n1", 8), type: "InstallSnapshot" } as const
     same(
-      project.step(node, strange as unknown as Message).state,
+      project.step(node, unknown as unknown as Message).state,
       { currentTerm: 8, role: "follower", votedFor: null, leader: null },
       `${formatNode(node)}\nit gets an InstallSnapshot of term 8\nthe state afterwards`,
     )

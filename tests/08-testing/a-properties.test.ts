@@ -9,8 +9,8 @@ import { historyRows, judges, logRows, momentOf, momentRows } from "./moment-row
 import { formatAction, formatMoment } from "./format.ts"
 
 const choices = await withVariants("no-op pipelining at-the-heartbeat whole-term-back own-structure apply-one-by-one")
-const rightOnes = [{ id: "ours", raft: correct }, ...choices]
-const wrongOnes =
+const correctRafts = [{ id: "ours", raft: correct }, ...choices]
+const buggyRafts =
   await withBugs(`log-gap log-prev-term-ignored log-dup-append propose-old-term sends-from-prev commit-self-only
   apply-uncommitted elected-commits vote-any-log count-refusals term-goes-back leader-keeps-leading`)
 
@@ -279,7 +279,7 @@ group("8a", "Properties", () => {
 
   check("8a.23", [10], "random schedules of correct Rafts break no property", { timeFactor: 6 }, () => {
     forSeeds(800, 3, (seed) => {
-      for (const { id, raft } of rightOnes) {
+      for (const { id, raft } of correctRafts) {
         const servers = [3, 5, 4][seed % 3] ?? 3
         for (const { moment, action } of walk(raft, servers, seed, 150)) {
           if (!moment) continue
@@ -299,7 +299,7 @@ group("8a", "Properties", () => {
   check("8a.24", [3, 4, 5, 6, 7, 10], "random schedules: each violation is reported at once", { timeFactor: 6 }, () => {
     const mine = figure3.map(({ name }) => always(name))
     forSeeds(8003, 3, (seed) => {
-      for (const { id, raft } of wrongOnes) {
+      for (const { id, raft } of buggyRafts) {
         for (const { moment, action } of walk(raft, 3, seed, 250)) {
           if (!moment) continue
           const expected = figure3.filter((each) => each.broken(moment) !== null).map(({ name }) => name)

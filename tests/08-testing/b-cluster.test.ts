@@ -10,11 +10,11 @@ import { walk } from "./schedules.ts"
 import { project } from "./project.ts"
 import { correct, withBug, withVariant } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
-import { brokenClocks, counters, notebooks } from "./toys.ts"
+import { brokenClocks, counters, commandLoggers } from "./toys.ts"
 import { formatAction, formatSchedule, textOf } from "./format.ts"
 
-const twice = await withBug("vote-twice")
-const own = await withVariant("own-structure")
+const voteTwice = await withBug("vote-twice")
+const ownStructure = await withVariant("own-structure")
 
 group("8b", "The cluster", () => {
   check("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
@@ -52,8 +52,8 @@ group("8b", "The cluster", () => {
   })
 
   check("8b.4", [13, 14], "`restart` also resets fields that only this Raft has", () => {
-    const withMore = { ...own.initialNode("n2", servers(3)), ...{ steps: 12 }, currentTerm: 4 }
-    const after = project.restart(own, withMore)
+    const withMore = { ...ownStructure.initialNode("n2", servers(3)), ...{ steps: 12 }, currentTerm: 4 }
+    const after = project.restart(ownStructure, withMore)
     const label = "a Raft that counts its steps in a field that `initialNode` does not set; restart"
     holds(!("steps" in after), label, "no such field", show(after))
     const counting: Raft = {
@@ -198,15 +198,15 @@ group("8b", "The cluster", () => {
       2,
       "propose n1 a, propose n7 b, propose n2 c, deliver RequestVote n1>n2 1, propose n1 d, crash n2",
     )
-    const { world, violation, schedule: taken } = project.replay(notebooks, schedule, [])
+    const { world, violation, schedule: taken } = project.replay(commandLoggers, schedule, [])
     const scenario = `servers that log every command\n${formatSchedule(schedule)}\nreplay`
     const commands = world.nodes.map(({ log }) => log.entries.map(({ command }) => command))
     same(commands, [["a", "d"], ["c"]], `${scenario}: the commands in the logs`)
     same(violation, null, `${scenario}: violation`)
     const possible = scheduleOf(2, "propose n1 a, propose n2 c, propose n1 d, crash n2")
     same(taken, possible, `${scenario}: the returned schedule, which has only the possible actions`)
-    const nothing = project.replay(notebooks, { servers: 3, actions: [] }, [])
-    same(nothing.world, project.begin(notebooks, 3), "replay of an empty schedule: the world")
+    const nothing = project.replay(commandLoggers, { servers: 3, actions: [] }, [])
+    same(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the world")
   })
 
   check("8b.18", [19], "`replay` stops after the first action that breaks a property", () => {
@@ -239,12 +239,12 @@ group("8b", "The cluster", () => {
     const asked = "timeout n1, timeout n2, deliver RequestVote n1>n3 1, deliver RequestVote n2>n3 1"
     const first = `${asked}, deliver voteGranted n3>n1 1`
     const schedule = scheduleOf(3, `${first}, deliver voteGranted n3>n2 1, heartbeat n1`)
-    const { violation, schedule: taken } = project.replay(twice, schedule)
+    const { violation, schedule: taken } = project.replay(voteTwice, schedule)
     const scenario = `a Raft in which every candidate gets a vote\n${formatSchedule(schedule)}\nreplay`
     holds(violation !== null, `${scenario}: the violation`, "a violation, because a term has two leaders", "null")
-    const explicit = project.replay(twice, schedule, project.properties)
+    const explicit = project.replay(voteTwice, schedule, project.properties)
     same([violation, taken], [explicit.violation, explicit.schedule], `${scenario}, without and with \`properties\``)
-    const second = project.replay(twice, schedule, project.properties.slice(0, 1))
+    const second = project.replay(voteTwice, schedule, project.properties.slice(0, 1))
     const label = `${scenario}, Election Safety only: the violated property, the number of actions taken`
     same([second.violation?.property, second.schedule.actions.length], ["Election Safety", 6], label)
     const right = project.replay(correct, scheduleOf(3, first))
@@ -252,7 +252,7 @@ group("8b", "The cluster", () => {
   })
 
   const isRight = (seed: number): void => {
-    const raft = seed % 2 === 0 ? correct : own
+    const raft = seed % 2 === 0 ? correct : ownStructure
     const servers = seed % 3 === 0 ? 5 : 3
     const actions: Action[] = []
     let end = begin(raft, servers)

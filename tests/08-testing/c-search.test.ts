@@ -22,7 +22,7 @@ import { formatSchedule } from "./format.ts"
 const figure8 = await withBug("commit-old-term")
 
 /** Planted bugs that break Figure 3 and are found quickly, grouped by the number of servers. */
-const soon: Readonly<Record<number, string>> = {
+const bugsByServers: Readonly<Record<number, string>> = {
   2: "elect-half",
   3: `log-gap log-prev-term-ignored log-truncate-always log-heartbeat-unchecked log-dup-append follower-takes-commands
     rep-ack-log-end rep-match-guess vote-twice vote-length-only candidate-same-term count-old-votes`,
@@ -30,17 +30,17 @@ const soon: Readonly<Record<number, string>> = {
 }
 const plantedFor = async ([n, ids]: readonly [string, string]) =>
   (await withBugs(ids)).map((bug) => ({ ...bug, what: `planted: ${bug.id}; ${n} servers`, servers: Number(n) }))
-const planted = (await Promise.all(Object.entries(soon).map(plantedFor))).flat()
+const planted = (await Promise.all(Object.entries(bugsByServers).map(plantedFor))).flat()
 const rare = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
-const brisk = planted.filter(({ id, servers }) => servers === 3 && !rare.includes(id))
+const frequent = planted.filter(({ id, servers }) => servers === 3 && !rare.includes(id))
 const few = planted.filter(({ id }) => ["log-dup-append", "vote-twice"].includes(id))
 const quick = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-twice"].includes(id))
 
 /** Broken after a few dozen actions in nearly every schedule. */
-const busy = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
+const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
 
 /** Broken once entries have been committed in two terms: a search must show that it gets that far. */
-const settled = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
+const oneCommitTerm = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
   committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
 )
 
@@ -49,7 +49,7 @@ function formatOptions({ raft: _, properties, onProgress: __, ...numbers }: Sear
   return `search with ${show(numbers)}${names}`
 }
 
-interface Find {
+interface Finding {
   readonly found: Found
   readonly searched: Searched
   /** Describes the search, for failure messages. */
@@ -60,7 +60,7 @@ interface Find {
  * A search that must find a violation. The suite's own replay checks the schedule: every action is possible, and the
  * last one causes the violation. The properties are the suite's: with the student's, anything could count as a violation.
  */
-function finds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Find {
+function finds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
   const searched = project.search(options)
   const { found, schedules } = searched
   const scenario = `${what}\n${formatOptions(options)}`
@@ -88,20 +88,20 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   check("8c.2", [20, 22], "different seeds give different schedules", () => {
     /** What happens in the second half of each schedule, as text: schedules must differ in more than their first command. */
-    const happenings = (seed: number, schedules: number): readonly string[] => {
+    const secondHalves = (seed: number, schedules: number): readonly string[] => {
       const each: string[][] = [[]]
       const raft = watched(correct, ({ type }, { id }) => each.at(-1)?.push(`${type} ${id}`))
       const onProgress = () => each.push([])
       project.search({ raft, servers: 3, seed, schedules, actions: 60, onProgress })
       return each.slice(0, schedules).map((events) => events.slice(events.length / 2).join())
     }
-    const single = [1, 2, 3, 4, 5, 6].flatMap((seed) => happenings(seed, 1))
+    const single = [1, 2, 3, 4, 5, 6].flatMap((seed) => secondHalves(seed, 1))
     same(
       new Set(single).size,
       6,
       "six searches of one schedule each, with seeds 1 to 6: the number of different schedules",
     )
-    same(new Set(happenings(1, 6)).size, 6, "a search of six schedules: the number of different ones")
+    same(new Set(secondHalves(1, 6)).size, 6, "a search of six schedules: the number of different ones")
   })
 
   check(
@@ -127,32 +127,32 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     },
   )
 
-  const isReplayed = (raft: Raft, { schedule, violation }: Found, what: string): void => {
+  const requireReplayable = (raft: Raft, { schedule, violation }: Found, what: string): void => {
     const again = project.replay(raft, schedule, figure3)
     const got = { schedule: again.schedule, violation: again.violation }
     same(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
   }
 
   check("8c.4", [21], "the schedule that was found can be replayed, and ends with the violation", () => {
-    for (const { what, raft, servers } of brisk) {
+    for (const { what, raft, servers } of frequent) {
       const { found, scenario } = finds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
-      isReplayed(raft, found, scenario)
+      requireReplayable(raft, found, scenario)
     }
   })
 
   check("8c.5", [21], "a schedule can be written to a file, read again, and replayed", () => {
     for (const { what, raft, servers } of quick) {
       const { found, scenario } = finds(what, { raft, servers, seed: 31, schedules: 5000, properties: figure3 })
-      isReplayed(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nwritten to a file, and read`)
+      requireReplayable(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nwritten to a file, and read`)
     }
   })
 
   /** Checks that each of these things happens on each of `n` servers, when the suite itself replays the schedules found. */
-  const everywhere = (n: number, things: string, nameOf: (action: Action) => string): void => {
+  const requireOnEveryServer = (n: number, things: string, nameOf: (action: Action) => string): void => {
     const missing = new Set(things.split(" ").flatMap((thing) => servers(n).map((id) => `${thing} ${id}`)))
     for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
-      const { found } = project.search({ raft: correct, servers: n, seed, schedules: 1, properties: [busy] })
-      const again = found && replay(correct, found.schedule, [busy])
+      const { found } = project.search({ raft: correct, servers: n, seed, schedules: 1, properties: [noProgress] })
+      const again = found && replay(correct, found.schedule, [noProgress])
       if (!again?.violation) continue
       for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${concerned(action)}`)
     }
@@ -161,17 +161,18 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   }
 
   check("8c.6", [22], "every kind of action happens on every server", () => {
-    for (const n of [3, 5]) everywhere(n, "timeout heartbeat propose crash deliver duplicate drop", ({ type }) => type)
+    for (const n of [3, 5])
+      requireOnEveryServer(n, "timeout heartbeat propose crash deliver duplicate drop", ({ type }) => type)
   })
 
   check("8c.7", [22], "messages of all four types arrive at every server", () => {
     const types = "AppendEntries AppendEntriesResponse RequestVote RequestVoteResponse"
-    everywhere(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
+    requireOnEveryServer(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
   })
 
   check("8c.8", [22, 24], "with a correct Raft, leaders are elected, and entries are committed in two terms", () => {
     for (const n of [3, 5]) {
-      finds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [settled] })
+      finds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [oneCommitTerm] })
       let missing: readonly string[] = sometimesNames
       for (const most of [40, 300]) {
         if (missing.length === 0) continue // for most projects, 40 schedules are enough
@@ -197,7 +198,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       for (const limit of limits) {
         let moments = 0
         const options = { raft, servers: 3, seed: 1, ...limit, properties: [observer(() => moments++)] }
-        const { searched, lengths } = measured(options)
+        const { searched, lengths } = searchWithProgress(options)
         const scenario = `${what}\n${formatOptions(options)}`
         same(searched.schedules, limit.schedules, `${scenario}\nschedules`)
         const isFine = lengths.every((length) => length > 0 && length <= limit.actions)
@@ -214,8 +215,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   check("8c.10", [23], "`onProgress` is called after every schedule, with the numbers so far", () => {
     const options = { raft: correct, servers: 3, seed: 7, schedules: 12, actions: 30 }
-    for (const { what, ...search } of [{ what: "a correct Raft", ...options }, ...quick.map(soonFound)]) {
-      const { searched, progress, lengths } = measured(search)
+    for (const { what, ...search } of [{ what: "a correct Raft", ...options }, ...quick.map(searchFor)]) {
+      const { searched, progress, lengths } = searchWithProgress(search)
       const { schedules, actions, found } = searched
       const scenario = `${what}\n${formatOptions(search)}`
       const counts = Array.from({ length: schedules }, (_, i) => ({ schedules: i + 1 }))
@@ -251,7 +252,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 
   check("8c.12", [23], "the defaults are 1,000 schedules of at most 250 actions, and `properties`", () => {
-    const { searched, lengths } = measured({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
+    const { searched, lengths } = searchWithProgress({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
     const scenario = "a server that counts its timeouts, a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
     const longest = Math.max(...lengths)
@@ -332,10 +333,10 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 })
 
-const soonFound = ({ what, raft }: (typeof planted)[number]) => ({ what, raft, servers: 3, seed: 60, schedules: 5000 })
+const searchFor = ({ what, raft }: (typeof planted)[number]) => ({ what, raft, servers: 3, seed: 60, schedules: 5000 })
 
 /** Runs a search, and records what it reports to onProgress. */
-function measured(options: SearchOptions) {
+function searchWithProgress(options: SearchOptions) {
   const progress: SearchProgress[] = []
   const onProgress = ({ schedules, actions }: SearchProgress) => progress.push({ schedules, actions })
   const searched = project.search({ ...options, onProgress })

@@ -10,7 +10,7 @@ import { violating } from "./schedules.ts"
 import { project } from "./project.ts"
 import { correct, withBug, withBugs } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
-import { brokenClocks, counters, notebooks } from "./toys.ts"
+import { brokenClocks, counters, commandLoggers } from "./toys.ts"
 import { formatAction, formatSchedule } from "./format.ts"
 
 const figure8 = await withBug("commit-old-term")
@@ -18,7 +18,7 @@ const figure8 = await withBug("commit-old-term")
 const planted = await withBugs("vote-twice log-gap rep-match-guess count-refusals elected-commits vote-length-only")
 
 /** The sentence about the violation contains the counts of all servers, so it changes when actions are removed. */
-const three = stateProperty("two heartbeats at most", ({ nodes }) => {
+const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
   const counts = nodes.map(({ commitIndex }) => commitIndex)
   return Math.max(...counts) >= 3 ? `the servers have counted ${counts.join(", ")}` : null
 })
@@ -57,10 +57,10 @@ function shrinksTo(left: string, raft: Raft, schedule: Schedule, properties: rea
  * A property for servers that log commands. It is broken when n1 logs the command "now", if `passes` returns true for the
  * commands that n1 logged before that. This lets actions depend on each other in any way.
  */
-function puzzle(passes: (noted: ReadonlySet<Json>) => boolean): Always {
+function puzzle(passes: (logged: ReadonlySet<Json>) => boolean): Always {
   return noServer("the puzzle", ({ id, log }) => {
-    const noted = log.entries.map(({ command }) => command)
-    return id === "n1" && noted.at(-1) === "now" && passes(new Set(noted.slice(0, -1)))
+    const logged = log.entries.map(({ command }) => command)
+    return id === "n1" && logged.at(-1) === "now" && passes(new Set(logged.slice(0, -1)))
   })
 }
 
@@ -72,7 +72,7 @@ group("8d", "Shrink", () => {
   check("8d.1", [27, 28], "actions that have nothing to do with the violation are removed", () => {
     const idle =
       "heartbeat n2, propose n1 x, heartbeat n1, propose n1 x, heartbeat n1, heartbeat n2, timeout n2, heartbeat n1"
-    shrinksTo("heartbeat n1, heartbeat n1, heartbeat n1", counters(9), scheduleOf(2, idle), [three])
+    shrinksTo("heartbeat n1, heartbeat n1, heartbeat n1", counters(9), scheduleOf(2, idle), [atMostTwo])
   })
 
   check("8d.2", [28], "actions after the violation are removed, and so are those that cannot happen", () => {
@@ -82,12 +82,12 @@ group("8d", "Shrink", () => {
       2,
       `${impossible}, ${twice}, heartbeat n5, ${twice}, heartbeat n2, ${impossible}, ${twice}`,
     )
-    shrinksTo(`${twice}, heartbeat n1`, counters(9), schedule, [three])
+    shrinksTo(`${twice}, heartbeat n1`, counters(9), schedule, [atMostTwo])
   })
 
   check("8d.3", [28], "a schedule in which every action is needed stays as it is", () => {
     const all = "heartbeat n2, heartbeat n2, heartbeat n2"
-    shrinksTo(all, counters(9), scheduleOf(2, all), [three])
+    shrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
     const one = noServer("no heartbeat at all", ({ commitIndex }) => commitIndex >= 1)
     shrinksTo("heartbeat n1", counters(9), scheduleOf(1, "heartbeat n1"), [one])
   })
@@ -95,14 +95,14 @@ group("8d", "Shrink", () => {
   check("8d.4", [28], "actions are removed even if others must be removed first, whatever their order", () => {
     const n = 12
     /** 1 can always be removed, 2 after 1, and so on. */
-    const chain = puzzle((noted) =>
-      Array.from({ length: n - 1 }, (_, i) => i + 1).every((i) => !noted.has(i) || noted.has(i + 1)),
+    const chain = puzzle((logged) =>
+      Array.from({ length: n - 1 }, (_, i) => i + 1).every((i) => !logged.has(i) || logged.has(i + 1)),
     )
     const up = Array.from({ length: n }, (_, i) => i + 1)
     const scattered = up.map((_, i) => (i % 2 === 0 ? n - i / 2 : (i + 1) / 2))
     for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
       const what = `servers that log commands; command k can be left out once all lower ones are: ${commands.join(", ")}`
-      const small = shrinks(notebooks, proposals(commands), [chain], what)
+      const small = shrinks(commandLoggers, proposals(commands), [chain], what)
       same(small.actions.length, 1, `${what}\nthe number of remaining actions`)
     }
   })
@@ -115,27 +115,29 @@ group("8d", "Shrink", () => {
         { length: n },
         () => [1 + random.below(n), 1 + random.below(n), random.below(3)] as const,
       )
-      const property = puzzle((noted) =>
-        clauses.every(([a, b, kind]) => (kind === 0 ? noted.has(a) || noted.has(b) : !noted.has(a) || noted.has(b))),
+      const property = puzzle((logged) =>
+        clauses.every(([a, b, kind]) =>
+          kind === 0 ? logged.has(a) || logged.has(b) : !logged.has(a) || logged.has(b),
+        ),
       )
       const needs = clauses.map(([a, b, kind]) => `${a} ${kind === 0 ? "or" : "only with"} ${b}`)
       const commands = Array.from({ length: n }, (_, i) => i + 1).toSorted(() => random.next() - 0.5)
-      shrinks(notebooks, proposals(commands), [property], `servers that log commands; needed: ${needs.join(", ")}`)
+      shrinks(commandLoggers, proposals(commands), [property], `servers that log commands; needed: ${needs.join(", ")}`)
     })
   })
 
   check("8d.6", [27], "the shrunk schedule breaks the same property, not another one", () => {
-    const patient = toy(({ commitIndex }, { type }) => {
+    const leadsBeforeHeartbeat = toy(({ commitIndex }, { type }) => {
       if (type === "heartbeatTimeout") return { set: { commitIndex: commitIndex + 1 } }
       return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
     })
     const noLeader = noServer("no server leads", ({ role }) => role === "leader")
     const beats = "heartbeat n2, timeout n2, heartbeat n1, timeout n2, heartbeat n1, timeout n2, heartbeat n1"
     for (const properties of [
-      [three, noLeader],
-      [noLeader, three],
+      [atMostTwo, noLeader],
+      [noLeader, atMostTwo],
     ])
-      shrinksTo("heartbeat n1, heartbeat n1, heartbeat n1", patient, scheduleOf(2, beats), properties)
+      shrinksTo("heartbeat n1, heartbeat n1, heartbeat n1", leadsBeforeHeartbeat, scheduleOf(2, beats), properties)
   })
 
   check("8d.7", [27, 28], "a schedule that ends with a step that throws can be shrunk", () => {
@@ -155,7 +157,7 @@ group("8d", "Shrink", () => {
     const small = shrinks(
       asked,
       scheduleOf(3, `timeout n1, heartbeat n2, ${asks}`),
-      [three],
+      [atMostTwo],
       "a message that arrives three times",
     )
     same(small.actions.length, 4, "a message that arrives three times: the number of remaining actions")
@@ -167,7 +169,7 @@ group("8d", "Shrink", () => {
     refuses(() => project.shrink(correct, { servers: 3, actions: [] }), "Error", [], "an empty schedule: shrink")
     const two = scheduleOf(2, "heartbeat n1, heartbeat n1")
     const scenario = `servers that count; two heartbeats are allowed\n${formatSchedule(two)}\nshrink`
-    refuses(() => project.shrink(counters(9), two, [three]), "Error", [], scenario)
+    refuses(() => project.shrink(counters(9), two, [atMostTwo]), "Error", [], scenario)
   })
 
   check("8d.10", [27, 28], "long schedules: each action left is needed", { expensive: true, timeFactor: 10 }, () => {

@@ -8,11 +8,11 @@ import { violating, walk } from "./schedules.ts"
 import { concerned, isIn, project } from "./project.ts"
 import { correct, withBug } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
-import { counters, notebooks } from "./toys.ts"
+import { counters, commandLoggers } from "./toys.ts"
 import { formatSchedule } from "./format.ts"
 
-const twice = await withBug("vote-twice")
-const gap = await withBug("log-gap")
+const voteTwice = await withBug("vote-twice")
+const logGap = await withBug("log-gap")
 
 /** The lines of an explanation: those before the actions, the actions (found by their numbers), and those after. */
 interface Sections {
@@ -110,7 +110,7 @@ group("8e", "Explain", () => {
   })
 
   check("8e.2", [30], "an explanation begins with the broken property's name and sentence", () => {
-    explains(twice, both, figure3, "planted: vote-twice")
+    explains(voteTwice, both, figure3, "planted: vote-twice")
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const beats = "heartbeat n1, heartbeat n2, heartbeat n2"
     explains(counters(9), scheduleOf(2, beats), [many], "servers that count heartbeats; two are too many")
@@ -125,10 +125,10 @@ group("8e", "Explain", () => {
   })
 
   check("8e.3", [30, 31], "`explain` checks `properties` by default", () => {
-    const text = project.explain(twice, both)
+    const text = project.explain(voteTwice, both)
     const scenario = `planted: vote-twice\n${formatSchedule(both)}\nexplain`
-    same(text, project.explain(twice, both, project.properties), `${scenario}, without and with \`properties\``)
-    explains(twice, both, project.properties, "planted: vote-twice")
+    same(text, project.explain(voteTwice, both, project.properties), `${scenario}, without and with \`properties\``)
+    explains(voteTwice, both, project.properties, "planted: vote-twice")
   })
 
   check("8e.4", [31], "every kind of action has a line, with its number and its server", () => {
@@ -141,19 +141,19 @@ group("8e", "Explain", () => {
 
   check("8e.5", [32], "the tables show the terms of the logs at the end", () => {
     const timeouts = (server: string, n: number) => `${`timeout ${server}, `.repeat(n)}propose ${server} x`
-    const noting = toy((node, event) => {
+    const logging = toy((node, event) => {
       if (event.type === "electionTimeout") return { set: { currentTerm: node.currentTerm + 1, role: "candidate" } }
       if (event.type === "heartbeatTimeout") return { set: { role: "leader" } }
-      const { state } = notebooks.step(node, event)
+      const { state } = commandLoggers.step(node, event)
       return state === node ? undefined : { set: state }
     })
     const first = `${timeouts("n1", 31)}, propose n1 x, ${timeouts("n1", 4)}`
     const schedule = scheduleOf(3, `${first}, ${timeouts("n2", 33)}, heartbeat n1`)
-    explains(noting, schedule, [], "servers that log every command, and count timeouts as terms")
+    explains(logging, schedule, [], "servers that log every command, and count timeouts as terms")
   })
 
   check("8e.6", [30, 31, 32], "`explain` works for random schedules", () => {
-    for (const raft of [gap, twice]) explains(raft, violating(raft), figure3, "a planted bug, a random schedule")
+    for (const raft of [logGap, voteTwice]) explains(raft, violating(raft), figure3, "a planted bug, a random schedule")
     const actions = Array.from(walk(correct, 5, 3, 120), ({ action }) => action)
     explains(correct, { servers: 5, actions }, figure3, "a correct Raft of five servers, a random schedule")
   })

@@ -15,10 +15,10 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       clocks | servers 3, terms 4, symmetry false | states 125, depth 12
 
     8f.2 [33] proposals stop at \`entries\`, and always have the same command
-      notebooks | servers 1, entries 0, symmetry false | states 1, depth 0
-      notebooks | servers 1, entries 4, symmetry false | states 5, depth 4
-      notebooks | servers 2, entries 3, symmetry false | states 16, depth 6
-      notebooks | servers 3, entries 1, symmetry false | states 8, depth 3
+      commandLoggers | servers 1, entries 0, symmetry false | states 1, depth 0
+      commandLoggers | servers 1, entries 4, symmetry false | states 5, depth 4
+      commandLoggers | servers 2, entries 3, symmetry false | states 16, depth 6
+      commandLoggers | servers 3, entries 1, symmetry false | states 8, depth 3
 
     8f.3 [33] any server can have a heartbeat timeout at any time
       counters 4 | servers 1                                 | states 5, depth 4
@@ -30,19 +30,19 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   exhaustRows(
     `
     8f.4 [33 34] messages are delivered, lost or duplicated; a message that is sent twice is in flight once
-      callers | servers 2, terms 1, messages 1, symmetry false | states 21, depth 4
-      callers | servers 2, terms 2, messages 2, symmetry false | states 137, depth 8
-      balls 3 | servers 2, messages 2, symmetry false          | states 22, depth 6
-      balls 3 | servers 3, messages 2, symmetry false          | states 46, depth 6
-      pollers | servers 2, messages 3, symmetry false          | states 96, depth 6
+      callers  | servers 2, terms 1, messages 1, symmetry false | states 21, depth 4
+      callers  | servers 2, terms 2, messages 2, symmetry false | states 137, depth 8
+      relays 3 | servers 2, messages 2, symmetry false          | states 22, depth 6
+      relays 3 | servers 3, messages 2, symmetry false          | states 46, depth 6
+      pollers  | servers 2, messages 3, symmetry false          | states 96, depth 6
 
     8f.5 [33] moves that would put too many different messages in flight are not made
-      callers   | servers 3, terms 2, messages 1                 | states 1, depth 0
-      callers   | servers 2, terms 3, messages 0                 | states 1, depth 0
-      callers   | servers 3, terms 1, messages 2, symmetry false | states 1025, depth 9
-      rallies 4 | servers 2, messages 1, symmetry false          | states 21, depth 5
-      rallies 4 | servers 2, messages 2, symmetry false          | states 210, depth 10
-      rallies 4 | servers 2, messages 3, symmetry false          | states 941, depth 11
+      callers    | servers 3, terms 2, messages 1                 | states 1, depth 0
+      callers    | servers 2, terms 3, messages 0                 | states 1, depth 0
+      callers    | servers 3, terms 1, messages 2, symmetry false | states 1025, depth 9
+      pingPong 4 | servers 2, messages 1, symmetry false          | states 21, depth 5
+      pingPong 4 | servers 2, messages 2, symmetry false          | states 210, depth 10
+      pingPong 4 | servers 2, messages 3, symmetry false          | states 941, depth 11
 
     8f.6 [33 34] servers crash at most \`crashes\` times in all; the number left is part of the state
       counters 3 | servers 2, crashes 1, symmetry false                        | states 32
@@ -51,13 +51,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       counters 3 | servers 2, crashes 1, symmetry true false, check never-back | actions 2
 
     8f.7 [34] the history is part of the state
-      crowns | servers 1                 | states 3, depth 2
-      crowns | servers 2, symmetry false | states 9, depth 3
-      crowns | servers 3, symmetry false | states 25, depth 4
+      roleTogglers | servers 1                 | states 3, depth 2
+      roleTogglers | servers 2, symmetry false | states 9, depth 3
+      roleTogglers | servers 3, symmetry false | states 25, depth 4
 
     8f.8 [34] order does not matter in lists of servers, but it does in other lists
-      callers | servers 3, terms 1, messages 2, symmetry false | states 1025, depth 9
-      diaries | servers 1, terms 1                             | states 15, depth 3
+      callers        | servers 3, terms 1, messages 2, symmetry false | states 1025, depth 9
+      timeoutLoggers | servers 1, terms 1                             | states 15, depth 3
 
     8f.9 [34] a hundred thousand different states are all counted
       clocks | servers 6, terms 6, symmetry false | states 117649, depth 36
@@ -67,22 +67,22 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   exhaustRows(
     `
     8f.10 [33 34 35 36 39] random protocols: states, distances and violations are correct
-      nonsense 54  | servers 2, terms 1, entries 1, messages 2, crashes 1, check steps-back all-lead | states 855, depth 11, never steps-back all-lead
-      nonsense 54  | servers 2, terms 1, entries 1, messages 2, crashes 1, symmetry false            | states 1667, depth 11
-      nonsense 57  | servers 2, terms 1, entries 1, messages 2, crashes 1, check steps-back all-lead | states 516, depth 8, never steps-back
-      nonsense 57  | servers 2, terms 1, entries 1, messages 2, crashes 1, symmetry false            | states 1024, depth 8
-      nonsense 11  | servers 2, terms 1, entries 1, messages 2                                       | states 311, depth 9
-      nonsense 11  | servers 2, terms 1, entries 1, messages 2, symmetry false                       | states 597, depth 9
-      nonsense 73  | servers 2, terms 1, entries 1, messages 2                                       | states 147, depth 8
-      nonsense 73  | servers 2, terms 1, entries 1, messages 2, symmetry false                       | states 278, depth 8
-      nonsense 28  | servers 3, terms 1, messages 1                                                  | states 66, depth 9
-      nonsense 28  | servers 3, terms 1, messages 1, symmetry false                                  | states 340, depth 9
-      nonsense 91  | servers 3, terms 1, messages 1, check steps-back all-lead                       | states 127, depth 12, never steps-back
-      nonsense 91  | servers 3, terms 1, messages 1, symmetry false                                  | states 649, depth 12
-      nonsense 9   | servers 2, terms 1, entries 1, messages 2, crashes 1, symmetry true false, check no-noted-leader | actions 5
-      nonsense 113 | servers 2, terms 1, entries 1, messages 2, symmetry true false, check no-noted-leader            | actions 9
-      nonsense 18  | servers 3, terms 1, messages 2, symmetry true false, check no-noted-leader                       | actions 5
-      nonsense 35  | servers 3, terms 1, messages 2, symmetry true false, check no-noted-leader                       | actions 6
+      random 54  | servers 2, terms 1, entries 1, messages 2, crashes 1, check steps-back all-lead | states 855, depth 11, never steps-back all-lead
+      random 54  | servers 2, terms 1, entries 1, messages 2, crashes 1, symmetry false            | states 1667, depth 11
+      random 57  | servers 2, terms 1, entries 1, messages 2, crashes 1, check steps-back all-lead | states 516, depth 8, never steps-back
+      random 57  | servers 2, terms 1, entries 1, messages 2, crashes 1, symmetry false            | states 1024, depth 8
+      random 11  | servers 2, terms 1, entries 1, messages 2                                       | states 311, depth 9
+      random 11  | servers 2, terms 1, entries 1, messages 2, symmetry false                       | states 597, depth 9
+      random 73  | servers 2, terms 1, entries 1, messages 2                                       | states 147, depth 8
+      random 73  | servers 2, terms 1, entries 1, messages 2, symmetry false                       | states 278, depth 8
+      random 28  | servers 3, terms 1, messages 1                                                  | states 66, depth 9
+      random 28  | servers 3, terms 1, messages 1, symmetry false                                  | states 340, depth 9
+      random 91  | servers 3, terms 1, messages 1, check steps-back all-lead                       | states 127, depth 12, never steps-back
+      random 91  | servers 3, terms 1, messages 1, symmetry false                                  | states 649, depth 12
+      random 9   | servers 2, terms 1, entries 1, messages 2, crashes 1, symmetry true false, check no-noted-leader | actions 5
+      random 113 | servers 2, terms 1, entries 1, messages 2, symmetry true false, check no-noted-leader            | actions 9
+      random 18  | servers 3, terms 1, messages 2, symmetry true false, check no-noted-leader                       | actions 5
+      random 35  | servers 3, terms 1, messages 2, symmetry true false, check no-noted-leader                       | actions 6
 
     8f.11 [33 34 35] our Raft: the number of states and the depth are correct
       correct | servers 2, terms 2, entries 1, messages 2                                      | states 1718, depth 18
@@ -127,24 +127,24 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       throwers | servers 2, terms 1, messages 1, symmetry true false | actions 4
 
     8f.18 [38] rounds: a whole election is one move, with any subset of the other servers
-      callers | servers 2, terms 1, messages 4, mode rounds, symmetry false                    | states 9, depth 2
-      callers | servers 3, terms 1, messages 6, mode rounds, symmetry false                    | states 125, depth 3
-      heralds | servers 3, terms 1, messages 8, mode rounds, check votes-below-1               | actions any
-      heralds | servers 3, terms 1, messages 8, mode rounds, check votes-below-2               | actions any
-      heralds | servers 3, terms 1, messages 8, mode rounds, check hears-who-won has-two-votes | never hears-who-won
+      callers        | servers 2, terms 1, messages 4, mode rounds, symmetry false                    | states 9, depth 2
+      callers        | servers 3, terms 1, messages 6, mode rounds, symmetry false                    | states 125, depth 3
+      voteAnnouncers | servers 3, terms 1, messages 8, mode rounds, check votes-below-1               | actions any
+      voteAnnouncers | servers 3, terms 1, messages 8, mode rounds, check votes-below-2               | actions any
+      voteAnnouncers | servers 3, terms 1, messages 8, mode rounds, check hears-who-won has-two-votes | never hears-who-won
 
     8f.19 [38] rounds: an exchange with any subset of the others ends when nothing is in flight
-      pollers   | servers 2, messages 4, mode rounds, symmetry false                | states 4, depth 2
-      pollers   | servers 3, messages 6, mode rounds, symmetry false                | states 64, depth 3
-      rallies 5 | servers 2, messages 4, mode rounds, symmetry false                | states 3, depth 1
-      rallies 5 | servers 2, messages 4, mode rounds, symmetry false, check never-5 | actions 6
+      pollers    | servers 2, messages 4, mode rounds, symmetry false                | states 4, depth 2
+      pollers    | servers 3, messages 6, mode rounds, symmetry false                | states 64, depth 3
+      pingPong 5 | servers 2, messages 4, mode rounds, symmetry false                | states 3, depth 1
+      pingPong 5 | servers 2, messages 4, mode rounds, symmetry false, check never-5 | actions 6
 
     8f.20 [38] rounds: proposals, crashes and events that send nothing are moves, too
-      clocks     | servers 2, terms 3, messages 2, mode rounds, symmetry false                     | states 16, depth 6
-      notebooks  | servers 2, entries 3, messages 2, mode rounds, symmetry false                   | states 16, depth 6
-      counters 4 | servers 2, messages 2, mode rounds, symmetry false                              | states 25, depth 8
-      counters 3 | servers 2, messages 2, crashes 1, mode rounds, symmetry false, check never-back | actions 2
-      counters 3 | servers 2, messages 2, mode rounds, symmetry false, check never-back            | complete true
+      clocks         | servers 2, terms 3, messages 2, mode rounds, symmetry false                     | states 16, depth 6
+      commandLoggers | servers 2, entries 3, messages 2, mode rounds, symmetry false                   | states 16, depth 6
+      counters 4     | servers 2, messages 2, mode rounds, symmetry false                              | states 25, depth 8
+      counters 3     | servers 2, messages 2, crashes 1, mode rounds, symmetry false, check never-back | actions 2
+      counters 3     | servers 2, messages 2, mode rounds, symmetry false, check never-back            | complete true
   `)
 
   exhaustRows(

@@ -1,6 +1,6 @@
 import { check, fail, group, holds, perProject } from "#suite"
 import { computed } from "../../workshop/suite/watchdog.ts"
-import { alarm, falseAlarm, ours, own, rightOnes, score, inCatalogue, type Alarm, type Specimen } from "./scores.ts"
+import { alarm, falseAlarm, ours, own, rightOnes, score, inCatalogue, type Alarm, type MutantRaft } from "./scores.ts"
 
 /** Checks that none of the student's checks throws on a correct Raft. */
 function passes(wrong: Alarm | null, what: string): void {
@@ -9,16 +9,16 @@ function passes(wrong: Alarm | null, what: string): void {
 }
 
 /** The result on our correct Raft: a check that throws there says nothing about other Rafts. */
-const onOurs = perProject(() => ({ alarm: alarm({ raft: ours }) }))
+const resultOnOurs = perProject(() => ({ alarm: alarm({ raft: ours }) }))
 
 async function requireSound(): Promise<void> {
-  passes(await onOurs().alarm, "our Raft, without a planted bug")
+  passes(await resultOnOurs().alarm, "our Raft, without a planted bug")
 }
 
 /** The first bug of the catalogue that makes a check throw. Checks that never throw pass on every Raft, and prove nothing. */
 const firstFound = perProject(() => ({ bug: findOne() }))
 
-async function findOne(): Promise<Specimen> {
+async function findOne(): Promise<MutantRaft> {
   for (const bug of inCatalogue) if ((await alarm(bug)) !== null) return bug
   return fail("broken", "none of your checks finds a bug from the catalogue")
 }
@@ -65,7 +65,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       async () => {
         const end = computed() + budget
         await requireSound()
-        const missed: Specimen[] = []
+        const missed: MutantRaft[] = []
         for (const bug of bugs) if (computed() > end || (await alarm(bug)) === null) missed.push(bug)
         holds(
           missed.length === 0,

@@ -68,9 +68,10 @@ export function judges(property: string, moment: Moment, how: string, what: stri
   if (verb === "happens" || verb === "does")
     return same(sometimes(property).happens(moment), verb === "happens", scenario)
   const answer = says(property, moment)
-  const isSo = verb === "holds" ? answer === null : words.every((word) => isIn(word, answer ?? "")) && answer !== null
+  const isRight =
+    verb === "holds" ? answer === null : words.every((word) => isIn(word, answer ?? "")) && answer !== null
   holds(
-    isSo,
+    isRight,
     scenario,
     verb === "names" ? `a sentence that names ${words.join(", ")}` : verb,
     answer ?? "null: it holds",

@@ -27,11 +27,11 @@ export function otherCommand(log: Log, place: number): Log {
 
 /** The same log, as if it had been read from a file: new objects, with their properties in a different order. */
 export function reread(log: Log): Log {
-  const turned = ({ term, command }: Entry): Entry => ({ command: turnedAround(command), term })
-  return { base: { ...log.base }, entries: log.entries.map(turned) }
+  const reversed = ({ term, command }: Entry): Entry => ({ command: withReversedKeys(command), term })
+  return { base: { ...log.base }, entries: log.entries.map(reversed) }
 }
 
-function turnedAround(command: Json): Json {
+function withReversedKeys(command: Json): Json {
   const isObject = typeof command === "object" && command !== null && !Array.isArray(command)
   return structuredClone(isObject ? Object.fromEntries(Object.entries(command).reverse()) : command)
 }

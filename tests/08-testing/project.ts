@@ -31,7 +31,7 @@ const schedule = z.object({ servers: natural, actions: z.array(action) })
 const violation = z.object({ property: z.string(), what: z.string() })
 const found = z.object({ schedule, violation })
 
-const direct = subject<Project>({
+const unwrapped = subject<Project>({
   exports: {
     emptyHistory: "value",
     remember: "function",
@@ -73,7 +73,7 @@ const direct = subject<Project>({
 })
 
 /** The same data, but its functions stop working when the check ends: otherwise, a project could keep them for the next check. */
-export function lent<T>(part: T, to = exported()): T {
+export function revocable<T>(part: T, to = exported()): T {
   if (typeof part === "function")
     return function (this: unknown, ...args: unknown[]): unknown {
       return exported() === to
@@ -82,14 +82,14 @@ export function lent<T>(part: T, to = exported()): T {
     } as T
   if (typeof part !== "object" || part === null) return part
   if (Array.isArray(part))
-    return (part.some((each) => lent(each, to) !== each) ? part.map((each) => lent(each, to)) : part) as T
-  const all = Object.entries(part).map(([key, value]: [string, unknown]) => [key, value, lent(value, to)] as const)
+    return (part.some((each) => revocable(each, to) !== each) ? part.map((each) => revocable(each, to)) : part) as T
+  const all = Object.entries(part).map(([key, value]: [string, unknown]) => [key, value, revocable(value, to)] as const)
   const isData = Object.getPrototypeOf(part) !== Object.prototype || all.every(([, value, other]) => value === other)
   return isData ? part : (Object.freeze(Object.fromEntries(all.map(([key, , other]) => [key, other]))) as T)
 }
 
-export const project: Project = intercept(direct, (call, args) =>
-  call(...(settings().untrusted ? args.map((arg) => lent(arg)) : args)),
+export const project: Project = intercept(unwrapped, (call, args) =>
+  call(...(settings().untrusted ? args.map((arg) => revocable(arg)) : args)),
 )
 
 /** The student's `always` property with this name. */
@@ -120,6 +120,6 @@ export function isIn(word: string, text: string): boolean {
 }
 
 /** The server that an action affects. */
-export function concerned(happened: Action): string {
-  return "server" in happened ? happened.server : happened.message.to
+export function concerned(taken: Action): string {
+  return "server" in taken ? taken.server : taken.message.to
 }

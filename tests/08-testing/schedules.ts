@@ -4,13 +4,13 @@ import { figure3, search, tryOut, act, begin } from "../raft/reference.ts"
 
 /** Random schedules from the reference's search, whichever project is under test. */
 
-interface Walked extends Acted {
+interface Transition extends Acted {
   readonly before: World
   readonly action: Action
 }
 
 /** The actions of a random schedule, up to its first violation of Figure 3. */
-export function* walk(raft: Raft, servers: number, seed: number, length: number): Generator<Walked> {
+export function* walk(raft: Raft, servers: number, seed: number, length: number): Generator<Transition> {
   const { schedule } = tryOut(raft, servers, seed, length, figure3, new Set())
   let before = begin(raft, servers)
   for (const action of schedule.actions) {

@@ -11,11 +11,11 @@ import { runWithin } from "../../workshop/suite/bounded.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { beat, computed } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy.ts"
-import { lent, project } from "./project.ts"
+import { revocable, project } from "./project.ts"
 
 /** Runs the student's checks on correct Rafts, and on Rafts with planted bugs. */
 
-export interface Specimen {
+export interface MutantRaft {
   /** The number of the project that this mutant belongs to. */
   readonly stage: number
   readonly id: string
@@ -28,7 +28,7 @@ export const ours = once(() => linkRaft(reference))
 const mutants = raftMutants()
 
 /** Correct Rafts that differ from ours. */
-export const rightOnes: readonly (Specimen & { readonly why: string })[] = mutants.flatMap(({ stage, variants }) =>
+export const rightOnes: readonly (MutantRaft & { readonly why: string })[] = mutants.flatMap(({ stage, variants }) =>
   variants.map((variant) => {
     const { id, what, why } = variant
     return { stage: stage.n, id, what, why, raft: once(() => linkMutant(stage, variant)) }
@@ -40,19 +40,19 @@ export const rightOnes: readonly (Specimen & { readonly why: string })[] = mutan
  * Trying these first takes a third of the time.
  */
 const mixed = mixtures().map((mixture) => ({ ...mixture, raft: once(() => linkMixture(mixture)) }))
-const onMixed = perProject(() => new Map<string, Promise<Alarm | null>>())
+const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
 
 /** The first of the student's checks that throws on this correct Raft. */
-export async function falseAlarm(specimen: Specimen): Promise<Alarm | null> {
-  const mixture = mixed.find(({ choices }) => choices.includes(`${specimen.stage}/${specimen.id}`))
+export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
+  const mixture = mixed.find(({ choices }) => choices.includes(`${mutant.stage}/${mutant.id}`))
   if (mixture) {
-    const known = onMixed()
+    const known = mixtureResults()
     const tried = known.get(mixture.name) ?? alarm(mixture)
     known.set(mixture.name, tried)
     const wrong = await tried
     if (!wrong || wrong.hung) return wrong // a check that never ends would take just as long on the next Raft
   }
-  return await alarm(specimen)
+  return await alarm(mutant)
 }
 
 /**
@@ -72,26 +72,26 @@ const notScored =
   vote-after-own rep-last-thousand`.split(/\s+/)
 
 /** Rafts with a planted bug: those in the students' catalogue, and the others. */
-export const [inCatalogue, others] = plantedOnes()
+export const [inCatalogue, others] = splitByCatalogue()
 
 /** The instructor's own planted bugs, if there are any. */
-export const own: readonly Specimen[] = privateBugs().map(({ stage, bug }) => planted(stage, bug))
+export const own: readonly MutantRaft[] = privateBugs().map(({ stage, bug }) => planted(stage, bug))
 
-function planted(stage: Stage, bug: Bug): Specimen {
+function planted(stage: Stage, bug: Bug): MutantRaft {
   const { id, what } = bug
   return { stage: stage.n, id, what, raft: once(() => linkMutant(stage, bug)) }
 }
 
-function once(link: () => Promise<RaftUnderTest>): Specimen["raft"] {
+function once(link: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
   let linked: Promise<RaftUnderTest> | undefined
   return () => (linked ??= link().then((raft) => deepFreeze(watched(raft, beat))))
 }
 
-function plantedOnes(): readonly [inCatalogue: readonly Specimen[], others: readonly Specimen[]] {
+function splitByCatalogue(): readonly [inCatalogue: readonly MutantRaft[], others: readonly MutantRaft[]] {
   const scored = mutants.map(({ stage, bugs }) => ({ stage, bugs: bugs.filter(({ id }) => !notScored.includes(id)) }))
   const all = scored.flatMap(({ stage, bugs }) => bugs.map((bug) => planted(stage, bug)))
   const catalogue = readFileSync(join(root, "projects/08-testing/CATALOGUE.md"), "utf8")
-  const isListed = ({ id }: Specimen) => catalogue.includes(`| \`${id}\``)
+  const isListed = ({ id }: MutantRaft) => catalogue.includes(`| \`${id}\``)
   return [all.filter(isListed), all.filter((each) => !isListed(each))]
 }
 
@@ -103,13 +103,13 @@ export interface Alarm {
 }
 
 /** The time limit for all checks on one Raft, in milliseconds. The spec allows a second of computing time, but a machine may be busy. */
-const patience = 2_000
+const timeLimit = 2_000
 
 /** Runs the student's checks on a Raft until one throws or does not finish. They cannot remember the Rafts they ran on before. */
-export async function alarm(specimen: Pick<Specimen, "raft">): Promise<Alarm | null> {
-  const linked = await specimen.raft()
+export async function alarm(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
+  const linked = await mutant.raft()
   await reloadProject()
-  const raft = lent(linked)
+  const raft = revocable(linked)
   const checks = allChecks()
   let running = ""
   const runAll = (): void => {
@@ -120,8 +120,8 @@ export async function alarm(specimen: Pick<Specimen, "raft">): Promise<Alarm | n
     }
   }
   try {
-    if (runWithin(runAll, patience)) return null
-    return { check: running, message: `still running after ${patience / 1000} s`, hung: true }
+    if (runWithin(runAll, timeLimit)) return null
+    return { check: running, message: `still running after ${timeLimit / 1000} s`, hung: true }
   } catch (thrown) {
     if (thrown instanceof Error && thrown.name === "NotImplemented") throw thrown
     return { check: running, message: formatThrown(thrown), hung: false }
@@ -146,10 +146,10 @@ function allChecks(): typeof project.checks {
 // ---- How many of the bugs outside the catalogue are caught. ------------------------------------------------------------
 
 /** A hundred bugs tell us as much as all of them, in half the time. They are shuffled, so that every project is represented. */
-const sample = others.toSorted((a, b) => spread(a) - spread(b)).slice(0, 100)
-const caught = perProject(() => new Map<Specimen, boolean>())
+const sample = others.toSorted((a, b) => hashOf(a) - hashOf(b)).slice(0, 100)
+const caught = perProject(() => new Map<MutantRaft, boolean>())
 
-function spread({ id }: Specimen): number {
+function hashOf({ id }: MutantRaft): number {
   let hash = 7
   for (const letter of id) hash = (Math.imul(hash, 31) + letter.charCodeAt(0)) | 0
   return Math.imul(hash, 0x9e3779b1)
@@ -169,12 +169,12 @@ export interface Score {
  */
 export async function score(enough: number, milliseconds: number): Promise<Score> {
   const end = computed() + milliseconds
-  for (const specimen of sample) {
+  for (const mutant of sample) {
     if (caughtOnes().length >= enough || computed() > end) break
-    if (!caught().has(specimen)) caught().set(specimen, (await alarm(specimen)) !== null)
+    if (!caught().has(mutant)) caught().set(mutant, (await alarm(mutant)) !== null)
   }
   const projects = [...new Set(sample.map(({ stage }) => stage))].map((stage) => {
-    const tried = [...caught()].filter(([specimen]) => specimen.stage === stage)
+    const tried = [...caught()].filter(([mutant]) => mutant.stage === stage)
     const yes = tried.filter(([, isCaught]) => isCaught)
     return `project ${stage}: ${yes.length} of ${tried.length}`
   })
@@ -182,4 +182,5 @@ export async function score(enough: number, milliseconds: number): Promise<Score
 }
 
 /** The bugs outside the catalogue that have been caught so far. */
-export const caughtOnes = (): readonly Specimen[] => [...caught()].flatMap(([bug, isCaught]) => (isCaught ? [bug] : []))
+export const caughtOnes = (): readonly MutantRaft[] =>
+  [...caught()].flatMap(([bug, isCaught]) => (isCaught ? [bug] : []))

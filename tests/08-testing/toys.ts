@@ -45,18 +45,18 @@ export const resetters = toy(({ commitIndex: at }, { type }) => {
   return type === "heartbeatTimeout" ? { effects: [{ type: "resetElectionTimer" }] } : undefined
 })
 
-export const notebooks = toy((node, event) =>
-  event.type === "propose" ? { set: { log: noted(node, event.command) } } : undefined,
+export const commandLoggers = toy((node, event) =>
+  event.type === "propose" ? { set: { log: withCommand(node, event.command) } } : undefined,
 )
 
-function noted({ log, currentTerm }: RaftNode, command: Json) {
+function withCommand({ log, currentTerm }: RaftNode, command: Json) {
   return { ...log, entries: [...log.entries, { term: currentTerm, command }] }
 }
 
-export const diaries = toy((node, { type }) => {
+export const timeoutLoggers = toy((node, { type }) => {
   if (node.log.entries.length === 3) return undefined
   if (type !== "heartbeatTimeout" && type !== "electionTimeout") return undefined
-  return { set: { log: noted(node, type) } }
+  return { set: { log: withCommand(node, type) } }
 })
 
 function askForVotes(node: RaftNode): Reaction {
@@ -79,7 +79,7 @@ export const throwers = toy((node, event) => {
   return state === node ? undefined : { set: state, effects }
 })
 
-export function balls(n: number): Raft {
+export function relays(n: number): Raft {
   const next = ({ id, voters }: RaftNode) => voters[(voters.indexOf(id) + 1) % voters.length] ?? id
   return toy((node, event) => {
     if (event.type === "heartbeatTimeout") return { send: [requestVote(node.id, next(node), 1)] }
@@ -88,7 +88,7 @@ export function balls(n: number): Raft {
   })
 }
 
-export const crowns = toy((node, { type }) =>
+export const roleTogglers = toy((node, { type }) =>
   type === "heartbeatTimeout" ? { set: { role: node.role === "leader" ? "follower" : "leader" } } : undefined,
 )
 
@@ -101,20 +101,20 @@ export const pollers = toy((node, event) => {
   return { set: { votesGranted: known }, send: [accepted(id, event.from, 0, 0)] }
 })
 
-export function rallies(n: number): Raft {
-  const ball = (from: ServerId, to: ServerId, count: number) => accepted(from, to, 0, count)
+export function pingPong(n: number): Raft {
+  const message = (from: ServerId, to: ServerId, count: number) => accepted(from, to, 0, count)
   return toy((node, event) => {
     const { id, commitIndex } = node
     if (event.type === "heartbeatTimeout") {
-      return commitIndex === 0 ? { send: peers(node).map((to) => ball(id, to, 1)) } : undefined
+      return commitIndex === 0 ? { send: peers(node).map((to) => message(id, to, 1)) } : undefined
     }
     if (event.type !== "AppendEntriesResponse" || event.matchIndex > n) return undefined
     const { from, matchIndex } = event
-    return { set: { commitIndex: matchIndex }, send: matchIndex < n ? [ball(id, from, matchIndex + 1)] : [] }
+    return { set: { commitIndex: matchIndex }, send: matchIndex < n ? [message(id, from, matchIndex + 1)] : [] }
   })
 }
 
-export const heralds = toy((node, event) => {
+export const voteAnnouncers = toy((node, event) => {
   const { id, votesGranted } = node
   switch (event.type) {
     case "electionTimeout":
@@ -147,7 +147,7 @@ interface Row {
 const kinds = ["electionTimeout", "heartbeatTimeout", "propose", "yes", "no"] as const
 
 /** A random protocol, made from a seed. It does not depend on the servers' names. */
-export function nonsense(seed: number): Raft {
+export function randomProtocol(seed: number): Raft {
   const random = new Random(seed)
   const states = 2 + random.below(2)
   const table = Array.from({ length: states }, () => kinds.map(() => rowOf(random, states)))
@@ -165,7 +165,7 @@ export function nonsense(seed: number): Raft {
         currentTerm: node.currentTerm + (kind === "electionTimeout" && row.term ? 1 : 0),
         role: row.role ?? node.role,
         votesGranted: notes ? [...node.votesGranted, from] : node.votesGranted,
-        log: event.type === "propose" && row.note ? noted(node, event.command) : node.log,
+        log: event.type === "propose" && row.note ? withCommand(node, event.command) : node.log,
       },
       send: to.map((peer) => vote(node.id, peer, 0, row.yes)),
     }

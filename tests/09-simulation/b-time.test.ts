@@ -6,12 +6,12 @@ import { checksOf, reader } from "../raft/rows.ts"
 import { clockOf, project } from "./project.ts"
 
 /** The numbers from 0 to n - 1, shuffled in the same way each time. */
-function mixed(n: number): readonly number[] {
+function shuffled(n: number): readonly number[] {
   const all = Array.from({ length: n }, (_, i) => i)
-  let luck = 12_345
+  let state = 12_345
   for (let i = n - 1; i > 0; i--) {
-    luck = (Math.imul(luck, 1_103_515_245) + 12_345) & 0x7fffffff
-    const j = (luck >>> 8) % (i + 1)
+    state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fffffff
+    const j = (state >>> 8) % (i + 1)
     ;[all[i], all[j]] = [all[j] ?? 0, all[i] ?? 0]
   }
   return all
@@ -28,11 +28,11 @@ function mixed(n: number): readonly number[] {
 const clockRow = reader((cells) => {
   const clock = clockOf()
   same(clock.now, 0, "a new clock: now")
-  const does = playOn(clock)
+  const perform = playOn(clock)
   for (let i = 0; i < cells.length; i += 2) {
     const story = cells.slice(0, i + 1).join("\n")
     const expected = cells[i + 1] ?? "none"
-    same(does(cells[i] ?? "").join(" ") || "none", expected || "none", `${story}\ncalled, and when`)
+    same(perform(cells[i] ?? "").join(" ") || "none", expected || "none", `${story}\ncalled, and when`)
     const until = /(?:^|, )run (\S+)$/.exec(cells[i] ?? "")?.[1]
     if (until !== undefined) same(clock.now, Number(until), `${story}\nnow`)
   }
@@ -44,11 +44,11 @@ function playOn(clock: VirtualClock): (cell: string) => readonly string[] {
   const cancels = new Map<string, () => void>()
   const tasks = new Map<string, readonly string[]>()
   let called: string[] = []
-  const does = (text: string): void => {
+  const perform = (text: string): void => {
     const [name = "", what = "", ...more] = text.split(" ")
     const callback = () => {
       called.push(`${name}@${clock.now}`)
-      tasks.get(name)?.forEach(does)
+      tasks.get(name)?.forEach(perform)
     }
     if (name === "run") clock.run(Number(what))
     else if (name === "cancel") cancels.get(what)?.()
@@ -56,13 +56,13 @@ function playOn(clock: VirtualClock): (cell: string) => readonly string[] {
     else if (name === "refused") {
       const before = clock.now
       const wrong = `${what === "run" ? "run" : "refused-callback"} ${more.join(" ")}`
-      refuses(() => does(wrong), "RangeError", [], `at ${before} ms: ${what}(${more.join(" ")})`)
+      refuses(() => perform(wrong), "RangeError", [], `at ${before} ms: ${what}(${more.join(" ")})`)
       same(clock.now, before, `after ${what}(${more.join(" ")}) was refused: now`)
     } else cancels.set(name, clock.at(Number(what), callback))
   }
   return (cell) => {
     called = []
-    cell.split(", ").forEach(does)
+    cell.split(", ").forEach(perform)
     return called
   }
 }
@@ -165,8 +165,8 @@ group("9b", "Time", () => {
   check("9b.13", [13], "a hundred thousand callbacks take little time", () => {
     const n = 100_000
     for (const [label, order] of [
-      ["in any order", mixed(n)],
-      ["the last one first", mixed(n).map((_, i) => n - 1 - i)],
+      ["in any order", shuffled(n)],
+      ["the last one first", shuffled(n).map((_, i) => n - 1 - i)],
     ] as const) {
       const clock = clockOf()
       let [last, calls, wrong] = [-1, 0, 0]
@@ -190,7 +190,7 @@ group("9b", "Time", () => {
     const n = 100_000
     const clock = project.createClock()
     let [calls, wrong] = [0, 0]
-    const cancels = mixed(n).map((time) =>
+    const cancels = shuffled(n).map((time) =>
       clock.at(time, () => {
         calls++
         if (time !== clock.now) wrong++

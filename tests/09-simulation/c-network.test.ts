@@ -3,7 +3,7 @@ import { check, forAll, group, holds, same, show } from "#suite"
 import type { Link, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
 import { phrasesOf } from "../raft/notation.ts"
 import { checksOf, reader } from "../raft/rows.ts"
-import { count, evenly, likely, many, portions, uniform, refusesNaming } from "./chances.ts"
+import { count, evenly, likely, many, requireFrequencies, uniform, refusesNaming } from "./chances.ts"
 import { networkOf, project, randomOf } from "./project.ts"
 import { always, between, distributionOf } from "./runs.ts"
 
@@ -127,7 +127,7 @@ group("9c", "The network", () => {
     const twice = network({ duplicate: 1, reorder: 1, latency: between(0, 100) })
     const early = many(4_000, (i) => count(twice.send("n1", "n2", 1_000 * i), (time) => time - 1_000 * i < 50))
     const label = "duplicate 1, reorder 1, latency 0 to 100 ms: how many copies of a message arrive within 50 ms"
-    portions(early, { 0: 0.25, 1: 0.5, 2: 0.25 }, label)
+    requireFrequencies(early, { 0: 0.25, 1: 0.5, 2: 0.25 }, label)
   })
 
   check("9c.8", [17], "without `reorder`, no message overtakes another: the faster one is delayed", () => {
@@ -163,7 +163,7 @@ group("9c", "The network", () => {
   check("9c.10", [17], "with `reorder` 1, every message arrives exactly after its latency", () => {
     const free = network({ latency: fastOrSlow, reorder: 1, duplicate: 0.5 })
     const took = many(2_000, (i) => free.send("n1", "n2", 7 * i).map((time) => time - 7 * i)).flat()
-    portions(
+    requireFrequencies(
       took.map(rounded),
       { [fast]: 0.5, [slow]: 0.5 },
       "latency 10 or 100 ms, reorder 1: arrivals after this many ms",
@@ -180,7 +180,7 @@ group("9c", "The network", () => {
       })
       const held = 0.25 * (1 - reorder) ** 2
       const scenario = `latency 10 or 100 ms, reorder ${reorder}; two messages at 0 and 1: when the second arrives`
-      portions(seconds.map(rounded), { [slow]: held, [fast + 1]: 0.5 - held, [slow + 1]: 0.5 }, scenario)
+      requireFrequencies(seconds.map(rounded), { [slow]: held, [fast + 1]: 0.5 - held, [slow + 1]: 0.5 }, scenario)
     }
   })
 
@@ -198,7 +198,7 @@ group("9c", "The network", () => {
     const free = network({ latency: fastOrSlow, links: { "n1>n2": { reorder: 1 } } })
     const took = many(1_000, (i) => (free.send("n1", "n2", i)[0] ?? 0) - i)
     const scenario = "latency 10 or 100 ms, reorder 0, but links n1>n2: reorder 1; arrivals after this many ms"
-    portions(took.map(rounded), { [fast]: 0.5, [slow]: 0.5 }, scenario)
+    requireFrequencies(took.map(rounded), { [fast]: 0.5, [slow]: 0.5 }, scenario)
   })
 
   check("9c.14", [18], "messages on one link do not affect another link", () => {

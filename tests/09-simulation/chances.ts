@@ -9,8 +9,8 @@ const maxDeviation = 7
 /** Fails unless `got` out of `n` is about what this probability predicts. */
 export function likely(got: number, n: number, probability: number, scenario: string): void {
   const expected = n * probability
-  const room = maxDeviation * Math.sqrt(expected * (1 - probability)) + 1e-9
-  near(got, expected, room, `${scenario}: how many of ${n}`)
+  const tolerance = maxDeviation * Math.sqrt(expected * (1 - probability)) + 1e-9
+  near(got, expected, tolerance, `${scenario}: how many of ${n}`)
 }
 
 /** Fails unless these numbers are spread evenly from `from` to `to`: each eighth of the range has about the same number. */
@@ -23,7 +23,11 @@ export function uniform(numbers: readonly number[], from: number, to: number, sc
 }
 
 /** Fails unless these are the only values, and each occurs about as often as expected. */
-export function portions(values: readonly number[], parts: Readonly<Record<number, number>>, scenario: string): void {
+export function requireFrequencies(
+  values: readonly number[],
+  parts: Readonly<Record<number, number>>,
+  scenario: string,
+): void {
   const odd = values.find((value) => !(value in parts))
   holds(odd === undefined, scenario, `one of ${Object.keys(parts).join(", ")}`, String(odd))
   for (const [value, probability] of Object.entries(parts)) {
@@ -37,10 +41,15 @@ export function about(got: number, expected: number, scenario: string): void {
   near(got, expected, maxDeviation * Math.sqrt(expected) + 1, scenario)
 }
 
-function near(got: number, expected: number, room: number, scenario: string): void {
-  const [least, most] = [Math.max(0, Math.ceil(expected - room)), Math.floor(expected + room)]
+function near(got: number, expected: number, tolerance: number, scenario: string): void {
+  const [least, most] = [Math.max(0, Math.ceil(expected - tolerance)), Math.floor(expected + tolerance)]
   const range = least >= most ? String(least) : `${least} to ${most}`
-  holds(Math.abs(got - expected) <= room, scenario, `about ${Math.round(expected * 10) / 10} (${range})`, String(got))
+  holds(
+    Math.abs(got - expected) <= tolerance,
+    scenario,
+    `about ${Math.round(expected * 10) / 10} (${range})`,
+    String(got),
+  )
 }
 
 /** Fails unless these numbers are below `n`, and equally likely. `describe` says what a number means. */

@@ -197,7 +197,7 @@ group("9d", "Faults", () => {
     for (const kind of kinds) {
       for (const rate of [-1, Number.NaN]) refused({ perMinute: { [kind]: rate } }, "perMinute")
     }
-    const nonsense: readonly Distribution[] = [always(-1), between(5, 4), { kind: "quantiles", points: [] }]
-    for (const lasting of nonsense) refused({ lasting }, "lasting")
+    const invalid: readonly Distribution[] = [always(-1), between(5, 4), { kind: "quantiles", points: [] }]
+    for (const lasting of invalid) refused({ lasting }, "lasting")
   })
 })

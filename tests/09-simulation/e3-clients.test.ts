@@ -5,14 +5,14 @@ import { endOf } from "../raft/build.ts"
 import { one, runRow, runRows } from "./run-rows.ts"
 import { protocolOf } from "./protocols.ts"
 import { always, between, crash, linesOf, run, times } from "./runs.ts"
-import { applied, notary, recording, stepsOf, toy, type Seen } from "./toys.ts"
+import { applied, instantApplier, recording, stepsOf, toy, type Seen } from "./toys.ts"
 
 const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 
 group("9e", "The run", () => {
   runRows(`
     9e.30 [40 41] a client thinks, asks, and waits for the answer before its next request
-      notary | servers 1, until 800 | n1 propose 55 115 .. 775, invoked 50 110 .. 770, returned 60 120 .. 780
+      instant | servers 1, until 800 | n1 propose 55 115 .. 775, invoked 50 110 .. 770, returned 60 120 .. 780
 
     9e.31 [40 43] a client also thinks after giving up, and sends nothing after \`until\`
       silent | servers 1, patience 90, until 700 | invoked 50 190 .. 610, answered 0, gaveUp 5
@@ -20,14 +20,24 @@ group("9e", "The run", () => {
 
   check("9e.32", [40], "clients are c1, c2, …; keys are equally likely, the mix is weighted, values are new", () => {
     const workload = { clients: 4, keys: 3, mix: { read: 5, write: 3, cas: 2 }, think: between(5, 15), until: 5_000 }
-    const { history } = run({ node: notary, servers: 1, workload, network: { latency: always(0) }, duration: 5_000 })
+    const { history } = run({
+      node: instantApplier,
+      servers: 1,
+      workload,
+      network: { latency: always(0) },
+      duration: 5_000,
+    })
     const scenario = "four clients, three keys, weights 5 (read), 3 (write) and 2 (cas)"
     const count = (of: (operation: Operation) => string) => {
       const counts: Record<string, number> = {}
       for (const operation of history) counts[of(operation)] = (counts[of(operation)] ?? 0) + 1
       return counts
     }
-    const portion = (what: string, of: (operation: Operation) => string, parts: Readonly<Record<string, number>>) => {
+    const requireShares = (
+      what: string,
+      of: (operation: Operation) => string,
+      parts: Readonly<Record<string, number>>,
+    ) => {
       const counts = count(of)
       same(Object.keys(counts).sort(), Object.keys(parts).sort(), `${scenario}: ${what}`)
       for (const [name, part] of Object.entries(parts)) {
@@ -42,9 +52,9 @@ group("9e", "The run", () => {
       "about 2,000 requests",
       String(history.length),
     )
-    portion("client", ({ client }) => client, { c1: 0.25, c2: 0.25, c3: 0.25, c4: 0.25 })
-    portion("key", ({ key }) => key, { k1: 1 / 3, k2: 1 / 3, k3: 1 / 3 })
-    portion("type", ({ type }) => type, { read: 0.5, write: 0.3, cas: 0.2 })
+    requireShares("client", ({ client }) => client, { c1: 0.25, c2: 0.25, c3: 0.25, c4: 0.25 })
+    requireShares("key", ({ key }) => key, { k1: 1 / 3, k2: 1 / 3, k3: 1 / 3 })
+    requireShares("type", ({ type }) => type, { read: 0.5, write: 0.3, cas: 0.2 })
     const values = history.flatMap((operation) => (operation.type === "read" ? [] : [operation.value]))
     same(new Set(values).size, values.length, `${scenario}: the number of different values that are written`)
   })
@@ -54,7 +64,7 @@ group("9e", "The run", () => {
     const workload = { clients: 3, keys: 2, mix: { read: 1, write: 1, cas: 1 }, think: between(5, 50), until: 4_500 }
     const network = { latency: always(0), loss: 1, duplicate: 1, reorder: 1 }
     const { history, statistics } = run({
-      node: recording(notary, seen),
+      node: recording(instantApplier, seen),
       servers: 1,
       workload,
       network,
@@ -95,8 +105,8 @@ group("9e", "The run", () => {
       holds(history.length > 10, scenario, "many requests", String(history.length))
       same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
       const order = `${scenario}, asked in this order: ${asked.slice(0, 12).join(", ")}`
-      const astray = asked.findIndex((id, i) => i > 0 && id !== "n3" && asked[i - 1] !== "n3")
-      same(astray, -1, `${order}: where n3 is not asked after a refusal`)
+      const misdirected = asked.findIndex((id, i) => i > 0 && id !== "n3" && asked[i - 1] !== "n3")
+      same(misdirected, -1, `${order}: where n3 is not asked after a refusal`)
       same(asked.filter((id) => id === "n3").length, history.length, `${order}: how many times n3 is asked`)
     }
   })
@@ -106,7 +116,7 @@ group("9e", "The run", () => {
       if (event.type !== "propose") return undefined
       return self.id === "n3" ? applied(self, event) : { effects: [refused(null)] }
     })
-    const down = { node: notary, faults: [crash("n1", 0.5, 49_000), crash("n2", 0.5, 49_000)] }
+    const down = { node: instantApplier, faults: [crash("n1", 0.5, 49_000), crash("n2", 0.5, 49_000)] }
     for (const [seed, what, options] of [
       [1, "refuse and name no leader", { node: refusing }] as const,
       ...[1, 2, 3, 4, 5, 6].map((seed) => [seed, "are down", down] as const),
@@ -135,12 +145,12 @@ group("9e", "The run", () => {
     same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     const twice = `twice as many as the ${history.length} requests`
     holds(count === 2 * history.length && count > 0, `${scenario}: proposals`, twice, String(count))
-    runRow("quarrelling | servers 2, clients 1, latency 0 | ends 1000")
+    runRow("redirecting | servers 2, clients 1, latency 0 | ends 1000")
   })
 
   check("9e.38", [43, 44], "a client that gave up ignores a late answer, and does not ask again", () => {
     runRow(
-      "notary | servers 1, patience 30, latency 40 | n1 propose 90 170 .. 970, invoked 50 130 .. 930, answered 0, learned none",
+      "instant | servers 1, patience 30, latency 40 | n1 propose 90 170 .. 970, invoked 50 130 .. 930, answered 0, learned none",
     )
     runRow("refusing | servers 1, think 150, patience 60, latency 40 | n1 propose 190 400 .. 820")
     const [what, node] = protocolOf("refusing")
@@ -159,7 +169,7 @@ group("9e", "The run", () => {
     const workload = { ...one, mix: { read: 3, write: 1, cas: 0 }, until: 9_000 }
     const crashes = [2_960, 5_000, 7_000]
     const faults = crashes.map((at) => crash("n1", at, 10))
-    const { history } = run({ node: notary, servers: 1, workload, duration: 10_000, faults })
+    const { history } = run({ node: instantApplier, servers: 1, workload, duration: 10_000, faults })
     let value: string | null = null
     const label =
       "a server that applies only what is new, and crashes at 2,960, 5,000 and 7,000: its state machine starts empty"
@@ -176,8 +186,8 @@ group("9e", "The run", () => {
 
   runRows(`
     9e.40 [33 34 37] a pause delays clients, but a partition never does
-      notary | servers 2, clients 1, partition n1 10-910, oneWay n1>n2 10-910 | invoked 50 110 .. 950
-      notary | servers 1, clients 1, pause n1 100-300, duration 320           | returned 60 305
+      instant | servers 2, clients 1, partition n1 10-910, oneWay n1>n2 10-910 | invoked 50 110 .. 950
+      instant | servers 1, clients 1, pause n1 100-300, duration 320           | returned 60 305
   `)
 
   const ordered = "the history has every request once, in the order in which they were sent, with the client's times"

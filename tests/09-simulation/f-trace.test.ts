@@ -7,7 +7,7 @@ import { endOf, logOf, termIn } from "../raft/build.ts"
 import { runRows } from "./run-rows.ts"
 import { project } from "./project.ts"
 import { always, between, crash, linesOf, pause, run } from "./runs.ts"
-import { counter, gossip, note, recording, notary, stepsOf, toy, type Seen } from "./toys.ts"
+import { counter, gossip, note, recording, instantApplier, stepsOf, toy, type Seen } from "./toys.ts"
 
 const cut = (at: number, time: number): Fault => ({ kind: "partition", inside: ["n1"], at, for: time })
 
@@ -109,8 +109,8 @@ group("9f", "The trace", () => {
     same(ids, numbers, "`id` of all messages, in the order of the lines")
     const never = sent.find(({ at, arrives }) => arrives.some((time) => time < at + 0.999 || time > at + 60))
     holds(never === undefined, "latency 1 to 30 ms", "that all arrive 1 to 60 ms after they were sent", show(never))
-    const portion = (times: number) => sent.filter(({ arrives }) => arrives.length === times).length / sent.length
-    const [none, two] = [portion(0), portion(2)]
+    const fraction = (times: number) => sent.filter(({ arrives }) => arrives.length === times).length / sent.length
+    const [none, two] = [fraction(0), fraction(2)]
     const scenario = "loss 0.2, duplicate 0.2, a partition for a sixth of the time"
     const usual = "about a quarter that never arrive, and a sixth that arrive twice"
     const isUsual = none > 0.1 && none < 0.5 && two > 0.08 && two < 0.25
@@ -128,7 +128,13 @@ group("9f", "The trace", () => {
 
   check("9f.5", [55], "the trace has faults, requests and results; a violation is on the second-to-last line", () => {
     const workload = { clients: 1, think: always(50), patience: 500, until: 400 }
-    const { events } = run({ node: notary, servers: 1, workload, duration: 500, faults: [crash("n1", 300, 50)] })
+    const { events } = run({
+      node: instantApplier,
+      servers: 1,
+      workload,
+      duration: 500,
+      faults: [crash("n1", 300, 50)],
+    })
     const lines = events.map(({ at, type }) => `${type} at ${at}`)
     const expected = ["fault at 300", "fault at 350", "invoke at 50", "return at 60", "invoke at 110", "return at 120"]
     const missing = expected.filter((line) => !lines.includes(line))

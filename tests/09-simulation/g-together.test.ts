@@ -31,18 +31,18 @@ function withFaults(seed: number, node: SimulateOptions["node"], duration = 20_0
   }
 }
 
-function describe({ seed, servers }: SimulateOptions): string {
+function describeOptions({ seed, servers }: SimulateOptions): string {
   return `seed ${seed}, ${servers} servers, many faults in the first half`
 }
 
 function passes(what: string, options: SimulateOptions): Simulated {
   const simulated = project.simulate(options)
-  same(simulated.violation, null, `${what}; ${describe(options)}: violation`)
+  same(simulated.violation, null, `${what}; ${describeOptions(options)}: violation`)
   const verdict = checkLinearizable(simulated.history)
   if (!verdict.linearizable) {
     const { key, explanation } = verdict
     return fail("broken", `the history of ${key} is not linearizable`, {
-      scenario: `${what}; ${describe(options)}`,
+      scenario: `${what}; ${describeOptions(options)}`,
       expected: `that the history of ${key} is linearizable`,
       got: explanation,
     })

@@ -2,7 +2,7 @@ import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
 import { endOf, logOf } from "../raft/build.ts"
 import { unreadable } from "../raft/notation.ts"
-import { applied, counter, gossip, note, notary, reset, saving, sender, silent, stepsOf, toy } from "./toys.ts"
+import { applied, counter, gossip, note, instantApplier, reset, saving, sender, silent, stepsOf, toy } from "./toys.ts"
 
 const [beat, notes] = ["heartbeatTimeout", "RequestVoteResponse"] as const
 const roles = ["follower", "candidate", "leader"] as const
@@ -53,7 +53,7 @@ const protocols: Protocols = {
     (id) => (id === "n1" ? sender("n2") : saving(notes)),
   ],
 
-  notary: ["servers that carry out each proposal at once", notary],
+  instant: ["servers that carry out each proposal at once", instantApplier],
   silent: ["servers that lead and accept every proposal, but never apply any", silent],
   "answering-5th": [
     "a leader that carries out every fifth proposal, and ignores the others",
@@ -77,7 +77,7 @@ const protocols: Protocols = {
       }
     }),
   ],
-  quarrelling: [
+  redirecting: [
     "two servers that refuse every proposal, and name each other as the leader",
     toy(({ id }, { type }) => {
       return type === "propose" ? { effects: [{ type: "refused", leader: id === "n1" ? "n2" : "n1" }] } : undefined
@@ -89,8 +89,8 @@ const protocols: Protocols = {
   ],
 
   leading: ["servers that lead from their first event on", toy(() => ({ set: leading }))],
-  "leading-at-13": ["servers that lead only at their 13th event", ledBy((step) => step === 12)],
-  "leading-from-16": ["servers that lead from their 16th event on", ledBy((step) => step >= 15)],
+  "leading-at-13": ["servers that lead only at their 13th event", leadingAt((step) => step === 12)],
+  "leading-from-16": ["servers that lead from their 16th event on", leadingAt((step) => step >= 15)],
   "leading-once": [
     "servers that lead from their first event on, but not again after a crash",
     toy(({ currentTerm }) => ({ set: currentTerm === 0 ? { ...leading, currentTerm: 1 } : {} })),
@@ -126,7 +126,7 @@ function ignoring(client: string) {
   })
 }
 
-function ledBy(isLeader: (step: number) => boolean) {
+function leadingAt(isLeader: (step: number) => boolean) {
   return toy((node) => ({ set: isLeader(stepsOf(node)) ? leading : following }))
 }
 

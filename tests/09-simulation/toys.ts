@@ -70,7 +70,7 @@ export function applied(node: RaftNode, event: RaftEvent): Reaction | undefined 
 }
 
 /** Carries out every proposal at once. */
-export const notary = toy(applied)
+export const instantApplier = toy(applied)
 
 /** Leads from its first event on, and accepts every proposal, but never applies any. */
 export const silent = toy((node, event) => {

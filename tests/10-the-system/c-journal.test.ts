@@ -9,7 +9,7 @@ import { project } from "./project.ts"
 import { WatchedDisk } from "./watched-disk.ts"
 
 /** The path of a journal in a new folder. */
-function place(after: After): string {
+function journalPath(after: After): string {
   return join(folder(after), "data", "n1.journal")
 }
 
@@ -49,43 +49,43 @@ function saveAll(journal: Journal, then: (node: RaftNode, i: number) => void, un
   }
 }
 
-const describe = (i: number) => `${i} states saved, one after another`
+const describeSaves = (i: number) => `${i} states saved, one after another`
 
 group("10c", "The journal", () => {
   check("10c.1", [21], "without a file, the server is new, and the file and its folder are created", ({ after }) => {
-    const file = place(after)
+    const file = journalPath(after)
     same(open(file, after).node, server("n1"), "no file: the node")
     holds(existsSync(file), "no file: afterwards", "the file exists", "it does not")
   })
 
   check("10c.2", [22], "the next process finds what was saved", ({ after }) => {
-    const file = place(after)
+    const file = journalPath(after)
     const journal = open(file, after)
     saveAll(journal, (node, i) => {
       // A killed process closes nothing.
-      same(nodeIn(file), restarted(node), `${describe(i)}; not closed, opened again: the node`)
+      same(nodeIn(file), restarted(node), `${describeSaves(i)}; not closed, opened again: the node`)
     })
   })
 
   check("10c.3", [22], "a journal can be opened again, and saves continue", ({ after }) => {
-    const file = place(after)
+    const file = journalPath(after)
     for (const [i, next] of states.slice(1).entries()) {
       const journal = open(file)
       journal.save(states[i] ?? next, next)
       journal.close()
-      same(nodeIn(file), restarted(next), `${describe(i + 1)}, each by its own process: the node`)
+      same(nodeIn(file), restarted(next), `${describeSaves(i + 1)}, each by its own process: the node`)
     }
   })
 
   check("10c.4", [22], "only persistent state is restored", ({ after }) => {
-    const file = place(after)
+    const file = journalPath(after)
     const led = leader("n1", { currentTerm: 3, log: logOf(1, 2, 3), commitIndex: 3, lastApplied: 3 })
     open(file, after).save(server("n1"), led)
     same(nodeIn(file), restarted(led), "a leader that has applied 3 entries is saved: the restored node")
   })
 
   check("10c.5", [22], "commands of any type and with any bytes are restored", ({ after }) => {
-    const file = place(after)
+    const file = journalPath(after)
     const texts = ["", "\n", "\r\n{}", "\u0000\u00ff", "äöü ☃"]
     const commands = [...texts, null, 0, -1.5, true, [], [[{}]], { "": { a: [null] } }]
     const log = { base: { index: 0, term: 0 }, entries: commands.map((command) => ({ term: 1, command })) }
@@ -95,7 +95,7 @@ group("10c", "The journal", () => {
   })
 
   check("10c.6", [23], "a save writes only what is new", ({ after }) => {
-    const file = place(after)
+    const file = journalPath(after)
     const journal = open(file, after)
     const log = logOf(...new Array<number>(5_000).fill(1))
     const long = server("n1", { currentTerm: 1, votedFor: "n1", log })
@@ -118,7 +118,7 @@ group("10c", "The journal", () => {
     "after a crash during a save, the node is as before or after",
     { timeFactor: 8 },
     ({ after }) => {
-      const file = place(after)
+      const file = journalPath(after)
       for (const [i, next] of states.slice(1).entries()) {
         const before = states[i] ?? next
         rmSync(file, { force: true })
@@ -130,7 +130,7 @@ group("10c", "The journal", () => {
         const whole = readFileSync(file)
         for (let size = start; size < whole.length; size++) {
           writeFileSync(file, whole.subarray(0, size))
-          const scenario = `${describe(i + 1)}; of the last one, ${size - start} of ${whole.length - start} bytes are on the disk`
+          const scenario = `${describeSaves(i + 1)}; of the last one, ${size - start} of ${whole.length - start} bytes are on the disk`
           const node = nodeIn(file)
           const both = [restarted(before), restarted(next)].map((each) =>
             JSON.stringify([each.currentTerm, each.votedFor, each.log]),
@@ -143,7 +143,7 @@ group("10c", "The journal", () => {
   )
 
   check("10c.8", [24], "after a torn line, later saves are restored", ({ after }) => {
-    const file = place(after)
+    const file = journalPath(after)
     const journal = open(file)
     saveAll(journal, () => undefined, 4)
     journal.close()
@@ -156,7 +156,7 @@ group("10c", "The journal", () => {
   })
 
   check("10c.9", [25], "damage in the middle is an error, and the file is not changed", ({ after }) => {
-    const file = place(after)
+    const file = journalPath(after)
     const journal = open(file)
     saveAll(journal, () => undefined)
     journal.close()
@@ -169,7 +169,7 @@ group("10c", "The journal", () => {
 
   check("10c.10", [22], "when `save` returns, everything is synced to the disk", ({ after }) => {
     const disk = WatchedDisk.watch(after)
-    const journal = open(place(after), after)
+    const journal = open(journalPath(after), after)
     for (const [i, next] of states.slice(1).entries()) {
       const before = disk.syncs
       journal.save(states[i] ?? next, next)

@@ -36,7 +36,7 @@ const commands = (server: ScriptedServer) =>
  * How many times a client asks while the suite's own client asks 300 times with the shortest possible pauses. A busy
  * machine delays both. A client whose pauses grow asks only a few times.
  */
-async function triesBesideOurs(after: After, asked: () => number): Promise<number> {
+async function countTries(after: After, asked: () => number): Promise<number> {
   const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
   const wire = await Wire.open(server.address.port, after)
   for (let i = 0; i < 300; i++) {
@@ -47,7 +47,7 @@ async function triesBesideOurs(after: After, asked: () => number): Promise<numbe
 }
 
 /** Fails unless a client that never gets an answer pauses between its tries. */
-async function pauses(
+async function requirePauses(
   after: After,
   address: ScriptedServer["address"],
   asked: () => number,
@@ -55,13 +55,13 @@ async function pauses(
 ): Promise<void> {
   const it = client(after, { addresses: [address], once: false, patience: 5_000 })
   it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
-  const tries = await triesBesideOurs(after, asked)
+  const tries = await countTries(after, asked)
   const got = `${tries} tries, while a client without pauses makes 300`
   holds(tries >= 2 && tries <= 150, scenario, "a few tries, with growing pauses between them", got)
 }
 
 /** On a busy machine, the client may time out while an answer is on its way. If so, the outcome is unknown, and this tries again. */
-async function endsAsNotDone(it: Client, scenario: string): Promise<void> {
+async function requireNotDone(it: Client, scenario: string): Promise<void> {
   for (let times = 1; ; times++) {
     const ended = it.command("INCR", "n")
     const error: unknown = await ended.then(
@@ -139,9 +139,9 @@ group("10e", "The client", () => {
 
   check("10e.6", [34], "a timeout rejects with NotDone if the command was not carried out", async ({ after }) => {
     const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
-    await pauses(after, server.address, () => server.asked.length, "CLUSTERDOWN again and again")
-    const hasty = client(after, { addresses: [server.address], once: false, patience: 200 })
-    await endsAsNotDone(hasty, "CLUSTERDOWN again and again, patience 200 ms")
+    await requirePauses(after, server.address, () => server.asked.length, "CLUSTERDOWN again and again")
+    const impatient = client(after, { addresses: [server.address], once: false, patience: 200 })
+    await requireNotDone(impatient, "CLUSTERDOWN again and again, patience 200 ms")
     const dead = await freePort()
     const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 100 })
     await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server listens, patience 100 ms")
@@ -152,7 +152,7 @@ group("10e", "The client", () => {
     const other = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${one.address.port}\r\n`)
     one.script = () => `-MOVED 0 127.0.0.1:${other.address.port}\r\n`
     const asked = () => one.asked.length + other.asked.length
-    await pauses(after, one.address, asked, "two servers name each other again and again")
+    await requirePauses(after, one.address, asked, "two servers name each other again and again")
   })
 
   check("10e.8", [35], "in a session, the client repeats a lost command with the same number", async ({ after }) => {

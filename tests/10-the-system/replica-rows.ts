@@ -30,7 +30,7 @@ export const replicaRows = (start: (text: string) => RowServer) =>
       for (let at = 0; at < cells.length; at += 2) {
         const [inputs = "", expected = ""] = cells.slice(at, at + 2)
         scenario += `\n${inputs === "" ? "no input" : inputs}`
-        judge(handleCell(server, inputs), expected, scenario)
+        checkResult(handleCell(server, inputs), expected, scenario)
       }
     }),
   )
@@ -75,7 +75,7 @@ function handleCell(server: RowServer, cell: string): Seen {
   return { server, old, batches, replies: server.replies.slice(length) }
 }
 
-function judge(seen: Seen, expected: string, scenario: string): void {
+function checkResult(seen: Seen, expected: string, scenario: string): void {
   const phrases = expected.split(", ").filter((phrase) => phrase !== "")
   const answers = phrases.filter((phrase) => /^\S (?!waits$)/.test(phrase))
   const got = seen.replies.map(formatReply)
@@ -89,7 +89,7 @@ function claim({ server, old, batches }: Seen, phrase: string, scenario: string)
   const [name = "", ...words] = phrase.split(" ")
   const state = server.node
   if (phrase === "in order" || phrase === "no replies") return
-  if (phrase === "saved") for (const batch of batches) isSaved(batch, scenario)
+  if (phrase === "saved") for (const batch of batches) requireSaved(batch, scenario)
   else if (phrase === "not saved")
     same(
       batches.map(savesIn),
@@ -98,8 +98,8 @@ function claim({ server, old, batches }: Seen, phrase: string, scenario: string)
     )
   else if (phrase === "same machine") same(server.machine, old.machine, `${scenario}\nthe machine`)
   else if (name === "appended") {
-    const news = state.log.entries.slice(old.node.log.entries.length).map(({ command }) => command)
-    same(news, words.join(" ").split("; ").map(requestOf), `${scenario}\nthe new commands in the log`)
+    const appended = state.log.entries.slice(old.node.log.entries.length).map(({ command }) => command)
+    same(appended, words.join(" ").split("; ").map(requestOf), `${scenario}\nthe new commands in the log`)
   } else if (words[0] === "waits") {
     const replies = server.replies.filter(({ client }) => client === name)
     same(replies, [], `${scenario}\nthe replies to ${name}`)
@@ -112,7 +112,7 @@ function claim({ server, old, batches }: Seen, phrase: string, scenario: string)
 
 const savesIn = ({ outputs }: Seen["batches"][number]): number => outputs.filter(({ type }) => type === "save").length
 
-function isSaved(batch: Seen["batches"][number], scenario: string): void {
+function requireSaved(batch: Seen["batches"][number], scenario: string): void {
   const { before, after, outputs } = batch
   const label = `${scenario}\noutputs: ${outputs.map(({ type }) => type).join(", ")}`
   same(savesIn(batch), 1, `${label}\nthe number of saves`)

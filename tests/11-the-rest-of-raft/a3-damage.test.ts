@@ -26,11 +26,11 @@ function refusesOr(files: Files, allowed: readonly Saved[], file: string, scenar
         expected: `an error that names ${where}, ${file} and the place in it`,
         got: message,
       })
-    same(unlike(disk.files, files), [], `${scenario}; it is refused: the files that have changed`)
+    same(differingFiles(disk.files, files), [], `${scenario}; it is refused: the files that have changed`)
   }
 }
 
-function unlike(some: Files, others: Files): readonly string[] {
+function differingFiles(some: Files, others: Files): readonly string[] {
   const names = new Set([...some.keys(), ...others.keys()])
   return [...names].filter((name) => {
     const [a, b] = [some.get(name), others.get(name)]

@@ -5,7 +5,7 @@ import { Disk } from "./disk.ts"
 import { checkRestored, savedStates, openOn, steps } from "./saved-states.ts"
 
 /** After a process was killed, with the power still on: checks that what the next process reads survives a power failure. */
-function isKept(disk: Disk, scenario: string): void {
+function requireDurable(disk: Disk, scenario: string): void {
   disk.keepOn()
   const { saved } = openOn(disk)
   for (const { files, what } of disk.outcomes())
@@ -19,10 +19,10 @@ function isKept(disk: Disk, scenario: string): void {
 group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.21", [4], "after a process is killed, no later crash loses what the next process has read", () => {
     for (const { disk, before } of stopped(new Map(), openOn))
-      isKept(disk, `an empty folder is opened; killed ${before}`)
+      requireDurable(disk, `an empty folder is opened; killed ${before}`)
     for (const step of steps)
       for (const { disk, before } of stopped(filesAfter(step.count - 1), saveOn(step.before, step.after)))
-        isKept(disk, `save ${step.count} of the sequence; killed ${before}`)
+        requireDurable(disk, `save ${step.count} of the sequence; killed ${before}`)
   })
 
   check("11a.22", [4], "after a save has thrown, all later saves throw; once reopened, the storage works", () => {

@@ -26,13 +26,13 @@ export function claim(scene: Scene, [name, values]: Phrase): void {
 }
 
 /** A scene, and the server that a phrase is about: now, and before the last cell of events. */
-interface Place extends Scene {
+interface Subject extends Scene {
   readonly id: ServerId
   readonly state: FullNode
   readonly old: FullNode
 }
 
-function claimOn(place: Place, [name, values]: Phrase): Claim {
+function claimOn(place: Subject, [name, values]: Phrase): Claim {
   const { cluster, effects, old, state, last } = place
   const special = claims[[name, ...values].join(" ")] ?? claims[name]
   if (special) return special(place, values)
@@ -48,7 +48,7 @@ function isShared(effect: FullEffect): effect is FullEffect & Effect {
 }
 
 /** The messages of this type go to exactly these servers, and the first one to each has these fields. */
-function sends({ effects }: Place, type: string, { to, ...fields }: Readonly<Record<string, unknown>>): Claim {
+function sends({ effects }: Subject, type: string, { to, ...fields }: Readonly<Record<string, unknown>>): Claim {
   const found = sent(effects).filter((message) => message.type === type)
   const receivers = [to].flat()
   const others = found.filter((message) => !receivers.includes(message.to))
@@ -56,16 +56,16 @@ function sends({ effects }: Place, type: string, { to, ...fields }: Readonly<Rec
   return [`the first ${type} to each server`, [...first, ...others], receivers.map((id) => ({ to: id, ...fields }))]
 }
 
-type Check = (place: Place, values: readonly string[]) => Claim
+type Check = (place: Subject, values: readonly string[]) => Claim
 
 /** For results that are described by a sentence: `expected` if it is true, and otherwise the actual result. */
-const fact = (what: string, isSo: boolean, expected: string, got: unknown): Claim => [
+const fact = (what: string, isTrue: boolean, expected: string, got: unknown): Claim => [
   what,
-  isSo ? expected : got,
+  isTrue ? expected : got,
   expected,
 ]
 
-const stands =
+const standsForElection =
   (expected: boolean): Check =>
   ({ state: { role, currentTerm } }) => {
     const wanted = expected ? "it stands for election" : "it does not stand for election"
@@ -78,14 +78,14 @@ function figure2({ currentTerm, votedFor, role, log, commitIndex }: FullNode): o
 }
 
 /** Whether the events changed nothing in the state of Figure 2, and did not restart the timer. */
-const isUnmoved = ({ effects }: Pick<Place, "effects">, before: FullNode, after: FullNode): boolean =>
+const isUnchanged = ({ effects }: Pick<Subject, "effects">, before: FullNode, after: FullNode): boolean =>
   show(figure2(before)) === show(figure2(after)) && !effects.some(({ type }) => type === "resetElectionTimer")
 
 /** The answer to a PreVote. The server must do nothing else. */
-const would =
+const answersPreVote =
   (voteGranted: boolean): Check =>
   ({ effects, last, old, state }) => {
-    if (!isUnmoved({ effects }, old, state))
+    if (!isUnchanged({ effects }, old, state))
       return ["what it does apart from answering", { effects, state: figure2(state) }, "nothing: it only answers"]
     const { from = "", proposedTerm = 0 } = last?.type === "PreVote" ? last : {}
     const answer = { to: from, term: state.currentTerm, proposedTerm, voteGranted }
@@ -96,12 +96,12 @@ const would =
 const leads =
   (expected: boolean): Check =>
   ({ state: { role, currentTerm } }) => {
-    const isSo = (role === "leader") === expected && currentTerm === 1
+    const isTrue = (role === "leader") === expected && currentTerm === 1
     const wanted = expected ? "it still leads, in term 1" : "it steps down, and its term stays 1"
     // If another handler has already made n1 a follower, project 7's handler may start an election on the same event.
     const hasStood = !expected && role === "candidate" && currentTerm === 2
     const why = hasStood ? ": after it had stepped down, project 7's `electionTimeout` reacted to the same event" : ""
-    return fact("its role", isSo, wanted, `a ${role} in term ${currentTerm}${why}`)
+    return fact("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
   }
 
 /** Whether the operator's last request is declined. */
@@ -115,7 +115,7 @@ const declines =
     return fact("the answer to the operator", expected ? isDeclined : declined.length === 0, wanted, declined)
   }
 
-const takes =
+const takesProposals =
   (expected: boolean): Check =>
   ({ cluster, id }) => {
     const answers = cluster.propose(id, "another").filter(({ type }) => type === "accepted" || type === "refused")
@@ -134,10 +134,10 @@ const measure =
   (what: string, of: (appends: readonly AppendEntries[]) => readonly number[]): Check =>
   ({ effects }, [id = "", sign = "", limit]) => {
     const got = of(sentOf(effects, "AppendEntries", id))
-    const isSo = got.every((each) => {
+    const isTrue = got.every((each) => {
       return sign === "<=" ? each <= natural(limit) : sign === ">=" ? each >= natural(limit) : each === natural(limit)
     })
-    return fact(`${what} ${id}`, isSo, `${what} ${id}: ${sign} ${limit}`, got)
+    return fact(`${what} ${id}`, isTrue, `${what} ${id}: ${sign} ${limit}`, got)
   }
 
 /** The length of a message's entries as JSON, in characters. */
@@ -170,8 +170,8 @@ const claims: Readonly<Record<string, Check>> = {
     if (text === undefined) return ["conflicts in its answers", got, []]
     const [indexes = "", term] = text.split("/")
     const [first = 0, last = first] = indexes.split("-").map(natural)
-    const isSo = got.some((it) => String(it.term) === term && it.index >= first && it.index <= last)
-    return fact("conflicts in its answers", isSo, `index ${indexes}, term ${term}`, got)
+    const isTrue = got.some((it) => String(it.term) === term && it.index >= first && it.index <= last)
+    return fact("conflicts in its answers", isTrue, `index ${indexes}, term ${term}`, got)
   },
 
   // ---- Chapter 3. `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration.
@@ -207,8 +207,8 @@ const claims: Readonly<Record<string, Check>> = {
   /** A server that has stepped down does not send clients back to itself. */
   "names another": ({ cluster, id }) => {
     const [answer] = cluster.propose(id, "x")
-    const isSo = answer?.type === "refused" && answer.leader !== id
-    return fact("the answer to a proposal", isSo, "refused, with the name of another server or none", answer)
+    const isTrue = answer?.type === "refused" && answer.leader !== id
+    return fact("the answer to a proposal", isTrue, "refused, with the name of another server or none", answer)
   },
 
   // ---- Chapter 5.
@@ -221,8 +221,8 @@ const claims: Readonly<Record<string, Check>> = {
   /** A deposed leader answers waiting reads with the name of the new leader, or without a name. */
   redirects: ({ effects }, [, id]) => {
     const named = effects.flatMap((effect) => (effect.type === "notReadable" ? [effect.leader] : []))
-    const isSo = named.every((leader) => leader === null || leader === id)
-    return fact("the leaders that its answers name", isSo, `${id}, or none`, named)
+    const isTrue = named.every((leader) => leader === null || leader === id)
+    return fact("the leaders that its answers name", isTrue, `${id}, or none`, named)
   },
   "readable last": ({ effects }) => {
     const kinds = effects.map(({ type }) => type).filter((type) => type === "apply" || type === "readable")
@@ -231,10 +231,10 @@ const claims: Readonly<Record<string, Check>> = {
   "one round": ({ cluster }) => ["the number of rounds", cluster.rounds.size, 1],
 
   // ---- Chapter 6.
-  stands: stands(true),
-  waits: stands(false),
-  "would vote": would(true),
-  "would refuse": would(false),
+  stands: standsForElection(true),
+  waits: standsForElection(false),
+  "would vote": answersPreVote(true),
+  "would refuse": answersPreVote(false),
   /** A server that hears from a leader ignores candidates. */
   "ignores candidates": ({ cluster, id, state }) => {
     const { currentTerm: term, log } = state
@@ -244,9 +244,9 @@ const claims: Readonly<Record<string, Check>> = {
       ...[0, 3].map((newer) => ({ ...ask, term: term + newer, proposedTerm: term + newer + 1 })),
     ].flatMap((event) => cluster.handle(id, event))
     const now = cluster.node(id)
-    const isSo = effects.length === 0 && isUnmoved({ effects }, state, now)
+    const isTrue = effects.length === 0 && isUnchanged({ effects }, state, now)
     const got = { effects, state: figure2(now) }
-    return fact("what it does when candidates ask", isSo, "nothing: it hears from a leader, and ignores them", got)
+    return fact("what it does when candidates ask", isTrue, "nothing: it hears from a leader, and ignores them", got)
   },
   listens: ({ cluster, id, state: { currentTerm } }) => {
     const effects = cluster.handle(id, requestVote("n3", id, currentTerm + 1, 9, currentTerm))
@@ -256,8 +256,8 @@ const claims: Readonly<Record<string, Check>> = {
   "steps down": leads(false),
   declined: declines(true),
   "not declined": declines(false),
-  "takes proposals": takes(true),
-  "refuses proposals": takes(false),
+  "takes proposals": takesProposals(true),
+  "refuses proposals": takesProposals(false),
   /** The servers to which a TimeoutNow is in flight when everything else has arrived. */
   told: ({ cluster }, ids) => {
     for (let round = 0; round < 2; round++) {
@@ -283,7 +283,7 @@ const claims: Readonly<Record<string, Check>> = {
 }
 
 /** The last answer to a part of a snapshot. */
-function answers({ effects, last }: Place, index: string | undefined, fields: object): Claim {
+function answers({ effects, last }: Subject, index: string | undefined, fields: object): Claim {
   const to = last && "from" in last ? last.from : ""
   const answer = { to, lastIncludedIndex: natural(index), ...fields }
   return ["the answer to the part", sentOf(effects, "InstallSnapshotResponse").at(-1), answer]

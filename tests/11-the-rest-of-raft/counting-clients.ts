@@ -57,7 +57,7 @@ export class CountingClients {
     pending.waits = null
     if (["MOVED", "CLUSTERDOWN", "TRYAGAIN", "UNKNOWN"].some((word) => isError(reply, word))) return
     this.#pending.delete(client)
-    this.#judge(client, pending, reply)
+    this.#checkReply(client, pending, reply)
   }
 
   #next(client: string, prefersReading: boolean): Pending {
@@ -70,7 +70,7 @@ export class CountingClients {
     return { ...common, kind: "count", request: once(session.name, session.sequence, "INCR n") }
   }
 
-  #judge(client: string, { kind, floor }: Pending, reply: RespValue): void {
+  #checkReply(client: string, { kind, floor }: Pending, reply: RespValue): void {
     if (kind === "open") {
       if (reply.type !== "bulk") return wrong(`${client} opens a session`, "its name", reply)
       this.#sessions.set(client, { name: reply.value, sequence: 0 })

@@ -16,7 +16,7 @@ import { entriesFirst } from "../../projects/10-the-system/given/entries-first.t
 import { addresses } from "../10-the-system/project.ts"
 import type { Stepped } from "../raft/reference.ts"
 import { Network } from "../raft/network.ts"
-import { toDone } from "./full-cluster.ts"
+import { toHistoryEffects } from "./full-cluster.ts"
 import { until } from "./crashes.ts"
 import { Disk, type Files } from "./disk.ts"
 import { openOn } from "./saved-states.ts"
@@ -54,13 +54,13 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   readonly #voters: readonly ServerId[]
   readonly #sendsFirst: boolean
   readonly #dies: () => boolean
-  readonly #left: (disk: Disk) => Files
+  readonly #filesAfterCrash: (disk: Disk) => Files
   readonly #up = new Map<ServerId, Process>()
   readonly #down = new Map<ServerId, Files>()
   readonly #machines = new Map<number, string>()
   /** For each server, the state that was last compared with the others. */
-  readonly #judged = new Map<ServerId, { readonly machine: unknown; readonly lastApplied: number }>()
-  #taken: Stepped[] = []
+  readonly #lastCompared = new Map<ServerId, { readonly machine: unknown; readonly lastApplied: number }>()
+  #steps: Stepped[] = []
 
   constructor(ids: readonly ServerId[], options: DiskClusterOptions = {}) {
     super()
@@ -69,14 +69,14 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     const inner = stepWith(chapters)
     const step: FullStep = (node, event) => {
       const stepped = inner(node, event)
-      this.#taken.push({ before: node, after: stepped.state, effects: stepped.effects.flatMap(toDone) })
+      this.#steps.push({ before: node, after: stepped.state, effects: stepped.effects.flatMap(toHistoryEffects) })
       return stepped
     }
     this.#options = { step, cluster: addresses, compactAt }
     this.#voters = voters
     this.#sendsFirst = sendsFirst
     this.#dies = dies
-    this.#left = left
+    this.#filesAfterCrash = left
     for (const id of ids) {
       this.#down.set(id, new Map())
       this.boot(id)
@@ -131,7 +131,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     } catch (failure) {
       if (!disk.isDown) retell(failure, this.story())
       this.note(() => `${id} loses power again while it starts`)
-      this.#down.set(id, this.#left(disk))
+      this.#down.set(id, this.#filesAfterCrash(disk))
     }
   }
 
@@ -139,7 +139,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     const { disk } = this.process(id)
     this.note(() => `${id} crashes`)
     this.#up.delete(id)
-    this.#down.set(id, this.#left(disk))
+    this.#down.set(id, this.#filesAfterCrash(disk))
     this.onCrash(id)
   }
 
@@ -147,12 +147,12 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   handle(id: ServerId, ...inputs: readonly FullInput<string>[]): void {
     this.note(() => `${id} gets ${inputs.map(formatInput).join("; ")}`)
     const server = this.process(id)
-    this.#taken = []
+    this.#steps = []
     try {
       const { replica, outputs } = project.handleAll(this.#options, server.replica, inputs)
       server.replica = replica
       this.set(replica.node)
-      if (this.#carryOut(id, outputs, this.#taken)) this.#agree(replica)
+      if (this.#carryOut(id, outputs, this.#steps)) this.#compareMachines(replica)
       else this.crash(id)
     } catch (failure) {
       retell(failure, this.story())
@@ -160,10 +160,10 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   }
 
   /** @returns whether the server is still up afterwards */
-  #carryOut(id: ServerId, outputs: readonly FullOutput<string>[], taken: readonly Stepped[]): boolean {
+  #carryOut(id: ServerId, outputs: readonly FullOutput<string>[], steps: readonly Stepped[]): boolean {
     let isKnown = false
     const known = (): void => {
-      if (!isKnown) for (const step of taken) this.history.step(step)
+      if (!isKnown) for (const step of steps) this.history.step(step)
       isKnown = true
     }
     // A state that is only in memory does not count. It counts once it is on disk, or once a message has revealed it.
@@ -171,13 +171,13 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     for (const output of this.#sendsFirst ? entriesFirst(outputs) : outputs) {
       if (this.#dies()) return false
       if (output.type === "send") known()
-      if (!this.#do(id, output)) return false
+      if (!this.#carryOutOne(id, output)) return false
       if (output.type === "save") known()
     }
     return true
   }
 
-  #do(id: ServerId, output: FullOutput<string>): boolean {
+  #carryOutOne(id: ServerId, output: FullOutput<string>): boolean {
     const { storage, disk } = this.process(id)
     if (output.type === "send") this.inFlight = [...this.inFlight, output.message]
     if (output.type === "reply") this.onReply(output.client, output.reply)
@@ -187,10 +187,10 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   }
 
   /** After the same entries, all machines must be equal, with or without a snapshot. */
-  #agree({ node, service }: FullReplica<string>): void {
-    const last = this.#judged.get(node.id)
+  #compareMachines({ node, service }: FullReplica<string>): void {
+    const last = this.#lastCompared.get(node.id)
     if (last?.machine === service.machine && last.lastApplied === node.lastApplied) return // most steps apply nothing
-    this.#judged.set(node.id, { machine: service.machine, lastApplied: node.lastApplied })
+    this.#lastCompared.set(node.id, { machine: service.machine, lastApplied: node.lastApplied })
     const machine = JSON.stringify(service.machine)
     const known = this.#machines.get(node.lastApplied) ?? machine
     this.#machines.set(node.lastApplied, known)

@@ -218,24 +218,24 @@ function* combinations(
   }
   const [name, inode] = first
   for (const others of combinations(rest))
-    for (const { bytes, what } of survivals(inode))
+    for (const { bytes, what } of crashStates(inode))
       yield {
         files: new Map([[name, bytes], ...others.files]),
         what: [...(what === "" ? [] : [`${name}: ${what}`]), ...others.what],
       }
 }
 
-function* survivals({ states }: Inode): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
+function* crashStates({ states }: Inode): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
   for (const [i, bytes] of states.entries()) {
     const lost = states.length - 1 - i
     yield { bytes, what: lost === 0 ? "" : `the last ${lost} changes are lost` }
     const next = states[i + 1]
-    if (next && next.length > bytes.length) yield* tears(bytes, next)
+    if (next && next.length > bytes.length) yield* tornWrites(bytes, next)
   }
 }
 
 /** What a crash may leave of appended bytes: only some of them, with zeros or nothing in place of the others. */
-function* tears(
+function* tornWrites(
   before: Uint8Array,
   after: Uint8Array,
 ): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {

@@ -32,7 +32,7 @@ export function* everyCrash(
       }
 }
 
-interface Place {
+interface CrashPoint {
   readonly where: "before a change to the disk" | "between two outputs"
   /** The number of that change or output. */
   readonly count: number
@@ -44,7 +44,7 @@ function crashOnce(
   options: DiskClusterOptions,
   earlier: readonly (readonly FullInput<string>[])[],
   batch: readonly FullInput<string>[],
-  { where, count, outcome }: Place,
+  { where, count, outcome }: CrashPoint,
 ): Crashed & { readonly outcomes: number; readonly isOver: boolean } {
   let found: readonly Outcome[] = []
   let outputs: number | undefined

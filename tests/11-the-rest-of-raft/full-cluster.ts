@@ -65,7 +65,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       acted = formatActed(because)
       this.set(state)
       if (isOld(event)) requireAnswers(event, state, effects)
-      this.history.step({ before, after: state, effects: effects.flatMap(toDone) })
+      this.history.step({ before, after: state, effects: effects.flatMap(toHistoryEffects) })
       this.machines.step(before, state, effects)
       const messages = sent(effects)
       for (const message of messages) if (message.type === "Confirm") this.rounds.add(message.round)
@@ -131,7 +131,7 @@ export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): 
   cluster.handle(id, { type: "electionTimeout" })
 }
 
-type Done = Stepped["effects"][number]
+type HistoryEffect = Stepped["effects"][number]
 
 /** Every proposal is answered once, and no other event is. An accepted command is in the leader's log (project 5). */
 function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
@@ -143,7 +143,7 @@ function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly F
 }
 
 /** The effect for `History`, which checks projects 5 to 7; none if projects 5 to 7 do not have it. */
-export function toDone(effect: FullEffect): readonly Done[] {
+export function toHistoryEffects(effect: FullEffect): readonly HistoryEffect[] {
   switch (effect.type) {
     case "send":
       return isOld(effect.message) ? [{ type: "send", message: effect.message }] : []

@@ -58,19 +58,23 @@ group("11h", "The replica", () => {
   check("11h.24", [55], "the machine is exactly the same with and without snapshots", () => {
     forSeeds(1, 6, (seed) => {
       const random = new Random(seed)
-      const plainly = alone()
+      const withoutSnapshots = alone()
       let n1 = alone({ chapters: ["snapshots"], compactAt: 4 + random.below(6) })
       for (let i = 0; i < 50; i++) {
         const session = String(1 + random.below(3))
         const request = random.pick([open, once(session, 1 + random.below(6), "INCR n"), plain(`SET k${session} ${i}`)])
-        plainly.ask(String(i), request)
+        withoutSnapshots.ask(String(i), request)
         n1.ask(String(i), request)
         if (random.chance(0.1)) n1 = alone({ chapters: ["snapshots"], saved: n1.saved, compactAt: 4 })
       }
       n1.ask("last", open)
-      plainly.ask("last", open)
-      same(n1.answers.at(-1), plainly.answers.at(-1), "50 requests, compacted and started again; then a session")
-      same(n1.machine, plainly.machine, "50 requests: the machine, with compactions and restarts")
+      withoutSnapshots.ask("last", open)
+      same(
+        n1.answers.at(-1),
+        withoutSnapshots.answers.at(-1),
+        "50 requests, compacted and started again; then a session",
+      )
+      same(n1.machine, withoutSnapshots.machine, "50 requests: the machine, with compactions and restarts")
     })
   })
 

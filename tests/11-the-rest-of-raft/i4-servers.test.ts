@@ -67,8 +67,8 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
       { type: "TimeoutNow", ...forged },
     ] as const) {
       const body = fullCodec().encode(message)
-      const strangers = [body, Buffer.concat([Buffer.alloc(32, 7), body]), Buffer.alloc(8)]
-      for (const bytes of strangers) await sendBytes(cluster.cluster[leader]?.raft.port ?? 0, frame(bytes))
+      const forgeries = [body, Buffer.concat([Buffer.alloc(32, 7), body]), Buffer.alloc(8)]
+      for (const bytes of forgeries) await sendBytes(cluster.cluster[leader]?.raft.port ?? 0, frame(bytes))
     }
     const state = await stateOf(cluster, leader)
     holds(

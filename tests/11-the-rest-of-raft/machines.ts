@@ -65,7 +65,7 @@ export class Machines {
   step(before: FullNode, after: FullNode, effects: readonly FullEffect[]): void {
     for (const effect of effects) this.#effect(after, effect)
     if (after.snapshot !== before.snapshot) this.#contents(after.id, after.snapshot)
-    snapshotFits(before, after)
+    checkSnapshot(before, after)
     if (this.#applied.get(after.id)?.length !== after.lastApplied)
       broken(
         "The state machine matches lastApplied (section 7)",
@@ -91,7 +91,7 @@ export class Machines {
         this.#end(id, effect.read, "notReadable")
         return
       case "send":
-        if (effect.message.type === "InstallSnapshot") partOf(node.snapshot, effect.message)
+        if (effect.message.type === "InstallSnapshot") checkPart(node.snapshot, effect.message)
         return
       default:
     }
@@ -111,7 +111,7 @@ export class Machines {
     const commands = this.#contents(id, snapshot)
     const { configuration, lastIncludedIndex } = snapshot
     const last = commands.findLast(isConfiguration)
-    if (last && show(only(last)) !== show(only(configuration)))
+    if (last && show(votersOf(last)) !== show(votersOf(configuration)))
       broken(
         "A snapshot has the configuration that was in force after its last entry (section 7)",
         `${id} continues from a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to there is ${show(last)}`,
@@ -154,7 +154,7 @@ export function textOf(name: string, length: number): string {
   return words.join("").slice(0, length)
 }
 
-function only({ voters, oldVoters }: Configuration): Configuration {
+function votersOf({ voters, oldVoters }: Configuration): Configuration {
   return { voters, oldVoters }
 }
 
@@ -162,13 +162,14 @@ function only({ voters, oldVoters }: Configuration): Configuration {
 export const maxPart = 65_536
 
 /** Figure 13: a part of a snapshot matches its sender's state. */
-function partOf({ data, configuration, ...place }: Snapshot, message: InstallSnapshot): void {
+function checkPart({ data, configuration, ...place }: Snapshot, message: InstallSnapshot): void {
   const { offset, data: part, done, lastIncludedIndex, lastIncludedTerm, from, to } = message
   const end = offset + part.length
-  const isIts = lastIncludedIndex === place.lastIncludedIndex && lastIncludedTerm === place.lastIncludedTerm
+  const isSameSnapshot = lastIncludedIndex === place.lastIncludedIndex && lastIncludedTerm === place.lastIncludedTerm
   const wrong = [
-    !isIts && "lastIncludedIndex and lastIncludedTerm are not those of its snapshot",
-    show(only(message.configuration)) !== show(only(configuration)) && "the configuration is not the snapshot's",
+    !isSameSnapshot && "lastIncludedIndex and lastIncludedTerm are not those of its snapshot",
+    show(votersOf(message.configuration)) !== show(votersOf(configuration)) &&
+      "the configuration is not the snapshot's",
     data.slice(offset, end) !== part && "its data differs from the snapshot at this offset",
     part.length > maxPart && `it has more than ${maxPart} characters`,
     done && end !== data.length && "it is `done`, but not the last part",
@@ -181,7 +182,7 @@ function partOf({ data, configuration, ...place }: Snapshot, message: InstallSna
 }
 
 /** The log begins where the snapshot ends, and neither ever moves back. */
-function snapshotFits(before: FullNode, { id, log, snapshot }: FullNode): void {
+function checkSnapshot(before: FullNode, { id, log, snapshot }: FullNode): void {
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot
   if (log.base.index !== index || log.base.term !== term)
     broken(

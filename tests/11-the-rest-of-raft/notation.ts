@@ -10,13 +10,13 @@ import type { FullCluster } from "./full-cluster.ts"
 type Added = Pick<AppendEntriesResponse, "conflict"> & Pick<FullRequestVote, "leadershipTransfer">
 
 /** The parts of a cluster that a text may refer to. */
-interface Place extends Pick<FullCluster, "node"> {
+interface Context extends Pick<FullCluster, "node"> {
   readonly rounds: ReadonlySet<number>
   readonly machines: Pick<FullCluster["machines"], "writtenElsewhere">
 }
 
 /** The event that a text describes, for this server; if it is a message from several servers, one for each of them. */
-export function eventsOf(text: string, cluster: Place, id: ServerId): readonly FullEvent[] {
+export function eventsOf(text: string, cluster: Context, id: ServerId): readonly FullEvent[] {
   const node = cluster.node(id)
   const [[name, values] = ["", []], ...fields] = phrasesOf(text.replace("success all", `success ${endOf(node.log)}`))
   const given = new Map(fields)
@@ -50,7 +50,7 @@ interface Words {
   readonly given: ReadonlyMap<string, readonly string[]>
   readonly from: ServerId
   readonly node: FullNode
-  readonly cluster: Place
+  readonly cluster: Context
 }
 
 function newEvents(words: Words): Readonly<Record<string, () => FullEvent | undefined>> {
@@ -96,7 +96,7 @@ function partOf({ values: [place = "3/1", part = "0-300", , length = "300"], giv
 export const commandOf = (length: number): string =>
   "x".repeat(length - JSON.stringify({ term: 5, command: "" }).length)
 
-const roundOf = (text: string, { rounds }: Pick<Place, "rounds">): number =>
+const roundOf = (text: string, { rounds }: Pick<Context, "rounds">): number =>
   text.startsWith("#") ? ([...rounds][natural(text.slice(1)) - 1] ?? 0) : natural(text)
 
 /** `3/2`: index 3 and term 2; `4/null` if there is no entry. */
@@ -106,12 +106,15 @@ function conflictOf(text: string): Conflict {
 }
 
 /** The fields of an expected message or effect: `to n2 n3 term 5 lastLog 4/2`. A field without a value must be absent. */
-export function fieldsOf(words: readonly string[], cluster: Pick<Place, "rounds">): Readonly<Record<string, unknown>> {
+export function fieldsOf(
+  words: readonly string[],
+  cluster: Pick<Context, "rounds">,
+): Readonly<Record<string, unknown>> {
   const phrases = words.join(" ").split(/ (?=[a-z][A-Za-z]+\b)(?!true|false|null)/)
   return Object.assign({}, ...phrases.map((phrase) => expectedField(phrasesOf(phrase)[0], cluster)))
 }
 
-function expectedField([name, values]: Phrase = ["", []], cluster: Pick<Place, "rounds">): object {
+function expectedField([name, values]: Phrase = ["", []], cluster: Pick<Context, "rounds">): object {
   const [value = ""] = values
   if (name === "") return {}
   if (name === "lastLog") return { lastLogIndex: positionOf(value)[0], lastLogTerm: positionOf(value)[1] }

@@ -54,20 +54,20 @@ export function runFullSchedule(schedule: FullSchedule): void {
   const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
   const random = new Random(seed)
   const names = servers(voters + spare)
-  const saved = seed % 10 === 0 ? longLife(servers(voters)) : {}
+  const saved = seed % 10 === 0 ? savedAfterLongHistory(servers(voters)) : {}
   const cluster = new FullCluster(names, { step: stepWith(chapters), voters: servers(voters), saved, snapshotLength })
   const next = eventsOf(cluster, random, kindsOf(cluster, random, new Set(chapters)))
   for (let step = 0; step < steps; step++) next(step)
   recover(
     cluster,
     (id) => timeOutFirst(cluster, id),
-    ({ id }) => leads(cluster, cluster.node(id)) && isDone(cluster, id, chapters),
+    ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && isDone(cluster, id, chapters),
     "one leader, its whole log committed on every voter, and a read answered",
   )
 }
 
 /** What servers have saved after thousands of terms and commands. The last server was down the whole time. */
-function longLife(voters: readonly ServerId[]): Readonly<Record<ServerId, Saved>> {
+function savedAfterLongHistory(voters: readonly ServerId[]): Readonly<Record<ServerId, Saved>> {
   const { currentTerm, log } = longHistory(2_000)
   const first = project.firstSaved(voters)
   return Object.fromEntries(voters.slice(0, -1).map((id) => [id, { ...first, currentTerm, log }]))
@@ -114,7 +114,7 @@ function someVoters({ ids }: FullCluster, random: Random): readonly ServerId[] {
 }
 
 /** Whether no server that has a vote is in a later term than this leader. */
-function leads(cluster: FullCluster, leader: FullNode): boolean {
+function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
   const voters = new Set([...leader.voters, ...leader.oldVoters])
   return cluster.nodes.every(({ id, currentTerm }) => !voters.has(id) || currentTerm <= leader.currentTerm)
 }
@@ -123,25 +123,25 @@ function isDone(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]
   for (let round = 0; round < 60; round++) {
     // The leader may be about to leave the cluster. If so, another must be elected. Or a transfer is in progress, and will end.
     if (cluster.node(id).role !== "leader") return false
-    if (round === 0 && !takes(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
+    if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.beat(id, 1)
-    if (isLevel(cluster, cluster.node(id))) return !chapters.includes("reads") || reads(cluster, id)
+    if (haveVotersCaughtUp(cluster, cluster.node(id))) return !chapters.includes("reads") || answersRead(cluster, id)
   }
   return false
 }
 
-function takes(cluster: FullCluster, id: ServerId): boolean {
+function acceptsProposal(cluster: FullCluster, id: ServerId): boolean {
   return cluster.propose(id, "after all faults").some(({ type }) => type === "accepted")
 }
 
-function isLevel(cluster: FullCluster, { log, voters, oldVoters, role }: FullNode): boolean {
+function haveVotersCaughtUp(cluster: FullCluster, { log, voters, oldVoters, role }: FullNode): boolean {
   const there = cluster.nodes.filter(({ id }) => voters.includes(id))
   const levels = there.every((node) => endOf(node.log) === endOf(log) && node.commitIndex === endOf(log))
   const configurations = new Set(there.map((node) => JSON.stringify(configurationOf(node))))
   return role === "leader" && levels && oldVoters.length === 0 && configurations.size === 1
 }
 
-function reads(cluster: FullCluster, id: ServerId): boolean {
+function answersRead(cluster: FullCluster, id: ServerId): boolean {
   cluster.read(id)
   const read = cluster.reads
   cluster.settleOrFail()

@@ -65,7 +65,7 @@ function configured(chapters: readonly Chapter[], n: number, past: Past): FullCl
   return clusterOf(chapters, servers(n), saved, past)
 }
 
-const own = [
+const keywords = [
   "n1",
   "leads",
   "configured",
@@ -81,8 +81,10 @@ const own = [
 export function startOf(chapters: readonly Chapter[], text: string): FullCluster {
   const phrases = phrasesOf(text)
   const given = new Map(phrases)
-  const fields = phrases.filter(([name]) => !own.some((each) => each === name)).map((each) => fieldOf(each, own))
-  const number = (name: (typeof own)[number]) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
+  const fields = phrases
+    .filter(([name]) => !keywords.some((each) => each === name))
+    .map((each) => fieldOf(each, keywords))
+  const number = (name: (typeof keywords)[number]) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
   const [lease, snapshotLength, n] = [number("lease"), number("snapshotLength"), number("leads")]
   const past = Object.assign({}, ...fields, lease && { lease }, snapshotLength !== undefined && { snapshotLength })
   if (n !== undefined) return led(chapters, n, past)

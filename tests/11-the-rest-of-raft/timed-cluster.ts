@@ -44,7 +44,7 @@ export class TimedCluster {
     })
     this.#every(9, () => {
       this.cluster.propose(this.#someLeader(), "write")
-      this.#carryOut()
+      this.#sendAll()
     })
     this.#every(90, () => {
       this.#fault()
@@ -113,28 +113,28 @@ export class TimedCluster {
   #handle(id: ServerId, event: FullEvent): void {
     const effects = this.cluster.handle(id, event)
     if (effects.some(({ type }) => type === "resetElectionTimer")) this.#restartTimer(id)
-    this.#carryOut()
+    this.#sendAll()
   }
 
   /** Gives each new message a time of arrival. */
-  #carryOut(): void {
+  #sendAll(): void {
     const messages = this.cluster.inFlight
     this.cluster.inFlight = []
-    for (const message of messages) this.#post(message)
+    for (const message of messages) this.#send(message)
   }
 
-  #post(message: FullMessage): void {
+  #send(message: FullMessage): void {
     if (!this.#calm && this.#random.chance(0.01)) return
     const delay = this.#random.chance(0.05) ? 60 : 1.5
     this.#after(delay * this.#random.next(), () => {
       if (this.#cut.includes(message.from) !== this.#cut.includes(message.to)) return
       this.#handle(message.to, message)
-      this.#worstMoment(message)
+      this.#cutAtWorstMoment(message)
     })
   }
 
   /** Cuts a leader off just when its lease has begun, or when it has told another server to take over. */
-  #worstMoment({ type, from, to }: FullMessage): void {
+  #cutAtWorstMoment({ type, from, to }: FullMessage): void {
     if (this.#calm || this.#cut.length > 0 || !this.#random.chance(0.4)) return
     if (type === "ConfirmResponse") this.#cutOff(to)
     if (type === "TimeoutNow") this.#cutOff(from)
@@ -153,7 +153,7 @@ export class TimedCluster {
       const now = this.#clock.now * this.#rate(id)
       this.cluster.read(id, this.#random.chance(0.95) ? now : undefined)
       this.asked.set(this.cluster.reads, id)
-      this.#carryOut()
+      this.#sendAll()
     }
   }
 
@@ -163,9 +163,9 @@ export class TimedCluster {
 
   #fault(): void {
     const leader = this.#someLeader()
-    const dice = this.#random.below(10)
-    if (dice < 2) this.#cutOff(leader)
-    else if (dice < 9) this.#handOver(leader)
+    const roll = this.#random.below(10)
+    if (roll < 2) this.#cutOff(leader)
+    else if (roll < 9) this.#handOver(leader)
     else this.#crash(this.#random.pick(this.cluster.ids))
   }
 

@@ -21,7 +21,7 @@ export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode,
 }
 
 /** Whether a correct server is never in this state, because it would already lead or have committed more. */
-const isOverdue = (server: RaftNode): boolean =>
+const isImpossibleState = (server: RaftNode): boolean =>
   brokenRule({ ...commitmentRules, ...electionRules }, server, { type: "heartbeatTimeout" }, server, []) !== null
 
 /**
@@ -44,7 +44,7 @@ export function tryAnyStep(project: Stepper, first: number, count: number, only?
   forSeeds(first, count, (seed) => {
     const next = random(seed)
     const { server, events } = someSituation(next)
-    if (isOverdue(server) || (server.role === "candidate" && !hasElections)) return
+    if (isImpossibleState(server) || (server.role === "candidate" && !hasElections)) return
     const place = places[seed % places.length] ?? places[0]
     const node = moved(server, place)
     const possible = events

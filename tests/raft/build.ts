@@ -77,8 +77,8 @@ export function leader(id: ServerId, fields: Partial<RaftNode> = {}): RaftNode {
 }
 
 export function candidate(id: ServerId, fields: Partial<RaftNode> = {}): RaftNode {
-  const standing = { role: "candidate", currentTerm: 1, votedFor: id, votesGranted: [id] } as const
-  return server(id, { ...standing, ...fields })
+  const candidacy = { role: "candidate", currentTerm: 1, votedFor: id, votesGranted: [id] } as const
+  return server(id, { ...candidacy, ...fields })
 }
 
 /** A server after a crash: it has kept only its persistent state (Figure 2). */

@@ -31,11 +31,11 @@ export class History {
     requireNone(inspect(figure3, cluster))
     for (const effect of step.effects)
       if (effect.type === "send" && effect.message.type === "AppendEntriesResponse")
-        this.#promise(after, effect.message)
+        this.#checkAcknowledgement(after, effect.message)
   }
 
   /** An acknowledgement is a promise: up to matchIndex, the follower has the same entries as the leader. */
-  #promise({ id, log, currentTerm }: RaftNode, { success, matchIndex }: AppendEntriesResponse): void {
+  #checkAcknowledgement({ id, log, currentTerm }: RaftNode, { success, matchIndex }: AppendEntriesResponse): void {
     const leader = [...this.#nodes.values()].find((node) => node.role === "leader" && node.currentTerm === currentTerm)
     const different = success && leader ? lastDifference(leader.log, log, matchIndex) : null
     if (different === null) return

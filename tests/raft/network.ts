@@ -3,7 +3,7 @@ import type { Envelope, RaftNode, ServerId } from "../../projects/03-planning/co
 import { History } from "./history.ts"
 
 /** A follower that lacks thousands of entries may refuse a message for each of them. */
-const mostDeliveries = 20_000
+const maxDeliveries = 20_000
 
 /**
  * Servers and the messages in flight between them. A check controls them, one event at a time: no message is delivered, lost
@@ -15,8 +15,8 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   inFlight: readonly Message[] = []
   readonly #nodes = new Map<ServerId, Node>()
   /** Functions, so that the text is created only if a check fails: there may be a million steps. */
-  readonly #story: (() => string)[] = []
-  readonly #past: Message[] = []
+  readonly #trace: (() => string)[] = []
+  readonly #delivered: Message[] = []
   #cut: readonly ServerId[] = []
 
   protected abstract describe(node: Node): string
@@ -27,7 +27,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   protected begin(node: Node): void {
     this.#nodes.set(node.id, node)
     this.history.begin(node)
-    this.#story.push(() => this.describe(node))
+    this.#trace.push(() => this.describe(node))
   }
 
   protected set(node: Node): void {
@@ -43,7 +43,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
 
   /** Adds a line to the story. */
   protected note(what: () => string): void {
-    this.#story.push(what)
+    this.#trace.push(what)
   }
 
   get ids(): readonly ServerId[] {
@@ -67,8 +67,8 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
 
   /** What has happened so far: the servers at the start, and then the last `lines` events. */
   story(lines = inFull() ? 10_000 : 16): string {
-    const start = this.#story.slice(0, this.#nodes.size)
-    const events = this.#story.slice(this.#nodes.size)
+    const start = this.#trace.slice(0, this.#nodes.size)
+    const events = this.#trace.slice(this.#nodes.size)
     const left = events.length > lines ? [`… ${events.length - lines} steps …`] : []
     const format = (line: () => string): string => line()
     return [...start.map(format), ...left, ...events.slice(-lines).map(format)].join("\n")
@@ -84,13 +84,13 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     const message = this.inFlight[at]
     if (!message) return
     if (!keep) this.lose(at)
-    this.#past.push(message)
+    this.#delivered.push(message)
     this.#arrive(message)
   }
 
   /** Repeats an earlier delivery: the last one if `ago` is 0, the one before it if `ago` is 1, and so on. */
   deliverAgain(ago: number): void {
-    const message = this.#past.at(-1 - ago)
+    const message = this.#delivered.at(-1 - ago)
     if (message) this.#arrive(message)
   }
 
@@ -128,7 +128,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
 
   /** Delivers in order until nothing is in flight. Returns false if the servers do not stop sending. */
   settle(): boolean {
-    for (let delivered = 0; delivered < mostDeliveries; delivered++) {
+    for (let delivered = 0; delivered < maxDeliveries; delivered++) {
       if (this.inFlight.length === 0) return true
       this.deliver()
     }
@@ -141,7 +141,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     fail("broken", "the servers never stop sending: each message leads to new ones", {
       scenario: this.story(),
       expected: "no message in flight after a while, without further events",
-      got: `still ${this.inFlight.length} in flight after ${mostDeliveries} deliveries`,
+      got: `still ${this.inFlight.length} in flight after ${maxDeliveries} deliveries`,
     })
   }
 

@@ -24,11 +24,11 @@ export interface Schedule {
 export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   const random = new Random(schedule.seed)
   const names = servers(schedule.servers)
-  const past = random.chance(0.1) ? longHistory() : {}
-  const nodes = names.map((id) => server(id, { voters: names, ...past }))
+  const history = random.chance(0.1) ? longHistory() : {}
+  const nodes = names.map((id) => server(id, { voters: names, ...history }))
   const cluster = new Cluster(project, nodes, schedule.elections)
   const elect = (id?: ServerId) =>
-    schedule.elections === "decree" ? electByDecree(cluster, random) : cluster.timeout(id ?? random.pick(cluster.ids))
+    schedule.elections === "decree" ? appointLeader(cluster, random) : cluster.timeout(id ?? random.pick(cluster.ids))
   const next = eventsOf(cluster, random, [
     {
       chance: random.pick([6, 12]),
@@ -90,8 +90,8 @@ export function longHistory(most = 1_100) {
  */
 export function runForLong(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
-  const past = longHistory(2_000)
-  const nodes = voters.map((id) => server(id, { voters, ...(id !== "n3" && past) }))
+  const history = longHistory(2_000)
+  const nodes = voters.map((id) => server(id, { voters, ...(id !== "n3" && history) }))
   const cluster = new Cluster(project, nodes, elections)
   cluster.cut("n3")
   for (let left = 100; left > 0; left--) {
@@ -156,8 +156,8 @@ export function eventsOf(cluster: AnyCluster, random: Random, kinds: readonly Ki
   return (step) => {
     const { length } = cluster.inFlight
     if (length > 50) return cluster.lose(random.below(length))
-    let dice = random.below(100)
-    const kind = all.find(({ chance }) => (dice -= chance) < 0)
+    let roll = random.below(100)
+    const kind = all.find(({ chance }) => (roll -= chance) < 0)
     if (kind) return void kind.happen(step)
     const at = random.chance(disorder) ? random.below(length) : 0
     if (random.chance(loss)) cluster.lose(at)
@@ -177,7 +177,7 @@ export function leadersOf({ nodes, ids }: Pick<AnyCluster, "nodes" | "ids">): re
  * Elects a leader as Raft would, without any of the project's code: a random majority votes, and of these servers,
  * the one with the most up-to-date log leads (section 5.4.1).
  */
-function electByDecree(cluster: Cluster, random: Random): void {
+function appointLeader(cluster: Cluster, random: Random): void {
   const { ids } = cluster
   const electorate = shuffled(ids, random)
     .slice(0, Math.floor(ids.length / 2) + 1)

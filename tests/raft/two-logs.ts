@@ -5,18 +5,18 @@ export { merge, termLists } from "./reference.ts"
 
 /** Logs for `forAll`, each as the terms of its entries. */
 
-const ups = fc.array(fc.integer({ min: 0, max: 1 }), { maxLength: 5 })
+const increments = fc.array(fc.integer({ min: 0, max: 1 }), { maxLength: 5 })
 
 const rising = (from: Term, steps: readonly number[]): readonly Term[] => steps.map((up) => (from += up))
 
-export const logs = ups.map((steps) => rising(1, steps))
+export const logs = increments.map((steps) => rising(1, steps))
 
 /**
  * The logs of a follower and a leader, and the text of an AppendEntries with some of the leader's entries. `fits`: the follower
  * has the entry before the new ones.
  */
 export const logPairs = fc
-  .record({ shared: ups, led: ups, lagging: ups, prev: fc.nat(10), count: fc.nat(5) })
+  .record({ shared: increments, led: increments, lagging: increments, prev: fc.nat(10), count: fc.nat(5) })
   .map(({ shared, led, lagging, prev, count }) => {
     // After the shared entries, the two logs have no term in common: Election Safety.
     const both = rising(1, shared)
@@ -25,9 +25,9 @@ export const logPairs = fc
     const mine = [...both, ...rising(top, lagging).map((term) => 2 * term + 1)]
     const index = Math.min(prev, theirs.length)
     const term = theirs[index - 1] ?? 0
-    const news = theirs.slice(index, index + count)
-    const message = `AppendEntries, prevLog ${index}/${term}, entries ${news.join(" ")}`
-    return { mine, theirs, message, fits: index === 0 || mine[index - 1] === term, lastNew: index + news.length }
+    const newEntries = theirs.slice(index, index + count)
+    const message = `AppendEntries, prevLog ${index}/${term}, entries ${newEntries.join(" ")}`
+    return { mine, theirs, message, fits: index === 0 || mine[index - 1] === term, lastNew: index + newEntries.length }
   })
 
 export const formatLogs = ({ mine, theirs }: Record<"mine" | "theirs", readonly Term[]>): string =>
