@@ -5,7 +5,7 @@ import { freePort } from "../../workshop/lib/ports.ts"
 import { listen, openSocket, type Listener } from "../01-kv-server/sockets.ts"
 import { project } from "./project.ts"
 
-/** The messages that the suite sends: any text. */
+/** A message that the suite sends. It carries arbitrary text. */
 export interface Letter {
   readonly from: ServerId
   readonly to: ServerId

@@ -37,7 +37,7 @@ group("5d", "What a follower does", () => {
     5d.14 [10 12] a follower accepts entries even from a leader that it does not know: its list of voters may be out of date
       log 1 1 | AppendEntries, from n4, prevLog 2/1, entries 5 | log 1 1 5, success 3, leader n4
 
-    5d.15 [11] matchIndex says what the message proves, even if more is committed
+    5d.15 [11] matchIndex covers only the message's entries, even if more are committed
       log 1 1 2 2, commitIndex 3 | AppendEntries, prevLog 1/1 | success 1
 
     5d.9 [11] if the log has a base, indexes continue from there

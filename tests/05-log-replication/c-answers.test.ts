@@ -60,7 +60,7 @@ group("5e", "What a leader learns from answers", () => {
       leader, log (5/3) 4 4, nextIndex n2=6, matchIndex n3=7 | success false then heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
       leader, log (5/3) 4 4, nextIndex n2=6, matchIndex n3=7 | success false then propose then heartbeatTimeout | AppendEntries to n3
 
-    5e.12 [7 8] every server with a nextIndex gets the log, even without a vote
+    5e.12 [7 8] every server with a nextIndex gets the log, even a non-voting one
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | heartbeatTimeout              | AppendEntries to n2 n3 n9
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | success 2, from n9            | matchIndex n9=2
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=2 | propose then answered heartbeat | entry 3 to n9

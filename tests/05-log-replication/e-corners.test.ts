@@ -91,7 +91,7 @@ group("5h", "Corner cases", () => {
     makeLogsEqual(new Cluster(quick, [leading, ...followers]))
   })
 
-  check("5h.17", [3], "a leader takes commands however many entries are waiting for a majority", () => {
+  check("5h.17", [3], "a leader accepts commands, no matter how many entries are uncommitted", () => {
     const node = leader("n1", { currentTerm: 5, log: logOf(...Array<number>(10_000).fill(5)) })
     const { state, effects } = project.step(node, { type: "propose", command: "one more" })
     const answers = effects.filter(({ type }) => type === "accepted" || type === "refused")

@@ -40,7 +40,7 @@ group("6a", "The leader commits", () => {
     6a.6 [1] a leader without other servers commits a command at once
       leader, servers 1 | propose | commitIndex 1 | propose | commitIndex 2
 
-    6a.19 [1 4] with a single voter, a command is committed at once, even if the leader also sends to a server without a vote
+    6a.19 [1 4] with a single voter, a command is committed at once, even if the leader also sends to a non-voting server
       leader, servers 1, nextIndex n2=1, matchIndex n2=0 | propose | commitIndex 1 | propose | commitIndex 2
 
     6a.7 [1] with other servers, a proposal by itself commits nothing

@@ -174,7 +174,7 @@ group("6g", "Corner cases of the service", () => {
     needsProposal(accept(9), "accepted at 9")
   })
 
-  check("6g.12", [13, 15], "an applied entry answers, in order, all proposals whose fate it decides", () => {
+  check("6g.12", [13, 15], "an applied entry answers, in order, all proposals whose outcome it decides", () => {
     const term = fc.integer({ min: 1, max: 3 })
     const proposals = fc.uniqueArray(fc.tuple(fc.integer({ min: 1, max: 8 }), term), {
       maxLength: 6,

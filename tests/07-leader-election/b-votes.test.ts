@@ -79,7 +79,7 @@ group("7b", "Voting", () => {
       voters n2 n3     | RequestVote          | voteGranted, votedFor n2
       voters n2 n3 n4  | RequestVote, term 6, from n5 | voteGranted, votedFor n5
 
-    7b.14 [19] a candidate gives way to a leader that it does not know
+    7b.14 [19] a candidate becomes a follower even if it does not know the leader
       candidate | AppendEntries, from n4 | follower, leader n4
   `)
 

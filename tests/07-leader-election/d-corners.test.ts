@@ -56,12 +56,12 @@ group("7h", "Corner cases", () => {
   `)
 
   rows(`
-    7h.12 [1] a newer term counts, however much newer it is
+    7h.12 [1] a newer term is adopted, no matter how much higher it is
       ${anyRole} | RequestVote, term 2000, lastLog 3/3 or RequestVote, term 5000000000, lastLog 3/3 | voteGranted, votedFor n2
       ${anyRole} | success false, term 2000                                                         | follower, currentTerm 2000
       ${anyRole} | AppendEntries, term 5000000000, prevLog 3/3, entries 5000000000                  | currentTerm 5000000000, success 4
 
-    7h.16 [6] a request that arrives again is judged again: the vote is still there, but the log may have changed
+    7h.16 [6] a repeated request is evaluated again: votedFor is the same, but the log may have changed
       log 1 | RequestVote, lastLog 2/2 | voteGranted | AppendEntries, from n3, prevLog 1/1, entries 5 | log 1 5 | RequestVote, lastLog 2/2 | voteGranted false
 
     7h.13 [15] a majority of votes makes a server the leader only if it is a candidate
@@ -78,7 +78,7 @@ group("7h", "Corner cases", () => {
     },
   )
 
-  check("7h.14", [3, 4], "an older term stops a message of any type (project 11 adds some)", () => {
+  check("7h.14", [3, 4], "a message from an older term is dropped, whatever its type (project 11 adds some)", () => {
     const node = serverOf(follower)
     for (const type of ["TimeoutNow", "InstallSnapshot", "InstallSnapshotResponse"]) {
       const unknown = { type, from: "n3", to: "n1", term: 4 }
@@ -90,7 +90,7 @@ group("7h", "Corner cases", () => {
     }
   })
 
-  check("7h.11", [1], "a newer term counts in a message of any type (project 11 adds some), from any server", () => {
+  check("7h.11", [1], "a newer term is adopted from any server and any message type (project 11 adds some)", () => {
     row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
     const node = serverOf(follower)
     const unknown = { ...rejected("n2", "n1", 8), type: "InstallSnapshot" } as const

@@ -242,7 +242,7 @@ group("8a", "Properties", () => {
       State Machine Safety | n3 47 log 41 41 41 46 commitIndex 4 lastApplied 3 | n3 lastApplied 4 | applied 41 41 41 45
         | names n3 4 46
 
-    8a.21 [9] when the three \`sometimes\` properties come true, and when they do not
+    8a.21 [9] the three \`sometimes\` properties are true in the right moments, and in no others
       a leader is elected                | n2 candidate 7                    | n2 leader        |                       | happens
       "                                  | n1                                | n2 candidate 7   |                       | does not
       an entry is committed              | n2 leader 7 log 7 7               | n2 commitIndex 1 | led 7=n2              | happens

@@ -311,13 +311,13 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       ["gets an answer to its entries", (_: RaftNode, type: string) => type === "AppendEntriesResponse"],
     ] as const) {
       const raft = watched(correct, (event, node) => {
-        if (is(node, event.type)) throw new RangeError(`lost my way, ${node.id}`)
+        if (is(node, event.type)) throw new RangeError(`unexpected event, ${node.id}`)
       })
       const options = { raft, servers: 3, seed: 1, schedules: 200, properties: figure3 }
       const { found, scenario } = finds(`a Raft whose step throws when a server ${what}`, options)
       same(found.violation.property, "step throws", `${scenario}\nthe violated property`)
       const said = found.violation.what
-      holds(said.includes("lost my way"), `${scenario}\nwhat`, 'the error\'s message, "lost my way"', said)
+      holds(said.includes("unexpected event"), `${scenario}\nwhat`, 'the error\'s message, "unexpected event"', said)
     }
   })
 

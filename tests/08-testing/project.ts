@@ -72,7 +72,7 @@ const unwrapped = subject<Project>({
   },
 })
 
-/** The same data, but its functions stop working when the check ends: otherwise, a project could keep them for the next check. */
+/** A copy of the data whose functions stop working when the check ends. Otherwise, a project could keep them for the next check. */
 export function revocable<T>(part: T, to = exported()): T {
   if (typeof part === "function")
     return function (this: unknown, ...args: unknown[]): unknown {
@@ -105,7 +105,7 @@ export function sometimes(name: string): Sometimes {
   return fail("broken", `\`properties\` has no property of kind "sometimes" named "${name}"`)
 }
 
-/** Applies one of the student's properties to a moment. */
+/** Applies one of the student's properties to a moment. @returns what is wrong, or null */
 export function says(name: string, moment: Moment): string | null {
   const answer: unknown = always(name).broken(deepFreeze(moment))
   if (answer === null || (typeof answer === "string" && answer !== "")) return answer

@@ -95,7 +95,7 @@ function splitByCatalogue(): readonly [inCatalogue: readonly MutantRaft[], other
   return [all.filter(isListed), all.filter((each) => !isListed(each))]
 }
 
-/** The check that fails on a Raft, and its message. */
+/** A failure of one of the student's checks: its name and its message. */
 export interface Alarm {
   readonly check: string
   readonly message: string
@@ -145,7 +145,7 @@ function allChecks(): typeof project.checks {
 
 // ---- How many of the bugs outside the catalogue are caught. ------------------------------------------------------------
 
-/** A hundred bugs tell us as much as all of them, in half the time. They are shuffled, so that every project is represented. */
+/** A sample of 100 bugs gives about the same score as all of them, in half the time. They are shuffled, so that every project is represented. */
 const sample = others.toSorted((a, b) => hashOf(a) - hashOf(b)).slice(0, 100)
 const caught = perProject(() => new Map<MutantRaft, boolean>())
 

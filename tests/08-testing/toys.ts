@@ -73,7 +73,7 @@ export const callers = toy((node, event) => {
 
 export const throwers = toy((node, event) => {
   const { commitIndex } = node
-  if (event.type === "RequestVote" && commitIndex === 2) throw new RangeError("lost my way")
+  if (event.type === "RequestVote" && commitIndex === 2) throw new RangeError("unexpected event")
   if (event.type === "heartbeatTimeout" && commitIndex < 3) return { set: { commitIndex: commitIndex + 1 } }
   const { state, effects } = callers.step(node, event)
   return state === node ? undefined : { set: state, effects }

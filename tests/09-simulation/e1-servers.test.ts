@@ -16,7 +16,7 @@ group("9e", "The run", () => {
   check("9e.1", [26], "the servers are n1, n2, …, and begin with the state from `initialNode`", () => {
     const asked = new Map<string, readonly string[]>()
     const seen: Seen[] = []
-    const first = { leader: "n3", nextIndex: { luck: 13 } }
+    const first = { leader: "n3", nextIndex: { marker: 13 } }
     const initialNode: Raft["initialNode"] = (id, voters) => {
       asked.set(id, voters)
       return server(id, { voters, ...first })

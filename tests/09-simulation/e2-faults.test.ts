@@ -18,7 +18,7 @@ group("9e", "The run", () => {
 
   check("9e.16", [33], "after a crash, a server has the state that `restart` returns", () => {
     const seen: Seen[] = []
-    const initialNode: Raft["initialNode"] = (id, voters) => server(id, { voters, nextIndex: { luck: 13 } })
+    const initialNode: Raft["initialNode"] = (id, voters) => server(id, { voters, nextIndex: { marker: 13 } })
     const changing = toy(({ log, currentTerm }) => ({
       save: true,
       set: {
@@ -36,7 +36,7 @@ group("9e", "The run", () => {
     const timers = { heartbeat: 100 }
     run({ node, servers: 1, duration: 500, timers, faults: [crash("n1", 250, 50)] })
     const log = { base: { index: 0, term: 0 }, entries: [1, 2].map((term) => ({ term, command: "x" })) }
-    const persistent = { voters: ["n1"], currentTerm: 2, votedFor: "n2", log, nextIndex: { luck: 13 } }
+    const persistent = { voters: ["n1"], currentTerm: 2, votedFor: "n2", log, nextIndex: { marker: 13 } }
     const scenario = "n1 changes all of its state at 100 and 200, and crashes at 250: what its next step is given"
     const got = seen[2]?.before ?? server("n1")
     same(got, server("n1", persistent), scenario)

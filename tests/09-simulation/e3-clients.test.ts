@@ -129,7 +129,7 @@ group("9e", "The run", () => {
     }
   })
 
-  const title = "an overwritten request is sent again; time goes on even if two servers name each other as the leader"
+  const title = "an overwritten request is sent again; time advances even if two servers name each other as the leader"
   check("9e.37", [42], title, () => {
     let count = 0
     const node = toy((self, event) => {

@@ -90,14 +90,15 @@ group("9e", "The run", () => {
 
   check("9e.45", [46], "a step that throws, or whose effects make `serve` throw, ends the run", () => {
     const throwing = toy((self, { type }) => {
-      if (self.id === "n2" && type === "heartbeatTimeout" && stepsOf(self) === 2) throw new TypeError("no such luck")
+      if (self.id === "n2" && type === "heartbeatTimeout" && stepsOf(self) === 2)
+        throw new TypeError("unexpected heartbeat")
       return undefined
     })
     const { violation, events } = run({ node: throwing, timers: { heartbeat: 100 } })
-    const scenario = "n2's step throws a TypeError `no such luck` at its third heartbeat (100 ms)"
+    const scenario = "n2's step throws a TypeError `unexpected heartbeat` at its third heartbeat (100 ms)"
     same([violation?.property, violation?.at], ["step throws", 300], `${scenario}: violation`)
     const what = violation?.what ?? ""
-    holds(what.includes("no such luck"), `${scenario}: what`, "the error's message", what)
+    holds(what.includes("unexpected heartbeat"), `${scenario}: what`, "the error's message", what)
     same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
     const accepting = toy((_, { type }) =>
       type === "heartbeatTimeout" ? { effects: [{ type: "accepted", index: 1, term: 1 }] } : undefined,

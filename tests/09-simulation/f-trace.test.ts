@@ -11,7 +11,7 @@ import { counter, gossip, note, recording, instantApplier, stepsOf, toy, type Se
 
 const cut = (at: number, time: number): Fault => ({ kind: "partition", inside: ["n1"], at, for: time })
 
-/** A bit of everything: faults, losses, clients that give up. */
+/** A run with faults, lost messages and clients that give up. */
 const eventful: SimulateOptions = {
   seed: 3,
   servers: 3,
@@ -140,10 +140,10 @@ group("9f", "The trace", () => {
     const missing = expected.filter((line) => !lines.includes(line))
     const scenario = "a client that thinks for 50 ms, messages take 5 ms, a crash from 300 to 350"
     holds(missing.length === 0, scenario, `lines: ${missing.join(", ")}`, show(lines))
-    const property = stateProperty("luck", () => "out of luck")
+    const property = stateProperty("failing", () => "always broken")
     const broken = run({ node: counter, timers: { heartbeat: 100 }, properties: [property] })
     const last = [
-      { at: 100, type: "violation", property: "luck", what: "out of luck" },
+      { at: 100, type: "violation", property: "failing", what: "always broken" },
       { at: 100, type: "end", statistics: broken.statistics },
     ]
     same(broken.events.slice(-2), last, "a property that is broken at 100: the last two lines")

@@ -39,7 +39,7 @@ export async function until<T>(what: string, look: () => Promise<T | undefined> 
   return await awaiting(what, waiting())
 }
 
-/** Starts one server, in this process. */
+/** Starts one server in this process. */
 type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">>
 
 /** Slow enough that a busy machine does not look like a dead leader. */

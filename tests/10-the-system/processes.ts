@@ -44,7 +44,7 @@ export function requireWritten(lines: readonly string[]): void {
   if (unwritten !== undefined) fail("not-written", unwritten.trim())
 }
 
-/** Awaits something that happens if the servers are correct. */
+/** Waits for a promise. A `Violation` becomes a failure of the check. */
 export async function eventually<T>(what: string, promise: Promise<T>, scenario?: string): Promise<T> {
   try {
     return await awaiting(what, promise)

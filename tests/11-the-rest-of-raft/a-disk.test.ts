@@ -55,7 +55,7 @@ group("11a", "The disk", () => {
     }
   })
 
-  check("11a.2", [1], "the state in the folder counts, not the given voters", () => {
+  check("11a.2", [1], "the state in the folder takes precedence over the given voters", () => {
     const disk = new Disk()
     const storage = openOn(disk)
     const after = { ...storage.saved, currentTerm: 1 }

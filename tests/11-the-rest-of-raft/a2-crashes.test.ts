@@ -80,7 +80,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         }
   })
 
-  check("11a.16", [4], "what a crash leaves of a snapshot does not get into the next one", () => {
+  check("11a.16", [4], "a partly written snapshot does not corrupt the next one", () => {
     const [, , before = project.firstSaved([])] = savedStates
     const base = { index: 1, term: 1 }
     const snapshot = { ...before.snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1 }

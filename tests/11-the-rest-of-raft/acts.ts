@@ -7,7 +7,7 @@ import { configurationsIn } from "./configurations.ts"
 import type { FullCluster } from "./full-cluster.ts"
 import { eventsOf, handleText } from "./notation.ts"
 
-/** What the rows of a table can contain: events, and the actions in `acts`. */
+/** Runs the events of a row, and the actions in `acts`. */
 
 /** A cluster, and the results of the last cell of events. */
 export interface Scene {

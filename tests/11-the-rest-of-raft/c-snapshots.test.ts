@@ -208,7 +208,7 @@ group("11c", "Sending a snapshot", () => {
         | received 0 then heartbeatTimeout   | offset n2 0
         | received 100 then heartbeatTimeout | offset n2 100
 
-    11c.34 [17] if an answer is further ahead, the leader continues from there
+    11c.34 [17] if an answer reports a higher offset, the leader continues from there
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                              | offset n2 0
         | received 131072 then heartbeatTimeout | offset n2 131072

@@ -58,7 +58,7 @@ function sends({ effects }: Subject, type: string, { to, ...fields }: Readonly<R
 
 type Check = (place: Subject, values: readonly string[]) => Claim
 
-/** For results that are described by a sentence: `expected` if it is true, and otherwise the actual result. */
+/** A claim whose expected result is a sentence. If the claim is false, the failure shows `got`. */
 const fact = (what: string, isTrue: boolean, expected: string, got: unknown): Claim => [
   what,
   isTrue ? expected : got,

@@ -192,7 +192,7 @@ group("11d", "Two majorities", () => {
               | 4x beat                                                      | follower, commitIndex 4, names another
               | n2 elect then n2 propose then 3x n2 beat                     | n3 commitIndex 6
 
-    11d.24 [22] a vote from a server without a vote does not count
+    11d.24 [22] a vote from a non-voting server does not count
       n1 | timeout then voteGranted, from n4 n5 | candidate
          | voteGranted                          | leader, AppendEntries to n2 n3
   `)

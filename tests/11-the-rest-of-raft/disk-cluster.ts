@@ -31,7 +31,7 @@ export interface DiskClusterOptions {
   readonly sendsFirst?: boolean
   /** Called before each output. If it returns true, the process ends there. */
   readonly dies?: () => boolean
-  /** The files on a disk after a crash. */
+  /** Chooses the files that are on a disk after a crash. */
   readonly left?: (disk: Disk) => Files
 }
 
@@ -166,7 +166,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       if (!isKnown) for (const step of steps) this.history.step(step)
       isKnown = true
     }
-    // A state that is only in memory does not count. It counts once it is on disk, or once a message has revealed it.
+    // A state is checked only once it is on disk, or once a message has revealed it.
     if (!outputs.some(({ type }) => type === "save")) known()
     for (const output of this.#sendsFirst ? entriesFirst(outputs) : outputs) {
       if (this.#dies()) return false

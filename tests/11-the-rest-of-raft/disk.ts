@@ -105,7 +105,7 @@ export class Disk {
     }
   }
 
-  /** The process was killed, but the power stayed on: the next one finds everything, synced or not. */
+  /** Simulates a killed process: the power stays on, so the next process finds all data, synced or not. */
   keepOn(): void {
     this.crashAt = Number.POSITIVE_INFINITY
     this.isDown = false
@@ -207,7 +207,7 @@ function formatLostNames(lost: number): readonly string[] {
   return lost === 0 ? [] : [`the last ${lost} name changes are lost`]
 }
 
-/** Every combination of the possible remains of each file. */
+/** Every combination of the files' possible contents after a crash. */
 function* combinations(
   names: readonly (readonly [string, Inode])[],
 ): Generator<{ readonly files: Files; readonly what: readonly string[] }> {
@@ -234,7 +234,7 @@ function* crashStates({ states }: Inode): Generator<{ readonly bytes: Uint8Array
   }
 }
 
-/** What a crash may leave of appended bytes: only some of them, with zeros or nothing in place of the others. */
+/** The possible results of an interrupted append: some bytes are written, and the others are zeros or missing. */
 function* tornWrites(
   before: Uint8Array,
   after: Uint8Array,

@@ -16,7 +16,7 @@ group("11g", "Sending ahead", () => {
     11g.2 [47] 500 small entries are sent without waiting for an answer
       log 1 2, flowing n2 n3 | 500x propose | sent n2 = 503
 
-    11g.3 [47] smaller amounts wait for an answer
+    11g.3 [47] smaller batches are held back until an answer arrives
       log 1 2, flowing n2 n3 | 490x propose then propose 40000 | loaded n2 = 0
                              | success 3 then heartbeatTimeout | sent n2 >= 4
 

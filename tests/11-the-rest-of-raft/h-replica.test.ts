@@ -138,7 +138,7 @@ group("11h", "The replica", () => {
     same(n1.operatorTexts.length, 1, "a follower is asked for a change: the number of messages to the operator")
     n1.handle({ type: "transferLeadership", to: "n2" })
     same(n1.operatorTexts.length, 2, "then for a transfer: the number of messages to the operator")
-    const why = "because the moon is full"
+    const why = "because the suite says so"
     const step: FullStep = (node) => {
       return { state: node, effects: [{ type: "declined", what: "changeMembership", why }], because: [] }
     }

@@ -4,12 +4,12 @@ import { leader3, startWith } from "./requests.ts"
 
 group("11h", "Reads", () => {
   replicaRows(startWith(["reads"]))(`
-    11h.16 [53] a command that only reads does not get into the log
+    11h.16 [53] a read-only command is not appended to the log
       alone | w: SET k v                                                            | w OK
             | a: GET k then b: get k then c: EXISTS k then d: ECHO hi then e: GET x | a "v", b "v", c 1, d "hi", e null, not saved
             | f: KEYS * then g: GET                                                 | f [k], g ERR, same machine, not saved
 
-    11h.17 [53] every other command gets into the log, even reads in a session and unknown commands
+    11h.17 [53] every other command is appended to the log, even reads in a session and unknown commands
       alone | o: open      |
             | a: 1.1 GET k | a null, appended 1.1 GET k
             | b: SET k v   | b OK, appended SET k v

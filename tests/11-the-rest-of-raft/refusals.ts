@@ -5,7 +5,7 @@ import { FullCluster } from "./full-cluster.ts"
 import { stepWith } from "./project.ts"
 import { savedAs } from "./starts.ts"
 
-/** How a leader finds the place where a follower's log begins to differ. */
+/** Measures how quickly a leader finds the first entry at which a follower's log differs. */
 
 /** How many times a follower refuses before its first success, when a new leader has a different log. */
 export function refusals(mine: readonly Term[], theirs: readonly Term[]): number {

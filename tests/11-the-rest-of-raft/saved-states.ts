@@ -6,7 +6,7 @@ import { entryOf, servers } from "../raft/build.ts"
 import type { Disk } from "./disk.ts"
 import { project } from "./project.ts"
 
-/** A sequence of states that a server saves, and checks of what is restored. */
+/** A sequence of states for a server to save, and helpers that check the restored state. */
 
 export const where = "/data/of-a-server"
 

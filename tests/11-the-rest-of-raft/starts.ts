@@ -21,7 +21,7 @@ export interface Past {
   readonly snapshotLength?: number
 }
 
-/** What a server that is not new has on its disk. */
+/** The persistent state of a server with this past. */
 export function savedAs({
   currentTerm = 5,
   votedFor = null,

@@ -20,7 +20,7 @@ export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode,
   throw new CheckFailure({ kind: "broken", summary: `this must be true of every step: ${rule}`, expected: rule, got })
 }
 
-/** Whether a correct server is never in this state, because it would already lead or have committed more. */
+/** Whether this state is impossible for a correct server, which would already lead or have committed more. */
 const isImpossibleState = (server: RaftNode): boolean =>
   brokenRule({ ...commitmentRules, ...electionRules }, server, { type: "heartbeatTimeout" }, server, []) !== null
 
@@ -50,7 +50,7 @@ export function tryAnyStep(project: Stepper, first: number, count: number, only?
     const possible = events
       .filter(({ type }) => (only ? type === only : hasElections || !/^(electionTimeout|RequestVote.*)$/.test(type)))
       .map((event) => (hasElections || !("term" in event) ? event : { ...event, term: server.currentTerm }))
-      .filter(({ type }) => type !== "electionTimeout" || server.voters.includes(server.id)) // without a vote, standing for election is optional
+      .filter(({ type }) => type !== "electionTimeout" || server.voters.includes(server.id)) // a non-voting server need not start an election
       .map((event) => moved(event, place))
     for (const event of possible) step(node, event)
     // In other states, one event could commit an entry, and a later one could say that a different entry is committed there.

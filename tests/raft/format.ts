@@ -59,7 +59,7 @@ export function formatEvent(event: RaftEvent): string {
   }
 }
 
-/** The fields in which two states differ, so that a message need not show all of them. `free` fields may differ. */
+/** The fields in which two states differ, so that a message need not show all of them. Fields in `free` are ignored. */
 export function differing(
   got: RaftNode,
   expected: RaftNode,
@@ -77,7 +77,7 @@ export function formatStep(node: RaftNode, event: RaftEvent): string {
   return `${formatNode(node)}\nit gets ${formatEvent(event)}`
 }
 
-/** The parts of the student's features that acted in a step: they say where a mistake may be, or which rule is missing. */
+/** The parts of the student's features that acted in a step: they show where a mistake may be, or which rule is missing. */
 export function formatActed(because: readonly string[] = []): string {
   return because.length === 0 ? "" : `; these parts of your code acted: ${because.join(", ")}`
 }

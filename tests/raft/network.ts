@@ -14,7 +14,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   /** Messages in flight, the oldest first. */
   inFlight: readonly Message[] = []
   readonly #nodes = new Map<ServerId, Node>()
-  /** Functions, so that the text is created only if a check fails: there may be a million steps. */
+  /** The lines of the trace. They are formatted only if a check fails, since there may be a million steps. */
   readonly #trace: (() => string)[] = []
   readonly #delivered: Message[] = []
   #cut: readonly ServerId[] = []
@@ -41,7 +41,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.history.begin(node)
   }
 
-  /** Adds a line to the story. */
+  /** Adds a line to the trace that `story` returns. */
   protected note(what: () => string): void {
     this.#trace.push(what)
   }

@@ -6,7 +6,7 @@ export interface Place {
   readonly terms: Term
 }
 
-/** Mistakes often show where numbers get one more digit or bit. */
+/** Bugs often appear where a number needs one more digit or bit. */
 export const places: readonly [Place, ...Place[]] = [
   { indexes: 0, terms: 0 },
   { indexes: 7, terms: 7 },
