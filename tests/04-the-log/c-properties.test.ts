@@ -160,37 +160,31 @@ group("4g", "Properties of every log and every message", () => {
         }
   })
 
-  check(
-    "4g.8",
-    [1, 2, 3, 4, 12, 13, 14],
-    "long logs and long messages are handled correctly",
-    { timeFactor: 10 },
-    () => {
-      const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }
-      const scenario = "a log of 150,000 entries of term 1"
-      same(quick.lastIndex(long), 150_000, `${scenario}: lastIndex`)
-      same(quick.lastTerm(long), 1, `${scenario}: lastTerm`)
-      same(quick.termAt(long, 150_000), 1, `${scenario}: termAt the last index`)
-      same(quick.entriesFrom(long, 1).length, 150_000, `${scenario}: the number of entries from index 1 on`)
-      const longer = quick.appendNewCommand(long, 2, "new")
-      same(longer.entries.length, 150_001, `${scenario}, and a command: the number of entries`)
-      const { log } = quick.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
-      same(log.entries.length, 150_002, `${scenario}, and two more from the leader: the number of entries`)
-      const late = quick.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
-      same(late.log.entries.length, 150_000, `${scenario}, and the first 12,000 once more: the number of entries`)
-      const cut = quick.appendEntries(long, 10, 1, entries(11, [2]))
-      same(cut.log.entries.length, 11, `${scenario}, and a conflict at index 11: the number of entries`)
+  check("4g.8", [1, 2, 3, 4, 12, 13, 14], "the functions handle long logs and messages", { timeFactor: 10 }, () => {
+    const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }
+    const scenario = "a log of 150,000 entries of term 1"
+    same(quick.lastIndex(long), 150_000, `${scenario}: lastIndex`)
+    same(quick.lastTerm(long), 1, `${scenario}: lastTerm`)
+    same(quick.termAt(long, 150_000), 1, `${scenario}: termAt the last index`)
+    same(quick.entriesFrom(long, 1).length, 150_000, `${scenario}: the number of entries from index 1 on`)
+    const longer = quick.appendNewCommand(long, 2, "new")
+    same(longer.entries.length, 150_001, `${scenario}, and a command: the number of entries`)
+    const { log } = quick.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
+    same(log.entries.length, 150_002, `${scenario}, and two more from the leader: the number of entries`)
+    const late = quick.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
+    same(late.log.entries.length, 150_000, `${scenario}, and the first 12,000 once more: the number of entries`)
+    const cut = quick.appendEntries(long, 10, 1, entries(11, [2]))
+    same(cut.log.entries.length, 11, `${scenario}, and a conflict at index 11: the number of entries`)
 
-      for (const each of cases.filter((_, number) => number % 499 === 0)) requireMerged(stretched(each, 500))
+    for (const each of cases.filter((_, number) => number % 499 === 0)) requireMerged(stretched(each, 500))
 
-      const newEntries = entries(2, Array<number>(12_000).fill(3))
-      onFullStack(() => {
-        for (const there of [0, 6_000]) {
-          const { success, log } = quick.appendEntries(logOf(1, ...Array<number>(there).fill(3), 4), 1, 1, newEntries)
-          const what = `12,000 entries of term 3, of which the log already has ${there}: success, and the number of entries`
-          same([success, log.entries.length], [true, 12_001], what)
-        }
-      })
-    },
-  )
+    const newEntries = entries(2, Array<number>(12_000).fill(3))
+    onFullStack(() => {
+      for (const there of [0, 6_000]) {
+        const { success, log } = quick.appendEntries(logOf(1, ...Array<number>(there).fill(3), 4), 1, 1, newEntries)
+        const what = `12,000 entries of term 3, of which the log already has ${there}: success, and the number of entries`
+        same([success, log.entries.length], [true, 12_001], what)
+      }
+    })
+  })
 })

@@ -231,21 +231,15 @@ group("10e", "The client", () => {
     await rejects(it.command("SET", "k", "w"), "NotDone", [], "a command after close")
   })
 
-  check(
-    "10e.15",
-    [35],
-    "if a server is silent, the next gets the same number",
-    { timeFactor: 3 },
-    async ({ after }) => {
-      const silent = await startLeader(after, () => "silence")
-      const leader = await startLeader(after, () => ":1\r\n")
-      const it = client(after, { addresses: [silent.address, leader.address] })
-      same(await increment(it), integer(1), "the first server says nothing, the second leads: INCR n")
-      const [first] = commands(silent)
-      if (first !== undefined)
-        same(commands(leader), [first], "the command that the second server got, and the one that the first got")
-    },
-  )
+  check("10e.15", [35], "after silence, the next server gets the same number", { timeFactor: 3 }, async ({ after }) => {
+    const silent = await startLeader(after, () => "silence")
+    const leader = await startLeader(after, () => ":1\r\n")
+    const it = client(after, { addresses: [silent.address, leader.address] })
+    same(await increment(it), integer(1), "the first server says nothing, the second leads: INCR n")
+    const [first] = commands(silent)
+    if (first !== undefined)
+      same(commands(leader), [first], "the command that the second server got, and the one that the first got")
+  })
 
   check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {
     const test = await TestCluster.start(after)
