@@ -1,7 +1,7 @@
 import { once } from "node:events"
-import { createServer } from "node:net"
 import { awaiting, check, countDials, group, holds, rejects, same, show, turn, turns, until, type After } from "#suite"
 import type { Cluster, NetOptions } from "../../projects/03-planning/contract.ts"
+import { listen } from "../01-kv-server/sockets.ts"
 import { project } from "./project.ts"
 import {
   arrives,
@@ -21,7 +21,7 @@ import {
 } from "./wire.ts"
 
 /** Fails unless this server still accepts messages on a new connection. */
-async function serves(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {
+async function requireServing(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {
   const before = node.got.length
   const sender = await RawSender.open(after, portOf(cluster, "n1"))
   sender.send(letter("n2", "n1", "still there?"))
@@ -197,19 +197,19 @@ group("3e", "The network between servers", () => {
     good.send(letter("n2", "n1", "3"))
     await until("the valid connection's next message", () => one.got.includes("n2:3"))
     same(one.got, ["n2:1", "n2:2", "n2:3"], "what arrived: nothing after the garbage")
-    await serves(after, cluster, one, "garbage arrived on another connection")
+    await requireServing(after, cluster, one, "garbage arrived on another connection")
   })
 
   check("3e.12", [29], "a message with the wrong receiver or sender ends its connection", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after)
-    const strangers: readonly (readonly [string, string, string])[] = [
+    const misaddressed: readonly (readonly [string, string, string])[] = [
       ["n2", "n3", "n3"],
       ["n9", "n1", "n9"],
       ["n1", "n1", "n1"],
       ["constructor", "n1", "constructor"],
       ["n1", "n2", "n2"],
     ]
-    for (const [from, to, word] of strangers) {
+    for (const [from, to, word] of misaddressed) {
       const before = one.log.length
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
       sender.send(letter(from, to, "psst"), letter("n2", "n1", "behind it"))
@@ -220,19 +220,19 @@ group("3e", "The network between servers", () => {
       )
     }
     same(one.got, [], "what arrived")
-    await serves(after, cluster, one, "connections with invalid senders and receivers were cut off")
+    await requireServing(after, cluster, one, "connections with invalid senders and receivers were cut off")
   })
 
   check("3e.13", [30], "`send` does not throw when the receiver is unknown or the server itself", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
-    for (const nobody of ["n9", "n1", "constructor", ""]) {
+    for (const receiverId of ["n9", "n1", "constructor", ""]) {
       const before = one.log.length
-      one.send(nobody, "anyone?")
-      const news = one.log.slice(before)
-      const isNamed = news.some((line) => line.includes(nobody))
-      holds(isNamed, `send to ${show(nobody)}`, "a log line that names it", show(news))
+      one.send(receiverId, "anyone?")
+      const newLines = one.log.slice(before)
+      const isNamed = newLines.some((line) => line.includes(receiverId))
+      holds(isNamed, `send to ${show(receiverId)}`, "a log line that names it", show(newLines))
     }
     one.send("n2", "you")
     await arrives(two, ["n1:you"], "a message to n2 after that")
@@ -298,7 +298,7 @@ group("3e", "The network between servers", () => {
     holds(queued <= 4, `${scenario}: peers()`, "at most 4 queued", String(queued))
     const most = "most of them dropped, since a connection buffers only a few MiB"
     holds(dropped >= 60, `${scenario}: peers()`, most, String(dropped))
-    for (const socket of receiver.sockets) receiver.listen(socket.resume())
+    for (const socket of receiver.sockets) receiver.read(socket.resume())
     await until("the last message to arrive, once n2 reads", () =>
       (receiver.payloads.at(-1) ?? "").startsWith("n1>n2:119"),
     )
@@ -327,10 +327,10 @@ group("3e", "The network between servers", () => {
     const cluster = await clusterOf("n1", "n2")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"), (socket) => socket.destroy())
     const one = await startNode(after, cluster, "n1", { backoff: { first: 60_000, max: 60_000 } })
-    await until("n1 to connect to n2", () => receiver.connections > 0)
+    await until("n1 to connect to n2", () => receiver.sockets.length > 0)
     await connected(one, "n2", false)
     await afterRedialDelay()
-    same(receiver.connections, 1, "backoff of 60 s; n2 ends the connection: connections so far")
+    same(receiver.sockets.length, 1, "backoff of 60 s; n2 ends the connection: connections so far")
     await one.net.close()
     await receiver.close()
     const tries = countDials(after, portOf(cluster, "n2"))
@@ -372,7 +372,7 @@ group("3e", "The network between servers", () => {
       if (i % 2 === 0) sender.socket.resetAndDestroy()
       else sender.socket.end()
     }
-    await serves(after, cluster, one, "15 connections end in the middle of a frame")
+    await requireServing(after, cluster, one, "15 connections end in the middle of a frame")
     same(one.got, ["n2:still there?"], "everything that arrived")
   })
 
@@ -385,7 +385,7 @@ group("3e", "The network between servers", () => {
     one.send("n2", "hello")
     await receiver.receives(1)
     const scenario = "n2 writes a frame to the connection that n1 made: what n1 got, and connections so far"
-    same([one.got, receiver.connections], [[], 1], scenario)
+    same([one.got, receiver.sockets.length], [[], 1], scenario)
     for (const socket of receiver.sockets) socket.end()
     await connected(one, "n2", false)
   })
@@ -418,9 +418,7 @@ group("3e", "The network between servers", () => {
   check("3e.26", [36], "startRaftNet rejects a taken address or an unknown id, and names it", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const port = portOf(cluster, "n1")
-    const squatter = createServer().listen(port, "127.0.0.1")
-    after(() => squatter.close())
-    await awaiting("the suite's own server to listen", once(squatter, "listening"))
+    await listen(after, port)
     const start = (id: string) => project.startRaftNet<Letter>({ cluster, id, codec, onMessage: () => undefined })
     await rejects(start("n1"), undefined, ["127.0.0.1", String(port)], "n1's raft address is taken")
     for (const id of ["n9", "constructor"])
@@ -440,7 +438,7 @@ group("3e", "The network between servers", () => {
     await awaiting("the connection to n2 to end: the net was closed", lost)
     await awaiting("the second `net.close` to resolve", one.net.close())
     const again = await startNode(after, cluster, "n1")
-    await serves(after, cluster, again, "a new net on the same address")
+    await requireServing(after, cluster, again, "a new net on the same address")
   })
 
   check("3e.28", [37], "after `close` no connection is opened, and `send` does nothing", async ({ after }) => {
@@ -458,7 +456,7 @@ group("3e", "The network between servers", () => {
     await afterRedialDelay()
     await turns()
     same(
-      [tries.count - before, receiver.connections],
+      [tries.count - before, receiver.sockets.length],
       [0, 1],
       "attempts to reach n3 after close, and connections to n2 in total",
     )
@@ -484,8 +482,8 @@ group("3e", "The network between servers", () => {
   check("3e.30", [47], "a peer that never answers gets a new connection", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await until("the third connection to n2, which has twice been silent for 20 ms", () => {
-      one.send("n2", `to connection ${receiver.connections}`)
-      return receiver.connections >= 3
+      one.send("n2", `to connection ${receiver.sockets.length}`)
+      return receiver.sockets.length >= 3
     })
     await until("a message on the third connection", () => receiver.payloads.includes("n1>n2:to connection 3"))
   })
@@ -503,16 +501,16 @@ group("3e", "The network between servers", () => {
       await receiver.receives(i)
       await until(`answer ${i} from n2`, () => one.got.length >= i)
       late = performance.now() - sent > silence / 4
-      if (late || wasLate) [start, connections] = [performance.now(), receiver.connections]
+      if (late || wasLate) [start, connections] = [performance.now(), receiver.sockets.length]
     }
     const scenario = `silence ${silence}; n2 answers each message at once: new connections`
-    same(receiver.connections - connections, 0, scenario)
+    same(receiver.sockets.length - connections, 0, scenario)
   })
 
   check("3e.32", [47], "a silent peer gets a new connection even if nothing more is sent", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await connected(one, "n2")
     one.send("n2", "the only one")
-    await until("another connection to n2, which has been silent for 20 ms", () => receiver.connections >= 2)
+    await until("another connection to n2, which has been silent for 20 ms", () => receiver.sockets.length >= 2)
   })
 })

@@ -47,10 +47,10 @@ group("5e", "What a leader learns from answers", () => {
 
   check("5e.10", [6], "a message carries at most maxEntries entries", () => {
     const node = leader("n1", { log: logOf(...Array.from({ length: 250 }, () => 1)), nextIndex: { n2: 1, n3: 1 } })
-    const beaten = project.step(node, { type: "heartbeatTimeout" })
-    const answered = project.step(beaten.state, accepted("n2", "n1", 1, 10))
+    const afterHeartbeat = project.step(node, { type: "heartbeatTimeout" })
+    const answered = project.step(afterHeartbeat.state, accepted("n2", "n1", 1, 10))
     const proposed = project.step(answered.state, { type: "propose", command: "set x 1" })
-    const messages = [beaten, answered, proposed].flatMap(({ effects }) => sentOf(effects, "AppendEntries"))
+    const messages = [afterHeartbeat, answered, proposed].flatMap(({ effects }) => sentOf(effects, "AppendEntries"))
     const most = Math.max(...messages.map(({ entries }) => entries.length))
     holds(most <= 100, "a follower that lacks 250 entries", "at most 100 entries in one AppendEntries", String(most))
   })
@@ -60,7 +60,7 @@ group("5e", "What a leader learns from answers", () => {
       leader, log (5/3) 4 4, nextIndex n2=6, matchIndex n3=7 | success false then heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
       leader, log (5/3) 4 4, nextIndex n2=6, matchIndex n3=7 | success false then propose then heartbeatTimeout | AppendEntries to n3
 
-    5e.12 [7 8] every server with a nextIndex gets the log, even without a vote
+    5e.12 [7 8] every server with a nextIndex gets the log, even a non-voting one
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | heartbeatTimeout              | AppendEntries to n2 n3 n9
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | success 2, from n9            | matchIndex n9=2
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=2 | propose then answered heartbeat | entry 3 to n9

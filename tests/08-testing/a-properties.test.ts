@@ -1,7 +1,7 @@
 import { check, forSeeds, group, holds, same } from "#suite"
-import type { Always, Property } from "../../projects/08-testing/contract.ts"
+import type { Property } from "../../projects/08-testing/contract.ts"
 import { figure3 } from "../raft/reference.ts"
-import { happens } from "./laws.ts"
+import { happens, stateProperty } from "./laws.ts"
 import { walk } from "./schedules.ts"
 import { always, project, says, sometimes } from "./project.ts"
 import { correct, withBugs, withVariants } from "./rafts.ts"
@@ -9,8 +9,8 @@ import { historyRows, judges, logRows, momentOf, momentRows } from "./moment-row
 import { formatAction, formatMoment } from "./format.ts"
 
 const choices = await withVariants("no-op pipelining at-the-heartbeat whole-term-back own-structure apply-one-by-one")
-const rightOnes = [{ id: "ours", raft: correct }, ...choices]
-const wrongOnes =
+const correctRafts = [{ id: "ours", raft: correct }, ...choices]
+const buggyRafts =
   await withBugs(`log-gap log-prev-term-ignored log-dup-append propose-old-term sends-from-prev commit-self-only
   apply-uncommitted elected-commits vote-any-log count-refusals term-goes-back leader-keeps-leading`)
 
@@ -242,7 +242,7 @@ group("8a", "Properties", () => {
       State Machine Safety | n3 47 log 41 41 41 46 commitIndex 4 lastApplied 3 | n3 lastApplied 4 | applied 41 41 41 45
         | names n3 4 46
 
-    8a.21 [9] when the three \`sometimes\` properties come true, and when they do not
+    8a.21 [9] the three \`sometimes\` properties are true in the right moments, and in no others
       a leader is elected                | n2 candidate 7                    | n2 leader        |                       | happens
       "                                  | n1                                | n2 candidate 7   |                       | does not
       an entry is committed              | n2 leader 7 log 7 7               | n2 commitIndex 1 | led 7=n2              | happens
@@ -255,15 +255,9 @@ group("8a", "Properties", () => {
   `)
 
   check("8a.22", [11], "`inspect` returns the first broken property's name and sentence", () => {
-    const property = (name: string, broken: Always["broken"]): Always => ({
-      kind: "always",
-      name,
-      of: "state",
-      broken,
-    })
-    const fine = property("fine", () => null)
-    const late = property("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
-    const wrong = property("wrong", () => "all wrong")
+    const fine = stateProperty("fine", () => null)
+    const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
+    const wrong = stateProperty("wrong", () => "all wrong")
     const rare = happens("rare", "step", () => true)
     const moment = momentOf("n1", "n2 7", "")
     const asks = (properties: readonly Property[], expected: unknown) => {
@@ -285,7 +279,7 @@ group("8a", "Properties", () => {
 
   check("8a.23", [10], "random schedules of correct Rafts break no property", { timeFactor: 6 }, () => {
     forSeeds(800, 3, (seed) => {
-      for (const { id, raft } of rightOnes) {
+      for (const { id, raft } of correctRafts) {
         const servers = [3, 5, 4][seed % 3] ?? 3
         for (const { moment, action } of walk(raft, servers, seed, 150)) {
           if (!moment) continue
@@ -305,7 +299,7 @@ group("8a", "Properties", () => {
   check("8a.24", [3, 4, 5, 6, 7, 10], "random schedules: each violation is reported at once", { timeFactor: 6 }, () => {
     const mine = figure3.map(({ name }) => always(name))
     forSeeds(8003, 3, (seed) => {
-      for (const { id, raft } of wrongOnes) {
+      for (const { id, raft } of buggyRafts) {
         for (const { moment, action } of walk(raft, 3, seed, 250)) {
           if (!moment) continue
           const expected = figure3.filter((each) => each.broken(moment) !== null).map(({ name }) => name)

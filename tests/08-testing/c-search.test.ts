@@ -2,7 +2,6 @@ import { check, fail, group, holds, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type {
   Action,
-  Always,
   Found,
   Moment,
   Raft,
@@ -14,7 +13,7 @@ import { endOf, servers } from "../raft/build.ts"
 import { watched } from "../raft/toy.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
-import { happens, noServer } from "./laws.ts"
+import { happens, noServer, observer, sometimesNames, stateProperty } from "./laws.ts"
 import { concerned, project } from "./project.ts"
 import { correct, withBug, withBugs } from "./rafts.ts"
 import { clocks } from "./toys.ts"
@@ -23,7 +22,7 @@ import { formatSchedule } from "./format.ts"
 const figure8 = await withBug("commit-old-term")
 
 /** Planted bugs that break Figure 3 and are found quickly, grouped by the number of servers. */
-const soon: Readonly<Record<number, string>> = {
+const bugsByServers: Readonly<Record<number, string>> = {
   2: "elect-half",
   3: `log-gap log-prev-term-ignored log-truncate-always log-heartbeat-unchecked log-dup-append follower-takes-commands
     rep-ack-log-end rep-match-guess vote-twice vote-length-only candidate-same-term count-old-votes`,
@@ -31,38 +30,26 @@ const soon: Readonly<Record<number, string>> = {
 }
 const plantedFor = async ([n, ids]: readonly [string, string]) =>
   (await withBugs(ids)).map((bug) => ({ ...bug, what: `planted: ${bug.id}; ${n} servers`, servers: Number(n) }))
-const planted = (await Promise.all(Object.entries(soon).map(plantedFor))).flat()
+const planted = (await Promise.all(Object.entries(bugsByServers).map(plantedFor))).flat()
 const rare = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
-const brisk = planted.filter(({ id, servers }) => servers === 3 && !rare.includes(id))
+const frequent = planted.filter(({ id, servers }) => servers === 3 && !rare.includes(id))
 const few = planted.filter(({ id }) => ["log-dup-append", "vote-twice"].includes(id))
 const quick = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-twice"].includes(id))
 
 /** Broken after a few dozen actions in nearly every schedule. */
-const busy = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
+const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
 
 /** Broken once entries have been committed in two terms: a search must show that it gets that far. */
-const settled: Always = {
-  kind: "always",
-  name: "all entries are committed in one term",
-  of: "state",
-  broken: ({ history: { committed } }) => (committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null),
-}
-
-/** A property that always holds, and passes every moment to `see`. */
-function witness(see: (moment: Moment) => void): Always {
-  const broken = (moment: Moment) => {
-    see(moment)
-    return null
-  }
-  return { kind: "always", name: "a witness", of: "state", broken }
-}
+const oneCommitTerm = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
+  committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
+)
 
 function formatOptions({ raft: _, properties, onProgress: __, ...numbers }: SearchOptions): string {
   const names = properties ? `, properties: ${properties.map(({ name }) => name).join(", ")}` : ""
   return `search with ${show(numbers)}${names}`
 }
 
-interface Find {
+interface Finding {
   readonly found: Found
   readonly searched: Searched
   /** Describes the search, for failure messages. */
@@ -73,7 +60,7 @@ interface Find {
  * A search that must find a violation. The suite's own replay checks the schedule: every action is possible, and the
  * last one causes the violation. The properties are the suite's: with the student's, anything could count as a violation.
  */
-function finds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Find {
+function finds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
   const searched = project.search(options)
   const { found, schedules } = searched
   const scenario = `${what}\n${formatOptions(options)}`
@@ -86,8 +73,6 @@ function finds(what: string, options: SearchOptions & Pick<Required<SearchOption
   same(again.schedule.actions.length, schedule.actions.length, `${proof}: possible actions, up to the violation`)
   return { found, searched, scenario }
 }
-
-const three = ["a leader is elected", "an entry is committed", "entries are committed in two terms"]
 
 group("8c", "Search", { timeFactor: 6 }, () => {
   check("8c.1", [20], "the same options give the same result", async () => {
@@ -103,20 +88,20 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   check("8c.2", [20, 22], "different seeds give different schedules", () => {
     /** What happens in the second half of each schedule, as text: schedules must differ in more than their first command. */
-    const happenings = (seed: number, schedules: number): readonly string[] => {
+    const secondHalves = (seed: number, schedules: number): readonly string[] => {
       const each: string[][] = [[]]
       const raft = watched(correct, ({ type }, { id }) => each.at(-1)?.push(`${type} ${id}`))
       const onProgress = () => each.push([])
       project.search({ raft, servers: 3, seed, schedules, actions: 60, onProgress })
       return each.slice(0, schedules).map((events) => events.slice(events.length / 2).join())
     }
-    const single = [1, 2, 3, 4, 5, 6].flatMap((seed) => happenings(seed, 1))
+    const single = [1, 2, 3, 4, 5, 6].flatMap((seed) => secondHalves(seed, 1))
     same(
       new Set(single).size,
       6,
       "six searches of one schedule each, with seeds 1 to 6: the number of different schedules",
     )
-    same(new Set(happenings(1, 6)).size, 6, "a search of six schedules: the number of different ones")
+    same(new Set(secondHalves(1, 6)).size, 6, "a search of six schedules: the number of different ones")
   })
 
   check(
@@ -142,32 +127,32 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     },
   )
 
-  const isReplayed = (raft: Raft, { schedule, violation }: Found, what: string): void => {
+  const requireReplayable = (raft: Raft, { schedule, violation }: Found, what: string): void => {
     const again = project.replay(raft, schedule, figure3)
     const got = { schedule: again.schedule, violation: again.violation }
     same(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
   }
 
   check("8c.4", [21], "the schedule that was found can be replayed, and ends with the violation", () => {
-    for (const { what, raft, servers } of brisk) {
+    for (const { what, raft, servers } of frequent) {
       const { found, scenario } = finds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
-      isReplayed(raft, found, scenario)
+      requireReplayable(raft, found, scenario)
     }
   })
 
   check("8c.5", [21], "a schedule can be written to a file, read again, and replayed", () => {
     for (const { what, raft, servers } of quick) {
       const { found, scenario } = finds(what, { raft, servers, seed: 31, schedules: 5000, properties: figure3 })
-      isReplayed(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nwritten to a file, and read`)
+      requireReplayable(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nwritten to a file, and read`)
     }
   })
 
   /** Checks that each of these things happens on each of `n` servers, when the suite itself replays the schedules found. */
-  const everywhere = (n: number, things: string, nameOf: (action: Action) => string): void => {
+  const requireOnEveryServer = (n: number, things: string, nameOf: (action: Action) => string): void => {
     const missing = new Set(things.split(" ").flatMap((thing) => servers(n).map((id) => `${thing} ${id}`)))
     for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
-      const { found } = project.search({ raft: correct, servers: n, seed, schedules: 1, properties: [busy] })
-      const again = found && replay(correct, found.schedule, [busy])
+      const { found } = project.search({ raft: correct, servers: n, seed, schedules: 1, properties: [noProgress] })
+      const again = found && replay(correct, found.schedule, [noProgress])
       if (!again?.violation) continue
       for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${concerned(action)}`)
     }
@@ -176,24 +161,25 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   }
 
   check("8c.6", [22], "every kind of action happens on every server", () => {
-    for (const n of [3, 5]) everywhere(n, "timeout heartbeat propose crash deliver duplicate drop", ({ type }) => type)
+    for (const n of [3, 5])
+      requireOnEveryServer(n, "timeout heartbeat propose crash deliver duplicate drop", ({ type }) => type)
   })
 
   check("8c.7", [22], "messages of all four types arrive at every server", () => {
     const types = "AppendEntries AppendEntriesResponse RequestVote RequestVoteResponse"
-    everywhere(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
+    requireOnEveryServer(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
   })
 
   check("8c.8", [22, 24], "with a correct Raft, leaders are elected, and entries are committed in two terms", () => {
     for (const n of [3, 5]) {
-      finds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [settled] })
-      let missing: readonly string[] = three
+      finds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [oneCommitTerm] })
+      let missing: readonly string[] = sometimesNames
       for (const most of [40, 300]) {
         if (missing.length === 0) continue // for most projects, 40 schedules are enough
         const { found, never, schedules } = project.search({ raft: correct, servers: n, seed: 1, schedules: most })
         const scenario = `a search of ${most} schedules on ${n} servers with a correct Raft`
         same({ found, schedules }, { found: null, schedules: most }, scenario)
-        missing = three.filter((name) => never.includes(name))
+        missing = sometimesNames.filter((name) => never.includes(name))
       }
       same(missing, [], `a search of 300 schedules on ${n} servers with a correct Raft: never`)
     }
@@ -211,8 +197,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     ] as const) {
       for (const limit of limits) {
         let moments = 0
-        const options = { raft, servers: 3, seed: 1, ...limit, properties: [witness(() => moments++)] }
-        const { searched, lengths } = measured(options)
+        const options = { raft, servers: 3, seed: 1, ...limit, properties: [observer(() => moments++)] }
+        const { searched, lengths } = searchWithProgress(options)
         const scenario = `${what}\n${formatOptions(options)}`
         same(searched.schedules, limit.schedules, `${scenario}\nschedules`)
         const isFine = lengths.every((length) => length > 0 && length <= limit.actions)
@@ -229,8 +215,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   check("8c.10", [23], "`onProgress` is called after every schedule, with the numbers so far", () => {
     const options = { raft: correct, servers: 3, seed: 7, schedules: 12, actions: 30 }
-    for (const { what, ...search } of [{ what: "a correct Raft", ...options }, ...quick.map(soonFound)]) {
-      const { searched, progress, lengths } = measured(search)
+    for (const { what, ...search } of [{ what: "a correct Raft", ...options }, ...quick.map(searchFor)]) {
+      const { searched, progress, lengths } = searchWithProgress(search)
       const { schedules, actions, found } = searched
       const scenario = `${what}\n${formatOptions(search)}`
       const counts = Array.from({ length: schedules }, (_, i) => ({ schedules: i + 1 }))
@@ -242,8 +228,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     for (let seed = 1; seed <= 9; seed++) {
       let moments = 0
       const one = { ...options, seed, schedules: 1 }
-      const whole = project.search({ ...one, properties: [witness(() => moments++)] }).actions
-      const last: Always = { ...witness(() => 0), broken: () => (--moments === 0 ? "the last moment" : null) }
+      const whole = project.search({ ...one, properties: [observer(() => moments++)] }).actions
+      const last = stateProperty("not the last moment", () => (--moments === 0 ? "the last moment" : null))
       const most = project.search({ ...one, properties: [last] }).actions
       holds(most <= whole, `a correct Raft\n${formatOptions(one)}: actions`, `${most} or more`, String(whole))
     }
@@ -266,7 +252,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 
   check("8c.12", [23], "the defaults are 1,000 schedules of at most 250 actions, and `properties`", () => {
-    const { searched, lengths } = measured({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
+    const { searched, lengths } = searchWithProgress({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
     const scenario = "a server that counts its timeouts, a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
     const longest = Math.max(...lengths)
@@ -300,7 +286,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     const rare = conditions.map(([name, is], i) => happens(name, i % 2 === 0 ? "step" : "state", is))
     for (let seed = 1; seed <= 16; seed++) {
       const missing = new Map(conditions)
-      const watch = witness((moment) => {
+      const watch = observer((moment) => {
         for (const [name, is] of missing) if (is(moment)) missing.delete(name)
       })
       const options = { raft: correct, servers: 3, seed, schedules: 1 + (seed % 5), actions: 90 }
@@ -308,8 +294,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       same(never.toSorted(), [...missing.keys()].toSorted(), `a correct Raft\n${formatOptions(options)}: never`)
     }
     const { never } = project.search({ raft: clocks, servers: 2, seed: 1, schedules: 3 })
-    const missing = three.filter((name) => never.includes(name))
-    same(missing, three, "a protocol without leaders: which of the three are in `never`")
+    const missing = sometimesNames.filter((name) => never.includes(name))
+    same(missing, sometimesNames, "a protocol without leaders: which of the three are in `never`")
   })
 
   check("8c.14", [25], "a step that throws is found", () => {
@@ -325,13 +311,13 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       ["gets an answer to its entries", (_: RaftNode, type: string) => type === "AppendEntriesResponse"],
     ] as const) {
       const raft = watched(correct, (event, node) => {
-        if (is(node, event.type)) throw new RangeError(`lost my way, ${node.id}`)
+        if (is(node, event.type)) throw new RangeError(`unexpected event, ${node.id}`)
       })
       const options = { raft, servers: 3, seed: 1, schedules: 200, properties: figure3 }
       const { found, scenario } = finds(`a Raft whose step throws when a server ${what}`, options)
       same(found.violation.property, "step throws", `${scenario}\nthe violated property`)
       const said = found.violation.what
-      holds(said.includes("lost my way"), `${scenario}\nwhat`, 'the error\'s message, "lost my way"', said)
+      holds(said.includes("unexpected event"), `${scenario}\nwhat`, 'the error\'s message, "unexpected event"', said)
     }
   })
 
@@ -347,10 +333,10 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 })
 
-const soonFound = ({ what, raft }: (typeof planted)[number]) => ({ what, raft, servers: 3, seed: 60, schedules: 5000 })
+const searchFor = ({ what, raft }: (typeof planted)[number]) => ({ what, raft, servers: 3, seed: 60, schedules: 5000 })
 
 /** Runs a search, and records what it reports to onProgress. */
-function measured(options: SearchOptions) {
+function searchWithProgress(options: SearchOptions) {
   const progress: SearchProgress[] = []
   const onProgress = ({ schedules, actions }: SearchProgress) => progress.push({ schedules, actions })
   const searched = project.search({ ...options, onProgress })

@@ -2,12 +2,11 @@ import * as z from "zod"
 import { fail, subject, deepFreeze, settings } from "#suite"
 import type { Action, Always, Moment, Project, Sometimes } from "../../projects/08-testing/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
+import { intercept } from "../raft/intercept.ts"
+import { entry, id, natural } from "../raft/shapes.ts"
 
-const natural = z.int().nonnegative()
-const id = z.string()
 const node = z.looseObject({ id, currentTerm: natural })
 const message = z.looseObject({ type: z.string(), from: id, to: id })
-const entry = z.object({ term: natural, command: z.json() })
 
 const history = z.object({
   leaders: z.record(z.string(), id),
@@ -32,7 +31,7 @@ const schedule = z.object({ servers: natural, actions: z.array(action) })
 const violation = z.object({ property: z.string(), what: z.string() })
 const found = z.object({ schedule, violation })
 
-const direct = subject<Project>({
+const unwrapped = subject<Project>({
   exports: {
     emptyHistory: "value",
     remember: "function",
@@ -73,8 +72,8 @@ const direct = subject<Project>({
   },
 })
 
-/** The same data, but its functions stop working when the check ends: otherwise, a project could keep them for the next check. */
-export function lent<T>(part: T, to = exported()): T {
+/** A copy of the data whose functions stop working when the check ends. Otherwise, a project could keep them for the next check. */
+export function revocable<T>(part: T, to = exported()): T {
   if (typeof part === "function")
     return function (this: unknown, ...args: unknown[]): unknown {
       return exported() === to
@@ -83,19 +82,15 @@ export function lent<T>(part: T, to = exported()): T {
     } as T
   if (typeof part !== "object" || part === null) return part
   if (Array.isArray(part))
-    return (part.some((each) => lent(each, to) !== each) ? part.map((each) => lent(each, to)) : part) as T
-  const all = Object.entries(part).map(([key, value]: [string, unknown]) => [key, value, lent(value, to)] as const)
+    return (part.some((each) => revocable(each, to) !== each) ? part.map((each) => revocable(each, to)) : part) as T
+  const all = Object.entries(part).map(([key, value]: [string, unknown]) => [key, value, revocable(value, to)] as const)
   const isData = Object.getPrototypeOf(part) !== Object.prototype || all.every(([, value, other]) => value === other)
   return isData ? part : (Object.freeze(Object.fromEntries(all.map(([key, , other]) => [key, other]))) as T)
 }
 
-export const project: Project = new Proxy(direct, {
-  get: (_, name): unknown => {
-    const found: unknown = Reflect.get(direct, name)
-    if (typeof found !== "function" || !settings().untrusted) return found
-    return (...args: readonly unknown[]): unknown => found(...args.map((arg) => lent(arg)))
-  },
-})
+export const project: Project = intercept(unwrapped, (call, args) =>
+  call(...(settings().untrusted ? args.map((arg) => revocable(arg)) : args)),
+)
 
 /** The student's `always` property with this name. */
 export function always(name: string): Always {
@@ -110,7 +105,7 @@ export function sometimes(name: string): Sometimes {
   return fail("broken", `\`properties\` has no property of kind "sometimes" named "${name}"`)
 }
 
-/** Applies one of the student's properties to a moment. */
+/** Applies one of the student's properties to a moment. @returns what is wrong, or null */
 export function says(name: string, moment: Moment): string | null {
   const answer: unknown = always(name).broken(deepFreeze(moment))
   if (answer === null || (typeof answer === "string" && answer !== "")) return answer
@@ -125,6 +120,6 @@ export function isIn(word: string, text: string): boolean {
 }
 
 /** The server that an action affects. */
-export function concerned(happened: Action): string {
-  return "server" in happened ? happened.server : happened.message.to
+export function concerned(taken: Action): string {
+  return "server" in taken ? taken.server : taken.message.to
 }

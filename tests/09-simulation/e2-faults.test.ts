@@ -18,7 +18,7 @@ group("9e", "The run", () => {
 
   check("9e.16", [33], "after a crash, a server has the state that `restart` returns", () => {
     const seen: Seen[] = []
-    const initialNode: Raft["initialNode"] = (id, voters) => server(id, { voters, nextIndex: { luck: 13 } })
+    const initialNode: Raft["initialNode"] = (id, voters) => server(id, { voters, nextIndex: { marker: 13 } })
     const changing = toy(({ log, currentTerm }) => ({
       save: true,
       set: {
@@ -36,7 +36,7 @@ group("9e", "The run", () => {
     const timers = { heartbeat: 100 }
     run({ node, servers: 1, duration: 500, timers, faults: [crash("n1", 250, 50)] })
     const log = { base: { index: 0, term: 0 }, entries: [1, 2].map((term) => ({ term, command: "x" })) }
-    const persistent = { voters: ["n1"], currentTerm: 2, votedFor: "n2", log, nextIndex: { luck: 13 } }
+    const persistent = { voters: ["n1"], currentTerm: 2, votedFor: "n2", log, nextIndex: { marker: 13 } }
     const scenario = "n1 changes all of its state at 100 and 200, and crashes at 250: what its next step is given"
     const got = seen[2]?.before ?? server("n1")
     same(got, server("n1", persistent), scenario)
@@ -101,7 +101,7 @@ group("9e", "The run", () => {
     )
     const round = ["n1: 1", "n1: 2", "n3: 1", "n3: 2"]
     same(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: in which order`)
-    same(missed(result), [], `${scenario}: which messages are missed`)
+    same(linesOf(result.events, "missed"), [], `${scenario}: which messages are missed`)
     same(times(result, "n1", beats), [100, 200, 300, 400], `${scenario}: heartbeats of n1`)
   })
 
@@ -208,8 +208,3 @@ group("9e", "The run", () => {
     holds(show(seed2) !== show(some), `${scenario}another seed`, "different faults", "the same")
   })
 })
-
-/** The messages that did not arrive, though the network had not lost them. */
-function missed({ events }: Run): readonly (readonly [number, string])[] {
-  return linesOf(events, "missed").map(({ at, why }) => [at, why] as const)
-}

@@ -14,13 +14,11 @@ function client(after: After, options: ClusterClientOptions): Client {
   return made
 }
 
-/** Answers SESSION OPEN with session 7, and follows `script` for everything else. */
-function leading(script: Script): Script {
-  return (words) => (words[0] === "SESSION" && words[1] === "OPEN" ? "$1\r\n7\r\n" : script(words))
-}
-
-/** A server that opens sessions, and follows this script for everything else. */
-const startLeader = (after: After, script: Script) => ScriptedServer.start(after, leading(script))
+/** A server that answers SESSION OPEN with session 7, and follows `script` for everything else. */
+const startLeader = (after: After, script: Script) =>
+  ScriptedServer.start(after, (words) =>
+    words[0] === "SESSION" && words[1] === "OPEN" ? "$1\r\n7\r\n" : script(words),
+  )
 
 const increment = (it: Client) => awaiting("the answer to INCR n", it.command("INCR", "n"))
 
@@ -38,7 +36,7 @@ const commands = (server: ScriptedServer) =>
  * How many times a client asks while the suite's own client asks 300 times with the shortest possible pauses. A busy
  * machine delays both. A client whose pauses grow asks only a few times.
  */
-async function triesBesideOurs(after: After, asked: () => number): Promise<number> {
+async function countTries(after: After, asked: () => number): Promise<number> {
   const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
   const wire = await Wire.open(server.address.port, after)
   for (let i = 0; i < 300; i++) {
@@ -49,7 +47,7 @@ async function triesBesideOurs(after: After, asked: () => number): Promise<numbe
 }
 
 /** Fails unless a client that never gets an answer pauses between its tries. */
-async function pauses(
+async function requirePauses(
   after: After,
   address: ScriptedServer["address"],
   asked: () => number,
@@ -57,13 +55,13 @@ async function pauses(
 ): Promise<void> {
   const it = client(after, { addresses: [address], once: false, patience: 5_000 })
   it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
-  const tries = await triesBesideOurs(after, asked)
+  const tries = await countTries(after, asked)
   const got = `${tries} tries, while a client without pauses makes 300`
   holds(tries >= 2 && tries <= 150, scenario, "a few tries, with growing pauses between them", got)
 }
 
 /** On a busy machine, the client may time out while an answer is on its way. If so, the outcome is unknown, and this tries again. */
-async function endsAsNotDone(it: Client, scenario: string): Promise<void> {
+async function requireNotDone(it: Client, scenario: string): Promise<void> {
   for (let times = 1; ; times++) {
     const ended = it.command("INCR", "n")
     const error: unknown = await ended.then(
@@ -101,7 +99,7 @@ group("10e", "The client", () => {
     )
   })
 
-  check("10e.2", [36, 39], "without a session, commands stay unchanged, and any reply counts", async ({ after }) => {
+  check("10e.2", [36, 39], "without a session, commands and replies are passed on unchanged", async ({ after }) => {
     const server = await ScriptedServer.start(after, inTurn("$1\r\nv\r\n", "-ERR no such thing\r\n", "$-1\r\n"))
     const it = client(after, { addresses: [server.address], once: false })
     same(await it.command("GET", "k"), bulk("v"), "GET k")
@@ -141,9 +139,9 @@ group("10e", "The client", () => {
 
   check("10e.6", [34], "a timeout rejects with NotDone if the command was not carried out", async ({ after }) => {
     const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
-    await pauses(after, server.address, () => server.asked.length, "CLUSTERDOWN again and again")
-    const hasty = client(after, { addresses: [server.address], once: false, patience: 200 })
-    await endsAsNotDone(hasty, "CLUSTERDOWN again and again, patience 200 ms")
+    await requirePauses(after, server.address, () => server.asked.length, "CLUSTERDOWN again and again")
+    const impatient = client(after, { addresses: [server.address], once: false, patience: 200 })
+    await requireNotDone(impatient, "CLUSTERDOWN again and again, patience 200 ms")
     const dead = await freePort()
     const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 100 })
     await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server listens, patience 100 ms")
@@ -154,7 +152,7 @@ group("10e", "The client", () => {
     const other = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${one.address.port}\r\n`)
     one.script = () => `-MOVED 0 127.0.0.1:${other.address.port}\r\n`
     const asked = () => one.asked.length + other.asked.length
-    await pauses(after, one.address, asked, "two servers name each other again and again")
+    await requirePauses(after, one.address, asked, "two servers name each other again and again")
   })
 
   check("10e.8", [35], "in a session, the client repeats a lost command with the same number", async ({ after }) => {
@@ -207,14 +205,9 @@ group("10e", "The client", () => {
   check("10e.12", [37], "the client sends one command at a time, in the order given", async ({ after }) => {
     let open = 0
     let most = 0
-    const server = await startLeader(after, () => "silence")
-    const answers: (() => void)[] = []
-    server.script = leading(() => {
+    const server = await startLeader(after, () => {
       most = Math.max(most, ++open)
-      setImmediate(() => {
-        open--
-        answers.shift()?.()
-      })
+      setImmediate(() => open--)
       return "+OK\r\n"
     })
     const it = client(after, { addresses: [server.address] })
@@ -250,7 +243,7 @@ group("10e", "The client", () => {
 
   check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {
     const test = await TestCluster.start(after)
-    const addresses = Object.values(test.cluster).map((member) => member.client)
+    const { addresses } = test
     const clients = [0, 1, 2].map((i) =>
       client(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)] }),
     )

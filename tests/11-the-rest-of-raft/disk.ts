@@ -17,10 +17,6 @@ interface Inode {
 
 type Names = ReadonlyMap<string, Inode>
 
-export class Crash extends Error {
-  override readonly name = "Crash"
-}
-
 const nothing = new Uint8Array()
 
 /**
@@ -56,8 +52,14 @@ export class Disk {
   /** The folder for a process that opens it. */
   open(): Folder {
     return {
-      list: () => this.#look(() => [...this.#now.keys()]),
-      read: (name) => this.#look(() => Uint8Array.from(last(this.#find(name).states))),
+      list: () => {
+        this.#requirePower()
+        return [...this.#now.keys()]
+      },
+      read: (name) => {
+        this.#requirePower()
+        return Uint8Array.from(last(this.#find(name).states))
+      },
       write: (name, bytes) => {
         this.#writing(bytes, (some) => {
           this.#put(name, () => nothing)
@@ -103,7 +105,7 @@ export class Disk {
     }
   }
 
-  /** The process was killed, but the power stayed on: the next one finds everything, synced or not. */
+  /** Simulates a killed process: the power stays on, so the next process finds all data, synced or not. */
   keepOn(): void {
     this.crashAt = Number.POSITIVE_INFINITY
     this.isDown = false
@@ -135,32 +137,24 @@ export class Disk {
     return last(this.#names)
   }
 
-  #look<T>(answer: () => T): T {
-    if (this.isDown) throw new Crash("the power is off")
-    return answer()
+  #requirePower(): void {
+    if (this.isDown) throw new Error("the power is off")
   }
 
-  #change(make: () => void, makeHalf: () => void = () => undefined): void {
+  /** @param makeHalf  what happens instead if this is the change that fails */
+  #change(make: () => void, makeHalf?: () => void): void {
     if (this.changes === this.crashAt) this.isDown = true
-    this.#look(() => {
-      if (this.changes++ !== this.failAt) {
-        make()
-        return
-      }
-      this.hasFailed = true
-      makeHalf()
-      throw new Error("ENOSPC: no space left on device")
-    })
+    this.#requirePower()
+    if (this.changes++ !== this.failAt) return make()
+    this.hasFailed = true
+    makeHalf?.()
+    throw new Error("ENOSPC: no space left on device")
   }
 
   #writing(bytes: Uint8Array, make: (some: Uint8Array) => void): void {
     this.#change(
-      () => {
-        make(bytes)
-      },
-      () => {
-        make(bytes.subarray(0, Math.floor(bytes.length / 2)))
-      },
+      () => make(bytes),
+      () => make(bytes.subarray(0, Math.floor(bytes.length / 2))),
     )
   }
 
@@ -213,7 +207,7 @@ function formatLostNames(lost: number): readonly string[] {
   return lost === 0 ? [] : [`the last ${lost} name changes are lost`]
 }
 
-/** Every combination of the possible remains of each file. */
+/** Every combination of the files' possible contents after a crash. */
 function* combinations(
   names: readonly (readonly [string, Inode])[],
 ): Generator<{ readonly files: Files; readonly what: readonly string[] }> {
@@ -224,24 +218,24 @@ function* combinations(
   }
   const [name, inode] = first
   for (const others of combinations(rest))
-    for (const { bytes, what } of survivals(inode))
+    for (const { bytes, what } of crashStates(inode))
       yield {
         files: new Map([[name, bytes], ...others.files]),
         what: [...(what === "" ? [] : [`${name}: ${what}`]), ...others.what],
       }
 }
 
-function* survivals({ states }: Inode): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
+function* crashStates({ states }: Inode): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
   for (const [i, bytes] of states.entries()) {
     const lost = states.length - 1 - i
     yield { bytes, what: lost === 0 ? "" : `the last ${lost} changes are lost` }
     const next = states[i + 1]
-    if (next && next.length > bytes.length) yield* tears(bytes, next)
+    if (next && next.length > bytes.length) yield* tornWrites(bytes, next)
   }
 }
 
-/** What a crash may leave of appended bytes: only some of them, with zeros or nothing in place of the others. */
-function* tears(
+/** The possible results of an interrupted append: some bytes are written, and the others are zeros or missing. */
+function* tornWrites(
   before: Uint8Array,
   after: Uint8Array,
 ): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {

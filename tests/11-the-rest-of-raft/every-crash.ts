@@ -32,7 +32,7 @@ export function* everyCrash(
       }
 }
 
-interface Place {
+interface CrashPoint {
   readonly where: "before a change to the disk" | "between two outputs"
   /** The number of that change or output. */
   readonly count: number
@@ -44,7 +44,7 @@ function crashOnce(
   options: DiskClusterOptions,
   earlier: readonly (readonly FullInput<string>[])[],
   batch: readonly FullInput<string>[],
-  { where, count, outcome }: Place,
+  { where, count, outcome }: CrashPoint,
 ): Crashed & { readonly outcomes: number; readonly isOver: boolean } {
   let found: readonly Outcome[] = []
   let outputs: number | undefined
@@ -59,7 +59,7 @@ function crashOnce(
   for (const each of earlier) cluster.handle("n1", ...each)
   const replies: string[] = []
   cluster.onReply = (client, reply) => replies.push(`${client}: ${show(reply)}`)
-  cluster.inFlight = []
+  cluster.loseAll()
   const { disk } = cluster.process("n1")
   if (where === "between two outputs") outputs = 0
   else disk.crashAt = disk.changes + count
@@ -73,7 +73,7 @@ function crashOnce(
   return {
     sent,
     replies,
-    node: cluster.process("n1").replica.node,
+    node: cluster.node("n1"),
     cluster,
     description,
     outcomes: found.length,

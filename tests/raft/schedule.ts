@@ -24,15 +24,17 @@ export interface Schedule {
 export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   const random = new Random(schedule.seed)
   const names = servers(schedule.servers)
-  const past = random.chance(0.1) ? longHistory() : {}
-  const nodes = names.map((id) => server(id, { voters: names, ...past }))
+  const history = random.chance(0.1) ? longHistory() : {}
+  const nodes = names.map((id) => server(id, { voters: names, ...history }))
   const cluster = new Cluster(project, nodes, schedule.elections)
+  const elect = (id?: ServerId) =>
+    schedule.elections === "decree" ? appointLeader(cluster, random) : cluster.timeout(id ?? random.pick(cluster.ids))
   const next = eventsOf(cluster, random, [
     {
       chance: random.pick([6, 12]),
       happen: (step) => cluster.propose(random.pick(leadersOf(cluster)), someCommand(random, step)),
     },
-    { chance: random.pick([3, 6, 12]), happen: () => elect(cluster, schedule, random) },
+    { chance: random.pick([3, 6, 12]), happen: () => elect() },
     {
       chance: random.pick([0, 10]),
       happen: () => cluster.shorten(random.below(cluster.inFlight.length + 1), random.below(3)),
@@ -44,7 +46,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   }
   recover(
     cluster,
-    (id) => (schedule.elections === "decree" ? electByDecree(cluster, random) : cluster.timeout(id)),
+    elect,
     ({ id, currentTerm }) => {
       if (cluster.nodes.some((node) => node.currentTerm > currentTerm)) return false
       cluster.propose(id, "after all faults")
@@ -88,8 +90,8 @@ export function longHistory(most = 1_100) {
  */
 export function runForLong(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
-  const past = longHistory(2_000)
-  const nodes = voters.map((id) => server(id, { voters, ...(id !== "n3" && past) }))
+  const history = longHistory(2_000)
+  const nodes = voters.map((id) => server(id, { voters, ...(id !== "n3" && history) }))
   const cluster = new Cluster(project, nodes, elections)
   cluster.cut("n3")
   for (let left = 100; left > 0; left--) {
@@ -154,8 +156,8 @@ export function eventsOf(cluster: AnyCluster, random: Random, kinds: readonly Ki
   return (step) => {
     const { length } = cluster.inFlight
     if (length > 50) return cluster.lose(random.below(length))
-    let dice = random.below(100)
-    const kind = all.find(({ chance }) => (dice -= chance) < 0)
+    let roll = random.below(100)
+    const kind = all.find(({ chance }) => (roll -= chance) < 0)
     if (kind) return void kind.happen(step)
     const at = random.chance(disorder) ? random.below(length) : 0
     if (random.chance(loss)) cluster.lose(at)
@@ -171,16 +173,11 @@ export function leadersOf({ nodes, ids }: Pick<AnyCluster, "nodes" | "ids">): re
   return leaders.length > 0 ? leaders : ids
 }
 
-function elect(cluster: Cluster, { elections }: Schedule, random: Random): void {
-  if (elections === "project") cluster.timeout(random.pick(cluster.ids))
-  else electByDecree(cluster, random)
-}
-
 /**
  * Elects a leader as Raft would, without any of the project's code: a random majority votes, and of these servers,
  * the one with the most up-to-date log leads (section 5.4.1).
  */
-function electByDecree(cluster: Cluster, random: Random): void {
+function appointLeader(cluster: Cluster, random: Random): void {
   const { ids } = cluster
   const electorate = shuffled(ids, random)
     .slice(0, Math.floor(ids.length / 2) + 1)
@@ -238,8 +235,7 @@ export function recover(
 /** Whether this leader's heartbeats make all logs the same, and commit everything. */
 function isDone(cluster: Cluster, id: ServerId): boolean {
   for (let round = 0; round < 60; round++) {
-    cluster.heartbeat(id)
-    cluster.settleOrFail()
+    cluster.beat(id, 1)
     const { log } = cluster.node(id)
     if (cluster.hasEqualLogs() && cluster.nodes.every(({ commitIndex }) => commitIndex === endOf(log))) return true
   }
