@@ -1,6 +1,6 @@
 import { linkedSources } from "../.vitepress/pages.ts"
 import { sourceName } from "../.vitepress/render.ts"
-import { contentOf } from "../.vitepress/source.ts"
+import { contentOf } from "../.vitepress/source-pages.ts"
 
 /** A page for each file that documents link to, such as a contract or a skeleton. */
 export default {

@@ -4,7 +4,7 @@ import { buildSlides, deckNames } from "../classroom/slides/build.ts"
 import { withCleanUp } from "../lib/clean-up.ts"
 import { UsageError, scratch } from "../lib/stages.ts"
 import { bold, cyan, dim, formatList } from "../lib/text/style.ts"
-import { buildLab } from "../raft/lab/lab-files.ts"
+import { buildLab } from "../raft/lab/page-files.ts"
 
 /** `workshop present`: shows a day's slides in the browser until Ctrl-C, or saves them for students. */
 export async function present(

@@ -5,8 +5,8 @@ import type { ChildProcess } from "node:child_process"
 import { join } from "node:path"
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { browserPath } from "../raft/lab/browser.ts"
-import { buildLab } from "../raft/lab/lab-files.ts"
+import { browserPath } from "../raft/lab/browser-path.ts"
+import { buildLab } from "../raft/lab/page-files.ts"
 import { Clone, patience } from "./clone.ts"
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")

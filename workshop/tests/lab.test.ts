@@ -7,7 +7,7 @@ import { advise } from "../raft/lab/advice.ts"
 import { applyFrames, SceneReplayer, firstDifference, isNotable, type ClusterState } from "../raft/lab/replay.ts"
 import { fromLink, readScene, toLink, writeScene, writeSchedule, type Scene } from "../raft/lab/scene.ts"
 import { courseScenes } from "../raft/lab/saved-scenes.ts"
-import { branchOf, continueWith, startStory } from "../raft/lab/story.ts"
+import { branchOf, continueWith, startStory } from "../raft/lab/action-tree.ts"
 
 const testing = await linkTesting(reference)
 const raft = await linkRaft(reference)

@@ -1,10 +1,10 @@
 import { chromium } from "playwright-core"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { reference } from "../../run/code-source.ts"
-import { browserPath } from "../lab/browser.ts"
+import { browserPath } from "../lab/browser-path.ts"
 import { SceneReplayer } from "../lab/replay.ts"
 import type { Scene } from "../lab/scene.ts"
-import { serveLab } from "../lab/server.ts"
+import { serveLab } from "../lab/lab-server.ts"
 import { linkRaft, linkTesting } from "../link/link.ts"
 import { report } from "./figure.ts"
 

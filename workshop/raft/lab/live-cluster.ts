@@ -6,7 +6,7 @@ import { Load, type Client, type Connect } from "../cluster/load.ts"
 import { LocalCluster, serverNames, type ServerState } from "../cluster/local.ts"
 import { Violation } from "../cluster/violation.ts"
 import { linkClient } from "../link/link.ts"
-import { pageFiles } from "./lab-files.ts"
+import { pageFiles } from "./page-files.ts"
 import {
   clusterCommands,
   past,
@@ -15,7 +15,7 @@ import {
   type ServerData,
   type Period,
 } from "./cluster-data.ts"
-import { serve } from "./web.ts"
+import { serve } from "./http-server.ts"
 
 /** In milliseconds. */
 const updateInterval = 250

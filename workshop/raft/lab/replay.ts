@@ -3,7 +3,7 @@ import type { Action, Raft, Violation, World } from "../../../projects/08-testin
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
 import type { LawfulTesting } from "../link/link.ts"
 import { readAction, writeAction } from "./scene.ts"
-import { common } from "./story.ts"
+import { common } from "./action-tree.ts"
 
 export interface Frame {
   /** False if the action is impossible, because no such message is in flight. */

@@ -1,7 +1,7 @@
 import Reveal, { type RevealPlugin } from "reveal.js"
 import Markdown from "reveal.js/plugin/markdown"
 import Notes from "reveal.js/plugin/notes"
-import { drawFigures } from "./pictures.ts"
+import { drawFigures } from "./figures.ts"
 
 const isSheet = document.documentElement.classList.contains("sheets") // printed on A4
 

@@ -1,6 +1,6 @@
 import { past, type ClusterCommand, type ClusterData, type ServerData, type Period } from "../cluster-data.ts"
 import { html, show, type Markup } from "./markup.ts"
-import { post } from "./source.ts"
+import { post } from "./requests.ts"
 import "./theme.ts"
 import { colour } from "./descriptions.ts"
 

@@ -1,6 +1,6 @@
 import type { CrossingGraph, Place } from "../crossing-graph.ts"
 import { html, show, type Markup } from "./markup.ts"
-import { onSave, post } from "./source.ts"
+import { onSave, post } from "./requests.ts"
 import "./theme.ts"
 
 /** The page of the traffic light. Everything on it follows from the graph and the events so far. */

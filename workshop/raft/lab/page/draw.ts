@@ -1,11 +1,11 @@
 import type { LabData } from "../answer.ts"
 import { guide } from "./guide.ts"
-import { cursorView, historyView } from "./lane-history.ts"
+import { cursorView, historyView } from "./timeline.ts"
 import { laneView, lanesView } from "./lanes.ts"
 import { html, show, widthOf } from "./markup.ts"
 import { menuView } from "./menu.ts"
 import type { Session } from "./lab-session.ts"
-import { branchesView, propertiesView, stepView } from "./steps.ts"
+import { branchesView, propertiesView, stepView } from "./step-details.ts"
 
 /** Shows a session. Only changed parts of the page are replaced. */
 export function draw(session: Session, data: LabData): void {

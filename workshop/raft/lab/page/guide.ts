@@ -1,12 +1,12 @@
 import type { LabData } from "../answer.ts"
 import { firstBroken, violationOf } from "../replay.ts"
 import { readAction, type Note } from "../scene.ts"
-import { branchOf, common } from "../story.ts"
+import { branchOf, common } from "../action-tree.ts"
 import { advise } from "../advice.ts"
 import { html, type Markup } from "./markup.ts"
 import { questionView, reasonView, requestsIn } from "./reasons.ts"
 import type { Session } from "./lab-session.ts"
-import { differenceView } from "./steps.ts"
+import { differenceView } from "./step-details.ts"
 
 export interface Guide {
   readonly view: Markup

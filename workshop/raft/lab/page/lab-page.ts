@@ -5,7 +5,7 @@ import { draw } from "./draw.ts"
 import { html, show, toText } from "./markup.ts"
 import { lastChangeOf } from "./reasons.ts"
 import { Session, type SavedSession } from "./lab-session.ts"
-import { askServer, askSite, onSave } from "./source.ts"
+import { askServer, askSite, onSave } from "./requests.ts"
 import "./theme.ts"
 import { describeAction } from "./descriptions.ts"
 

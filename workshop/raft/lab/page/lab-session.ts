@@ -1,8 +1,8 @@
 import { firstDifference, isNotable, type Difference } from "../replay.ts"
 import type { Scene } from "../scene.ts"
-import { branchOf, common, continueWith, startStory, type Story } from "../story.ts"
+import { branchOf, common, continueWith, startStory, type Story } from "../action-tree.ts"
 import type { Guess } from "./reasons.ts"
-import { nothing, replay, type Ask, type Replayed } from "./source.ts"
+import { nothing, replay, type Ask, type Replayed } from "./requests.ts"
 
 /** The time between automatic steps, in milliseconds. */
 const pause = 250

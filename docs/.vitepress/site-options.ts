@@ -5,7 +5,7 @@ import { plainFiles } from "../../workshop/classroom/kit/contents.ts"
 import { root, scratch } from "../../workshop/lib/stages.ts"
 import { linkedSources } from "./pages.ts"
 import { sourceName } from "./render.ts"
-import { contentOf } from "./source.ts"
+import { contentOf } from "./source-pages.ts"
 
 const wanted = /--for[= ](\S+)/.exec(process.argv.join(" "))?.[1]
 if (wanted !== undefined && wanted !== "students")

@@ -6,10 +6,10 @@ import { stampOf } from "../../lib/files.ts"
 import { folder, parseStage, root, stages } from "../../lib/stages.ts"
 import type { EarlierProjects } from "../../run/code-source.ts"
 import { readCrossing } from "./crossing-graph.ts"
-import { labFiles, pageFiles } from "./lab-files.ts"
+import { labFiles, pageFiles } from "./page-files.ts"
 import { loadRaft, replayOn, type LoadedRaft } from "./load-raft.ts"
 import type { Scene } from "./scene.ts"
-import { serve } from "./web.ts"
+import { serve } from "./http-server.ts"
 
 const question = z.object({
   raft: z.string(),
