@@ -3,7 +3,7 @@ import { join } from "node:path"
 import MarkdownIt, { type Token } from "markdown-it"
 
 /** Something in a Markdown file, and its line, counted from 1. */
-export interface At {
+export interface Located {
   readonly line: number
   readonly text: string
 }
@@ -14,12 +14,12 @@ export interface Fence {
   readonly line: number
   /** The word after the ```, e.g. `console`. */
   readonly language: string
-  readonly lines: readonly At[]
+  readonly lines: readonly Located[]
   /** The comment on the line before it, if there is one: `<!-- run -->` is `run`. */
   readonly comment: string | undefined
 }
 
-export interface Heading extends At {
+export interface Heading extends Located {
   readonly anchor: string
 }
 
@@ -34,12 +34,12 @@ export interface Document {
   /** All anchors that a link can use: headings, and HTML elements with an `id`. */
   readonly anchors: ReadonlySet<string>
   /** The targets of links. */
-  readonly links: readonly At[]
+  readonly links: readonly Located[]
   /** The files of pictures. */
-  readonly pictures: readonly At[]
+  readonly pictures: readonly Located[]
   readonly fences: readonly Fence[]
   /** Code in backticks within the text. */
-  readonly code: readonly At[]
+  readonly code: readonly Located[]
 }
 
 /** @param base  the folder that `path` is relative to */
@@ -53,8 +53,8 @@ parser.normalizeLink = (address) => address // leaves addresses as they are writ
 
 export function parseDocument(path: string, markdown: string): Document {
   const blocks = parser.parse(markdown, {})
-  const headings: At[] = []
-  const found: Record<"href" | "src" | "id" | "code", At[]> = { href: [], src: [], id: [], code: [] }
+  const headings: Located[] = []
+  const found: Record<"href" | "src" | "id" | "code", Located[]> = { href: [], src: [], id: [], code: [] }
   const fences: Fence[] = []
   let line = 1
   const read = ({ type, content, attrs }: Token): void => {
@@ -116,7 +116,7 @@ export function anchorOf(text: string): string {
 }
 
 /** Adds anchors to headings. If several have the same text, the later ones get a number: `rules`, `rules-1`. */
-function withAnchors(headings: readonly At[]): readonly Heading[] {
+function withAnchors(headings: readonly Located[]): readonly Heading[] {
   const taken = new Set<string>()
   return headings.map((at) => {
     const first = anchorOf(at.text)

@@ -5,13 +5,13 @@ import { root } from "../../workshop/lib/stages.ts"
 import { readDocument, type Document } from "./markdown.ts"
 
 /** The folders with the site's own files, which are not documents. */
-const own = ["docs/.vitepress/", "docs/source/"]
+const siteFolders = ["docs/.vitepress/", "docs/source/"]
 
 /** The repository's Markdown files that people read, as paths relative to its root. */
 export function documentPaths(base = root): readonly string[] {
   const top = readdirSync(base, { withFileTypes: true }).filter((entry) => entry.isFile())
   return [...top.map(({ name }) => name).toSorted(), ...filesIn("docs", base), ...filesIn("projects", base)].filter(
-    (path) => path.endsWith(".md") && !own.some((folder) => path.startsWith(folder)),
+    (path) => path.endsWith(".md") && !siteFolders.some((folder) => path.startsWith(folder)),
   )
 }
 

@@ -7,17 +7,17 @@ import { linkedSources } from "./pages.ts"
 import { sourceName } from "./render.ts"
 import { contentOf } from "./source-pages.ts"
 
-const wanted = /--for[= ](\S+)/.exec(process.argv.join(" "))?.[1]
-if (wanted !== undefined && wanted !== "students")
-  throw new Error(`--for ${wanted}: unknown audience; expected students`)
+const audience = /--for[= ](\S+)/.exec(process.argv.join(" "))?.[1]
+if (audience !== undefined && audience !== "students")
+  throw new Error(`--for ${audience}: unknown audience; expected students`)
 
 /** `npm run docs -- --for students`: without answers, solutions or pages for teachers. */
-export const forStudents = wanted === "students"
+export const forStudents = audience === "students"
 
 /** The folder with the site's documents. Students get the documents of a kit, which `contents.ts` lists. */
-export const base = forStudents ? layStudents() : root
+export const base = forStudents ? writeStudentDocuments() : root
 
-function layStudents(): string {
+function writeStudentDocuments(): string {
   const folder = join(scratch, "documents-for-students")
   rmSync(folder, { recursive: true, force: true })
   const write = (path: string, text: string | Buffer): void => {

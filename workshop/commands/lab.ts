@@ -48,8 +48,8 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   if (bug !== undefined) findBug(bug) // reports an unknown id before the page opens
   const scene = name === undefined ? newScene(count) : findScene(name)
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
-  const own = isCourse && scene.raft === "solutions" ? "projects" : scene.raft // the scene works with any correct Raft
-  return { address: await serveLab(after, scene, port, on, bug ?? subject ?? own), title: scene.title }
+  const defaultRaft = isCourse && scene.raft === "solutions" ? "projects" : scene.raft // the scene works with any correct Raft
+  return { address: await serveLab(after, scene, port, on, bug ?? subject ?? defaultRaft), title: scene.title }
 }
 
 async function bundleSystem({ bug, subject = "projects", on, project }: LabOptions, after: After): Promise<System> {
@@ -61,8 +61,8 @@ async function bundleSystem({ bug, subject = "projects", on, project }: LabOptio
     return { server, what: `our ${servers} with the planted bug ${bug}` }
   }
   const stage = parseStage(project)
-  return await loadForPage(subject, servers, stage, on, async (origin, what) => {
-    const { server, filledIn } = await bundleServer(stage, origin, folder)
+  return await loadForPage(subject, servers, stage, on, async (source, what) => {
+    const { server, filledIn } = await bundleServer(stage, source, folder)
     return { server, what: what + describeFilledIn(filledIn) }
   })
 }

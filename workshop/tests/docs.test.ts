@@ -42,8 +42,8 @@ describe("mistakes in a document are reported with their line numbers", () => {
   ])("%s", (text, expected) => {
     const document = parseDocument("docs/written.md", `# Here\n${text}`)
     const problems = [...linkProblems([...all, document]), ...commandProblems([document])]
-    const own = problems.filter((problem) => problem.startsWith("docs/written.md:2: "))
-    expect(own).toEqual(expected.map((each) => expect.stringContaining(each) as string))
+    const reported = problems.filter((problem) => problem.startsWith("docs/written.md:2: "))
+    expect(reported).toEqual(expected.map((each) => expect.stringContaining(each) as string))
   })
 
   test.each([
@@ -51,7 +51,7 @@ describe("mistakes in a document are reported with their line numbers", () => {
     ["a …\n…\n", "a 1", true],
     ["a", "a\nb", false],
     ["a\n…\nc", "a\nb", false],
-  ])("a document shows %j, a command prints %j", (shown, printed, isRight) => {
-    expect(patternOf(shown).test(comparable(printed))).toBe(isRight)
+  ])("a document shows %j, a command prints %j", (shown, printed, matches) => {
+    expect(patternOf(shown).test(comparable(printed))).toBe(matches)
   })
 })

@@ -12,9 +12,10 @@ import { Clone, patience } from "./clone.ts"
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
 
 /** Without an installed browser, these tests are skipped. */
-const isThere = browserPath !== ""
-if (!isThere) console.warn("no browser: skipping the tests of the lab's page (apt-get install chromium-headless-shell)")
-const inBrowser = test.skipIf(!isThere)
+const hasBrowser = browserPath !== ""
+if (!hasBrowser)
+  console.warn("no browser: skipping the tests of the lab's page (apt-get install chromium-headless-shell)")
+const inBrowser = test.skipIf(!hasBrowser)
 
 let clone: Clone
 let browser: Browser
@@ -24,7 +25,7 @@ let address = ""
 const path = "projects/07-leader-election/index.ts"
 
 beforeAll(async () => {
-  if (!isThere) return
+  if (!hasBrowser) return
   clone = new Clone()
   clone.solve("07-leader-election")
   lab = clone.start("lab", "--no-open")
@@ -35,7 +36,7 @@ beforeAll(async () => {
   page = await open(address)
 })
 afterAll(async () => {
-  if (!isThere) return
+  if (!hasBrowser) return
   await browser.close()
   lab.kill("SIGINT")
   await once(lab, "exit")
@@ -62,7 +63,7 @@ function addressOf(command: ChildProcess): Promise<string> {
 const says = (text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor()
 
 /** Presses the highlighted button, with the keyboard. */
-async function goOn(on = page): Promise<void> {
+async function pressNext(on = page): Promise<void> {
   await on.locator(".next").first().press("Enter")
 }
 
@@ -82,7 +83,7 @@ inBrowser("with the keyboard alone, six steps lead to a committed command; a rel
     "it is committed",
   ]
   for (const text of news) {
-    await goOn()
+    await pressNext()
     await says(text)
   }
   await page.keyboard.press("ArrowLeft")
@@ -111,11 +112,11 @@ inBrowser("Figure 8 with its notes: the entry is lost as the notes say, but not 
     /You were right/,
     /^\(d\)/,
   ]) {
-    await goOn(other)
+    await pressNext(other)
     await shows(text)
   }
   await shows("✘ Leader Completeness")
-  await goOn(other)
+  await pressNext(other)
   await shows(/The mistake was made in step 39/)
   await other.getByRole("button", { name: /^Try the same on your Raft/ }).click()
   await shows("The result differs at step 39")
@@ -185,13 +186,13 @@ inBrowser(
     await other.selectOption("#whose", { index: 1 })
     await other.getByRole("button", { name: "go there" }).click()
     await other.getByText("now neither is red").waitFor()
-    expect(await findingsIn(other)).toEqual([])
+    expect(await accessibilityProblems(other)).toEqual([])
     await context.close()
   },
 )
 
 /** Returns the accessibility problems that axe finds in a page. */
-async function findingsIn(other: Page): Promise<unknown> {
+async function accessibilityProblems(other: Page): Promise<unknown> {
   await other.evaluate(axe)
   return await other.evaluate(
     "axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ' ' + nodes[0].html))",
@@ -207,7 +208,7 @@ inBrowser("the live cluster: clients notice when servers that lose their data ar
   await other.getByText(/^INCR x 1 after/).waitFor()
   for (const id of ["n1", "n2", "n3"]) await other.getByRole("button", { name: `kill -9 ${id}` }).click()
   await other.getByText("killed", { exact: true }).nth(2).waitFor()
-  expect(await findingsIn(other)).toEqual([])
+  expect(await accessibilityProblems(other)).toEqual([])
   await other.getByRole("button", { name: "heal all" }).click()
   await other.getByRole("button", { name: "stop the clients" }).click()
   await other.getByText("This must never happen").waitFor()
@@ -217,7 +218,7 @@ inBrowser("the live cluster: clients notice when servers that lose their data ar
 })
 
 inBrowser("the page is accessible, and other sites get no answer", async () => {
-  expect(await findingsIn(page)).toEqual([])
-  const asked = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
-  expect(asked.status).toBe(403)
+  expect(await accessibilityProblems(page)).toEqual([])
+  const response = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
+  expect(response.status).toBe(403)
 })

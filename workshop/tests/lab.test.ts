@@ -5,9 +5,9 @@ import { linkFull, linkMutant, linkRaft, linkTesting } from "../raft/link/link.t
 import { withFrozenInput } from "../raft/link/frozen-input.ts"
 import { advise } from "../raft/lab/advice.ts"
 import { applyFrames, SceneReplayer, firstDifference, isNotable, type ClusterState } from "../raft/lab/replay.ts"
-import { fromLink, readScene, toLink, writeScene, writeSchedule, type Scene } from "../raft/lab/scene.ts"
+import { fromLink, parseScene, toLink, formatScene, formatSchedule, type Scene } from "../raft/lab/scene.ts"
 import { courseScenes } from "../raft/lab/saved-scenes.ts"
-import { branchOf, continueWith, startStory } from "../raft/lab/action-tree.ts"
+import { currentBranch, addAction, createTree } from "../raft/lab/action-tree.ts"
 
 const testing = await linkTesting(reference)
 const raft = await linkRaft(reference)
@@ -18,7 +18,7 @@ const full = await linkFull(reference)
 /** Searches for a violation. @returns its schedule in the notation of scenes */
 function found(): readonly string[] {
   const { found } = testing.search({ raft: wrong, servers: 3, seed: 1 })
-  return writeSchedule(testing, wrong, testing.shrink(wrong, found?.schedule ?? { servers: 3, actions: [] }))
+  return formatSchedule(testing, wrong, testing.shrink(wrong, found?.schedule ?? { servers: 3, actions: [] }))
 }
 
 const figure8 = found()
@@ -85,16 +85,21 @@ test("only new actions are computed; impossible actions and wrong results are re
   expect(frames.map(({ possible }) => possible)).toEqual([true, true, false, true])
   const states = play(replayer, ["t1", "V13", "v31"])
   expect(states.map((_, i) => isNotable(states.slice(0, i + 1)))).toEqual([false, false, false, true])
-  const odd = { ...raft, step: (node: (typeof states)[0]["nodes"][0]) => ({ state: node }) }
-  const broken = new SceneReplayer(testing, withFrozenInput(odd as unknown as typeof raft)).play(3, ["t1"])[0]?.broken
+  const malformed = { ...raft, step: (node: (typeof states)[0]["nodes"][0]) => ({ state: node }) }
+  const broken = new SceneReplayer(testing, withFrozenInput(malformed as unknown as typeof raft)).play(3, ["t1"])[0]
+    ?.broken
   expect(broken?.what).toContain("must return { state, effects, because }")
 })
 
 test("continuing from the middle creates a branch, and loses nothing", () => {
-  const first = ["t1", "V12", "v21"].reduce(continueWith, startStory([]))
-  const second = continueWith({ ...first, at: 1 }, "V13")
-  expect([second.branches, branchOf(second), second.at]).toEqual([[branchOf(first), ["t1", "V13"]], ["t1", "V13"], 2])
-  expect(continueWith({ ...second, at: 1 }, "V12")).toMatchObject({ current: 0, at: 2 })
+  const first = ["t1", "V12", "v21"].reduce(addAction, createTree([]))
+  const second = addAction({ ...first, at: 1 }, "V13")
+  expect([second.branches, currentBranch(second), second.at]).toEqual([
+    [currentBranch(first), ["t1", "V13"]],
+    ["t1", "V13"],
+    2,
+  ])
+  expect(addAction({ ...second, at: 1 }, "V12")).toMatchObject({ current: 0, at: 2 })
 })
 
 test("scenes can be saved to files and short links; damaged files and links are reported", async () => {
@@ -102,12 +107,12 @@ test("scenes can be saved to files and short links; damaged files and links are 
   const actions: string[] = []
   while (actions.length < 200) actions.push(replayer.answer({ servers: 5, actions, seed: 1 }).next)
   const scene: Scene = { title: "Ünüsual", servers: 5, raft: "projects", actions, notes: [{ at: 3, text: "Look." }] }
-  expect(readScene(writeScene(scene))).toEqual(scene)
+  expect(parseScene(formatScene(scene))).toEqual(scene)
   const link = await toLink(scene)
   expect(link.length).toBeLessThan(1_900)
   expect(await fromLink(link)).toEqual(scene)
   await expect(fromLink(link.slice(0, 100))).rejects.toThrow("incomplete")
-  const text = writeScene(scene)
-  expect(() => readScene(text.replace('"servers": 5', '"servers": 50'))).toThrow("at servers")
-  expect(() => readScene(text.replace('"actions": "', '"actions": "x '))).toThrow("unknown action x")
+  const text = formatScene(scene)
+  expect(() => parseScene(text.replace('"servers": 5', '"servers": 50'))).toThrow("at servers")
+  expect(() => parseScene(text.replace('"actions": "', '"actions": "x '))).toThrow("unknown action x")
 })

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { loadRaft, replayOn } from "../../../workshop/raft/lab/load-raft.ts"
 import { applyFrames } from "../../../workshop/raft/lab/replay.ts"
-import { readScene } from "../../../workshop/raft/lab/scene.ts"
+import { parseScene } from "../../../workshop/raft/lab/scene.ts"
 import { root } from "../../../workshop/lib/stages.ts"
 
 /** One server of the front page's figure. */
@@ -27,7 +27,7 @@ export { data }
 export default {
   /** Replays the scene as the lab does, when the site is built. */
   load: async (): Promise<typeof data> => {
-    const { servers, actions, raft } = readScene(readFileSync(join(root, "docs/scenes/figure-8.json"), "utf8"))
+    const { servers, actions, raft } = parseScene(readFileSync(join(root, "docs/scenes/figure-8.json"), "utf8"))
     const { begin, frames, problem } = await replayOn(loadRaft(raft), { servers, actions, seed: 0 })
     if (!begin || !frames) throw new Error(`Figure 8 cannot be replayed: ${problem ?? "no answer"}`)
     const states = applyFrames(begin, frames, actions)

@@ -1,25 +1,25 @@
 export type Branch = readonly string[]
 
 /** Everything that was tried. Continuing from the middle of a branch creates a new one. */
-export interface Story {
+export interface ActionTree {
   readonly branches: readonly Branch[]
   readonly current: number
   /** The current position in the current branch: a number of actions. */
   readonly at: number
 }
 
-export function startStory(actions: Branch, at = actions.length): Story {
+export function createTree(actions: Branch, at = actions.length): ActionTree {
   return { branches: [actions], current: 0, at: Math.min(at, actions.length) }
 }
 
-export function branchOf({ branches, current }: Story): Branch {
+export function currentBranch({ branches, current }: ActionTree): Branch {
   return branches[current] ?? []
 }
 
 /** Adds an action at the current position, or follows a branch that continues with it. */
-export function continueWith(story: Story, action: string): Story {
-  const { branches, current, at } = story
-  const branch = branchOf(story)
+export function addAction(tree: ActionTree, action: string): ActionTree {
+  const { branches, current, at } = tree
+  const branch = currentBranch(tree)
   const actions = [...branch.slice(0, at), action]
   const there = [branch, ...branches].find((each) => actions.every((one, i) => each[i] === one))
   if (there) return { branches, current: branches.indexOf(there), at: at + 1 }
@@ -28,7 +28,7 @@ export function continueWith(story: Story, action: string): Story {
 }
 
 /** Returns the length of the common prefix of two lists. */
-export function common<T>(a: readonly T[], b: readonly T[]): number {
+export function commonPrefixLength<T>(a: readonly T[], b: readonly T[]): number {
   let same = 0
   while (same < a.length && same < b.length && a[same] === b[same]) same++
   return same

@@ -1,11 +1,11 @@
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { endOf, entryAt, type ClusterState } from "./replay.ts"
-import { nameOf, writeAction } from "./scene.ts"
+import { lastIndexOf, entryAt, type ClusterState } from "./replay.ts"
+import { commandName, formatAction } from "./scene.ts"
 import { expectedAnswer } from "./expected-answer.ts"
 
 export interface Advice {
-  readonly news: string
-  readonly todo: string
+  readonly situation: string
+  readonly instruction: string
   /** The next action, in the notation of scenes; `null` when all commands are committed. */
   readonly action: string | null
 }
@@ -20,73 +20,81 @@ export function advise(state: ClusterState): Advice {
   const candidate = newest.find(({ role }) => role === "candidate")
   const [best] = nodes
     .filter(({ role }) => role !== "leader")
-    .toSorted((a, b) => lastTermOf(b) - lastTermOf(a) || endOf(b.log) - endOf(a.log))
+    .toSorted((a, b) => lastTermOf(b) - lastTermOf(a) || lastIndexOf(b.log) - lastIndexOf(a.log))
   return (candidate && adviseCandidate(candidate, state)) ?? adviseTimeout(best?.id ?? "n1", state)
 }
 
-const lastTermOf = ({ log }: RaftNode): number => entryAt(log, endOf(log))?.term ?? log.base.term
+const lastTermOf = ({ log }: RaftNode): number => entryAt(log, lastIndexOf(log))?.term ?? log.base.term
 
 function adviseTimeout(id: string, { nodes }: ClusterState): Advice {
   const isNew = nodes.every(({ currentTerm }) => currentTerm === 0)
-  const news = isNew
+  const situation = isNew
     ? `${["Two", "Three", "Four", "Five", "Six", "Seven"][nodes.length - 2] ?? ""} servers should keep the same list. They need a leader, and have none yet.`
     : "There is no leader, and no vote in flight would elect one."
-  return { news, todo: `You are the clock: let the election timer of ${id} fire.`, action: `t${id.slice(1)}` }
+  return {
+    situation,
+    instruction: `You are the clock: let the election timer of ${id} fire.`,
+    action: `t${id.slice(1)}`,
+  }
 }
 
 const deliver = (message: Message, { inFlight }: ClusterState): string =>
-  writeAction({ type: "deliver", message }, { inFlight })
+  formatAction({ type: "deliver", message }, { inFlight })
 
 const adviseAnswer = (answer: Message, state: ClusterState): Advice => ({
-  news: `${answer.from} has answered, but the answer has not reached ${answer.to} yet.`,
-  todo: "Deliver the answer.",
+  situation: `${answer.from} has answered, but the answer has not reached ${answer.to} yet.`,
+  instruction: "Deliver the answer.",
   action: deliver(answer, state),
 })
 
 /** Advice that gets a candidate a vote; `null` if no message in flight can lead to one. */
 function adviseCandidate({ id, currentTerm, votesGranted }: RaftNode, state: ClusterState): Advice | null {
-  const now = state.inFlight.filter(({ term }) => term === currentTerm)
-  const vote = now.find(
+  const current = state.inFlight.filter(({ term }) => term === currentTerm)
+  const vote = current.find(
     (each) =>
       each.type === "RequestVoteResponse" && each.to === id && each.voteGranted && !votesGranted.includes(each.from),
   )
   if (vote) return adviseAnswer(vote, state)
-  const request = now.find((each) => {
+  const request = current.find((each) => {
     const receiver = state.nodes.find((node) => node.id === each.to)
     if (each.type !== "RequestVote" || each.from !== id || !receiver) return false
     return receiver.role === "leader" || expectedAnswer(each, receiver)[0] // an old leader steps down, and votes later
   })
   if (!request) return null
-  const news = `${id} wants to be the leader, and asks the others for their votes.`
-  const todo = `You are the network: nothing arrives unless you deliver it. Deliver this request to ${request.to}.`
-  return { news, todo, action: deliver(request, state) }
+  const situation = `${id} wants to be the leader, and asks the others for their votes.`
+  const instruction = `You are the network: nothing arrives unless you deliver it. Deliver this request to ${request.to}.`
+  return { situation, instruction, action: deliver(request, state) }
 }
 
 function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
   const { id, log, commitIndex, currentTerm, matchIndex, voters } = leader
-  const [last, n] = [endOf(log), id.slice(1)]
-  const name = nameOf(entryAt(log, last)?.command)
+  const [last, n] = [lastIndexOf(log), id.slice(1)]
+  const name = commandName(entryAt(log, last)?.command)
   if (last > 0 && commitIndex === last) {
-    const news = `A majority has ${name}: it is committed. Its box is filled, and ${name} survives the loss of any one server.`
+    const situation = `A majority has ${name}: it is committed. Its box is filled, and ${name} survives the loss of any one server.`
     return {
-      news,
-      todo: "Unless one rule is wrong. Then even a command that is on three of five servers can be lost.",
+      situation,
+      instruction: "Unless one rule is wrong. Then even a command that is on three of five servers can be lost.",
       action: null,
     }
   }
   if (last === 0 || lastTermOf(leader) < currentTerm) {
-    const news = `A majority of the ${voters.length} servers have voted for ${id}, so it is the leader.`
-    return { news, todo: "Now you are a client: send it a command.", action: `p${n}` }
+    const situation = `A majority of the ${voters.length} servers have voted for ${id}, so it is the leader.`
+    return { situation, instruction: "Now you are a client: send it a command.", action: `p${n}` }
   }
-  const isOld = (each: Message): boolean =>
+  const isOutdated = (each: Message): boolean =>
     each.type === "AppendEntriesResponse" && each.success && each.matchIndex <= (matchIndex[each.from] ?? 0)
-  const now = state.inFlight.filter(({ term, type }) => term === currentTerm && !type.startsWith("RequestVote"))
-  const answer = now.findLast((each) => each.to === id && !isOld(each))
+  const current = state.inFlight.filter(({ term, type }) => term === currentTerm && !type.startsWith("RequestVote"))
+  const answer = current.findLast((each) => each.to === id && !isOutdated(each))
   if (answer) return adviseAnswer(answer, state)
-  const requests = now.filter(({ from, to }) => from === id && (matchIndex[to] ?? 0) < last)
+  const requests = current.filter(({ from, to }) => from === id && (matchIndex[to] ?? 0) < last)
   const request = requests.find((each) => "entries" in each && each.entries.length > 0) ?? requests.at(-1)
   if (!request)
-    return { news: `${id} has not heard from a majority.`, todo: "Let it send a heartbeat.", action: `h${n}` }
-  const news = `${name} is in the log of ${id}. One copy is not safe: ${id} may fail.`
-  return { news, todo: `Deliver it to ${request.to}.`, action: deliver(request, state) }
+    return {
+      situation: `${id} has not heard from a majority.`,
+      instruction: "Let it send a heartbeat.",
+      action: `h${n}`,
+    }
+  const situation = `${name} is in the log of ${id}. One copy is not safe: ${id} may fail.`
+  return { situation, instruction: `Deliver it to ${request.to}.`, action: deliver(request, state) }
 }

@@ -36,7 +36,7 @@ export interface ClusterData {
 }
 
 /** How long data is kept and shown, in milliseconds. */
-export const past = 60_000
+export const historyLength = 60_000
 
 export const clusterCommands = ["kill", "pause", "start", "cut off", "connect", "heal", "check", "ask"] as const
 

@@ -12,17 +12,17 @@ type Lamps = ReturnType<Machine["lights"]>
 
 export interface CrossingGraph {
   readonly what: string
-  readonly states: readonly Place[]
+  readonly states: readonly CrossingState[]
   /** Whether `states` contains all of the crossing's states. */
   readonly complete: boolean
   /** The shortest list of events after which neither direction is red; `null` if that never happens. */
   readonly accident: readonly number[] | null
 }
 
-export interface Place {
+export interface CrossingState {
   readonly lamps: Lamps
   /** The crossing's state, as JSON. */
-  readonly memory: string
+  readonly json: string
   /** For each event, the number of the next state, and the commands to the lights. */
   readonly next: readonly { readonly to: number; readonly sent: readonly SetLight[] }[]
 }
@@ -37,64 +37,64 @@ const events: readonly CrossingEvent[] = [
 const stage = parseStage("2")
 
 /** No correct crossing has this many states. A crossing that has more probably contains a number that keeps growing. */
-const most = 2_000
+const maxStates = 2_000
 
 /** The time limit of the exploration, in milliseconds of processor time. */
-const patience = 2_000
+const timeLimit = 2_000
 
 /** @param name  `projects`, `solutions`, a folder, or a planted bug in project 2 */
 export async function readCrossing(name: string): Promise<CrossingGraph> {
   const bug = /[./\\]|^projects$/.test(name) ? undefined : loadMutants(stage).bugs.find((each) => isNamed(each, name))
   if (bug) return graphOf(await linkCrossing(codeSourceOf(stage, bug)), `our crossing with a planted bug: ${bug.what}`)
-  return await loadForPage(name, "crossing", stage, "reference", async ({ fillIn, ...origin }, what) => {
+  return await loadForPage(name, "crossing", stage, "reference", async ({ fillIn, ...source }, what) => {
     // Fill in only optional functions, since each crossing's state has its own format.
-    return graphOf(await linkCrossing(fillIn ? { ...origin, fillIn: stage.n } : origin), what)
+    return graphOf(await linkCrossing(fillIn ? { ...source, fillIn: stage.n } : source), what)
   }).catch((error: unknown) => {
     throw new UsageError(toError(error).message)
   })
 }
 
 /** Includes the lights, because an accident may happen between two effects of one step. */
-interface Moment {
-  readonly own: unknown
+interface Snapshot {
+  readonly state: unknown
   readonly lamps: Lamps
 }
 
 function graphOf({ initial, lights, step }: Machine, what: string): CrossingGraph {
-  const next = ({ own, lamps }: Moment, event: CrossingEvent) => {
-    const { state, effects } = step(own, event)
+  const apply = ({ state, lamps }: Snapshot, event: CrossingEvent) => {
+    const { state: next, effects } = step(state, event)
     let isAccident = false
     for (const { direction, colour } of effects) {
       lamps = { ...lamps, [direction]: colour }
       isAccident ||= lamps.NS !== "red" && lamps.EW !== "red"
     }
-    return { moment: { own: state, lamps }, isAccident, sent: effects }
+    return { snapshot: { state: next, lamps }, isAccident, sent: effects }
   }
   const found = runWithin(() => {
-    const first: Moment = { own: initial, lamps: lights(initial) }
-    const seen = new Map([[key(first), { number: 0, moment: first, way: [] as readonly number[] }]])
-    const states: Place[] = []
+    const first: Snapshot = { state: initial, lamps: lights(initial) }
+    const seen = new Map([[key(first), { number: 0, snapshot: first, path: [] as readonly number[] }]])
+    const states: CrossingState[] = []
     let accident: readonly number[] | null = null
     // This visits states in the order in which they are added, so the path to the first accident is as short as possible.
-    for (const { moment, way } of seen.values()) {
+    for (const { snapshot, path } of seen.values()) {
       const all = events.map((event, i) => {
-        const { moment: after, isAccident, sent } = next(moment, event)
-        if (isAccident) accident ??= [...way, i]
-        const known = seen.get(key(after)) ?? { number: seen.size, moment: after, way: [...way, i] }
-        if (known.number < most) seen.set(key(after), known)
-        return { to: known.number < most ? known.number : 0, sent }
+        const { snapshot: after, isAccident, sent } = apply(snapshot, event)
+        if (isAccident) accident ??= [...path, i]
+        const known = seen.get(key(after)) ?? { number: seen.size, snapshot: after, path: [...path, i] }
+        if (known.number < maxStates) seen.set(key(after), known)
+        return { to: known.number < maxStates ? known.number : 0, sent }
       })
-      states.push({ lamps: moment.lamps, memory: JSON.stringify(moment.own), next: all })
+      states.push({ lamps: snapshot.lamps, json: JSON.stringify(snapshot.state), next: all })
     }
-    return { what, states, complete: states.length < most, accident }
-  }, patience)
+    return { what, states, complete: states.length < maxStates, accident }
+  }, timeLimit)
   if (!found) throw new UsageError("`step` ran for two seconds: is there an endless loop?")
   return found.value
 }
 
 /** Serializes a state. The order of properties does not matter. */
-function key(moment: Moment): string {
-  return JSON.stringify(moment, (_, value: unknown) =>
+function key(snapshot: Snapshot): string {
+  return JSON.stringify(snapshot, (_, value: unknown) =>
     typeof value === "object" && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
       : value,

@@ -1,5 +1,5 @@
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { endOf, entryAt } from "./replay.ts"
+import { lastIndexOf, entryAt } from "./replay.ts"
 
 export type Request = Extract<Message, { type: "RequestVote" | "AppendEntries" }>
 
@@ -9,11 +9,11 @@ export function expectedAnswer(message: Request, node: RaftNode): readonly [yes:
   const { currentTerm, votedFor, log, id } = node
   if (term < currentTerm)
     return [false, `the message has term ${term}, but ${id} is already in term ${currentTerm} (5.1)`]
-  if (message.type === "AppendEntries") return fits(message, node)
+  if (message.type === "AppendEntries") return checkPreviousEntry(message, node)
   if (term === currentTerm && votedFor !== null && votedFor !== from)
     return [false, `${id} has voted for ${votedFor} in term ${term} (5.2)`]
   const { lastLogIndex, lastLogTerm } = message
-  const [index, last] = [endOf(log), termAt(log, endOf(log)) ?? 0]
+  const [index, last] = [lastIndexOf(log), termAt(log, lastIndexOf(log)) ?? 0]
   const yes = lastLogTerm > last || (lastLogTerm === last && lastLogIndex >= index)
   if (lastLogTerm === last && lastLogIndex === index)
     return [yes, `the log of ${from} is as up to date as that of ${id} (5.4.1)`]
@@ -27,7 +27,7 @@ export function expectedAnswer(message: Request, node: RaftNode): readonly [yes:
 const termAt = (log: RaftNode["log"], index: number): number | undefined =>
   index === log.base.index ? log.base.term : entryAt(log, index)?.term
 
-function fits(
+function checkPreviousEntry(
   { prevLogIndex, prevLogTerm }: Extract<Message, { type: "AppendEntries" }>,
   { id, log }: RaftNode,
 ): readonly [yes: boolean, why: string] {

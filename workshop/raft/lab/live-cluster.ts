@@ -9,7 +9,7 @@ import { linkClient } from "../link/link.ts"
 import { pageFiles } from "./page-files.ts"
 import {
   clusterCommands,
-  past,
+  historyLength,
   type ClusterCommand,
   type ClusterData,
   type ServerData,
@@ -44,7 +44,7 @@ export async function serveCluster(
 ): Promise<string> {
   const files = await pageFiles("cluster", {})
   let live: LiveCluster | undefined
-  const { address, broadcast } = await serve(after, port, files, async (asked) => live?.carryOut(command.parse(asked)))
+  const { address, broadcast } = await serve(after, port, files, async (asked) => live?.execute(command.parse(asked)))
   const folder = temporaryFolder(after, "live")
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBeCut: true })
   cluster.heal()
@@ -66,10 +66,10 @@ class LiveCluster {
   readonly #cluster: LocalCluster
   readonly #load: Load
   /** For the student's own commands. */
-  readonly #own: Client
+  readonly #client: Client
   #stop: () => void = () => undefined
-  readonly #began = performance.now()
-  readonly #cut = new Set<string>()
+  readonly #startTime = performance.now()
+  readonly #isolated = new Set<string>()
   readonly #periods = new Map<string, readonly Period[]>()
   #waits: ClusterData["waits"] = []
   #end: ClusterData["end"] = "working"
@@ -77,8 +77,8 @@ class LiveCluster {
   constructor(after: After, cluster: LocalCluster, connect: Connect) {
     const { addresses } = cluster
     this.#cluster = cluster
-    this.#own = connect({ addresses, patience: Infinity }) // the cluster may be healed much later
-    after(() => this.#own.close())
+    this.#client = connect({ addresses, patience: Infinity }) // the cluster may be healed much later
+    after(() => this.#client.close())
     this.#load = new Load(after, { connect, addresses, pause, patience: Infinity })
     const stopped = new Promise<void>((resolve) => (this.#stop = resolve))
     this.#load.checkDuring(stopped).then(
@@ -87,7 +87,7 @@ class LiveCluster {
     )
   }
 
-  readonly #now = (): number => performance.now() - this.#began
+  readonly #now = (): number => performance.now() - this.#startTime
 
   async inspect(): Promise<Omit<ClusterData, "what">> {
     const seen = await this.#cluster.inspect()
@@ -95,24 +95,24 @@ class LiveCluster {
     const servers = seen.map((each) => this.#dataOf(each, now))
     const { answered, checked: checked, waiting } = this.#load
     const of = answered === 0 ? waiting.map(() => 0) : waiting // ignore the time until the servers have started
-    this.#waits = [...this.#waits.filter(({ at }) => at > now - past), { at: now, of }]
+    this.#waits = [...this.#waits.filter(({ at }) => at > now - historyLength), { at: now, of }]
     return { now, servers, waits: this.#waits, answered, checked, end: this.#end }
   }
 
   #dataOf({ id, port, health, status }: ServerState, now: number): ServerData {
     const known = this.#periods.get(id) ?? []
     const { role = null, currentTerm: term = 0, lastIndex = 0, commitIndex = 0 } = status ?? {}
-    const [last, is] = [known.at(-1), { health, isCut: this.#cut.has(id), role, term }]
+    const [last, is] = [known.at(-1), { health, isCut: this.#isolated.has(id), role, term }]
     const isSame = last && JSON.stringify({ ...last, since: 0 }) === JSON.stringify({ since: 0, ...is })
     const all = isSame ? known : [...known, { since: now, ...is }]
-    const periods = all.filter((_, i) => (all[i + 1]?.since ?? now) > now - past)
+    const periods = all.filter((_, i) => (all[i + 1]?.since ?? now) > now - historyLength)
     this.#periods.set(id, periods)
     const lastLines = health === "stopped" ? this.#cluster.linesOf(id).slice(-4) : []
     return { id, port, lastIndex, commitIndex, periods, lastLines }
   }
 
   /** @returns the text for the page */
-  async carryOut({ command, what }: ClusterCommand): Promise<string> {
+  async execute({ command, what }: ClusterCommand): Promise<string> {
     switch (command) {
       case "kill":
       case "pause":
@@ -120,13 +120,13 @@ class LiveCluster {
         this.#cluster[command](what)
         break
       case "cut off":
-        this.#cut.add(what)
+        this.#isolated.add(what)
         break
       case "connect":
-        this.#cut.delete(what)
+        this.#isolated.delete(what)
         break
       case "heal":
-        this.#cut.clear()
+        this.#isolated.clear()
         this.#cluster.heal()
         break
       case "check":
@@ -134,17 +134,17 @@ class LiveCluster {
         this.#stop()
         break
       case "ask":
-        return await this.#ask(what)
+        return await this.#sendCommand(what)
     }
-    this.#cluster.isolate([...this.#cut])
+    this.#cluster.isolate([...this.#isolated])
     return ""
   }
 
-  async #ask(line: string): Promise<string> {
+  async #sendCommand(line: string): Promise<string> {
     const words = line.match(/\S+/g)?.map((word) => Buffer.from(word).toString("latin1"))
     if (!words) return "Type a command, such as SET x 1."
     const asked = this.#now()
-    const answer = await this.#own.command(...words).catch((error: unknown) => ({ value: String(error) }))
+    const answer = await this.#client.command(...words).catch((error: unknown) => ({ value: String(error) }))
     const text = "value" in answer ? answer.value : "items" in answer ? JSON.stringify(answer.items) : "(nil)"
     return `${Buffer.from(text, "latin1").toString()} after ${Math.round(this.#now() - asked)} ms`
   }

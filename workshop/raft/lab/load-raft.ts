@@ -13,7 +13,7 @@ import { loadForPage } from "../link/find-code.ts"
 import { withFrozenInput } from "../link/frozen-input.ts"
 import { linkedText, linkTesting, mutantText } from "../link/link.ts"
 import type { Reply } from "./answer.ts"
-import { SceneReplayer, type Frame, type Question } from "./replay.ts"
+import { SceneReplayer, type Frame, type ReplayRequest } from "./replay.ts"
 
 export interface LoadedRaft {
   /** Whose Raft it is, as shown on the page. */
@@ -22,7 +22,7 @@ export interface LoadedRaft {
 }
 
 /** The time limit for a request, in milliseconds of processor time. */
-const patience = 2_000
+const timeLimit = 2_000
 
 /** @param raft  `projects`, `solutions`, `project-11`, a folder, or a planted bug's id */
 export async function loadRaft(raft: string, on?: EarlierProjects): Promise<LoadedRaft> {
@@ -32,33 +32,33 @@ export async function loadRaft(raft: string, on?: EarlierProjects): Promise<Load
   }
   const isFull = raft === "project-11" // it adds snapshots and membership changes
   const [name, thing, last] = isFull ? (["projects", "project 11", "11"] as const) : ([raft, "Raft", "7"] as const)
-  return await loadForPage(name, thing, parseStage(last), on, async (origin, what) => {
-    const text = await linkedText(origin, isFull ? "full" : "raft")
+  return await loadForPage(name, thing, parseStage(last), on, async (source, what) => {
+    const text = await linkedText(source, isFull ? "full" : "raft")
     return await evaluateRaft(text, what + describeFilledIn(missingIn(text)))
   })
 }
 
 async function evaluateRaft(text: string, what: string): Promise<LoadedRaft> {
   const testing = await linkTesting(reference)
-  const raft = runWithin(() => evaluate(text, createRequire(join(root, "package.json"))) as Raft, patience)
+  const raft = runWithin(() => evaluate(text, createRequire(join(root, "package.json"))) as Raft, timeLimit)
   if (!raft) throw new UsageError("your Raft did not load within two seconds: is there an endless loop?")
   return { what, replayer: new SceneReplayer(testing, withFrozenInput(raft.value)) }
 }
 
 /** The frame for an action whose step never returned. Later actions are not replayed. */
 const endlessFrame: Frame = {
-  ...{ possible: true, after: null, gone: -1, sent: [], because: [], sign: null },
+  ...{ possible: true, after: null, removed: -1, sent: [], because: [], brokenLaw: null },
   broken: { property: "step never returns", what: "stopped after two seconds. Is there an endless loop?" },
 }
 
 /** Answers a page's question, even if the Raft does not load or has an endless loop. */
-export async function replayOn(raft: Promise<LoadedRaft>, question: Question): Promise<Reply> {
+export async function replayOn(raft: Promise<LoadedRaft>, request: ReplayRequest): Promise<Reply> {
   try {
     const { what, replayer } = await raft
-    const end = runWithin(() => replayer.answer(question), patience)
+    const end = runWithin(() => replayer.answer(request), timeLimit)
     if (end) return { ...end.value, what }
-    const actions = question.actions.slice(0, replayer.replayed)
-    const { frames, ...rest } = replayer.answer({ ...question, actions })
+    const actions = request.actions.slice(0, replayer.replayed)
+    const { frames, ...rest } = replayer.answer({ ...request, actions })
     return { ...rest, what, frames: [...frames, endlessFrame] }
   } catch (error) {
     return { what: "", problem: toError(error).message }

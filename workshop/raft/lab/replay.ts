@@ -2,8 +2,8 @@ import type { Entry, Log, Message, RaftNode } from "../../../projects/03-plannin
 import type { Action, Raft, Violation, World } from "../../../projects/08-testing/contract.ts"
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
 import type { LawfulTesting } from "../link/link.ts"
-import { readAction, writeAction } from "./scene.ts"
-import { common } from "./action-tree.ts"
+import { parseAction, formatAction } from "./scene.ts"
+import { commonPrefixLength } from "./action-tree.ts"
 
 export interface Frame {
   /** False if the action is impossible, because no such message is in flight. */
@@ -11,14 +11,14 @@ export interface Frame {
   /** The new state of the server that acted. */
   readonly after: RaftNode | null
   /** The position of the message that was removed from those in flight; -1 if none was. */
-  readonly gone: number
+  readonly removed: number
   readonly sent: readonly Message[]
   /** The guards, handlers and rules that applied. */
   readonly because: readonly string[]
   /** The property of Figure 3 that the action violates. */
   readonly broken: Violation | null
   /** The law (see `laws.ts` of project 8) that the action breaks. A violation often follows. */
-  readonly sign: Violation | null
+  readonly brokenLaw: Violation | null
 }
 
 /** The cluster after an action. */
@@ -30,7 +30,7 @@ export interface ClusterState {
   readonly frame: Frame | null
 }
 
-export interface Question {
+export interface ReplayRequest {
   readonly servers: number
   readonly actions: readonly string[]
   /** The seed for `next`. */
@@ -74,7 +74,7 @@ export class SceneReplayer {
     return this.#frames.length
   }
 
-  answer({ servers, actions, seed }: Question): Answer {
+  answer({ servers, actions, seed }: ReplayRequest): Answer {
     const frames = this.play(servers, actions)
     return { begin: this.world(0).nodes, frames, next: this.#suggest(seed) }
   }
@@ -82,11 +82,11 @@ export class SceneReplayer {
   play(servers: number, actions: readonly string[]): readonly Frame[] {
     if (servers !== this.#servers) [this.#worlds, this.#actions] = [[this.#tools.begin(this.#raft, servers)], []]
     this.#servers = servers
-    const same = Math.min(common(actions, this.#actions), this.#frames.length)
-    this.#frames.length = same
-    this.#worlds.length = same + 1
+    const reused = Math.min(commonPrefixLength(actions, this.#actions), this.#frames.length)
+    this.#frames.length = reused
+    this.#worlds.length = reused + 1
     this.#actions = actions
-    for (let at = same; at < actions.length; at++) this.#frames.push(this.#take(at))
+    for (let at = reused; at < actions.length; at++) this.#frames.push(this.#playAction(at))
     return [...this.#frames]
   }
 
@@ -96,34 +96,34 @@ export class SceneReplayer {
     return world
   }
 
-  #take(at: number): Frame {
+  #playAction(at: number): Frame {
     const world = this.world(at)
-    const action = readAction(this.#actions, at, world)
-    const nothing = { after: null, gone: -1, sent: [], because: [], broken: null, sign: null }
+    const action = parseAction(this.#actions, at, world)
+    const noChange = { after: null, removed: -1, sent: [], because: [], broken: null, brokenLaw: null }
     this.#because = []
     this.#worlds.push(world)
-    if (action === null) return { ...nothing, possible: false }
+    if (action === null) return { ...noChange, possible: false }
     try {
       const acted = this.#act(world, action)
-      if (!acted) return { ...nothing, possible: false }
+      if (!acted) return { ...noChange, possible: false }
       this.#worlds[at + 1] = acted.world
       const { moment } = acted
-      const gone = action.type === "deliver" || action.type === "drop" ? world.inFlight.indexOf(action.message) : -1
-      if (!moment) return { ...nothing, possible: true, gone }
+      const removed = action.type === "deliver" || action.type === "drop" ? world.inFlight.indexOf(action.message) : -1
+      if (!moment) return { ...noChange, possible: true, removed }
       const { inspect, properties, laws } = this.#tools
-      const sent = acted.world.inFlight.slice(world.inFlight.length - (gone === -1 ? 0 : 1))
+      const sent = acted.world.inFlight.slice(world.inFlight.length - (removed === -1 ? 0 : 1))
       return {
         possible: true,
         after: moment.after,
-        gone,
+        removed,
         sent,
         because: this.#because,
         broken: inspect(properties, moment),
-        sign: inspect(laws, moment),
+        brokenLaw: inspect(laws, moment),
       }
     } catch (error) {
       const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-      return { ...nothing, possible: true, broken: { property: "step throws", what } }
+      return { ...noChange, possible: true, broken: { property: "step throws", what } }
     }
   }
 
@@ -146,7 +146,7 @@ export class SceneReplayer {
     if (this.#restart && leader > 0 && next() < 0.1) return `${pick(["m", "k"], next)}${leader}`
     const action = this.#tools.suggest(world, next)
     const isRepeated = action.type === "propose" && this.#actions.some((each) => each.startsWith("p")) && next() < 0.5
-    return isRepeated ? `r${action.server.slice(1)}` : writeAction(action, world)
+    return isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)
   }
 }
 
@@ -159,11 +159,11 @@ export function applyFrames(
   const states: ClusterState[] = [{ nodes, inFlight: [], action: null, frame: null }]
   for (const [at, frame] of frames.entries()) {
     const { nodes, inFlight } = states[at] as ClusterState
-    const { after, gone, sent } = frame
+    const { after, removed, sent } = frame
     states.push({
       nodes: nodes.map((node) => (node.id === after?.id ? after : node)),
-      inFlight: [...inFlight.filter((_, i) => i !== gone), ...sent],
-      action: readAction(actions, at, { nodes, inFlight }),
+      inFlight: [...inFlight.filter((_, i) => i !== removed), ...sent],
+      action: parseAction(actions, at, { nodes, inFlight }),
       frame,
     })
   }
@@ -171,13 +171,13 @@ export function applyFrames(
 }
 
 /** Returns the first state that violates Figure 3; if there is none, the first that breaks a law; otherwise -1. */
-export function firstBroken(states: readonly ClusterState[]): number {
-  const place = states.findIndex(({ frame }) => frame?.broken)
-  return place === -1 ? states.findIndex(({ frame }) => frame?.sign) : place
+export function firstViolation(states: readonly ClusterState[]): number {
+  const index = states.findIndex(({ frame }) => frame?.broken)
+  return index === -1 ? states.findIndex(({ frame }) => frame?.brokenLaw) : index
 }
 
 export const violationOf = (state: ClusterState | undefined): Violation | null =>
-  state?.frame?.broken ?? state?.frame?.sign ?? null
+  state?.frame?.broken ?? state?.frame?.brokenLaw ?? null
 
 interface Replay {
   readonly actions: readonly string[]
@@ -194,9 +194,9 @@ export interface Difference {
 
 /** Compares two replays up to the first different action. */
 export function firstDifference(old: Replay, { actions, states }: Replay): Difference | null {
-  for (const [at, now] of states.slice(0, common(old.actions, actions) + 1).entries()) {
+  for (const [at, now] of states.slice(0, commonPrefixLength(old.actions, actions) + 1).entries()) {
     const [before, was] = [old.states[at - 1], old.states[at]]
-    if (before && was && visibleIn(was) !== visibleIn(now)) return { at, before, old: was, now }
+    if (before && was && visibleResult(was) !== visibleResult(now)) return { at, before, old: was, now }
   }
   return null
 }
@@ -205,7 +205,7 @@ export function firstDifference(old: Replay, { actions, states }: Replay): Diffe
  * The visible result of an action: terms, roles, clients' commands, and whether a server accepts a request. In everything else, such as
  * the order of messages and fields, `nextIndex` or a blank entry, correct Rafts may differ.
  */
-function visibleIn({ frame, nodes }: ClusterState): string {
+function visibleResult({ frame, nodes }: ClusterState): string {
   const { role, currentTerm, votedFor, log, commitIndex = 0 } = nodes.find(({ id }) => id === frame?.after?.id) ?? {}
   const commands = log?.entries.flatMap(({ term, command }, i) =>
     typeof command === "string" ? [command, term, log.base.index + i < commitIndex] : [],
@@ -214,8 +214,8 @@ function visibleIn({ frame, nodes }: ClusterState): string {
     "success" in each ? each.success : "voteGranted" in each && each.voteGranted,
   )
   const { possible, broken } = frame ?? {}
-  const stands = role === "candidate" && votedFor // for a follower, only its answer matters
-  return JSON.stringify([possible, broken?.property, role, currentTerm, stands, commands, answers?.includes(true)])
+  const ownVote = role === "candidate" && votedFor // for a follower, only its answer matters
+  return JSON.stringify([possible, broken?.property, role, currentTerm, ownVote, commands, answers?.includes(true)])
 }
 
 /** Whether the last action is interesting: a new leader, a commit, a truncated log, or a violation. */
@@ -224,11 +224,11 @@ export function isNotable(states: readonly ClusterState[]): boolean {
   if (now?.frame?.broken) return true
   return (now?.nodes ?? []).some(({ role, commitIndex, log }, i) => {
     const was = before?.nodes[i]
-    if (!was || endOf(log) < endOf(was.log)) return true
+    if (!was || lastIndexOf(log) < lastIndexOf(was.log)) return true
     return role === "leader" && (was.role !== role || commitIndex > was.commitIndex)
   })
 }
 
-export const endOf = ({ base, entries }: Log): number => base.index + entries.length
+export const lastIndexOf = ({ base, entries }: Log): number => base.index + entries.length
 
 export const entryAt = ({ base, entries }: Log, index: number): Entry | undefined => entries[index - base.index - 1]

@@ -4,11 +4,11 @@ import type { Project as Testing, Raft, Schedule } from "../../../projects/08-te
 import { root, scratch, UsageError } from "../../lib/stages.ts"
 import { cyan, dim } from "../../lib/text/style.ts"
 import type { Choice } from "../link/choose.ts"
-import { readScene, sizes, writeScene, writeSchedule, type Scene } from "./scene.ts"
+import { parseScene, sizes, formatScene, formatSchedule, type Scene } from "./scene.ts"
 
 /** The folders of the scenes that commands have saved, and of the course's scenes. */
-const found = join(scratch, "scenes")
-const course = join(root, "docs/scenes")
+const savedFolder = join(scratch, "scenes")
+const courseFolder = join(root, "docs/scenes")
 
 /** Whether a schedule always violates a property. If not, it cannot be shrunk or shown. */
 export function isDeterministic(testing: Testing, raft: Raft, schedule: Schedule): boolean {
@@ -26,34 +26,36 @@ export function saveSchedule(
   { subject, bug, on }: Choice,
 ): readonly string[] {
   const { servers } = schedule
-  if (subject?.includes("=") === true || servers < sizes.least || servers > sizes.most) return []
+  if (subject?.includes("=") === true || servers < sizes.min || servers > sizes.max) return []
   const title = testing.replay(raft, schedule).violation?.property ?? ""
-  const actions = writeSchedule(testing, raft, schedule)
+  const actions = formatSchedule(testing, raft, schedule)
   const [law = ""] = title.toLowerCase().split(" (") // a law's name ends with its source
   const name = law.replace(/[^a-z0-9]+/g, "-")
-  mkdirSync(found, { recursive: true })
+  mkdirSync(savedFolder, { recursive: true })
   writeFileSync(
-    join(found, `${name}.json`),
-    writeScene({ title, servers, raft: bug ?? subject ?? "projects", actions, notes: [] }),
+    join(savedFolder, `${name}.json`),
+    formatScene({ title, servers, raft: bug ?? subject ?? "projects", actions, notes: [] }),
   )
   return [`${dim("To see it:")} ${cyan(`npx workshop lab ${name}${on === undefined ? "" : ` --on ${on}`}`)}`]
 }
 
 /** Reads a scene. @param name  a file, or the name of a saved scene or of a course scene, such as `figure-8` */
 export function findScene(name: string): Scene {
-  const file = [name, join(found, `${name}.json`), join(course, `${name}.json`)].find((each) => existsSync(each))
+  const file = [name, join(savedFolder, `${name}.json`), join(courseFolder, `${name}.json`)].find((each) =>
+    existsSync(each),
+  )
   if (file === undefined) {
     const all = Object.keys(courseScenes()).join(", ")
     throw new UsageError(`unknown scene ${name}; expected a file, or one of the course's scenes: ${all}`)
   }
   try {
-    return readScene(readFileSync(file, "utf8"))
+    return parseScene(readFileSync(file, "utf8"))
   } catch (error) {
     throw new UsageError(`${file}: ${error instanceof Error ? error.message : String(error)}`)
   }
 }
 
 export function courseScenes(): Readonly<Record<string, Scene>> {
-  const files = existsSync(course) ? readdirSync(course) : []
-  return Object.fromEntries(files.map((file) => [file.replace(".json", ""), findScene(join(course, file))]))
+  const files = existsSync(courseFolder) ? readdirSync(courseFolder) : []
+  return Object.fromEntries(files.map((file) => [file.replace(".json", ""), findScene(join(courseFolder, file))]))
 }

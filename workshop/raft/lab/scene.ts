@@ -35,7 +35,7 @@ export const newScene = (servers: number): Scene => ({
 })
 
 /** The smallest and the largest cluster that the lab can show. */
-export const sizes = { least: 2, most: 7 } as const
+export const sizes = { min: 2, max: 7 } as const
 
 /**
  * An action in a few characters:
@@ -60,10 +60,10 @@ const messages = {
 } as const
 
 /** An operator's requests are sent as client commands that begin with these words. */
-const orders = { m: "members", k: "compact" } as const
+const operatorCommands = { m: "members", k: "compact" } as const
 
 /** Parses an action of a scene. @returns `null` if no such message is in flight */
-export function readAction(
+export function parseAction(
   actions: readonly string[],
   at: number,
   { inFlight, nodes }: Pick<World, "inFlight" | "nodes">,
@@ -73,41 +73,45 @@ export function readAction(
   const server = `n${first}`
   if (kind === "m") {
     const all = nodes.map(({ id }) => id)
-    const isWhole = nodes.find(({ id }) => id === server)?.voters.length === all.length
-    return { type: "propose", server, command: [orders.m, ...(isWhole ? all.slice(0, 3) : all)].join(" ") }
+    const hasAllServers = nodes.find(({ id }) => id === server)?.voters.length === all.length
+    return {
+      type: "propose",
+      server,
+      command: [operatorCommands.m, ...(hasAllServers ? all.slice(0, 3) : all)].join(" "),
+    }
   }
-  if (kind === "k") return { type: "propose", server, command: orders.k }
+  if (kind === "k") return { type: "propose", server, command: operatorCommands.k }
   if (kind in timers || kind === "r") {
     const type = kind === "r" ? "propose" : timers[kind as keyof typeof timers]
     if (type !== "propose") return { type, server }
     const number = actions.slice(0, at + 1).filter((each) => each.startsWith("p")).length
     return { type, server, command: `x=${number}` }
   }
-  const place = Number(/\.(\d+)/.exec(text)?.[1] ?? 0)
+  const newer = Number(/\.(\d+)/.exec(text)?.[1] ?? 0)
   const type = messages[kind as keyof typeof messages]
-  const message = inFlight.filter((each) => isLike(each, type, server, `n${second}`)).at(-1 - place)
+  const message = inFlight.filter((each) => matches(each, type, server, `n${second}`)).at(-1 - newer)
   if (!message) return null
   return { type: text.endsWith("-") ? "drop" : text.endsWith("+") ? "duplicate" : "deliver", message }
 }
 
 /** Formats an action. The text for a message depends on the other messages in flight. */
-export function writeAction(action: Action, { inFlight }: Pick<World, "inFlight">): string {
+export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight">): string {
   if ("server" in action) return letterOf(timers, action.type) + action.server.slice(1) // schedules contain no operator requests
   const { type, from, to } = action.message
-  const alike = inFlight.filter((each) => isLike(each, type, from, to))
-  const at = alike.indexOf(action.message)
-  const place = alike.length - 1 - (at === -1 ? alike.findIndex((each) => isSame(each, action.message)) : at)
+  const matching = inFlight.filter((each) => matches(each, type, from, to))
+  const at = matching.indexOf(action.message)
+  const newer = matching.length - 1 - (at === -1 ? matching.findIndex((each) => isSame(each, action.message)) : at)
   const end = { deliver: "", drop: "-", duplicate: "+" }[action.type]
-  return `${letterOf(messages, type)}${from.slice(1)}${to.slice(1)}${place === 0 ? "" : `.${place}`}${end}`
+  return `${letterOf(messages, type)}${from.slice(1)}${to.slice(1)}${newer === 0 ? "" : `.${newer}`}${end}`
 }
 
 /** A command's name in a picture of a log. */
-export function nameOf(command: unknown): string {
+export function commandName(command: unknown): string {
   if (typeof command === "string") return command
   return typeof command === "object" && command !== null && "type" in command ? "members" : "blank"
 }
 
-export function writeSchedule(
+export function formatSchedule(
   testing: Pick<Testing, "begin" | "act">,
   raft: Raft,
   { servers, actions }: Schedule,
@@ -118,7 +122,7 @@ export function writeSchedule(
     const command = action.type === "propose" && JSON.stringify(action.command)
     const isRepeated = command !== false && commands.has(command)
     if (command !== false) commands.add(command)
-    const written = isRepeated ? `r${action.server.slice(1)}` : writeAction(action, world)
+    const written = isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)
     try {
       world = testing.act(raft, world, action)?.world ?? world
     } catch {
@@ -128,7 +132,7 @@ export function writeSchedule(
   })
 }
 
-const isLike = (message: Message, type: string, from: string, to: string): boolean =>
+const matches = (message: Message, type: string, from: string, to: string): boolean =>
   message.type === type && message.from === from && message.to === to
 
 const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
@@ -141,15 +145,15 @@ function letterOf(letters: Readonly<Record<string, string>>, type: string): stri
 const schema = z.object({
   version: z.literal(2, "saved by another version of the lab: update the workshop, and open it again"),
   title: z.string(),
-  servers: z.int().check(z.minimum(sizes.least), z.maximum(sizes.most)),
+  servers: z.int().check(z.minimum(sizes.min), z.maximum(sizes.max)),
   raft: z.string(),
   actions: z.string(),
   notes: z.optional(z.record(z.string(), z.union([z.string(), note]))),
 })
 
-export function writeScene({ actions, notes, ...scene }: Scene): string {
-  const places = notes.map(({ at, text, ...more }) => [at, Object.keys(more).length === 0 ? text : { text, ...more }])
-  const json = { version: 2, ...scene, actions: actions.join(" "), notes: Object.fromEntries(places) as unknown }
+export function formatScene({ actions, notes, ...scene }: Scene): string {
+  const entries = notes.map(({ at, text, ...more }) => [at, Object.keys(more).length === 0 ? text : { text, ...more }])
+  const json = { version: 2, ...scene, actions: actions.join(" "), notes: Object.fromEntries(entries) as unknown }
   return JSON.stringify(json, null, 2) + "\n"
 }
 
@@ -162,13 +166,13 @@ function parseJson(text: string): unknown {
 }
 
 /** Parses the text of a file. @throws Error that names the invalid field */
-export function readScene(text: string): Scene {
+export function parseScene(text: string): Scene {
   const read = schema.safeParse(parseJson(text))
   if (!read.success) throw new Error(`invalid scene: ${z.prettifyError(read.error)}`)
   const { title, servers, raft, notes = {} } = read.data
   const actions = read.data.actions.match(/\S+/g) ?? []
-  const wrong = actions.find((each) => !notation.test(each))
-  if (wrong !== undefined) throw new Error(`invalid scene: unknown action ${wrong}`)
+  const invalid = actions.find((each) => !notation.test(each))
+  if (invalid !== undefined) throw new Error(`invalid scene: unknown action ${invalid}`)
   const list = Object.entries(notes).map(([at, note]) => ({
     at: Number(at),
     ...(typeof note === "string" ? { text: note } : note),
@@ -178,7 +182,7 @@ export function readScene(text: string): Scene {
 
 /** Encodes a scene for the fragment of a URL. A scene of 200 actions takes about 500 characters. */
 export async function toLink(scene: Scene): Promise<string> {
-  const bytes = await through(new TextEncoder().encode(writeScene(scene)), new CompressionStream("deflate-raw"))
+  const bytes = await transform(new TextEncoder().encode(formatScene(scene)), new CompressionStream("deflate-raw"))
   const text = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
   return text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "")
 }
@@ -188,14 +192,14 @@ export async function fromLink(link: string): Promise<Scene> {
   let text: string
   try {
     const bytes = Uint8Array.from(atob(link.replaceAll("-", "+").replaceAll("_", "/")), (each) => each.charCodeAt(0))
-    text = new TextDecoder().decode(await through(bytes, new DecompressionStream("deflate-raw")))
+    text = new TextDecoder().decode(await transform(bytes, new DecompressionStream("deflate-raw")))
   } catch {
     throw new Error("this link is incomplete. Ask for it again, or for the scene as a file")
   }
-  return readScene(text)
+  return parseScene(text)
 }
 
-async function through(
+async function transform(
   bytes: Uint8Array<ArrayBuffer>,
   stream: CompressionStream | DecompressionStream,
 ): Promise<Uint8Array> {

@@ -79,11 +79,11 @@ function drawMessages(text: string): string {
   )
   const steps = lines.map((line, i) => {
     const y = top + (i + 0.6) * gap
-    const [, from = "", how, to = "", what = ""] = /^(\w+) ?(?:(->|-x) (\w+))?: (.*)$/.exec(line) ?? []
+    const [, from = "", kind, to = "", what = ""] = /^(\w+) ?(?:(->|-x) (\w+))?: (.*)$/.exec(line) ?? []
     const drawn =
-      how === undefined
+      kind === undefined
         ? `<text x="${at(from) + beside(from) * 14}" y="${y + 8}" class="does beside${beside(from)}">${what}</text>`
-        : arrow(at(from), at(to), y, how === "-x", what)
+        : arrow(at(from), at(to), y, kind === "-x", what)
     return `<g class="${i === 0 ? "" : "fragment"}">${drawn}</g>`
   })
   return `<div class="messages"><svg viewBox="0 0 ${width} ${height}" role="img">${lanes.join("")}${steps.join("")}</svg></div>`
@@ -95,6 +95,6 @@ function arrow(from: number, to: number, y: number, isLost: boolean, label: stri
   const tip = isLost
     ? `<text x="${end}" y="${y + 13}" class="lost">✕</text>`
     : `<path d="M${end} ${y}l${-20 * forward} -9v18z" class="tip"/>`
-  const way = `<path d="M${from} ${y}H${end - 12 * forward}" class="arrow"/>`
-  return `${way}${tip}<text x="${(from + to) / 2}" y="${y - 14}" class="says">${label}</text>`
+  const line = `<path d="M${from} ${y}H${end - 12 * forward}" class="arrow"/>`
+  return `${line}${tip}<text x="${(from + to) / 2}" y="${y - 14}" class="says">${label}</text>`
 }

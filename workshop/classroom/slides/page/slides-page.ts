@@ -6,7 +6,7 @@ import { drawFigures } from "./figures.ts"
 const isSheet = document.documentElement.classList.contains("sheets") // printed on A4
 
 /** Our additions to Markdown. This plugin runs after Markdown is parsed, and before slides are shown. */
-const ours: RevealPlugin = {
+const extensions: RevealPlugin = {
   id: "workshop",
   init: () => {
     const slides = document.querySelector(".slides")
@@ -20,7 +20,7 @@ const ours: RevealPlugin = {
       // "Note: 5 min." is the planned time, for the speaker's clock.
       const minutes = /^\s*(\d+) min/.exec(notes.textContent)?.[1]
       slide.dataset.timing = String(60 * Number(minutes ?? 0))
-      for (const code of notes.querySelectorAll("code.console")) addCopies(code)
+      for (const code of notes.querySelectorAll("code.console")) addCopyButtons(code)
     }
   },
 }
@@ -59,7 +59,7 @@ function enlargeLogs(slide: HTMLElement): void {
 const command = /^\$ ((?:\\\n|'[^']*'|.)*)/gm
 
 /** Adds a copy button to each command in the speaker's view, which gets the notes as HTML. */
-function addCopies(code: Element): void {
+function addCopyButtons(code: Element): void {
   code.setAttribute("style", "white-space: pre-wrap") // wrap long commands
   const copy = "navigator.clipboard.writeText(this.value); this.textContent = 'copied'"
   code.innerHTML = code.innerHTML.replace(command, (line, text: string) => {
@@ -68,7 +68,7 @@ function addCopies(code: Element): void {
 }
 
 void new Reveal({
-  plugins: [Markdown, ours, Notes],
+  plugins: [Markdown, extensions, Notes],
   width: isSheet ? 794 : 1280,
   height: isSheet ? 1123 : 720,
   margin: 0,

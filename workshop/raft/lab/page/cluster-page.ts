@@ -1,4 +1,4 @@
-import { past, type ClusterCommand, type ClusterData, type ServerData, type Period } from "../cluster-data.ts"
+import { historyLength, type ClusterCommand, type ClusterData, type ServerData, type Period } from "../cluster-data.ts"
 import { html, show, type Markup } from "./markup.ts"
 import { post } from "./requests.ts"
 import "./theme.ts"
@@ -34,7 +34,7 @@ function draw(): void {
       ${end === "working" && button("check", "", "stop the clients, and check", "are their operations linearizable?")}`,
   )
   const { now } = cluster
-  const span = Math.min(past, Math.max(15_000, now)) // the first seconds fill the whole axis
+  const span = Math.min(historyLength, Math.max(15_000, now)) // the first seconds fill the whole axis
   const x = (at: number): number => Math.max(0, 100 * (1 - (now - at) / span))
   show("lanes", html`${waitsView(cluster, x)} ${servers.map((server) => serverView(server, now, x))}`)
   show("answers", html`${answers}`)
@@ -55,9 +55,9 @@ function endView({ end, answered, checked }: ClusterData): Markup {
     </p>`
 }
 
-const button = (command: ClusterCommand["command"], what: string, words: string, title = ""): Markup =>
+const button = (command: ClusterCommand["command"], what: string, label: string, title = ""): Markup =>
   html`<button id="${command}-${what}" data-command="${command}" data-what="${what}" title="${title}">
-    ${words}${what !== "" && html`<span class="visually-hidden"> ${what}</span>`}
+    ${label}${what !== "" && html`<span class="visually-hidden"> ${what}</span>`}
   </button>`
 
 /** Shows how long clients waited, on the same time axis as the servers below. */
@@ -88,7 +88,7 @@ function serverView(server: ServerData, now: number, x: (at: number) => number):
       <span class="role">${state}</span>
       <small
         >port
-        ${port}${entries}${isCut && " · cut off from the others"}${lastLines.map((words) => html`<br />${words}`)}</small
+        ${port}${entries}${isCut && " · cut off from the others"}${lastLines.map((label) => html`<br />${label}`)}</small
       >
     </div>
     <div class="lifelines">
@@ -104,9 +104,9 @@ function serverView(server: ServerData, now: number, x: (at: number) => number):
 
 /** @param from  as a percentage of the visible time, like `to` */
 function periodView({ health, isCut, role, term }: Period, from: number, to: number): Markup {
-  const words = health === "running" ? role === "leader" && `term ${term}` : health
+  const label = health === "running" ? role === "leader" && `term ${term}` : health
   const style = `left:${from}%;width:${to - from}%;${colour(term)}`
-  return html`<span class="${health} ${role} ${isCut && "apart"}" style="${style}">${words}</span>`
+  return html`<span class="${health} ${role} ${isCut && "cut-off"}" style="${style}">${label}</span>`
 }
 
 async function act(command: ClusterCommand): Promise<string> {

@@ -1,4 +1,4 @@
-import type { CrossingGraph, Place } from "../crossing-graph.ts"
+import type { CrossingGraph, CrossingState } from "../crossing-graph.ts"
 import { html, show, type Markup } from "./markup.ts"
 import { onSave, post } from "./requests.ts"
 import "./theme.ts"
@@ -15,13 +15,13 @@ let graph = pageData.graphs[0] ?? { what: "", states: [], complete: true, accide
 let events: readonly number[] = []
 let problem: string | null = null
 
-const names = ["a second passes", "the north-south button is pressed", "the east-west button is pressed"]
+const eventNames = ["a second passes", "the north-south button is pressed", "the east-west button is pressed"]
 
 function draw(): void {
   const { states, what } = graph
-  const places = [0] // all states on the path
-  for (const event of events) places.push(states[places.at(-1) ?? 0]?.next[event]?.to ?? 0)
-  const [before, place] = [states[places.at(-2) ?? 0], states[places.at(-1) ?? 0]]
+  const visited = [0] // all states on the path
+  for (const event of events) visited.push(states[visited.at(-1) ?? 0]?.next[event]?.to ?? 0)
+  const [before, state] = [states[visited.at(-2) ?? 0], states[visited.at(-1) ?? 0]]
   const choice = pageData.graphs.map(
     (each, i) => html`<option value="${i}" ${each === graph && "selected"}>${each.what}</option>`,
   )
@@ -37,7 +37,7 @@ function draw(): void {
       }`,
   )
   show("status", html`${problem !== null && html`<p class="problem">${problem}</p>`}${searchView(graph)}`)
-  if (!place) return
+  if (!state) return
   const last = events.at(-1)
   const lamps = { ...before?.lamps }
   const sent = (last === undefined ? [] : (before?.next[last]?.sent ?? [])).map(({ direction, colour }) => {
@@ -48,18 +48,20 @@ function draw(): void {
   show(
     "main",
     html`<div class="lights">
-        ${lampView("north-south", place.lamps.NS)}${lampView("east-west", place.lamps.EW)}${statesView(states, places)}
+        ${lampView("north-south", state.lamps.NS)}${lampView("east-west", state.lamps.EW)}${statesView(states, visited)}
       </div>
       <p class="choices">
         <button data-event="0">a second</button><button data-event="0" data-times="10">ten seconds</button>
         <button data-event="1">press north-south</button><button data-event="2">press east-west</button>
         ${events.length > 0 && html`<button data-way="${events.slice(0, -1).join("")}">back</button><button data-way="">start again</button>`}
       </p>
-      <p>After ${events.length} events: ${last === undefined ? "east-west has just turned green" : names[last]}.</p>
+      <p>
+        After ${events.length} events: ${last === undefined ? "east-west has just turned green" : eventNames[last]}.
+      </p>
       <ul>
         ${sent}
       </ul>
-      <p>The crossing's state: <code>${place.memory}</code></p>`,
+      <p>The crossing's state: <code>${state.json}</code></p>`,
   )
 }
 
@@ -82,17 +84,17 @@ const lampView = (name: string, shown: string): Markup =>
   </div>`
 
 /** Shows a dot for each state, grouped by the colours of the lights. A tick leads to the next dot, or to another group. */
-function statesView(states: readonly Place[], places: readonly number[]): readonly Markup[] {
+function statesView(states: readonly CrossingState[], visited: readonly number[]): readonly Markup[] {
   const order = new Set<number>()
   for (const start of states.keys()) for (let i = start; !order.has(i); i = states[i]?.next[0]?.to ?? 0) order.add(i)
-  const nameOf = ({ lamps }: Place): string => `NS ${lamps.NS}, EW ${lamps.EW}`
-  return [...new Set(states.map(nameOf))].map((name) => {
+  const lampsOf = ({ lamps }: CrossingState): string => `NS ${lamps.NS}, EW ${lamps.EW}`
+  return [...new Set(states.map(lampsOf))].map((name) => {
     const dots = [...order].flatMap((i) => {
-      const place = states[i]
-      if (!place || nameOf(place) !== name) return []
-      const { NS, EW } = place.lamps
-      const been = i === places.at(-1) ? "here been" : places.includes(i) && "been"
-      return html`<i class="${NS === "red" ? EW : NS} ${been}" title="${place.memory}"></i>`
+      const state = states[i]
+      if (!state || lampsOf(state) !== name) return []
+      const { NS, EW } = state.lamps
+      const mark = i === visited.at(-1) ? "current visited" : visited.includes(i) && "visited"
+      return html`<i class="${NS === "red" ? EW : NS} ${mark}" title="${state.json}"></i>`
     })
     return html`<div>
       ${name}: ${dots.length} states

@@ -1,20 +1,20 @@
 import type { Message } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
 import type { InstallSnapshot, InstallSnapshotResponse } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { nameOf } from "../scene.ts"
+import { commandName } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 
 /** All messages that can be shown. Project 11 adds some to those of project 8. */
-export type Shown = Message | InstallSnapshot | InstallSnapshotResponse
+export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse
 
 /** The style for a term's colour: one of eight, as on the slides. Later terms use other shades of these. */
 export function colour(term: number): string {
-  const [place, round] = term === 0 ? [0, 0] : [((term - 1) % 8) + 1, Math.floor((term - 1) / 8)]
-  return `--c:oklch(from var(--t${place}) l c calc(h + ${25 * round}))`
+  const [index, round] = term === 0 ? [0, 0] : [((term - 1) % 8) + 1, Math.floor((term - 1) / 8)]
+  return `--c:oklch(from var(--t${index}) l c calc(h + ${25 * round}))`
 }
 
 /** Returns a message in everyday words, and its important fields. */
-export function paraphrase(message: Shown): readonly [words: string, fields: string] {
+export function paraphrase(message: AnyMessage): readonly [text: string, fields: string] {
   switch (message.type) {
     case "RequestVote": {
       const { lastLogIndex, lastLogTerm } = message
@@ -42,7 +42,7 @@ export function paraphrase(message: Shown): readonly [words: string, fields: str
 const entryName = (index: number, term: number): string => `${index} of term ${term}`
 
 /** Returns a short label for a message's arrow. */
-export function label(message: Shown): string {
+export function label(message: AnyMessage): string {
   if (message.type === "RequestVote") return "vote?"
   if (message.type === "InstallSnapshot") return "snapshot"
   if (message.type === "AppendEntries")
@@ -50,35 +50,35 @@ export function label(message: Shown): string {
   return isYes(message) ? "yes" : "no"
 }
 
-export const isYes = (answer: Shown): boolean =>
+export const isYes = (answer: AnyMessage): boolean =>
   ["voteGranted", "success", "installed"].some((field) =>
     Object.entries(answer).some(([key, value]) => key === field && value === true),
   )
 
-const commandsIn = (entries: readonly { readonly command: unknown }[], most: number): string =>
-  entries.length > most ? `${entries.length} entries` : entries.map(({ command }) => nameOf(command)).join(", ")
+const commandsIn = (entries: readonly { readonly command: unknown }[], limit: number): string =>
+  entries.length > limit ? `${entries.length} entries` : entries.map(({ command }) => commandName(command)).join(", ")
 
-export function describeMessage(message: Shown): Markup {
-  const [words, fields] = paraphrase(message)
-  return html`<b>${message.from} → ${message.to}</b> “${words}” <i>${message.type}, term ${message.term}, ${fields}</i>`
+export function describeMessage(message: AnyMessage): Markup {
+  const [text, fields] = paraphrase(message)
+  return html`<b>${message.from} → ${message.to}</b> “${text}” <i>${message.type}, term ${message.term}, ${fields}</i>`
 }
 
 export function describeAction(action: Action): Markup {
   const ends = { deliver: "arrives", duplicate: "arrives, and a copy stays in flight", drop: "is lost" } as const
   if ("message" in action) return html`${describeMessage(action.message)} ${ends[action.type]}`
-  const words = {
+  const text = {
     timeout: "has not heard from a leader: its election timer fires",
     heartbeat: "sends a heartbeat",
     crash: "crashes, and restarts with what it has on disk",
-    propose: `gets a command from a client: ${action.type === "propose" ? nameOf(action.command) : ""}`,
+    propose: `gets a command from a client: ${action.type === "propose" ? commandName(action.command) : ""}`,
     compact: "replaces the applied entries with a snapshot",
     members: "is asked by an operator to change the members",
   } as const
-  return html`<b>${action.server}</b> ${words[orderOf(action) ?? action.type]}`
+  return html`<b>${action.server}</b> ${text[operatorCommandOf(action) ?? action.type]}`
 }
 
 /** Returns the kind of an operator's request, which is sent as a client's command; `null` for other actions. */
-export function orderOf(action: Action): "members" | "compact" | null {
+export function operatorCommandOf(action: Action): "members" | "compact" | null {
   const command = action.type === "propose" ? action.command : null
   const [word] = typeof command === "string" ? command.split(" ") : []
   return word === "members" || word === "compact" ? word : null
@@ -87,7 +87,7 @@ export function orderOf(action: Action): "members" | "compact" | null {
 const [replication, election, rest] = ["05-log-replication", "07-leader-election", "11-the-rest-of-raft"]
 
 /** For each event, the section of the paper, the project, and the numbers of its rules. */
-const sources: Readonly<Record<string, readonly [paper: string, project: string, rules: string]>> = {
+const references: Readonly<Record<string, readonly [paper: string, project: string, rules: string]>> = {
   timeout: ["5.2", election, "10 to 13"],
   heartbeat: ["5.2", replication, "5 to 9"],
   propose: ["5.3", replication, "3 and 4"],
@@ -103,9 +103,9 @@ const sources: Readonly<Record<string, readonly [paper: string, project: string,
 }
 
 /** Says where to read about an action. @param specs  the URL of the projects' specs */
-export function sourceView(action: Action, specs: string): Markup | false {
-  const kind = orderOf(action) ?? ("message" in action ? action.message.type : action.type)
-  const [section = "", project = "", rules = ""] = sources[kind] ?? []
+export function referencesView(action: Action, specs: string): Markup | false {
+  const kind = operatorCommandOf(action) ?? ("message" in action ? action.message.type : action.type)
+  const [section = "", project = "", rules = ""] = references[kind] ?? []
   const paper = html`<a href="https://raft.github.io/raft.pdf" target="_blank" rel="noreferrer">the paper</a>`
   const spec = html`<a href="${specs}${project}/" target="_blank">project ${Number(project.slice(0, 2))}</a>`
   return (

@@ -1,7 +1,7 @@
 import type { LabData } from "../answer.ts"
-import { firstBroken, violationOf } from "../replay.ts"
-import { readAction, type Note } from "../scene.ts"
-import { branchOf, common } from "../action-tree.ts"
+import { firstViolation, violationOf } from "../replay.ts"
+import { parseAction, type Note } from "../scene.ts"
+import { currentBranch, commonPrefixLength } from "../action-tree.ts"
 import { advise } from "../advice.ts"
 import { html, type Markup } from "./markup.ts"
 import { questionView, reasonView, requestsIn } from "./reasons.ts"
@@ -13,7 +13,7 @@ export interface Guide {
   /** The action to highlight, in the notation of scenes. */
   readonly action: string | null
   /** Whether the reader is only watching a scene with notes. */
-  readonly isStory: boolean
+  readonly isWatching: boolean
   /** Whether later steps are hidden, because the reader is predicting. */
   readonly isAsking: boolean
   /** The servers that are isolated in the story. */
@@ -21,36 +21,36 @@ export interface Guide {
 }
 
 export function guide(session: Session, data: LabData): Guide {
-  const { replayed, difference, isPredicting, asked, message, raft, scene } = session
+  const { replayed, difference, isPredicting, pendingAction, message, raft, scene } = session
   const { states, actions, problem } = replayed
   const { at } = session
   const state = states[at]
   const notes = notesOf(session)
   const note = notes.findLast((each) => each.at <= at)
-  const isHere = note?.at === at
-  const broken = firstBroken(states)
-  const end = difference && raft !== scene.raft && session.story.current === 0 ? actions.length : -1
+  const isAtNote = note?.at === at
+  const broken = firstViolation(states)
+  const end = difference && raft !== scene.raft && session.tree.current === 0 ? actions.length : -1
   const stops = [...notes.map((each) => each.at), broken, end, ...(isPredicting ? requestsIn(states) : [])]
   const next = stops.filter((stop) => stop > at).toSorted((a, b) => a - b)[0]
-  const isAsking = asked !== null || isPredicting || (isHere && note.ask === true)
-  const upcoming = asked ?? actions[at] ?? ""
+  const isAsking = pendingAction !== null || isPredicting || (isAtNote && note.ask === true)
+  const upcoming = pendingAction ?? actions[at] ?? ""
   const question =
-    isAsking && state ? questionView(readAction([...actions.slice(0, at), upcoming], at, state), state) : null
-  const isTold =
-    isHere || next !== undefined || question !== null || at === broken || at === difference?.at || at === end
-  const advice = state && !isTold ? advise(state) : null
-  const isStory = session.isWatching && notes.length > 0 && isTold
+    isAsking && state ? questionView(parseAction([...actions.slice(0, at), upcoming], at, state), state) : null
+  const hasNarration =
+    isAtNote || next !== undefined || question !== null || at === broken || at === difference?.at || at === end
+  const advice = state && !hasNarration ? advise(state) : null
+  const isWatching = session.isWatching && notes.length > 0 && hasNarration
   const violation = at === broken || (notes.length === 0 && at > broken) ? violationOf(states[broken]) : null
   const view = html`${[message, problem].map((text) => text !== null && html`<p class="bad">${text}</p>`)}
     ${violation && html`<p class="bad"><b>✘ ${violation.property}</b> at step ${broken}: ${violation.what}</p>`}
-    ${advice && html`<p class="news">${advice.news}</p>`}
-    ${advice ? html`<p>${advice.todo}</p>` : note && at !== end && html`<p class="note ${!isHere && "soft"}">${note.text}</p>`}
-    ${at === end && broken === -1 && html`<p class="news">This is the end of the story. On this Raft, no property is violated: the overwritten entry was never committed, and no client was told that it was.</p>`}
+    ${advice && html`<p class="situation">${advice.situation}</p>`}
+    ${advice ? html`<p>${advice.instruction}</p>` : note && at !== end && html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`}
+    ${at === end && broken === -1 && html`<p class="situation">This is the end of the story. On this Raft, no property is violated: the overwritten entry was never committed, and no client was told that it was.</p>`}
     ${question && html`<p>${question}</p>`}
     ${(session.guess?.at === at - 1 || difference?.at === at) && reasonView(states, at, session.guess)}
     <p class="choices">
-      ${question ? yesOrNo("guess") : isHere && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">go on</button>`}
-      ${isStory && html`<button data-do="watch">continue by hand</button>`}
+      ${question ? yesOrNo("guess") : isAtNote && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">go on</button>`}
+      ${isWatching && html`<button data-do="watch">continue by hand</button>`}
       ${advice?.action === null && html`<a class="button next" href="${location.pathname}#scene=figure-8">See it happen</a>`}
       ${(next === undefined || next === end) && otherView(session, data)}
     </p>
@@ -58,15 +58,15 @@ export function guide(session: Session, data: LabData): Guide {
   return {
     view,
     action: advice?.action ?? null,
-    isStory,
-    isAsking: question !== null || (isHere && note.ask === true),
-    away: (session.story.current === 0 && scene.notes.find((each) => each.at >= at)?.away) || [],
+    isWatching,
+    isAsking: question !== null || (isAtNote && note.ask === true),
+    away: (session.tree.current === 0 && scene.notes.find((each) => each.at >= at)?.away) || [],
   }
 }
 
 /** The notes that apply to the current branch and to this Raft. */
-function notesOf({ scene, story, difference }: Session): readonly Note[] {
-  const shared = common(branchOf(story), scene.actions)
+function notesOf({ scene, tree, difference }: Session): readonly Note[] {
+  const shared = commonPrefixLength(currentBranch(tree), scene.actions)
   return scene.notes.filter(({ at }) => at <= shared && at < (difference?.at ?? Infinity))
 }
 
@@ -76,8 +76,8 @@ const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
 
 /** A button that runs the same scene on another Raft, if that is interesting. */
 function otherView({ scene, raft, difference }: Session, { bugs, isSite }: LabData): Markup | false {
-  const button = (other: string, words: string): Markup =>
-    html`<button class="next" data-raft="${other}">Try the same on ${words}</button>`
+  const button = (other: string, name: string): Markup =>
+    html`<button class="next" data-raft="${other}">Try the same on ${name}</button>`
   if (scene.notes.length === 0) return false
   if (difference && raft !== scene.raft) return button(scene.raft, "the Raft of the story")
   const isBug = raft === scene.raft && bugs.some(({ id }) => id === raft)

@@ -1,5 +1,5 @@
 import type { LabData } from "../answer.ts"
-import { readScene, toLink, writeScene } from "../scene.ts"
+import { parseScene, toLink, formatScene } from "../scene.ts"
 import { readAddress } from "./address.ts"
 import { draw } from "./draw.ts"
 import { html, show, toText } from "./markup.ts"
@@ -47,7 +47,7 @@ const commands: Readonly<Record<string, () => Promise<void> | void>> = {
   save: () => {
     const scene = session.current()
     const link = document.createElement("a")
-    link.href = URL.createObjectURL(new Blob([writeScene(scene)], { type: "application/json" }))
+    link.href = URL.createObjectURL(new Blob([formatScene(scene)], { type: "application/json" }))
     link.download = `${scene.title.toLowerCase().replace(/[^a-z0-9]+/g, "-")}.json`
     link.click()
     URL.revokeObjectURL(link.href)
@@ -64,7 +64,7 @@ const clicks: Readonly<Record<string, (value: string) => Promise<void> | void>> 
   field: (field) => session.change({ at: lastChangeOf(session.replayed.states, session.at, field) }),
   branch: (branch) => {
     const current = Number(branch)
-    return session.change({ current, at: session.story.branches[current]?.length ?? 0 })
+    return session.change({ current, at: session.tree.branches[current]?.length ?? 0 })
   },
   do: async (name) => {
     await commands[name]?.()
@@ -106,19 +106,19 @@ document.addEventListener("change", ({ target }) => {
   if (target instanceof HTMLElement) target.closest<HTMLElement>("[popover]")?.hidePopover()
   if (target instanceof HTMLSelectElement) void attempt(() => session.choose(target.value))
   const [file] = target instanceof HTMLInputElement ? (target.files ?? []) : []
-  if (file) void attempt(async () => session.open(readScene(await file.text())))
+  if (file) void attempt(async () => session.open(parseScene(await file.text())))
 })
 
 document.addEventListener("keydown", (event) => {
   const { key, ctrlKey, metaKey, altKey } = event
   const { at } = session
   const last = session.replayed.states.length - 1
-  const places: Readonly<Record<string, number>> = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: last }
-  const place = places[key]
-  if (place === undefined || ctrlKey || metaKey || altKey) return
+  const positions: Readonly<Record<string, number>> = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: last }
+  const position = positions[key]
+  if (position === undefined || ctrlKey || metaKey || altKey) return
   event.preventDefault() // otherwise, a list that has the focus would also change
   session.running = null
-  void session.change({ at: Math.max(0, Math.min(last, place)) })
+  void session.change({ at: Math.max(0, Math.min(last, position)) })
 })
 
 async function openAddress(): Promise<void> {
@@ -135,8 +135,8 @@ addEventListener("toggle", redraw, true) // older messages are only rendered whe
 /** The scene and the Raft that the command opened. A session that began with them survives a reload. */
 const opened = JSON.stringify([data.scene, data.raft])
 addEventListener("beforeunload", () => {
-  const { scene, raft, story } = session
-  history.replaceState({ opened, scene, raft, story }, "")
+  const { scene, raft, tree } = session
+  history.replaceState({ opened, scene, raft, tree }, "")
 })
 if (!data.isSite) onSave(() => void session.refresh())
 

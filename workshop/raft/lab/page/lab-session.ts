@@ -1,6 +1,6 @@
 import { firstDifference, isNotable, type Difference } from "../replay.ts"
 import type { Scene } from "../scene.ts"
-import { branchOf, common, continueWith, startStory, type Story } from "../action-tree.ts"
+import { currentBranch, commonPrefixLength, addAction, createTree, type ActionTree } from "../action-tree.ts"
 import type { Guess } from "./reasons.ts"
 import { nothing, replay, type Ask, type Replayed } from "./requests.ts"
 
@@ -11,13 +11,13 @@ const pause = 250
 export interface SavedSession {
   readonly scene: Scene
   readonly raft: string
-  readonly story: Story
+  readonly tree: ActionTree
 }
 
 /** The state of the page: a scene on a Raft, and what the reader does with it. */
 export class Session implements SavedSession {
   scene: Scene
-  story: Story = startStory([])
+  tree: ActionTree = createTree([])
   /** The Raft that is running. `scene.raft` is the Raft that the scene's notes describe. */
   raft: string
   replayed: Replayed = nothing
@@ -30,14 +30,14 @@ export class Session implements SavedSession {
   /** Whether to ask for a prediction before every answer. */
   isPredicting = false
   /** An action that waits for the reader's prediction. */
-  asked: string | null = null
+  pendingAction: string | null = null
   guess: Guess | null = null
   /** Set while steps are taken automatically. */
   running: { readonly isRandom: boolean } | null = null
   /** The replay with which the current one is compared. */
-  #expected: Replayed = nothing
+  #baseline: Replayed = nothing
   /** The number of pending replays. While there are any, this state is inconsistent. */
-  #awaited = 0
+  #pendingReplays = 0
   #replaying: Promise<void> = Promise.resolve()
   #seed = 1
   readonly #ask: Ask
@@ -52,26 +52,26 @@ export class Session implements SavedSession {
 
   /** The current position. It is earlier than the story's position if the replay stopped before that. */
   get at(): number {
-    return Math.min(this.story.at, this.replayed.states.length - 1)
+    return Math.min(this.tree.at, this.replayed.states.length - 1)
   }
 
   /** Opens a scene: at its start if it has notes, otherwise at its end. */
   async open(scene: Scene, raft = scene.raft, at = scene.notes.length > 0 ? 0 : scene.actions.length): Promise<void> {
-    await this.restore({ scene, raft, story: startStory(scene.actions, at) })
+    await this.restore({ scene, raft, tree: createTree(scene.actions, at) })
   }
 
-  async restore({ scene, raft, story }: SavedSession): Promise<void> {
-    Object.assign(this, { scene, raft, story, running: null, replayed: nothing, isWatching: true })
+  async restore({ scene, raft, tree }: SavedSession): Promise<void> {
+    Object.assign(this, { scene, raft, tree, running: null, replayed: nothing, isWatching: true })
     this.showsFields = scene.notes.some(({ text }) => text.includes("Index"))
-    this.#expected = nothing
+    this.#baseline = nothing
     await this.refresh()
   }
 
   /** Returns the current branch as a scene, without the notes of other branches. */
   current(): Scene {
-    const { scene, story, raft } = this
-    const actions = branchOf(story)
-    const notes = scene.notes.filter(({ at }) => at <= common(actions, scene.actions))
+    const { scene, tree, raft } = this
+    const actions = currentBranch(tree)
+    const notes = scene.notes.filter(({ at }) => at <= commonPrefixLength(actions, scene.actions))
     return { ...scene, raft: raft === "projects" ? scene.raft : raft, actions, notes }
   }
 
@@ -81,14 +81,14 @@ export class Session implements SavedSession {
     const { notes, ...rest } = this.current()
     const others = notes.filter((each) => each.at !== at)
     this.scene = { ...rest, raft: this.raft, notes: text === "" ? others : [...others, { at, text }] }
-    this.#expected = this.replayed
+    this.#baseline = this.replayed
   }
 
   /** Performs an action. With predictions on, a request first waits for the reader's prediction. */
   async act(action: string): Promise<void> {
-    if (!this.isPredicting || !/^[VA][\d.]+\+?$/.test(action)) await this.change(continueWith(this.story, action))
+    if (!this.isPredicting || !/^[VA][\d.]+\+?$/.test(action)) await this.change(addAction(this.tree, action))
     else {
-      this.asked = action
+      this.pendingAction = action
       this.draw()
     }
   }
@@ -96,19 +96,19 @@ export class Session implements SavedSession {
   /** Records a prediction, and performs the action that was waiting for it. */
   async predict(yes: boolean): Promise<void> {
     this.guess = { at: this.at, yes }
-    await this.change(continueWith(this.story, this.asked ?? branchOf(this.story)[this.story.at] ?? ""))
+    await this.change(addAction(this.tree, this.pendingAction ?? currentBranch(this.tree)[this.tree.at] ?? ""))
   }
 
   /** Changes the position or the branch, and shows the result. */
-  async change(to: Partial<Story>): Promise<void> {
-    this.story = { ...this.story, ...to }
-    this.message = this.asked = null
-    if (branchOf(this.story) === this.replayed.actions) this.draw()
+  async change(to: Partial<ActionTree>): Promise<void> {
+    this.tree = { ...this.tree, ...to }
+    this.message = this.pendingAction = null
+    if (currentBranch(this.tree) === this.replayed.actions) this.draw()
     else await this.refresh()
   }
 
   draw(): void {
-    if (this.#awaited === 0) this.#draw()
+    if (this.#pendingReplays === 0) this.#draw()
   }
 
   showMessage(message: string): void {
@@ -118,23 +118,23 @@ export class Session implements SavedSession {
 
   /** Replays what has changed. Calls are handled one at a time. */
   async refresh(): Promise<void> {
-    this.#awaited++
+    this.#pendingReplays++
     document.body.ariaBusy = "true"
     this.#replaying = this.#replaying.then(() => this.#replay())
     await this.#replaying
-    this.#awaited--
-    document.body.ariaBusy = String(this.#awaited > 0)
+    this.#pendingReplays--
+    document.body.ariaBusy = String(this.#pendingReplays > 0)
     this.draw()
   }
 
   async #replay(): Promise<void> {
     const { scene, raft, replayed: before } = this
-    const question = { servers: scene.servers, actions: branchOf(this.story), seed: this.#seed }
+    const question = { servers: scene.servers, actions: currentBranch(this.tree), seed: this.#seed }
     const now = (this.replayed = await replay(this.#ask, before, raft, question))
-    if (scene.notes.length === 0 && now.actions !== before.actions) this.#expected = now
-    else if (this.#expected === nothing)
-      this.#expected = await replay(this.#ask, nothing, scene.raft, { ...question, actions: scene.actions })
-    this.difference = firstDifference(this.#expected, now)
+    if (scene.notes.length === 0 && now.actions !== before.actions) this.#baseline = now
+    else if (this.#baseline === nothing)
+      this.#baseline = await replay(this.#ask, nothing, scene.raft, { ...question, actions: scene.actions })
+    this.difference = firstDifference(this.#baseline, now)
   }
 
   /** Runs the same actions on another Raft, and goes to the first difference. */
@@ -146,22 +146,22 @@ export class Session implements SavedSession {
 
   /** Goes to a position step by step, or directly if called again along the way. */
   async walk(to: number): Promise<void> {
-    const isHurried = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
+    const skipsAnimation = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
     this.running = null
-    if (isHurried) await this.change({ at: to })
+    if (skipsAnimation) await this.change({ at: to })
     else
       await this.#run(false, async () => {
-        await this.change({ at: this.story.at + 1 })
-        return this.story.at < to
+        await this.change({ at: this.tree.at + 1 })
+        return this.tree.at < to
       })
   }
 
   /** Performs random actions until something interesting happens. */
   async play(): Promise<void> {
     this.#seed++
-    await this.change({ at: branchOf(this.story).length })
+    await this.change({ at: currentBranch(this.tree).length })
     await this.#run(true, async () => {
-      await this.change(continueWith(this.story, this.replayed.next))
+      await this.change(addAction(this.tree, this.replayed.next))
       const { problem, states } = this.replayed
       return problem === null && !isNotable(states)
     })

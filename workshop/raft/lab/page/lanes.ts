@@ -1,6 +1,6 @@
 import type { Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
-import { endOf, entryAt, type ClusterState } from "../replay.ts"
-import { nameOf, writeAction } from "../scene.ts"
+import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
+import { commandName, formatAction } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 import { fieldsOf } from "./step-details.ts"
 import { colour, paraphrase } from "./descriptions.ts"
@@ -14,7 +14,7 @@ export interface LaneOptions {
   /** The action to highlight, in the notation of scenes. */
   readonly next: string | null
   readonly showsFields: boolean
-  readonly isAway: boolean
+  readonly isIsolated: boolean
 }
 
 /** Shows a server: its state on the left, and the messages in flight to it on the right. */
@@ -28,28 +28,28 @@ export function laneView(
   const n = id.slice(1)
   const [first, ...others] =
     role === "leader"
-      ? [act(`p${n}`, "send a command", id, lane), act(`h${n}`, "heartbeat", id, lane)]
-      : [act(`t${n}`, "time out", id, lane)]
-  const orders = "snapshot" in node && [
-    role === "leader" && act(`m${n}`, "members", `of ${id}`, lane),
-    act(`k${n}`, "compact", `the log of ${id}`, lane),
+      ? [actionButton(`p${n}`, "send a command", id, lane), actionButton(`h${n}`, "heartbeat", id, lane)]
+      : [actionButton(`t${n}`, "time out", id, lane)]
+  const operatorButtons = "snapshot" in node && [
+    role === "leader" && actionButton(`m${n}`, "members", `of ${id}`, lane),
+    actionButton(`k${n}`, "compact", `the log of ${id}`, lane),
   ]
-  return html`<div class="server ${lane.isAway && "away"}" style="${colour(currentTerm)}">
+  return html`<div class="server ${lane.isIsolated && "isolated"}" style="${colour(currentTerm)}">
       <h2>${id}</h2>
       <span class="role"
         >${field(id, "role", role)}${currentTerm > 0 && html` · ${field(id, "currentTerm", `term ${currentTerm}`)}`}</span
       >
       ${first}${logView(node, state, before, lane)}
-      <span class="acts">${others}${act(`c${n}`, "crash", id, lane)}${orders}</span>
+      <span class="actions">${others}${actionButton(`c${n}`, "crash", id, lane)}${operatorButtons}</span>
       ${lane.showsFields && html`<small>${fieldsView(node)}</small>`}
     </div>
     <div class="inbox">${inboxView(node, state, lane)}</div>`
 }
 
 /** A button for an action. `data-act` contains the action in the notation of scenes. */
-const act = (action: string, words: string | Markup, name: string, { next }: LaneOptions): Markup =>
+const actionButton = (action: string, label: string | Markup, name: string, { next }: LaneOptions): Markup =>
   html`<button id="do-${action}" data-act="${action}" class="${action === next && "next"}">
-    ${words}<span class="visually-hidden"> ${name}</span>
+    ${label}<span class="visually-hidden"> ${name}</span>
   </button>`
 
 /** The number of visible entries, and the length of the longest log whose commands fit. */
@@ -59,11 +59,11 @@ function logView(
   { id, log, commitIndex }: RaftNode,
   { nodes }: ClusterState,
   before: ClusterState | undefined,
-  { isAway }: LaneOptions,
+  { isIsolated }: LaneOptions,
 ): Markup {
-  const longest = Math.max(...nodes.map((node) => endOf(node.log)))
+  const longest = Math.max(...nodes.map((node) => lastIndexOf(node.log)))
   const old = before?.nodes.find((node) => node.id === id)?.log
-  const hidden = Math.max(log.base.index, endOf(log) - cells.terms)
+  const hidden = Math.max(log.base.index, lastIndexOf(log) - cells.terms)
   const shown = log.entries.slice(hidden - log.base.index).map(({ term, command }, i) => {
     const index = hidden + i + 1
     const isNew = old && entryAt(old, index)?.term !== term
@@ -72,9 +72,9 @@ function logView(
       class="${index <= commitIndex && "committed"} ${isNew && "added"}"
       style="${colour(term)}"
       data-field="${id} log.${index}"
-      data-details="entry ${index}, term ${term}: ${nameOf(command)}, ${state}"
+      data-details="entry ${index}, term ${term}: ${commandName(command)}, ${state}"
     >
-      ${longest <= cells.commands ? html`${nameOf(command)}<small>term ${term}</small>` : term}<span
+      ${longest <= cells.commands ? html`${commandName(command)}<small>term ${term}</small>` : term}<span
         class="visually-hidden"
         >, ${state}</span
       >
@@ -82,7 +82,7 @@ function logView(
   })
   const isSnapshot = hidden > 0 && hidden === log.base.index
   return html`<ol class="log ${longest > cells.commands && "terms"}" aria-label="the log of ${id}">
-    ${isSnapshot && html`<li class="committed" style="${colour(log.base.term)}">1–${hidden}<span class="visually-hidden">: a snapshot</span></li>`}${hidden > 0 && !isSnapshot && html`<li class="rest">${hidden} +</li>`}${shown.length > 0 || hidden > 0 ? shown : html`<li class="rest">empty</li>`}${isAway && html`<li class="rest">cut off</li>`}
+    ${isSnapshot && html`<li class="committed" style="${colour(log.base.term)}">1–${hidden}<span class="visually-hidden">: a snapshot</span></li>`}${hidden > 0 && !isSnapshot && html`<li class="rest">${hidden} +</li>`}${shown.length > 0 || hidden > 0 ? shown : html`<li class="rest">empty</li>`}${isIsolated && html`<li class="rest">cut off</li>`}
   </ol>`
 }
 
@@ -101,22 +101,22 @@ function fieldsView(node: RaftNode): Markup {
 }
 
 /** A field of a server. Its tooltip shows the action that last changed it, and a click goes there. */
-const field = (id: string, name: string, words: string): Markup =>
-  html`<button class="field" id="field-${id}-${name}" data-field="${id} ${name}">${words}</button>`
+const field = (id: string, name: string, label: string): Markup =>
+  html`<button class="field" id="field-${id}-${name}" data-field="${id} ${name}">${label}</button>`
 
 /** The number of messages that are always visible. */
-const visible = 2
+const visibleMessages = 2
 
 /** The messages in flight to a server. Only the newest are visible at first, since there may be hundreds. */
 function inboxView({ id }: RaftNode, { inFlight }: ClusterState, lane: LaneOptions): Markup {
   const messages = inFlight
     .filter(({ to }) => to === id)
     .toReversed()
-    .map((message) => [writeAction({ type: "deliver", message }, { inFlight }), message] as const)
+    .map((message) => [formatAction({ type: "deliver", message }, { inFlight }), message] as const)
     .toSorted(([a, { term: old }], [b, { term }]) => Number(b === lane.next) - Number(a === lane.next) || term - old)
-  const rest = messages.slice(visible)
+  const rest = messages.slice(visibleMessages)
   const isOpen = document.querySelector(`#lane-${id} details[open]`) !== null
-  return html`${messages.slice(0, visible).map((message) => messageView(message, lane))}${
+  return html`${messages.slice(0, visibleMessages).map((message) => messageView(message, lane))}${
     rest.length > 0 &&
     html`<details>
       <summary title="${rest.length} more messages">+${rest.length} more</summary>
@@ -127,9 +127,9 @@ function inboxView({ id }: RaftNode, { inFlight }: ClusterState, lane: LaneOptio
 
 function messageView([action, message]: readonly [string, Message], lane: LaneOptions): Markup {
   const name = `${message.type} from ${message.from} to ${message.to}`
-  const [said, fields] = paraphrase(message)
-  const words = html`<b>${message.from}: ${said}</b><small>${message.type}, ${fields}</small>`
+  const [summary, fields] = paraphrase(message)
+  const label = html`<b>${message.from}: ${summary}</b><small>${message.type}, ${fields}</small>`
   return html`<div class="message" style="${colour(message.term)}">
-    ${act(action, words, `: deliver ${name}`, lane)}${act(`${action}-`, "✕", `lose ${name}`, lane)}${act(`${action}+`, "×2", `deliver ${name}, and keep a copy`, lane)}
+    ${actionButton(action, label, `: deliver ${name}`, lane)}${actionButton(`${action}-`, "✕", `lose ${name}`, lane)}${actionButton(`${action}+`, "×2", `deliver ${name}, and keep a copy`, lane)}
   </div>`
 }

@@ -33,16 +33,16 @@ export function show(id: string, markup: Markup): void {
   const controls = (): readonly HTMLElement[] => [
     ...element.querySelectorAll<HTMLElement>("button, select, input, summary"),
   ]
-  const place = active instanceof HTMLElement ? controls().indexOf(active) : -1
+  const focusIndex = active instanceof HTMLElement ? controls().indexOf(active) : -1
   const open = element.querySelector("details")?.open ?? false
   const popover = element.querySelector(":popover-open")?.id ?? ""
   element.innerHTML = markup.text
   if (popover !== "") document.getElementById(popover)?.showPopover()
   if (open) element.querySelector("details")?.setAttribute("open", "")
-  if (place === -1) return
+  if (focusIndex === -1) return
   const now = controls()
   const same = now.find((each) => each.id !== "" && each.id === active?.id)
-  ;(same ?? now[Math.min(place, now.length - 1)])?.focus()
+  ;(same ?? now[Math.min(focusIndex, now.length - 1)])?.focus()
 }
 
 const shown = new WeakMap<Element, string>()

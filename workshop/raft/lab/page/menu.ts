@@ -3,22 +3,22 @@ import { sizes } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 import type { Session } from "./lab-session.ts"
 
-const option = (value: string, words: string, chosen: string): Markup =>
-  html`<option value="${value}" ${value === chosen && "selected"}>${words}</option>`
+const option = (value: string, label: string, chosen: string): Markup =>
+  html`<option value="${value}" ${value === chosen && "selected"}>${label}</option>`
 
-const button = (name: string, words: string, what: string): Markup =>
-  html`<button id="${name}" data-do="${name}">${words}<small>${what}</small></button>`
+const button = (name: string, label: string, what: string): Markup =>
+  html`<button id="${name}" data-do="${name}">${label}<small>${what}</small></button>`
 
 /** Includes the page's path, since `#…` alone would link to an element of the page. */
-const link = (hash: string, words: string, isCurrent: boolean): Markup =>
-  html`<a href="${location.pathname}#${hash}" ${isCurrent && html`aria-current="true"`}>${words}</a>`
+const link = (hash: string, label: string, isCurrent: boolean): Markup =>
+  html`<a href="${location.pathname}#${hash}" ${isCurrent && html`aria-current="true"`}>${label}</a>`
 
 /** The header: the scene's title, and menus. */
 export function menuView(session: Session, { bugs, scenes }: LabData): Markup {
   const { raft, replayed, running, isPredicting, showsFields } = session
   const { title, servers } = session.scene
   const known = ["projects", "solutions", "project-11", ...bugs.map(({ id }) => id)]
-  const counts = Array.from({ length: sizes.most - sizes.least + 1 }, (_, i) => sizes.least + i)
+  const counts = Array.from({ length: sizes.max - sizes.min + 1 }, (_, i) => sizes.min + i)
   return html`<h1>${title}</h1>
     <span class="soft">${replayed.what !== "our Raft" && replayed.what}</span>
     ${running?.isRandom && html`<button data-do="play">Stop</button>`}

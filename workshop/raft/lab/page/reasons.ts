@@ -1,6 +1,6 @@
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
-import { endOf, entryAt, type ClusterState } from "../replay.ts"
+import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
 import { expectedAnswer, type Request } from "../expected-answer.ts"
 import { html, type Markup } from "./markup.ts"
 import { describeAction, isYes } from "./descriptions.ts"
@@ -22,13 +22,13 @@ function requestIn(action: Action | null, { nodes }: ClusterState): readonly [Re
 export const requestsIn = (states: readonly ClusterState[]): readonly number[] =>
   states.flatMap((state, at) => (requestIn(states[at + 1]?.action ?? null, state) ? [at] : []))
 
-const asked = { RequestVote: "vote for", AppendEntries: "accept that from" } as const
+const verbs = { RequestVote: "vote for", AppendEntries: "accept that from" } as const
 
 /** Asks for a prediction, if the action delivers a request. */
 export function questionView(action: Action | null, state: ClusterState): Markup | null {
   const [message, node] = requestIn(action, state) ?? []
   if (!action || !message || !node) return null
-  return html`${describeAction(action)}. <b>Does ${node.id} ${asked[message.type]} ${message.from}?</b>`
+  return html`${describeAction(action)}. <b>Does ${node.id} ${verbs[message.type]} ${message.from}?</b>`
 }
 
 /**
@@ -54,8 +54,10 @@ function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterSt
   const { type, to } = action && "message" in action && action.type !== "drop" ? action.message : {}
   const [was, is] = [nodes, after].map((some) => some.find(({ id }) => id === to))
   if (type !== "AppendEntriesResponse" || !was || is?.role !== "leader" || is.oldVoters.length > 0) return html``
-  const has = is.voters.map((id) => (id === to ? endOf(is.log) : (is.matchIndex[id] ?? 0))).toSorted((a, b) => b - a)
-  const index = has[Math.floor(has.length / 2)] ?? 0
+  const matchIndexes = is.voters
+    .map((id) => (id === to ? lastIndexOf(is.log) : (is.matchIndex[id] ?? 0)))
+    .toSorted((a, b) => b - a)
+  const index = matchIndexes[Math.floor(matchIndexes.length / 2)] ?? 0
   const term = entryAt(is.log, index)?.term
   if (index <= was.commitIndex || term === undefined) return html``
   const [did, must] = [is.commitIndex >= index, term === is.currentTerm]
@@ -71,8 +73,8 @@ function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterSt
 /** Returns the position of the last action that changed a field such as `n1 votedFor` or `n1 log.3`; 0 if there is none. */
 export function lastChangeOf(states: readonly ClusterState[], at: number, field: string): number {
   const [id, name = "", index] = field.split(/[ .]/)
-  const valueAt = (place: number): string => {
-    const node = states[place]?.nodes.find((each) => each.id === id)
+  const valueAt = (step: number): string => {
+    const node = states[step]?.nodes.find((each) => each.id === id)
     const value: unknown =
       index === undefined ? { ...node }[name as keyof RaftNode] : node && entryAt(node.log, Number(index))
     return JSON.stringify(value)

@@ -1,10 +1,10 @@
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import type { LawfulTesting } from "../../link/link.ts"
 import type { Reply } from "../answer.ts"
-import { applyFrames, SceneReplayer, type ClusterState, type Question } from "../replay.ts"
+import { applyFrames, SceneReplayer, type ClusterState, type ReplayRequest } from "../replay.ts"
 
 /** Asks the lab's server, or a Raft in the page. */
-export type Ask = (raft: string, question: Question) => Promise<Reply>
+export type Ask = (raft: string, question: ReplayRequest) => Promise<Reply>
 
 /** The result of replaying actions on a Raft. */
 export interface Replayed {
@@ -19,7 +19,7 @@ export interface Replayed {
 export const nothing: Replayed = { what: "", actions: [], states: [], next: "", problem: null }
 
 /** Replays actions on a Raft. @param last  returned if the replay fails */
-export async function replay(ask: Ask, last: Replayed, raft: string, question: Question): Promise<Replayed> {
+export async function replay(ask: Ask, last: Replayed, raft: string, question: ReplayRequest): Promise<Replayed> {
   const { actions } = question
   try {
     const { frames, begin, what, next = "", problem = null } = await ask(raft, question)

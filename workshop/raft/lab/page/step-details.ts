@@ -1,10 +1,10 @@
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
-import { firstBroken, violationOf, type ClusterState, type Difference } from "../replay.ts"
-import { common, type Story } from "../action-tree.ts"
-import { signsText } from "./timeline.ts"
+import { firstViolation, violationOf, type ClusterState, type Difference } from "../replay.ts"
+import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
+import { legend } from "./timeline.ts"
 import { html, type Markup } from "./markup.ts"
 import { reasonView } from "./reasons.ts"
-import { describeAction, sourceView, paraphrase } from "./descriptions.ts"
+import { describeAction, referencesView, paraphrase } from "./descriptions.ts"
 
 interface Step {
   readonly states: readonly ClusterState[]
@@ -32,7 +32,7 @@ export function stepView({ states, actions, at, isAsking, specs }: Step): Markup
   return html`${place}
     <p>${action ? describeAction(action) : impossible}.</p>
     ${reasonView(states, at, null)} ${changesView(before, state)}
-    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && sourceView(action, specs)}`
+    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && referencesView(action, specs)}`
 }
 
 /** Shows the changed fields of the server that acted, and the messages that it sent. */
@@ -69,11 +69,11 @@ export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, st
 /** Shows where two replays differ. @param here  the current position */
 export function differenceView(
   { at, before, old, now }: Difference,
-  here: number,
+  position: number,
   names: readonly [old: string, now: string],
 ): Markup {
   const title = html`<b>The result differs at step ${at}.</b>`
-  if (here !== at) return html`<p>${title} <button data-at="${at}">go there</button></p>`
+  if (position !== at) return html`<p>${title} <button data-at="${at}">go there</button></p>`
   return html`<div class="panel">
     ${title}
     <p>${names[0]}:</p>
@@ -86,7 +86,7 @@ export function differenceView(
 const figure3 = ["Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness", "State Machine Safety"]
 
 export function propertiesView(states: readonly ClusterState[], at: number): Markup {
-  const place = firstBroken(states.slice(0, at + 1))
+  const place = firstViolation(states.slice(0, at + 1))
   const broken = violationOf(states[place])
   const kept = figure3.filter((name) => name !== broken?.property)
   return html`<h2>What must hold (Figure 3)</h2>
@@ -94,13 +94,13 @@ export function propertiesView(states: readonly ClusterState[], at: number): Mar
       ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${place}: ${broken.what}</li>`}
       ${kept.map((name) => html`<li>✔ ${name}</li>`)}
     </ul>
-    <p class="soft">${signsText}</p>`
+    <p class="soft">${legend}</p>`
 }
 
-export function branchesView({ branches, current }: Story): Markup {
+export function branchesView({ branches, current }: ActionTree): Markup {
   if (branches.length < 2) return html``
   const buttons = branches.map((branch, i) => {
-    const from = i === current ? "this one" : `from step ${common(branch, branches[current] ?? []) + 1} on`
+    const from = i === current ? "this one" : `from step ${commonPrefixLength(branch, branches[current] ?? []) + 1} on`
     return html`<button id="branch-${i}" data-branch="${i}">${i + 1}<small> ${from}</small></button> `
   })
   return html`<h2>What you have tried</h2>
