@@ -1,11 +1,12 @@
 import { join } from "node:path"
 import { defineConfig } from "vitepress"
-import { buildLab } from "../../workshop/raft/lab/page-files.ts"
+import { staticLabFiles } from "../../workshop/raft/lab/page-files.ts"
 import { documentPaths, documents, linkedSources } from "./pages.ts"
-import { buildSlides } from "../../workshop/classroom/slides/build.ts"
+import { slideFiles } from "../../workshop/classroom/slides/build.ts"
 import { base, forStudents, repository } from "./site-options.ts"
 import { markdownOptions, rewrite } from "./render.ts"
 import { sidebar } from "./sidebar.ts"
+import { writeFiles } from "../../workshop/lib/files.ts"
 import { scratch } from "../../workshop/lib/stages.ts"
 
 /** A leader and two followers. Embedded in the page, so that the browser need not load a file. */
@@ -34,8 +35,8 @@ export default defineConfig({
       Object.assign(frontmatter, { pageClass: "front", sidebar: false, aside: false, next: false })
   },
   buildEnd: async ({ outDir }) => {
-    await buildLab(join(outDir, "lab"))
-    if (!forStudents) await buildSlides(join(outDir, "slides"))
+    writeFiles(outDir, await staticLabFiles())
+    if (!forStudents) writeFiles(outDir, await slideFiles())
   },
   vite: {
     server: { watch: { ignored: ["**/.workshop/**"] } },

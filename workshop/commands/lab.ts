@@ -67,11 +67,11 @@ async function bundleSystem({ bug, subject = "projects", on, project }: LabOptio
   })
 }
 
-function openBrowser(address: string): void {
+export function openBrowser(address: string): void {
   const { platform, env } = process
   const isDesktop = platform === "darwin" || platform === "win32" || (env.DISPLAY ?? env.WAYLAND_DISPLAY) !== undefined
   if (!isDesktop) return
-  const opener = { darwin: "open", win32: "explorer" }[platform as string] ?? "xdg-open"
+  const opener = platform === "darwin" ? "open" : platform === "win32" ? "explorer" : "xdg-open"
   spawn(opener, [address], { stdio: "ignore", detached: true })
     .on("error", () => undefined)
     .unref()

@@ -5,8 +5,9 @@ import type { ChildProcess } from "node:child_process"
 import { join } from "node:path"
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
+import { writeFiles } from "../lib/files.ts"
 import { browserPath } from "../raft/lab/browser-path.ts"
-import { buildLab } from "../raft/lab/page-files.ts"
+import { staticLabFiles } from "../raft/lab/page-files.ts"
 import { Clone, patience } from "./clone.ts"
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
@@ -159,7 +160,7 @@ inBrowser(
   "the built site opens links, runs planted bugs, follows its dark mode, and has the traffic light",
   async () => {
     const site = join(clone.path, "site")
-    await buildLab(site)
+    writeFiles(site, await staticLabFiles())
     await page.getByRole("button", { name: "More", exact: true }).click()
     await page.locator("#share").click()
     await page.waitForURL(/#s=/)
@@ -171,7 +172,7 @@ inBrowser(
     )
     const other = await context.newPage()
     other.setDefaultTimeout(patience)
-    await other.goto(`http://site.example/index.html${new URL(page.url()).hash}`)
+    await other.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
     await other.getByText("leader · term 1").first().waitFor()
     expect(await other.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
     await choose(other, "candidate-no-own-vote")
@@ -181,7 +182,7 @@ inBrowser(
     await other.getByRole("heading", { name: "A joint configuration" }).waitFor()
     await other.getByRole("button", { name: "go on" }).click()
     await other.getByText("An operator wants all four").waitFor()
-    await other.goto("http://site.example/traffic-light.html")
+    await other.goto("http://site.example/lab/traffic-light.html")
     await other.getByText("All 160 states were visited").waitFor()
     await other.selectOption("#whose", { index: 1 })
     await other.getByRole("button", { name: "go there" }).click()

@@ -1,9 +1,12 @@
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
+import { readdirSync, readFileSync } from "node:fs"
+import { basename, join } from "node:path"
 import { build } from "esbuild"
+import { filesIn } from "../../lib/files.ts"
 import { root } from "../../lib/stages.ts"
+import type { Files } from "../../raft/lab/http-server.ts"
 
-const decks = join(root, "docs/days/slides")
+const days = join(root, "docs/days")
+const decks = join(days, "slides")
 const page = join(root, "workshop/classroom/slides/page")
 
 /** `day-0` to `day-4`, and `handouts`. */
@@ -12,23 +15,26 @@ export const deckNames = (): readonly string[] =>
     .filter((file) => file.endsWith(".md"))
     .map((file) => file.replace(".md", ""))
 
-/** Writes slides as pages that need no server, with or without the notes, which contain answers. The pages expect the lab in `../lab`. */
-export async function buildSlides(folder: string, names = deckNames(), hasNotes = true): Promise<void> {
-  mkdirSync(folder, { recursive: true })
+/** Returns the folder `slides/`, with or without the notes, which contain answers. Its pages expect the lab in `../lab`. */
+export async function slideFiles(names = deckNames(), hasNotes = true): Promise<Files> {
+  const files = new Map<string, string | Uint8Array>()
   for (const name of names) {
     const text = readFileSync(join(decks, `${name}.md`), "utf8")
-    writeFileSync(join(folder, `${name}.html`), toPage(name, hasNotes ? text : withoutNotes(text)))
+    files.set(`slides/${name}.html`, toPage(name, hasNotes ? text : withoutNotes(text)))
   }
-  cpSync(join(root, "docs/days/figures"), join(folder, "figures"), { recursive: true })
-  await build({
+  for (const path of filesIn("figures", days)) files.set(`slides/${path}`, readFileSync(join(days, path)))
+  const { outputFiles } = await build({
     entryPoints: ["slides-page.ts", "slides.css"].map((file) => join(page, file)),
-    outdir: folder,
+    outdir: "slides",
     bundle: true,
     minify: true,
     format: "iife", // browsers refuse to load a module from a file
     target: "es2023",
     logLevel: "silent",
+    write: false,
   })
+  for (const { path, contents } of outputFiles) files.set(`slides/${basename(path)}`, contents)
+  return files
 }
 
 const withoutNotes = (text: string): string =>

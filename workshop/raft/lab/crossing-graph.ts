@@ -43,7 +43,7 @@ const maxStates = 2_000
 const timeLimit = 2_000
 
 /** @param name  `projects`, `solutions`, a folder, or a planted bug in project 2 */
-export async function readCrossing(name: string): Promise<CrossingGraph> {
+export async function loadCrossing(name: string): Promise<CrossingGraph> {
   const bug = /[./\\]|^projects$/.test(name) ? undefined : loadMutants(stage).bugs.find((each) => isNamed(each, name))
   if (bug) return graphOf(await linkCrossing(codeSourceOf(stage, bug)), `our crossing with a planted bug: ${bug.what}`)
   return await loadForPage(name, "crossing", stage, "reference", async ({ fillIn, ...source }, what) => {

@@ -1,60 +1,65 @@
 import { once } from "node:events"
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http"
 import type { AddressInfo } from "node:net"
+import { extname } from "node:path"
+import { json } from "node:stream/consumers"
 import type { After } from "../../lib/clean-up.ts"
 import { isFree } from "../../lib/ports.ts"
 import { UsageError } from "../../lib/stages.ts"
 
-const types: Readonly<Record<string, string>> = {
-  html: "text/html",
-  js: "text/javascript",
-  css: "text/css",
-  woff2: "font/woff2",
+/** The contents of files, by path. */
+export type Files = ReadonlyMap<string, string | Uint8Array>
+
+export interface ServeOptions {
+  readonly files: Files
+  /** Handles the requests that a page posts. If it throws an error, the page shows the message. */
+  readonly handle?: (request: unknown) => Promise<unknown>
+  /** Default: `preferredPort`, or any free port if that is in use. */
+  readonly port?: number | undefined
+  readonly preferredPort?: number
 }
 
-const usualPort = 8020
+const contentTypes: Readonly<Record<string, string>> = {
+  ".html": "text/html",
+  ".js": "text/javascript",
+  ".css": "text/css",
+  ".svg": "image/svg+xml",
+  ".png": "image/png",
+  ".woff2": "font/woff2",
+}
 
-/**
- * Serves a page of the lab on this machine.
- * @param port    default: 8020, or any free port if that is taken
- * @param files   all files, by path
- * @param answer  answers the page's questions. If it throws an error, the page shows the message
- */
+/** Serves files on localhost. `broadcast` sends an event to all open pages. */
 export async function serve(
   after: After,
-  port: number | undefined,
-  files: Readonly<Record<string, string | Buffer>>,
-  answer: (question: unknown) => Promise<unknown>,
+  { files, handle, port, preferredPort = 8020 }: ServeOptions,
 ): Promise<{ readonly address: string; readonly broadcast: (line: string) => void }> {
   const pages = new Set<ServerResponse>()
-  const server = createServer((request, response) => {
-    void respond(request, response).catch((error: unknown) => {
-      response.writeHead(400, { "content-type": "text/plain" }).end(error instanceof Error ? error.message : "")
-    })
-  })
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const name = request.url === "/" ? "index.html" : (request.url ?? "").slice(1)
-    const file = Object.hasOwn(files, name) ? files[name] : undefined
-    if (!isOwn(request, (server.address() as AddressInfo).port)) {
-      response.writeHead(403, { "content-type": "text/plain" }).end("the lab only answers its own page")
-    } else if (request.method === "POST" && name === "ask") {
-      const reply = await answer(JSON.parse(await textOf(request)))
-      response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(reply))
-    } else if (name === "events") {
-      response.writeHead(200, { "content-type": "text/event-stream", "cache-control": "no-store" }).write(":\n\n")
+    const path = new URL(request.url ?? "", "http://localhost").pathname.slice(1) || "index.html"
+    const file = files.get(path)
+    if (!isSameOrigin(request)) {
+      writeHead(response, 403).end("the lab only answers its own page")
+    } else if (handle && request.method === "POST" && path === "api") {
+      const result = await handle(await json(request))
+      writeHead(response, 200, "application/json").end(JSON.stringify(result))
+    } else if (path === "events") {
+      writeHead(response, 200, "text/event-stream").write(":\n\n")
       pages.add(response.on("close", () => pages.delete(response)))
     } else {
-      const type = types[name.split(".").at(-1) ?? ""] ?? "text/plain"
-      response.writeHead(file === undefined ? 404 : 200, { ...headers, "content-type": `${type}; charset=utf-8` })
-      response.end(file ?? "not found")
+      writeHead(response, file === undefined ? 404 : 200, contentTypes[extname(path)]).end(file ?? "not found")
     }
   }
+  const server = createServer((request, response) => {
+    respond(request, response).catch((error: unknown) => {
+      writeHead(response, 400).end(error instanceof Error ? error.message : String(error))
+    })
+  })
   after(() => {
     server.close().closeAllConnections()
   })
   if (port !== undefined && !(await isFree(port)))
     throw new UsageError(`--port ${port}: this port is not available; choose another one, or leave --port out`)
-  server.listen(port ?? ((await isFree(usualPort)) ? usualPort : 0), "127.0.0.1")
+  server.listen(port ?? ((await isFree(preferredPort)) ? preferredPort : 0), "127.0.0.1")
   await once(server, "listening")
   return {
     address: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
@@ -64,24 +69,19 @@ export async function serve(
   }
 }
 
-const headers = {
-  "cache-control": "no-store",
-  "content-security-policy":
-    "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; connect-src 'self'; img-src data:; font-src 'self'; frame-ancestors 'none'",
-}
+const writeHead = (response: ServerResponse, status: number, type = "text/plain"): ServerResponse =>
+  response.writeHead(status, {
+    "content-type": `${type}; charset=utf-8`,
+    "cache-control": "no-store",
+    "content-security-policy": "frame-ancestors 'self'", // the lab's index.html has further restrictions
+  })
 
 /**
- * Whether a request comes from the lab's own page. Pages on other sites can send requests here, even to a host name of
- * their own, but they cannot change these headers.
+ * Whether a request comes from one of this server's pages. Pages on other sites can send requests here, even to a host
+ * name of their own, but they cannot change these headers.
  */
-function isOwn({ headers: { host, origin, ...rest } }: IncomingMessage, port: number): boolean {
+function isSameOrigin({ headers: { host, origin, ...rest }, socket }: IncomingMessage): boolean {
   if (rest["sec-fetch-site"] === "cross-site" && rest["sec-fetch-mode"] !== "navigate") return false
-  const hosts = ["127.0.0.1", "localhost"].map((name) => `${name}:${port}`)
+  const hosts = ["127.0.0.1", "localhost"].map((name) => `${name}:${socket.localPort}`)
   return hosts.includes(host ?? "") && (origin === undefined || hosts.some((each) => origin === `http://${each}`))
-}
-
-async function textOf(request: IncomingMessage): Promise<string> {
-  const parts: Buffer[] = []
-  for await (const part of request) parts.push(part as Buffer)
-  return Buffer.concat(parts).toString()
 }

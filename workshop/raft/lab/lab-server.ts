@@ -5,31 +5,41 @@ import type { After } from "../../lib/clean-up.ts"
 import { stampOf } from "../../lib/files.ts"
 import { folder, parseStage, root, stages } from "../../lib/stages.ts"
 import type { EarlierProjects } from "../../run/code-source.ts"
-import { readCrossing } from "./crossing-graph.ts"
+import { loadCrossing } from "./crossing-graph.ts"
 import { labFiles, pageFiles } from "./page-files.ts"
 import { loadRaft, replayOn, type LoadedRaft } from "./load-raft.ts"
 import type { Scene } from "./scene.ts"
-import { serve } from "./http-server.ts"
+import { serve, type ServeOptions } from "./http-server.ts"
 
-const question = z.object({
+const replayRequest = z.object({
   raft: z.string(),
   servers: z.number(),
   actions: z.array(z.string()),
   seed: z.number(),
 })
 
-/** Calls `changed` whenever a file of projects 1 to 11 changes. @param name  if it is a path, the folder that contains the projects */
-function watch(after: After, name: string, changed: () => void): void {
-  const stamp = (): string => stampOf(/[./\\]/.test(name) ? resolve(name) : root, parseStage("11"))
+/**
+ * Serves a page, and notifies it whenever a file of projects 1 to 11 changes.
+ * @param subject  if it is a path, the folder that contains the projects
+ */
+async function serveAndWatch(
+  after: After,
+  options: ServeOptions,
+  subject: string,
+  onSave?: () => void,
+): Promise<string> {
+  const { address, broadcast } = await serve(after, options)
+  const stamp = (): string => stampOf(/[./\\]/.test(subject) ? resolve(subject) : root, parseStage("11"))
   let last = stamp()
-  const watching = setInterval(() => {
+  const timer = setInterval(() => {
     const now = stamp()
-    if (now !== last) changed()
+    if (now === last) return
     last = now
+    onSave?.()
+    broadcast("saved")
   }, 100)
-  after(() => {
-    clearInterval(watching)
-  })
+  after(() => clearInterval(timer))
+  return address
 }
 
 /**
@@ -45,34 +55,21 @@ export async function serveLab(
   raft = scene.raft,
 ): Promise<string> {
   const rafts = new Map<string, Promise<LoadedRaft>>()
-  const specs = stages.map((stage) => {
-    return [
-      `projects/${stage.name}/`,
-      readFileSync(join(root, folder("projects", stage), "README.md"), "utf8"),
-    ] as const
-  })
-  const page = await labFiles({ scene, raft, specs: "projects/", isSite: false })
-  const files = { ...page, ...Object.fromEntries<string>(specs) }
-  const { address, broadcast } = await serve(after, port, files, (asked) => {
-    const { raft: name, ...more } = question.parse(asked)
+  const files = new Map(await labFiles({ scene, raft, specs: "projects/", isSite: false }))
+  for (const stage of stages)
+    files.set(`projects/${stage.name}/`, readFileSync(join(root, folder("projects", stage), "README.md")))
+  const handle = (body: unknown) => {
+    const { raft: name, ...request } = replayRequest.parse(body)
     if (/[./\\]/.test(name) && name !== raft) throw new Error(`to run ${name}, start the lab with --subject ${name}`)
     const loaded = rafts.get(name) ?? loadRaft(name, on)
     rafts.set(name, loaded)
-    return replayOn(loaded, more)
-  })
-  watch(after, raft, () => {
-    rafts.clear()
-    broadcast("saved")
-  })
-  return address
+    return replayOn(loaded, request)
+  }
+  return await serveAndWatch(after, { port, files, handle }, raft, () => rafts.clear())
 }
 
-/** Serves the traffic light's page, and updates it after each save. @param name  as for `readCrossing` */
+/** Serves the traffic light's page. @param name  as for `loadCrossing` */
 export async function serveCrossing(after: After, name: string, port: number | undefined): Promise<string> {
-  const files = await pageFiles("crossing", { graphs: [await readCrossing(name)], isSite: false })
-  const { address, broadcast } = await serve(after, port, files, () => readCrossing(name))
-  watch(after, name, () => {
-    broadcast("saved")
-  })
-  return address
+  const files = await pageFiles("crossing", { graphs: [await loadCrossing(name)], isSite: false })
+  return await serveAndWatch(after, { port, files, handle: () => loadCrossing(name) }, name)
 }

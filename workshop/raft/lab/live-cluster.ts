@@ -44,7 +44,11 @@ export async function serveCluster(
 ): Promise<string> {
   const files = await pageFiles("cluster", {})
   let live: LiveCluster | undefined
-  const { address, broadcast } = await serve(after, port, files, async (asked) => live?.execute(command.parse(asked)))
+  const { address, broadcast } = await serve(after, {
+    port,
+    files,
+    handle: async (body) => live?.execute(command.parse(body)),
+  })
   const folder = temporaryFolder(after, "live")
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBeCut: true })
   cluster.heal()

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
+import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { build, transform } from "esbuild"
 import { kit } from "../../lib/sealed/kit-info.ts"
@@ -7,7 +7,8 @@ import { raftMutants } from "../../run/load-mutants.ts"
 import { reference } from "../../run/code-source.ts"
 import { linkedText, mutantText } from "../link/link.ts"
 import type { LabData } from "./answer.ts"
-import { readCrossing } from "./crossing-graph.ts"
+import { loadCrossing } from "./crossing-graph.ts"
+import type { Files } from "./http-server.ts"
 import { newScene } from "./scene.ts"
 import { courseScenes } from "./saved-scenes.ts"
 
@@ -20,7 +21,7 @@ const unsafeBugs = (): ReturnType<typeof raftMutants> =>
     bugs: each.bugs.filter((bug) => bug.unsafe !== undefined),
   }))
 
-export async function labFiles(data: Omit<LabData, "bugs" | "scenes">): ReturnType<typeof pageFiles> {
+export async function labFiles(data: Omit<LabData, "bugs" | "scenes">): Promise<Files> {
   const bugs = unsafeBugs().flatMap((each) => each.bugs.map(({ id, what }) => ({ id, what })))
   return await pageFiles("lab", { ...data, bugs, scenes: courseScenes() } satisfies LabData)
 }
@@ -28,8 +29,12 @@ export async function labFiles(data: Omit<LabData, "bugs" | "scenes">): ReturnTy
 /** The font of the documentation. A kit does not have it, and uses the system's font. */
 const font = join(root, "node_modules/vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2")
 
-/** Returns the files of a page, by name. @param given  the data for its script, as JSON */
-export async function pageFiles(page: string, data: unknown): Promise<Readonly<Record<string, string | Buffer>>> {
+/** Returns the files of a page. @param data  passed to its script as JSON */
+export async function pageFiles(
+  page: "lab" | "crossing" | "cluster",
+  data: unknown,
+  htmlFile = "index.html",
+): Promise<Files> {
   const { outputFiles } = await build({
     entryPoints: [join(pageFolder, `${page}-page.ts`)],
     bundle: true,
@@ -37,35 +42,35 @@ export async function pageFiles(page: string, data: unknown): Promise<Readonly<R
     target: "es2023",
     write: false,
   })
-  const all = JSON.stringify(data).replaceAll("<", "\\u003c")
-  return {
-    "index.html": readFileSync(join(pageFolder, "index.html"), "utf8").replace("{}", () => all),
-    "page.js": outputFiles[0]?.text ?? "",
-    "lab.css": ["colours.css", "lab.css"].map((file) => readFileSync(join(pageFolder, file), "utf8")).join(""),
-    ...(existsSync(font) && { "inter.woff2": readFileSync(font) }),
-  }
+  const read = (file: string): string => readFileSync(join(pageFolder, file), "utf8")
+  const json = JSON.stringify(data).replaceAll("<", "\\u003c")
+  const html = read("index.html").replace("page.js", `${page}.js`)
+  const files = new Map<string, string | Uint8Array>([
+    [htmlFile, html.replace("{}", () => json)],
+    [`${page}.js`, outputFiles[0]?.text ?? ""],
+    ["lab.css", read("colours.css") + read("lab.css")],
+  ])
+  return existsSync(font) ? files.set("inter.woff2", readFileSync(font)) : files
 }
 
-/** Writes the lab for the built site, which has no server: there, our Rafts run in the page. */
-export async function buildLab(folder: string): Promise<void> {
-  mkdirSync(folder, { recursive: true })
-  const page = await labFiles({ scene: newScene(3), raft: "projects", specs: "../projects/", isSite: true })
-  for (const [name, text] of Object.entries(page)) writeFileSync(join(folder, name), text)
-  const graphs = await Promise.all(["solutions", "green-before-red"].map(readCrossing))
-  const crossing = await pageFiles("crossing", { graphs, isSite: true })
-  writeFileSync(join(folder, "traffic-light.html"), String(crossing["index.html"]).replace("page.js", "crossing.js"))
-  writeFileSync(join(folder, "crossing.js"), String(crossing["page.js"]))
-  const load = (text: string): string => `((module) => {\n${text}\nreturn module.exports\n})({})`
-  const testing = load(await linkedText(reference, "testing"))
-  const write = async (name: string, raft: string): Promise<void> => {
-    const { code } = await transform(`${requireStub}\nexport const [tools, raft] = [${testing}, ${load(raft)}]`, {
-      minify: true,
-    })
-    writeFileSync(join(folder, `raft-${name}.js`), code)
+/** Returns the folder `lab/` of the built site, which has no server: there, our Rafts run in the page. */
+export async function staticLabFiles(): Promise<Files> {
+  const graphs = await Promise.all(["solutions", "green-before-red"].map(loadCrossing))
+  const files = new Map([
+    ...(await labFiles({ scene: newScene(3), raft: "projects", specs: "../projects/", isSite: true })),
+    ...(await pageFiles("crossing", { graphs, isSite: true }, "traffic-light.html")),
+  ])
+  const toExpression = (commonJs: string): string => `((module) => {\n${commonJs}\nreturn module.exports\n})({})`
+  const testing = toExpression(await linkedText(reference, "testing"))
+  const addRaft = async (name: string, raft: string): Promise<void> => {
+    const code = `${requireStub}\nexport const [tools, raft] = [${testing}, ${toExpression(raft)}]`
+    files.set(`raft-${name}.js`, (await transform(code, { minify: true })).code)
   }
-  await write("solutions", await linkedText(reference, "raft"))
-  await write("project-11", await linkedText(reference, "full"))
-  for (const { stage, bugs } of unsafeBugs()) for (const bug of bugs) await write(bug.id, await mutantText(stage, bug))
+  await addRaft("solutions", await linkedText(reference, "raft"))
+  await addRaft("project-11", await linkedText(reference, "full"))
+  for (const { stage, bugs } of unsafeBugs())
+    for (const bug of bugs) await addRaft(bug.id, await mutantText(stage, bug))
+  return new Map([...files].map(([name, content]) => [`lab/${name}`, content]))
 }
 
 /**
@@ -74,5 +79,5 @@ export async function buildLab(folder: string): Promise<void> {
  */
 const requireStub = `
 const isDeepStrictEqual = (a, b) => a === b || JSON.stringify(a) === JSON.stringify(b)
-const nothing = new Proxy(() => undefined, { get: () => nothing, apply: () => nothing })
-const require = (name) => (name === "node:util" ? { isDeepStrictEqual } : Object.create(nothing))`
+const stub = new Proxy(() => undefined, { get: () => stub, apply: () => stub })
+const require = (name) => (name === "node:util" ? { isDeepStrictEqual } : Object.create(stub))`

@@ -32,7 +32,7 @@ export async function replay(ask: Ask, last: Replayed, raft: string, question: R
 
 export async function post(question: unknown): Promise<unknown> {
   const headers = { "content-type": "application/json" }
-  const response = await fetch("ask", { method: "POST", headers, body: JSON.stringify(question) }).catch(() => null)
+  const response = await fetch("api", { method: "POST", headers, body: JSON.stringify(question) }).catch(() => null)
   if (!response)
     throw new Error(
       "The lab's server has stopped. Run npx workshop lab again. If it uses the same port, this page will work again.",
