@@ -56,7 +56,7 @@ test("following the advice leads to a committed command: in six steps from the s
   expect(follow([], 3)).toEqual(["t1", "V12", "v21", "p1", "A12", "a21"])
   for (let seed = 0; seed < 60; seed++) {
     const [servers, actions] = [3 + (seed % 3), [] as string[]]
-    while (actions.length < seed) actions.push(replayer.answer({ servers, actions, seed }).next)
+    while (actions.length < seed) actions.push(replayer.respond({ servers, actions, seed }).next)
     expect(replayer.play(servers, follow(actions, servers)).every(({ possible }) => possible)).toBe(true)
   }
 })
@@ -105,7 +105,7 @@ test("continuing from the middle creates a branch, and loses nothing", () => {
 test("scenes can be saved to files and short links; damaged files and links are reported", async () => {
   const replayer = new SceneReplayer(testing, raft)
   const actions: string[] = []
-  while (actions.length < 200) actions.push(replayer.answer({ servers: 5, actions, seed: 1 }).next)
+  while (actions.length < 200) actions.push(replayer.respond({ servers: 5, actions, seed: 1 }).next)
   const scene: Scene = { title: "Ünüsual", servers: 5, raft: "projects", actions, notes: [{ at: 3, text: "Look." }] }
   expect(parseScene(formatScene(scene))).toEqual(scene)
   const link = await toLink(scene)

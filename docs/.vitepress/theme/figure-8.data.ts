@@ -1,10 +1,7 @@
-import { readFileSync } from "node:fs"
-import { join } from "node:path"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import { loadRaft, replayOn } from "../../../workshop/raft/lab/load-raft.ts"
+import { loadRaft } from "../../../workshop/raft/lab/load-raft.ts"
 import { applyFrames } from "../../../workshop/raft/lab/replay.ts"
-import { parseScene } from "../../../workshop/raft/lab/scene.ts"
-import { root } from "../../../workshop/lib/stages.ts"
+import { findScene } from "../../../workshop/raft/lab/saved-scenes.ts"
 
 /** One server of the front page's figure. */
 export interface ShownServer {
@@ -27,10 +24,9 @@ export { data }
 export default {
   /** Replays the scene as the lab does, when the site is built. */
   load: async (): Promise<typeof data> => {
-    const { servers, actions, raft } = parseScene(readFileSync(join(root, "docs/scenes/figure-8.json"), "utf8"))
-    const { begin, frames, problem } = await replayOn(loadRaft(raft), { servers, actions, seed: 0 })
-    if (!begin || !frames) throw new Error(`Figure 8 cannot be replayed: ${problem ?? "no answer"}`)
-    const states = applyFrames(begin, frames, actions)
+    const { servers, actions, raft } = findScene("figure-8")
+    const { initial, frames } = (await loadRaft(raft)).replay({ servers, actions, seed: 0 })
+    const states = applyFrames(initial, frames, actions)
     return moments.map(({ at, away }) => {
       const nodes = states[at]?.nodes ?? []
       const term = Math.max(...nodes.map(({ currentTerm }) => currentTerm))

@@ -9,7 +9,7 @@ export interface ActionTree {
 }
 
 export function createTree(actions: Branch, at = actions.length): ActionTree {
-  return { branches: [actions], current: 0, at: Math.min(at, actions.length) }
+  return { branches: [actions], current: 0, at }
 }
 
 export function currentBranch({ branches, current }: ActionTree): Branch {

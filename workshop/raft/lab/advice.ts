@@ -1,5 +1,5 @@
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { lastIndexOf, entryAt, type ClusterState } from "./replay.ts"
+import { lastIndexOf, entryAt, lastTermOf, type ClusterState } from "./replay.ts"
 import { commandName, formatAction } from "./scene.ts"
 import { expectedAnswer } from "./expected-answer.ts"
 
@@ -20,11 +20,9 @@ export function advise(state: ClusterState): Advice {
   const candidate = newest.find(({ role }) => role === "candidate")
   const [best] = nodes
     .filter(({ role }) => role !== "leader")
-    .toSorted((a, b) => lastTermOf(b) - lastTermOf(a) || lastIndexOf(b.log) - lastIndexOf(a.log))
+    .toSorted((a, b) => lastTermOf(b.log) - lastTermOf(a.log) || lastIndexOf(b.log) - lastIndexOf(a.log))
   return (candidate && adviseCandidate(candidate, state)) ?? adviseTimeout(best?.id ?? "n1", state)
 }
-
-const lastTermOf = ({ log }: RaftNode): number => entryAt(log, lastIndexOf(log))?.term ?? log.base.term
 
 function adviseTimeout(id: string, { nodes }: ClusterState): Advice {
   const isNew = nodes.every(({ currentTerm }) => currentTerm === 0)
@@ -38,8 +36,7 @@ function adviseTimeout(id: string, { nodes }: ClusterState): Advice {
   }
 }
 
-const deliver = (message: Message, { inFlight }: ClusterState): string =>
-  formatAction({ type: "deliver", message }, { inFlight })
+const deliver = (message: Message, state: ClusterState): string => formatAction({ type: "deliver", message }, state)
 
 const adviseAnswer = (answer: Message, state: ClusterState): Advice => ({
   situation: `${answer.from} has answered, but the answer has not reached ${answer.to} yet.`,
@@ -78,7 +75,7 @@ function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
       action: null,
     }
   }
-  if (last === 0 || lastTermOf(leader) < currentTerm) {
+  if (last === 0 || lastTermOf(log) < currentTerm) {
     const situation = `A majority of the ${voters.length} servers have voted for ${id}, so it is the leader.`
     return { situation, instruction: "Now you are a client: send it a command.", action: `p${n}` }
   }

@@ -1,3 +1,4 @@
+import * as z from "zod/mini"
 import type { Health } from "../cluster/local.ts"
 
 /** The state of a server from `since` until its next period begins. */
@@ -27,21 +28,21 @@ export interface ClusterData {
   readonly now: number
   readonly servers: readonly ServerData[]
   /** For each moment, how long each client had been waiting. */
-  readonly waits: readonly { readonly at: number; readonly of: readonly number[] }[]
+  readonly waits: readonly { readonly at: number; readonly times: readonly number[] }[]
   readonly answered: number
   /** The number of operations that were found to be linearizable. */
   readonly checked: number
   /** `working`: clients are running. `checking`: they have stopped. Otherwise the result. */
-  readonly end: "working" | "checking" | "all is well" | { readonly violation: string }
+  readonly end: "working" | "checking" | "passed" | { readonly violation: string }
 }
 
 /** How long data is kept and shown, in milliseconds. */
 export const historyLength = 60_000
 
-export const clusterCommands = ["kill", "pause", "start", "cut off", "connect", "heal", "check", "ask"] as const
+export const clusterCommand = z.object({
+  command: z.enum(["kill", "pause", "start", "cut off", "connect", "heal", "check", "send"]),
+  /** The server; for `send`, the command. */
+  what: z.string(),
+})
 
-export interface ClusterCommand {
-  readonly command: (typeof clusterCommands)[number]
-  /** The server; for `ask`, the command. */
-  readonly what: string
-}
+export type ClusterCommand = z.infer<typeof clusterCommand>

@@ -5,18 +5,16 @@ import { runWithin } from "../../suite/bounded.ts"
 import { isNamed } from "../../suite/mutants.ts"
 import { loadForPage } from "../link/find-code.ts"
 import { linkCrossing } from "../link/link.ts"
-import { toError } from "./load-raft.ts"
 
-type Machine = Omit<Project, "startController">
-type Lamps = ReturnType<Machine["lights"]>
+type Lamps = ReturnType<Project["lights"]>
 
 export interface CrossingGraph {
   readonly what: string
   readonly states: readonly CrossingState[]
   /** Whether `states` contains all of the crossing's states. */
   readonly complete: boolean
-  /** The shortest list of events after which neither direction is red; `null` if that never happens. */
-  readonly accident: readonly number[] | null
+  /** The shortest path after which neither direction is red; `null` if that never happens. */
+  readonly accident: string | null
 }
 
 export interface CrossingState {
@@ -27,7 +25,7 @@ export interface CrossingState {
   readonly next: readonly { readonly to: number; readonly sent: readonly SetLight[] }[]
 }
 
-/** Events are referred to by their position in this list. */
+/** A path is a string with a digit for each event: its index in this list. */
 const events: readonly CrossingEvent[] = [
   { type: "tick" },
   { type: "button", direction: "NS" },
@@ -50,7 +48,7 @@ export async function loadCrossing(name: string): Promise<CrossingGraph> {
     // Fill in only optional functions, since each crossing's state has its own format.
     return graphOf(await linkCrossing(fillIn ? { ...source, fillIn: stage.n } : source), what)
   }).catch((error: unknown) => {
-    throw new UsageError(toError(error).message)
+    throw error instanceof Error ? new UsageError(error.message) : error // reported without a stack trace
   })
 }
 
@@ -60,7 +58,7 @@ interface Snapshot {
   readonly lamps: Lamps
 }
 
-function graphOf({ initial, lights, step }: Machine, what: string): CrossingGraph {
+function graphOf({ initial, lights, step }: Omit<Project, "startController">, what: string): CrossingGraph {
   const apply = ({ state, lamps }: Snapshot, event: CrossingEvent) => {
     const { state: next, effects } = step(state, event)
     let isAccident = false
@@ -72,15 +70,15 @@ function graphOf({ initial, lights, step }: Machine, what: string): CrossingGrap
   }
   const found = runWithin(() => {
     const first: Snapshot = { state: initial, lamps: lights(initial) }
-    const seen = new Map([[key(first), { number: 0, snapshot: first, path: [] as readonly number[] }]])
+    const seen = new Map([[key(first), { number: 0, snapshot: first, path: "" }]])
     const states: CrossingState[] = []
-    let accident: readonly number[] | null = null
+    let accident: string | null = null
     // This visits states in the order in which they are added, so the path to the first accident is as short as possible.
     for (const { snapshot, path } of seen.values()) {
       const all = events.map((event, i) => {
         const { snapshot: after, isAccident, sent } = apply(snapshot, event)
-        if (isAccident) accident ??= [...path, i]
-        const known = seen.get(key(after)) ?? { number: seen.size, snapshot: after, path: [...path, i] }
+        if (isAccident) accident ??= `${path}${i}`
+        const known = seen.get(key(after)) ?? { number: seen.size, snapshot: after, path: `${path}${i}` }
         if (known.number < maxStates) seen.set(key(after), known)
         return { to: known.number < maxStates ? known.number : 0, sent }
       })

@@ -1,5 +1,5 @@
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { lastIndexOf, entryAt } from "./replay.ts"
+import { lastIndexOf, entryAt, lastTermOf } from "./replay.ts"
 
 export type Request = Extract<Message, { type: "RequestVote" | "AppendEntries" }>
 
@@ -13,7 +13,7 @@ export function expectedAnswer(message: Request, node: RaftNode): readonly [yes:
   if (term === currentTerm && votedFor !== null && votedFor !== from)
     return [false, `${id} has voted for ${votedFor} in term ${term} (5.2)`]
   const { lastLogIndex, lastLogTerm } = message
-  const [index, last] = [lastIndexOf(log), termAt(log, lastIndexOf(log)) ?? 0]
+  const [index, last] = [lastIndexOf(log), lastTermOf(log)]
   const yes = lastLogTerm > last || (lastLogTerm === last && lastLogIndex >= index)
   if (lastLogTerm === last && lastLogIndex === index)
     return [yes, `the log of ${from} is as up to date as that of ${id} (5.4.1)`]
@@ -24,16 +24,14 @@ export function expectedAnswer(message: Request, node: RaftNode): readonly [yes:
   return [yes, `the log of ${from} ${what}, so it is ${yes ? "more" : "less"} up to date (5.4.1)`]
 }
 
-const termAt = (log: RaftNode["log"], index: number): number | undefined =>
-  index === log.base.index ? log.base.term : entryAt(log, index)?.term
-
 function checkPreviousEntry(
   { prevLogIndex, prevLogTerm }: Extract<Message, { type: "AppendEntries" }>,
   { id, log }: RaftNode,
 ): readonly [yes: boolean, why: string] {
   if (prevLogIndex < log.base.index) return [true, `${id} has a snapshot up to entry ${log.base.index} (7)`]
   if (prevLogIndex === 0) return [true, "the message begins at the first entry (5.3)"]
-  const [has, before] = [termAt(log, prevLogIndex), `entry ${prevLogIndex} of term ${prevLogTerm}`]
+  const has = prevLogIndex === log.base.index ? log.base.term : entryAt(log, prevLogIndex)?.term
+  const before = `entry ${prevLogIndex} of term ${prevLogTerm}`
   if (has === prevLogTerm) return [true, `${id} also has ${before} (5.3)`]
   const instead = has === undefined ? "has no such entry" : `has one from term ${has} at that index`
   return [false, `the message continues after ${before}, but ${id} ${instead} (5.3)`]

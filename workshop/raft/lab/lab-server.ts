@@ -7,7 +7,7 @@ import { folder, parseStage, root, stages } from "../../lib/stages.ts"
 import type { EarlierProjects } from "../../run/code-source.ts"
 import { loadCrossing } from "./crossing-graph.ts"
 import { labFiles, pageFiles } from "./page-files.ts"
-import { loadRaft, replayOn, type LoadedRaft } from "./load-raft.ts"
+import { loadRaft, type LoadedRaft } from "./load-raft.ts"
 import type { Scene } from "./scene.ts"
 import { serve, type ServeOptions } from "./http-server.ts"
 
@@ -58,12 +58,13 @@ export async function serveLab(
   const files = new Map(await labFiles({ scene, raft, specs: "projects/", isSite: false }))
   for (const stage of stages)
     files.set(`projects/${stage.name}/`, readFileSync(join(root, folder("projects", stage), "README.md")))
-  const handle = (body: unknown) => {
+  const handle = async (body: unknown) => {
     const { raft: name, ...request } = replayRequest.parse(body)
     if (/[./\\]/.test(name) && name !== raft) throw new Error(`to run ${name}, start the lab with --subject ${name}`)
     const loaded = rafts.get(name) ?? loadRaft(name, on)
     rafts.set(name, loaded)
-    return replayOn(loaded, request)
+    const { what, replay } = await loaded
+    return { ...replay(request), what }
   }
   return await serveAndWatch(after, { port, files, handle }, raft, () => rafts.clear())
 }

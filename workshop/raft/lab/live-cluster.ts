@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises"
-import * as z from "zod"
+import { isDeepStrictEqual } from "node:util"
 import { isInterrupted, type After } from "../../lib/clean-up.ts"
 import { reference, temporaryFolder } from "../../run/code-source.ts"
 import { Load, type Client, type Connect } from "../cluster/load.ts"
@@ -8,7 +8,7 @@ import { Violation } from "../cluster/violation.ts"
 import { linkClient } from "../link/link.ts"
 import { pageFiles } from "./page-files.ts"
 import {
-  clusterCommands,
+  clusterCommand,
   historyLength,
   type ClusterCommand,
   type ClusterData,
@@ -22,8 +22,6 @@ const updateInterval = 250
 
 /** The average pause between two requests of a client, in milliseconds. */
 const pause = 200
-
-const command = z.object({ command: z.enum(clusterCommands), what: z.string() })
 
 export interface System {
   /** The command that starts a server. */
@@ -42,27 +40,20 @@ export async function serveCluster(
   port: number | undefined,
   { server, count, what }: System & { readonly count: number },
 ): Promise<string> {
-  const files = await pageFiles("cluster", {})
-  let live: LiveCluster | undefined
-  const { address, broadcast } = await serve(after, {
-    port,
-    files,
-    handle: async (body) => live?.execute(command.parse(body)),
-  })
   const folder = temporaryFolder(after, "live")
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBeCut: true })
   cluster.heal()
   const { connectCluster } = await linkClient(reference)
-  const shown = (live = new LiveCluster(after, cluster, connectCluster))
-  const looking = (async () => {
+  const live = new LiveCluster(after, cluster, connectCluster)
+  const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))
+  const { address, broadcast } = await serve(after, { port, files: await pageFiles("cluster", {}), handle })
+  const sendUpdates = async (): Promise<void> => {
     while (!isInterrupted()) {
-      broadcast(JSON.stringify({ what, ...(await shown.inspect()) } satisfies ClusterData))
+      broadcast(JSON.stringify({ what, ...(await live.inspect()) } satisfies ClusterData))
       await wait(updateInterval)
     }
-  })()
-  looking.catch((error: unknown) => {
-    broadcast(JSON.stringify({ problem: String(error) }))
-  })
+  }
+  sendUpdates().catch((error: unknown) => broadcast(JSON.stringify({ problem: String(error) })))
   return address
 }
 
@@ -86,7 +77,7 @@ class LiveCluster {
     this.#load = new Load(after, { connect, addresses, pause, patience: Infinity })
     const stopped = new Promise<void>((resolve) => (this.#stop = resolve))
     this.#load.checkDuring(stopped).then(
-      () => (this.#end = "all is well"),
+      () => (this.#end = "passed"),
       (error: unknown) => (this.#end = { violation: error instanceof Violation ? error.message : String(error) }),
     )
   }
@@ -97,18 +88,18 @@ class LiveCluster {
     const seen = await this.#cluster.inspect()
     const now = this.#now()
     const servers = seen.map((each) => this.#dataOf(each, now))
-    const { answered, checked: checked, waiting } = this.#load
-    const of = answered === 0 ? waiting.map(() => 0) : waiting // ignore the time until the servers have started
-    this.#waits = [...this.#waits.filter(({ at }) => at > now - historyLength), { at: now, of }]
+    const { answered, checked, waiting } = this.#load
+    const times = answered === 0 ? waiting.map(() => 0) : waiting // ignore the time until the servers have started
+    this.#waits = [...this.#waits.filter(({ at }) => at > now - historyLength), { at: now, times }]
     return { now, servers, waits: this.#waits, answered, checked, end: this.#end }
   }
 
   #dataOf({ id, port, health, status }: ServerState, now: number): ServerData {
     const known = this.#periods.get(id) ?? []
     const { role = null, currentTerm: term = 0, lastIndex = 0, commitIndex = 0 } = status ?? {}
-    const [last, is] = [known.at(-1), { health, isCut: this.#isolated.has(id), role, term }]
-    const isSame = last && JSON.stringify({ ...last, since: 0 }) === JSON.stringify({ since: 0, ...is })
-    const all = isSame ? known : [...known, { since: now, ...is }]
+    const [last, current] = [known.at(-1), { health, isCut: this.#isolated.has(id), role, term }]
+    const isSame = last && isDeepStrictEqual(last, { ...last, ...current })
+    const all = isSame ? known : [...known, { since: now, ...current }]
     const periods = all.filter((_, i) => (all[i + 1]?.since ?? now) > now - historyLength)
     this.#periods.set(id, periods)
     const lastLines = health === "stopped" ? this.#cluster.linesOf(id).slice(-4) : []
@@ -137,7 +128,7 @@ class LiveCluster {
         if (this.#end === "working") this.#end = "checking"
         this.#stop()
         break
-      case "ask":
+      case "send":
         return await this.#sendCommand(what)
     }
     this.#cluster.isolate([...this.#isolated])
@@ -147,9 +138,9 @@ class LiveCluster {
   async #sendCommand(line: string): Promise<string> {
     const words = line.match(/\S+/g)?.map((word) => Buffer.from(word).toString("latin1"))
     if (!words) return "Type a command, such as SET x 1."
-    const asked = this.#now()
+    const start = this.#now()
     const answer = await this.#client.command(...words).catch((error: unknown) => ({ value: String(error) }))
     const text = "value" in answer ? answer.value : "items" in answer ? JSON.stringify(answer.items) : "(nil)"
-    return `${Buffer.from(text, "latin1").toString()} after ${Math.round(this.#now() - asked)} ms`
+    return `${Buffer.from(text, "latin1").toString()} after ${Math.round(this.#now() - start)} ms`
   }
 }

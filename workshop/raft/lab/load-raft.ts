@@ -2,7 +2,7 @@ import { createRequire } from "node:module"
 import { join } from "node:path"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { parseStage, root, UsageError } from "../../lib/stages.ts"
-import { toLoadFailure } from "../../run/bundle.ts"
+import { refuseToLoad } from "../../run/bundle.ts"
 import { describeFilledIn } from "../../run/fill-in.ts"
 import { missingIn } from "../../run/unwritten.ts"
 import { findBug } from "../../run/load-mutants.ts"
@@ -12,13 +12,12 @@ import { evaluate } from "../link/evaluate.ts"
 import { loadForPage } from "../link/find-code.ts"
 import { withFrozenInput } from "../link/frozen-input.ts"
 import { linkedText, linkTesting, mutantText } from "../link/link.ts"
-import type { Reply } from "./answer.ts"
-import { SceneReplayer, type Frame, type ReplayRequest } from "./replay.ts"
+import { emptyFrame, SceneReplayer, type ReplayRequest, type ReplayResponse } from "./replay.ts"
 
 export interface LoadedRaft {
   /** Whose Raft it is, as shown on the page. */
   readonly what: string
-  readonly replayer: SceneReplayer
+  readonly replay: (request: ReplayRequest) => ReplayResponse
 }
 
 /** The time limit for a request, in milliseconds of processor time. */
@@ -33,7 +32,7 @@ export async function loadRaft(raft: string, on?: EarlierProjects): Promise<Load
   const isFull = raft === "project-11" // it adds snapshots and membership changes
   const [name, thing, last] = isFull ? (["projects", "project 11", "11"] as const) : ([raft, "Raft", "7"] as const)
   return await loadForPage(name, thing, parseStage(last), on, async (source, what) => {
-    const text = await linkedText(source, isFull ? "full" : "raft")
+    const text = await linkedText(source, isFull ? "full" : "raft").catch(refuseToLoad)
     return await evaluateRaft(text, what + describeFilledIn(missingIn(text)))
   })
 }
@@ -42,35 +41,15 @@ async function evaluateRaft(text: string, what: string): Promise<LoadedRaft> {
   const testing = await linkTesting(reference)
   const raft = runWithin(() => evaluate(text, createRequire(join(root, "package.json"))) as Raft, timeLimit)
   if (!raft) throw new UsageError("your Raft did not load within two seconds: is there an endless loop?")
-  return { what, replayer: new SceneReplayer(testing, withFrozenInput(raft.value)) }
+  const replayer = new SceneReplayer(testing, withFrozenInput(raft.value))
+  return { what, replay: (request) => replayWithTimeLimit(replayer, request) }
 }
 
-/** The frame for an action whose step never returned. Later actions are not replayed. */
-const endlessFrame: Frame = {
-  ...{ possible: true, after: null, removed: -1, sent: [], because: [], brokenLaw: null },
-  broken: { property: "step never returns", what: "stopped after two seconds. Is there an endless loop?" },
-}
-
-/** Answers a page's question, even if the Raft does not load or has an endless loop. */
-export async function replayOn(raft: Promise<LoadedRaft>, request: ReplayRequest): Promise<Reply> {
-  try {
-    const { what, replayer } = await raft
-    const end = runWithin(() => replayer.answer(request), timeLimit)
-    if (end) return { ...end.value, what }
-    const actions = request.actions.slice(0, replayer.replayed)
-    const { frames, ...rest } = replayer.answer({ ...request, actions })
-    return { ...rest, what, frames: [...frames, endlessFrame] }
-  } catch (error) {
-    return { what: "", problem: toError(error).message }
-  }
-}
-
-/** Converts an error to a readable one. If the code does not load, the new error names the file and the line. */
-export function toError(error: unknown): Error {
-  if (error instanceof UsageError) return error
-  try {
-    return new Error(toLoadFailure(error).summary)
-  } catch {
-    return error instanceof Error ? error : new Error(String(error))
-  }
+/** If a step never returns, its frame reports that, and later actions are not replayed. */
+function replayWithTimeLimit(replayer: SceneReplayer, request: ReplayRequest): ReplayResponse {
+  const result = runWithin(() => replayer.respond(request), timeLimit)
+  if (result) return result.value
+  const { frames, ...rest } = replayer.respond({ ...request, actions: request.actions.slice(0, replayer.replayed) })
+  const broken = { property: "step never returns", what: "stopped after two seconds. Is there an endless loop?" }
+  return { ...rest, frames: [...frames, { ...emptyFrame, broken }] }
 }

@@ -6,11 +6,23 @@ import { root } from "../../lib/stages.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { reference } from "../../run/code-source.ts"
 import { linkedText, mutantText } from "../link/link.ts"
-import type { LabData } from "./answer.ts"
 import { loadCrossing } from "./crossing-graph.ts"
 import type { Files } from "./http-server.ts"
-import { newScene } from "./scene.ts"
+import { newScene, type Scene } from "./scene.ts"
 import { courseScenes } from "./saved-scenes.ts"
+
+/** The data that is embedded in the lab's page. */
+export interface LabData {
+  readonly scene: Scene
+  /** The Raft to run the scene on. `scene.raft` is the Raft that the scene's notes describe. */
+  readonly raft: string
+  /** The planted bugs that can be selected: those that violate a property of Figure 3. */
+  readonly bugs: readonly { readonly id: string; readonly what: string }[]
+  readonly scenes: Readonly<Record<string, Scene>>
+  readonly specs: string
+  /** Whether this is the built site, where only our Rafts run, in the page itself. */
+  readonly isSite: boolean
+}
 
 const pageFolder = join(root, "workshop/raft/lab/page")
 

@@ -37,10 +37,28 @@ export interface ReplayRequest {
   readonly seed: number
 }
 
-export interface Answer {
-  readonly begin: readonly RaftNode[]
+/** A replay as it is sent to the page: only the changes, since hundreds of messages may be in flight. */
+export interface ReplayResponse {
+  readonly initial: readonly RaftNode[]
   readonly frames: readonly Frame[]
+  /** A random action that could follow. */
   readonly next: string
+}
+
+export interface Replay {
+  readonly actions: readonly string[]
+  /** The first state, and one after each action. */
+  readonly states: readonly ClusterState[]
+}
+
+export const emptyFrame: Frame = {
+  possible: true,
+  after: null,
+  removed: -1,
+  sent: [],
+  because: [],
+  broken: null,
+  brokenLaw: null,
 }
 
 type Restart = (before: RaftNode) => RaftNode
@@ -74,9 +92,9 @@ export class SceneReplayer {
     return this.#frames.length
   }
 
-  answer({ servers, actions, seed }: ReplayRequest): Answer {
+  respond({ servers, actions, seed }: ReplayRequest): ReplayResponse {
     const frames = this.play(servers, actions)
-    return { begin: this.world(0).nodes, frames, next: this.#suggest(seed) }
+    return { initial: this.world(0).nodes, frames, next: this.#suggest(seed) }
   }
 
   play(servers: number, actions: readonly string[]): readonly Frame[] {
@@ -99,17 +117,15 @@ export class SceneReplayer {
   #playAction(at: number): Frame {
     const world = this.world(at)
     const action = parseAction(this.#actions, at, world)
-    const noChange = { after: null, removed: -1, sent: [], because: [], broken: null, brokenLaw: null }
     this.#because = []
     this.#worlds.push(world)
-    if (action === null) return { ...noChange, possible: false }
     try {
-      const acted = this.#act(world, action)
-      if (!acted) return { ...noChange, possible: false }
+      const acted = action && this.#act(world, action)
+      if (!acted) return { ...emptyFrame, possible: false }
       this.#worlds[at + 1] = acted.world
       const { moment } = acted
       const removed = action.type === "deliver" || action.type === "drop" ? world.inFlight.indexOf(action.message) : -1
-      if (!moment) return { ...noChange, possible: true, removed }
+      if (!moment) return { ...emptyFrame, removed }
       const { inspect, properties, laws } = this.#tools
       const sent = acted.world.inFlight.slice(world.inFlight.length - (removed === -1 ? 0 : 1))
       return {
@@ -123,7 +139,7 @@ export class SceneReplayer {
       }
     } catch (error) {
       const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-      return { ...noChange, possible: true, broken: { property: "step throws", what } }
+      return { ...emptyFrame, broken: { property: "step throws", what } }
     }
   }
 
@@ -156,16 +172,13 @@ export function applyFrames(
   frames: readonly Frame[],
   actions: readonly string[],
 ): readonly ClusterState[] {
-  const states: ClusterState[] = [{ nodes, inFlight: [], action: null, frame: null }]
+  let inFlight: readonly Message[] = []
+  const states: ClusterState[] = [{ nodes, inFlight, action: null, frame: null }]
   for (const [at, frame] of frames.entries()) {
-    const { nodes, inFlight } = states[at] as ClusterState
-    const { after, removed, sent } = frame
-    states.push({
-      nodes: nodes.map((node) => (node.id === after?.id ? after : node)),
-      inFlight: [...inFlight.filter((_, i) => i !== removed), ...sent],
-      action: parseAction(actions, at, { nodes, inFlight }),
-      frame,
-    })
+    const action = parseAction(actions, at, { nodes, inFlight })
+    nodes = nodes.map((node) => (node.id === frame.after?.id ? frame.after : node))
+    inFlight = [...inFlight.filter((_, i) => i !== frame.removed), ...frame.sent]
+    states.push({ nodes, inFlight, action, frame })
   }
   return states
 }
@@ -178,11 +191,6 @@ export function firstViolation(states: readonly ClusterState[]): number {
 
 export const violationOf = (state: ClusterState | undefined): Violation | null =>
   state?.frame?.broken ?? state?.frame?.brokenLaw ?? null
-
-interface Replay {
-  readonly actions: readonly string[]
-  readonly states: readonly ClusterState[]
-}
 
 /** The first step whose visible result differs from an earlier replay. */
 export interface Difference {
@@ -232,3 +240,5 @@ export function isNotable(states: readonly ClusterState[]): boolean {
 export const lastIndexOf = ({ base, entries }: Log): number => base.index + entries.length
 
 export const entryAt = ({ base, entries }: Log, index: number): Entry | undefined => entries[index - base.index - 1]
+
+export const lastTermOf = ({ base, entries }: Log): number => (entries.at(-1) ?? base).term

@@ -1,18 +1,16 @@
+/* The page of the live cluster. Everything on it follows from the latest `ClusterData`. */
 import { historyLength, type ClusterCommand, type ClusterData, type ServerData, type Period } from "../cluster-data.ts"
 import { html, show, type Markup } from "./markup.ts"
-import { post } from "./requests.ts"
-import "./theme.ts"
+import { attempt, onClick, post, showMessage } from "./common.ts"
 import { colour } from "./descriptions.ts"
 
-/** The page of the live cluster. Everything on it follows from the latest `ClusterData`. */
-let cluster: ClusterData | null = null
-let problem: string | null = null
+/** The last five commands that the reader has typed, with their answers. */
 let answers: readonly Markup[] = []
 
 show(
   "main",
   html`<section id="lanes"></section>
-    <section id="now">
+    <section>
       <h2>Try a command</h2>
       <form>
         <input id="command" aria-label="A command" placeholder="SET x 1" autocomplete="off" spellcheck="false" />
@@ -22,10 +20,9 @@ show(
     </section>`,
 )
 
-function draw(): void {
-  show("status", html`${problem !== null && html`<p class="bad">${problem}</p>`}${cluster && endView(cluster)}`)
-  if (!cluster) return
-  const { servers, what, end } = cluster
+function draw(cluster: ClusterData): void {
+  const { servers, what, end, now } = cluster
+  show("summary", summaryView(cluster))
   show(
     "head",
     html`<h1>The live cluster</h1>
@@ -33,15 +30,13 @@ function draw(): void {
       ${button("heal", "", "heal all", "start all servers, and reconnect them")}
       ${end === "working" && button("check", "", "stop the clients, and check", "are their operations linearizable?")}`,
   )
-  const { now } = cluster
   const span = Math.min(historyLength, Math.max(15_000, now)) // the first seconds fill the whole axis
   const x = (at: number): number => Math.max(0, 100 * (1 - (now - at) / span))
   show("lanes", html`${waitsView(cluster, x)} ${servers.map((server) => serverView(server, now, x))}`)
-  show("answers", html`${answers}`)
 }
 
-function endView({ end, answered, checked }: ClusterData): Markup {
-  if (end === "all is well")
+function summaryView({ end, answered, checked }: ClusterData): Markup {
+  if (end === "passed")
     return html`<p class="note">All operations are linearizable: nothing was lost, and nothing was done twice.</p>`
   if (typeof end === "object")
     return html`<b class="bad">This must never happen:</b>
@@ -56,15 +51,15 @@ function endView({ end, answered, checked }: ClusterData): Markup {
 }
 
 const button = (command: ClusterCommand["command"], what: string, label: string, title = ""): Markup =>
-  html`<button id="${command}-${what}" data-command="${command}" data-what="${what}" title="${title}">
+  html`<button id="${command}-${what}" data-command="${JSON.stringify({ command, what })}" title="${title}">
     ${label}${what !== "" && html`<span class="visually-hidden"> ${what}</span>`}
   </button>`
 
 /** Shows how long clients waited, on the same time axis as the servers below. */
 function waitsView({ waits }: ClusterData, x: (at: number) => number): Markup {
-  const longest = Math.max(0, ...waits.flatMap(({ of }) => of))
-  const lines = (waits[0]?.of ?? []).map((_, i) => {
-    const points = waits.map(({ at, of }) => `${x(at)},${100 - (98 * (of[i] ?? 0)) / Math.max(500, longest)}`)
+  const longest = Math.max(0, ...waits.flatMap(({ times }) => times))
+  const lines = (waits[0]?.times ?? []).map((_, i) => {
+    const points = waits.map(({ at, times }) => `${x(at)},${100 - (98 * (times[i] ?? 0)) / Math.max(500, longest)}`)
     return html`<polyline class="wait" points="${points.join(" ")}" />`
   })
   return html`<article>
@@ -109,23 +104,7 @@ function periodView({ health, isCut, role, term }: Period, from: number, to: num
   return html`<span class="${health} ${role} ${isCut && "cut-off"}" style="${style}">${label}</span>`
 }
 
-async function act(command: ClusterCommand): Promise<string> {
-  problem = null
-  try {
-    return (await post(command)) as string
-  } catch (error) {
-    problem = error instanceof Error ? error.message : String(error)
-    return ""
-  } finally {
-    draw()
-  }
-}
-
-document.addEventListener("click", ({ target }) => {
-  const button = target instanceof Element ? target.closest<HTMLElement>("[data-command]") : null
-  const { command, what = "" } = button?.dataset ?? {}
-  if (command !== undefined) void act({ command: command as ClusterCommand["command"], what })
-})
+onClick("command", (command) => void attempt(() => post(JSON.parse(command))))
 
 document.addEventListener("submit", (event) => {
   event.preventDefault()
@@ -133,19 +112,18 @@ document.addEventListener("submit", (event) => {
   if (!(input instanceof HTMLInputElement)) return
   const what = input.value
   input.select()
-  void act({ command: "ask", what }).then((answer) => {
+  void attempt(async () => {
+    const answer = String(await post({ command: "send", what } satisfies ClusterCommand))
     answers = [html`<li><code>${what}</code> ${answer}</li>`, ...answers.slice(0, 4)]
-    draw()
+    show("answers", html`${answers}`)
   })
 })
 
 const events = new EventSource("events")
 events.onmessage = ({ data }: MessageEvent<string>) => {
-  cluster = JSON.parse(data) as ClusterData
-  draw()
+  const update = JSON.parse(data) as ClusterData | { readonly problem: string }
+  if ("problem" in update) showMessage(update.problem)
+  else draw(update)
 }
-events.onerror = () => {
-  problem = "The cluster has stopped. To start a new one, run npx workshop lab --cluster."
-  draw()
-}
-events.onopen = () => (problem = null)
+events.onerror = () => showMessage("The cluster has stopped. To start a new one, run npx workshop lab --cluster.")
+events.onopen = () => showMessage(null)

@@ -1,42 +1,33 @@
+/* The page of the traffic light. Everything on it follows from the graph and the events so far. */
 import type { CrossingGraph, CrossingState } from "../crossing-graph.ts"
 import { html, show, type Markup } from "./markup.ts"
-import { onSave, post } from "./requests.ts"
-import "./theme.ts"
+import { attempt, onClick, onSave, pageData, post } from "./common.ts"
 
-/** The page of the traffic light. Everything on it follows from the graph and the events so far. */
 interface CrossingData {
   /** If there are several, the reader can choose. */
   readonly graphs: readonly CrossingGraph[]
   readonly isSite: boolean
 }
 
-const pageData = JSON.parse(document.getElementById("data")?.textContent ?? "{}") as CrossingData
-let graph = pageData.graphs[0] ?? { what: "", states: [], complete: true, accident: null }
-let events: readonly number[] = []
-let problem: string | null = null
+const { graphs, isSite } = pageData as CrossingData
+let graph = graphs[0] ?? { what: "", states: [], complete: true, accident: null }
+/** The events so far, with a digit for each. */
+let path = ""
 
 const eventNames = ["a second passes", "the north-south button is pressed", "the east-west button is pressed"]
 
 function draw(): void {
-  const { states, what } = graph
+  const { states } = graph
+  const events = Array.from(path, Number)
   const visited = [0] // all states on the path
   for (const event of events) visited.push(states[visited.at(-1) ?? 0]?.next[event]?.to ?? 0)
   const [before, state] = [states[visited.at(-2) ?? 0], states[visited.at(-1) ?? 0]]
-  const choice = pageData.graphs.map(
-    (each, i) => html`<option value="${i}" ${each === graph && "selected"}>${each.what}</option>`,
-  )
   show(
     "head",
     html`<h1>The traffic light</h1>
-      ${
-        choice.length > 1
-          ? html`<select id="whose" aria-label="Whose crossing">
-              ${choice}
-            </select>`
-          : html`<span class="soft">${what}</span>`
-      }`,
+      ${graphs.length > 1 ? selectView() : html`<span class="soft">${graph.what}</span>`}`,
   )
-  show("status", html`${problem !== null && html`<p class="problem">${problem}</p>`}${searchView(graph)}`)
+  show("summary", searchView(graph))
   if (!state) return
   const last = events.at(-1)
   const lamps = { ...before?.lamps }
@@ -51,9 +42,9 @@ function draw(): void {
         ${lampView("north-south", state.lamps.NS)}${lampView("east-west", state.lamps.EW)}${statesView(states, visited)}
       </div>
       <p class="choices">
-        <button data-event="0">a second</button><button data-event="0" data-times="10">ten seconds</button>
-        <button data-event="1">press north-south</button><button data-event="2">press east-west</button>
-        ${events.length > 0 && html`<button data-way="${events.slice(0, -1).join("")}">back</button><button data-way="">start again</button>`}
+        ${button("a second", `${path}0`)}${button("ten seconds", path + "0".repeat(10))}
+        ${button("press north-south", `${path}1`)}${button("press east-west", `${path}2`)}
+        ${path !== "" && [button("back", path.slice(0, -1)), button("start again", "")]}
       </p>
       <p>
         After ${events.length} events: ${last === undefined ? "east-west has just turned green" : eventNames[last]}.
@@ -65,13 +56,20 @@ function draw(): void {
   )
 }
 
+const selectView = (): Markup =>
+  html`<select id="whose" aria-label="Whose crossing">
+    ${graphs.map((each, i) => html`<option value="${i}" ${each === graph && "selected"}>${each.what}</option>`)}
+  </select>`
+
+const button = (label: string, to: string): Markup => html`<button data-path="${to}">${label}</button>`
+
 function searchView({ states, complete, accident }: CrossingGraph): Markup {
   const search = complete
     ? `All ${states.length} states were visited`
     : `${states.length} states were visited, and there are more: is there a number that keeps growing?`
   return html`<p class="note">
     ${search}.
-    ${accident ? html`<b>There is an accident</b>: at some point, neither direction is red. The shortest path to it has ${accident.length} events. <button data-way="${accident.join("")}">go there</button>` : complete && "In each of them, and in between, at least one direction is red."}
+    ${accident ? html`<b>There is an accident</b>: at some point, neither direction is red. The shortest path to it has ${accident.length} events. ${button("go there", accident)}` : complete && "In each of them, and in between, at least one direction is red."}
   </p>`
 }
 
@@ -103,30 +101,22 @@ function statesView(states: readonly CrossingState[], visited: readonly number[]
   })
 }
 
-document.addEventListener("click", ({ target }) => {
-  const button = target instanceof Element ? target.closest("button") : null
-  const { event, times = "1", way } = button?.dataset ?? {}
-  if (event !== undefined) events = [...events, ...Array.from({ length: Number(times) }, () => Number(event))]
-  if (way !== undefined) events = Array.from(way, Number)
+onClick("path", (value) => {
+  path = value
   draw()
 })
 
 document.addEventListener("change", ({ target }) => {
   if (!(target instanceof HTMLSelectElement)) return
-  graph = pageData.graphs[Number(target.value)] ?? graph
-  events = []
+  graph = graphs[Number(target.value)] ?? graph
+  path = ""
   draw()
 })
 
 /** After a file is saved, the same events are applied to the new graph. */
 async function refresh(): Promise<void> {
-  problem = null
-  try {
-    graph = (await post({})) as CrossingGraph
-  } catch (error) {
-    problem = error instanceof Error ? error.message : String(error)
-  }
+  graph = (await post({})) as CrossingGraph
   draw()
 }
-if (!pageData.isSite) onSave(() => void refresh())
+if (!isSite) onSave(() => void attempt(refresh))
 draw()

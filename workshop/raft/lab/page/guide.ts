@@ -1,4 +1,3 @@
-import type { LabData } from "../answer.ts"
 import { firstViolation, violationOf } from "../replay.ts"
 import { parseAction, type Note } from "../scene.ts"
 import { currentBranch, commonPrefixLength } from "../action-tree.ts"
@@ -16,14 +15,13 @@ export interface Guide {
   readonly isWatching: boolean
   /** Whether later steps are hidden, because the reader is predicting. */
   readonly isAsking: boolean
-  /** The servers that are isolated in the story. */
-  readonly away: readonly string[]
+  /** The servers that are isolated at this point of the scene. */
+  readonly isolated: readonly string[]
 }
 
-export function guide(session: Session, data: LabData): Guide {
-  const { replayed, difference, isPredicting, pendingAction, message, raft, scene } = session
-  const { states, actions, problem } = replayed
-  const { at } = session
+export function guide(session: Session): Guide {
+  const { replay, difference, isPredicting, pendingAction, problem, raft, scene, at } = session
+  const { states, actions } = replay
   const state = states[at]
   const notes = notesOf(session)
   const note = notes.findLast((each) => each.at <= at)
@@ -41,7 +39,7 @@ export function guide(session: Session, data: LabData): Guide {
   const advice = state && !hasNarration ? advise(state) : null
   const isWatching = session.isWatching && notes.length > 0 && hasNarration
   const violation = at === broken || (notes.length === 0 && at > broken) ? violationOf(states[broken]) : null
-  const view = html`${[message, problem].map((text) => text !== null && html`<p class="bad">${text}</p>`)}
+  const view = html`${problem !== null && html`<p class="bad">${problem}</p>`}
     ${violation && html`<p class="bad"><b>✘ ${violation.property}</b> at step ${broken}: ${violation.what}</p>`}
     ${advice && html`<p class="situation">${advice.situation}</p>`}
     ${advice ? html`<p>${advice.instruction}</p>` : note && at !== end && html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`}
@@ -52,7 +50,7 @@ export function guide(session: Session, data: LabData): Guide {
       ${question ? yesOrNo("guess") : isAtNote && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">go on</button>`}
       ${isWatching && html`<button data-do="watch">continue by hand</button>`}
       ${advice?.action === null && html`<a class="button next" href="${location.pathname}#scene=figure-8">See it happen</a>`}
-      ${(next === undefined || next === end) && otherView(session, data)}
+      ${(next === undefined || next === end) && otherRaftView(session)}
     </p>
     ${difference && differenceView(difference, at, raft === scene.raft ? ["Before", "Now"] : ["In the story", "With this Raft"])}`
   return {
@@ -60,7 +58,7 @@ export function guide(session: Session, data: LabData): Guide {
     action: advice?.action ?? null,
     isWatching,
     isAsking: question !== null || (isAtNote && note.ask === true),
-    away: (session.tree.current === 0 && scene.notes.find((each) => each.at >= at)?.away) || [],
+    isolated: (session.tree.current === 0 && scene.notes.find((each) => each.at >= at)?.away) || [],
   }
 }
 
@@ -75,7 +73,7 @@ const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
   ["yes", "no"].map((word) => html`<button class="next" data-${what}="${to ?? word}">${word}</button>`)
 
 /** A button that runs the same scene on another Raft, if that is interesting. */
-function otherView({ scene, raft, difference }: Session, { bugs, isSite }: LabData): Markup | false {
+function otherRaftView({ scene, raft, difference, data: { bugs, isSite } }: Session): Markup | false {
   const button = (other: string, name: string): Markup =>
     html`<button class="next" data-raft="${other}">Try the same on ${name}</button>`
   if (scene.notes.length === 0) return false

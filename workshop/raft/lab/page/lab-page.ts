@@ -1,20 +1,44 @@
-import type { LabData } from "../answer.ts"
-import { parseScene, toLink, formatScene } from "../scene.ts"
-import { readAddress } from "./address.ts"
-import { draw } from "./draw.ts"
-import { html, show, toText } from "./markup.ts"
-import { lastChangeOf } from "./reasons.ts"
-import { Session, type SavedSession } from "./lab-session.ts"
-import { askServer, askSite, onSave } from "./requests.ts"
-import "./theme.ts"
+import type { LabData } from "../page-files.ts"
+import { formatScene, fromLink, newScene, parseScene, toLink } from "../scene.ts"
+import { attempt, onClick, onSave, pageData, showMessage } from "./common.ts"
 import { describeAction } from "./descriptions.ts"
+import { guide } from "./guide.ts"
+import { Session, type SavedSession } from "./lab-session.ts"
+import { laneView, lanesView } from "./lanes.ts"
+import { html, show, toText } from "./markup.ts"
+import { menuView } from "./menu.ts"
+import { lastChangeOf } from "./reasons.ts"
+import { branchesView, propertiesView, stepView } from "./step-details.ts"
+import { cursorView, timelineView } from "./timeline.ts"
 
-const data = JSON.parse(document.getElementById("data")?.textContent ?? "{}") as LabData
-const session = new Session(data.scene, data.isSite ? askSite : askServer, () => {
-  draw(session, data)
-})
+const data = pageData as LabData
+const session = new Session(data, draw)
 
-show("main", html`${["lanes", "now", "holds", "branches"].map((id) => html`<section id="${id}"></section>`)}`)
+show("main", html`${["lanes", "step", "properties", "branches"].map((id) => html`<section id="${id}"></section>`)}`)
+
+/** Shows the session. Only changed parts of the page are replaced. */
+function draw(): void {
+  const { tree, replay, showsFields, at } = session
+  const { states } = replay
+  const [before, state] = [states[at - 1], states[at]]
+  const { view, action, isWatching, isAsking, isolated } = guide(session)
+  document.body.classList.toggle("watching", isWatching)
+  if (state) show("lanes", lanesView(state))
+  const width = document.getElementById("time")?.clientWidth ?? 0 // before other changes, since this forces a layout
+  show("head", menuView(session))
+  show("summary", view)
+  if (!state) return
+  for (const node of state.nodes) {
+    const options = { next: action, showsFields, isIsolated: isolated.includes(node.id) }
+    show(`lane-${node.id}`, laneView(node, state, before, options))
+  }
+  const timeline = { states: isAsking ? states.slice(0, at + 1) : states, at, width }
+  show("time", timelineView(timeline))
+  show("cursor", cursorView(timeline))
+  show("step", stepView(session, isAsking))
+  show("properties", at === 0 ? html`` : propertiesView(states, at))
+  show("branches", branchesView(tree))
+}
 
 /** The actions of the buttons under “More”. */
 const commands: Readonly<Record<string, () => Promise<void> | void>> = {
@@ -32,17 +56,14 @@ const commands: Readonly<Record<string, () => Promise<void> | void>> = {
     session.showsFields = !session.showsFields
   },
   note: () => {
-    const { scene } = session
-    const text = prompt(
-      "A note for readers at this point:",
-      scene.notes.find(({ at }) => at === session.at)?.text ?? "",
-    )
+    const note = session.scene.notes.find(({ at }) => at === session.at)
+    const text = prompt("A note for readers at this point:", note?.text)
     if (text !== null) session.annotate(text)
   },
   share: async () => {
     history.replaceState(null, "", `#s=${await toLink(session.current())}`) // this triggers no `hashchange`, which would open a scene
     await navigator.clipboard.writeText(location.href).catch(() => undefined)
-    session.showMessage("Copied a link to this page that contains the whole scene.")
+    showMessage("Copied a link to this page that contains the whole scene.")
   },
   save: () => {
     const scene = session.current()
@@ -61,43 +82,36 @@ const clicks: Readonly<Record<string, (value: string) => Promise<void> | void>> 
   walk: (at) => session.walk(Number(at)),
   guess: (word) => session.predict(word === "yes"),
   raft: (raft) => session.choose(raft),
-  field: (field) => session.change({ at: lastChangeOf(session.replayed.states, session.at, field) }),
+  field: (field) => session.change({ at: lastChangeOf(session.replay.states, session.at, field) }),
   branch: (branch) => {
     const current = Number(branch)
     return session.change({ current, at: session.tree.branches[current]?.length ?? 0 })
   },
   do: async (name) => {
+    document.getElementById("more")?.hidePopover()
     await commands[name]?.()
     session.draw()
   },
 }
-const clickable = Object.keys(clicks).map((name) => `[data-${name}]`)
 
-async function attempt(work: () => Promise<void> | void): Promise<void> {
-  try {
-    await work()
-  } catch (error) {
-    session.showMessage(error instanceof Error ? error.message : String(error))
-  }
-}
+for (const [name, handle] of Object.entries(clicks))
+  onClick(name, (value, { detail }) => {
+    if (name === "act" && detail > 1) return // ignore the second click of a double click, since the button may have changed
+    if (name !== "do" && name !== "walk") session.running = null
+    void attempt(() => handle(value))
+  })
 
-document.addEventListener("click", ({ target, detail }) => {
-  if (!(target instanceof Element)) return
-  if (target.closest("a")?.href === location.href) void attempt(openAddress) // otherwise, a `hashchange` follows
-  const element = target.closest<HTMLElement | SVGElement>(clickable.join())
-  const { dataset = {} } = element ?? {}
-  if (dataset.act !== undefined && detail > 1) return // ignore the second click of a double click, since the button may have changed
-  if (element && dataset.do === undefined && dataset.walk === undefined) session.running = null
-  for (const [name, value = ""] of Object.entries(dataset)) void attempt(() => clicks[name]?.(value))
-  if (dataset.do !== undefined) target.closest<HTMLElement>("[popover]")?.hidePopover()
+// A link to the current address triggers no `hashchange`.
+document.addEventListener("click", ({ target }) => {
+  if (target instanceof Element && target.closest("a")?.href === location.href) void attempt(openAddress)
 })
 
 document.addEventListener("pointerover", ({ target }) => {
   const element = target instanceof Element ? target.closest<HTMLElement>("[data-field]") : null
   const { field, details = "" } = element?.dataset ?? {}
   if (!element || field === undefined) return
-  const at = lastChangeOf(session.replayed.states, session.at, field)
-  const action = session.replayed.states[at]?.action
+  const at = lastChangeOf(session.replay.states, session.at, field)
+  const action = session.replay.states[at]?.action
   const who = action ? `changed in step ${at}: ${toText(describeAction(action))}` : "unchanged since the start"
   element.title = details === "" ? who : `${details}; ${who}`
 })
@@ -112,34 +126,41 @@ document.addEventListener("change", ({ target }) => {
 document.addEventListener("keydown", (event) => {
   const { key, ctrlKey, metaKey, altKey } = event
   const { at } = session
-  const last = session.replayed.states.length - 1
+  const last = session.replay.states.length - 1
   const positions: Readonly<Record<string, number>> = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: last }
   const position = positions[key]
   if (position === undefined || ctrlKey || metaKey || altKey) return
   event.preventDefault() // otherwise, a list that has the focus would also change
   session.running = null
-  void session.change({ at: Math.max(0, Math.min(last, position)) })
+  void attempt(() => session.change({ at: Math.max(0, Math.min(last, position)) }))
 })
 
+/**
+ * Opens the scene that the URL's fragment specifies. `s=…` contains a scene, `scene=figure-8` selects one of the course's
+ * scenes, and `servers=5` creates a new one. Default: the scene for which the page was opened.
+ */
 async function openAddress(): Promise<void> {
-  await session.open(...(await readAddress(location.hash, data)))
+  const [kind, value = ""] = location.hash.slice(1).split("=")
+  if (kind === "s") return await session.open(await fromLink(value))
+  if (kind === "servers") return await session.open(newScene(Number(value)))
+  if (kind !== "scene") return await session.open(data.scene, data.raft)
+  const scene = data.scenes[value]
+  if (!scene) throw new Error(`Unknown scene “${value}”. Choose one under “Scenes”.`)
+  await session.open(scene, scene.raft === "solutions" ? "projects" : scene.raft) // the scene runs on any correct Raft
 }
 
 addEventListener("hashchange", () => void attempt(openAddress))
-const redraw = (): void => {
-  session.draw()
-}
-addEventListener("resize", redraw)
-addEventListener("toggle", redraw, true) // older messages are only rendered when their list is open
+addEventListener("resize", () => session.draw())
+addEventListener("toggle", () => session.draw(), true) // older messages are only rendered when their list is open
 
 /** The scene and the Raft that the command opened. A session that began with them survives a reload. */
-const opened = JSON.stringify([data.scene, data.raft])
+const startedWith = JSON.stringify([data.scene, data.raft])
 addEventListener("beforeunload", () => {
   const { scene, raft, tree } = session
-  history.replaceState({ opened, scene, raft, tree }, "")
+  history.replaceState({ startedWith, scene, raft, tree }, "")
 })
 if (!data.isSite) onSave(() => void session.refresh())
 
-const old = history.state as (SavedSession & { readonly opened: string }) | null
-await attempt(() => (old?.opened === opened ? session.restore(old) : openAddress()))
-if (session.replayed.states.length === 0) await session.open(data.scene)
+const saved = history.state as (SavedSession & { readonly startedWith: string }) | null
+await attempt(() => (saved?.startedWith === startedWith ? session.restore(saved) : openAddress()))
+if (session.replay.states.length === 0) await session.open(data.scene)

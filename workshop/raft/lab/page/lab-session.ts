@@ -1,29 +1,33 @@
+import { createQueue } from "../../../lib/queue.ts"
+import type { LabData } from "../page-files.ts"
 import { firstDifference, isNotable, type Difference } from "../replay.ts"
 import type { Scene } from "../scene.ts"
 import { currentBranch, commonPrefixLength, addAction, createTree, type ActionTree } from "../action-tree.ts"
 import type { Guess } from "./reasons.ts"
-import { nothing, replay, type Ask, type Replayed } from "./requests.ts"
+import { messageOf } from "./common.ts"
+import { fetchReplay, type FetchedReplay } from "./fetch-replay.ts"
 
 /** The time between automatic steps, in milliseconds. */
 const pause = 250
 
+const emptyReplay: FetchedReplay = { what: "", actions: [], states: [], next: "" }
+
 /** The part of a session that survives a reload. */
-export interface SavedSession {
-  readonly scene: Scene
-  readonly raft: string
-  readonly tree: ActionTree
-}
+export type SavedSession = Pick<Session, "scene" | "raft" | "tree">
 
 /** The state of the page: a scene on a Raft, and what the reader does with it. */
-export class Session implements SavedSession {
+export class Session {
+  readonly data: LabData
   scene: Scene
   tree: ActionTree = createTree([])
   /** The Raft that is running. `scene.raft` is the Raft that the scene's notes describe. */
   raft: string
-  replayed: Replayed = nothing
+  /** The last replay that succeeded. */
+  replay = emptyReplay
+  /** Why the latest replay failed, if it did. */
+  problem: string | null = null
   /** The difference from the Raft that the notes describe; without notes, from the code before the last save. */
   difference: Difference | null = null
-  message: string | null = null
   showsFields = false
   /** Whether the reader only watches, as long as the scene has notes to show. */
   isWatching = true
@@ -35,35 +39,35 @@ export class Session implements SavedSession {
   /** Set while steps are taken automatically. */
   running: { readonly isRandom: boolean } | null = null
   /** The replay with which the current one is compared. */
-  #baseline: Replayed = nothing
+  #baseline = emptyReplay
   /** The number of pending replays. While there are any, this state is inconsistent. */
   #pendingReplays = 0
-  #replaying: Promise<void> = Promise.resolve()
   #seed = 1
-  readonly #ask: Ask
+  readonly #enqueue = createQueue()
   readonly #draw: () => void
 
-  constructor(scene: Scene, ask: Ask, draw: () => void) {
-    this.scene = scene
-    this.raft = scene.raft
-    this.#ask = ask
+  constructor(data: LabData, draw: () => void) {
+    this.data = data
+    this.scene = data.scene
+    this.raft = data.scene.raft
     this.#draw = draw
   }
 
-  /** The current position. It is earlier than the story's position if the replay stopped before that. */
+  /** The current position. It is earlier than the position in the tree if the replay stopped before that. */
   get at(): number {
-    return Math.min(this.tree.at, this.replayed.states.length - 1)
+    return Math.min(this.tree.at, this.replay.states.length - 1)
   }
 
   /** Opens a scene: at its start if it has notes, otherwise at its end. */
-  async open(scene: Scene, raft = scene.raft, at = scene.notes.length > 0 ? 0 : scene.actions.length): Promise<void> {
+  async open(scene: Scene, raft = scene.raft): Promise<void> {
+    const at = scene.notes.length > 0 ? 0 : scene.actions.length
     await this.restore({ scene, raft, tree: createTree(scene.actions, at) })
   }
 
   async restore({ scene, raft, tree }: SavedSession): Promise<void> {
-    Object.assign(this, { scene, raft, tree, running: null, replayed: nothing, isWatching: true })
+    Object.assign(this, { scene, raft, tree, running: null, replay: emptyReplay, isWatching: true })
     this.showsFields = scene.notes.some(({ text }) => text.includes("Index"))
-    this.#baseline = nothing
+    this.#baseline = emptyReplay
     await this.refresh()
   }
 
@@ -81,7 +85,7 @@ export class Session implements SavedSession {
     const { notes, ...rest } = this.current()
     const others = notes.filter((each) => each.at !== at)
     this.scene = { ...rest, raft: this.raft, notes: text === "" ? others : [...others, { at, text }] }
-    this.#baseline = this.replayed
+    this.#baseline = this.replay
   }
 
   /** Performs an action. With predictions on, a request first waits for the reader's prediction. */
@@ -102,8 +106,8 @@ export class Session implements SavedSession {
   /** Changes the position or the branch, and shows the result. */
   async change(to: Partial<ActionTree>): Promise<void> {
     this.tree = { ...this.tree, ...to }
-    this.message = this.pendingAction = null
-    if (currentBranch(this.tree) === this.replayed.actions) this.draw()
+    this.pendingAction = null
+    if (currentBranch(this.tree) === this.replay.actions) this.draw()
     else await this.refresh()
   }
 
@@ -111,30 +115,30 @@ export class Session implements SavedSession {
     if (this.#pendingReplays === 0) this.#draw()
   }
 
-  showMessage(message: string): void {
-    this.message = message
-    this.draw()
-  }
-
   /** Replays what has changed. Calls are handled one at a time. */
   async refresh(): Promise<void> {
     this.#pendingReplays++
     document.body.ariaBusy = "true"
-    this.#replaying = this.#replaying.then(() => this.#replay())
-    await this.#replaying
+    await this.#enqueue(() => this.#update())
     this.#pendingReplays--
     document.body.ariaBusy = String(this.#pendingReplays > 0)
     this.draw()
   }
 
-  async #replay(): Promise<void> {
-    const { scene, raft, replayed: before } = this
-    const question = { servers: scene.servers, actions: currentBranch(this.tree), seed: this.#seed }
-    const now = (this.replayed = await replay(this.#ask, before, raft, question))
-    if (scene.notes.length === 0 && now.actions !== before.actions) this.#baseline = now
-    else if (this.#baseline === nothing)
-      this.#baseline = await replay(this.#ask, nothing, scene.raft, { ...question, actions: scene.actions })
-    this.difference = firstDifference(this.#baseline, now)
+  async #update(): Promise<void> {
+    const { scene, raft, replay: before } = this
+    const replayOn = (raft: string, actions: readonly string[]): Promise<FetchedReplay> =>
+      fetchReplay(raft, { servers: scene.servers, actions, seed: this.#seed }, this.data.isSite)
+    try {
+      this.replay = await replayOn(raft, currentBranch(this.tree))
+      this.problem = null
+    } catch (error) {
+      this.problem = messageOf(error)
+    }
+    if (scene.notes.length === 0 && this.replay.actions !== before.actions) this.#baseline = this.replay
+    else if (this.#baseline === emptyReplay)
+      this.#baseline = await replayOn(scene.raft, scene.actions).catch(() => emptyReplay)
+    this.difference = firstDifference(this.#baseline, this.replay)
   }
 
   /** Runs the same actions on another Raft, and goes to the first difference. */
@@ -161,9 +165,8 @@ export class Session implements SavedSession {
     this.#seed++
     await this.change({ at: currentBranch(this.tree).length })
     await this.#run(true, async () => {
-      await this.change(addAction(this.tree, this.replayed.next))
-      const { problem, states } = this.replayed
-      return problem === null && !isNotable(states)
+      await this.change(addAction(this.tree, this.replay.next))
+      return this.problem === null && !isNotable(this.replay.states)
     })
   }
 

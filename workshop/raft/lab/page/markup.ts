@@ -46,7 +46,3 @@ export function show(id: string, markup: Markup): void {
 }
 
 const shown = new WeakMap<Element, string>()
-
-export function widthOf(id: string): number {
-  return document.getElementById(id)?.clientWidth ?? 0
-}

@@ -1,4 +1,3 @@
-import type { LabData } from "../answer.ts"
 import { sizes } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 import type { Session } from "./lab-session.ts"
@@ -14,13 +13,14 @@ const link = (hash: string, label: string, isCurrent: boolean): Markup =>
   html`<a href="${location.pathname}#${hash}" ${isCurrent && html`aria-current="true"`}>${label}</a>`
 
 /** The header: the scene's title, and menus. */
-export function menuView(session: Session, { bugs, scenes }: LabData): Markup {
-  const { raft, replayed, running, isPredicting, showsFields } = session
+export function menuView(session: Session): Markup {
+  const { bugs, scenes } = session.data
+  const { raft, replay, running, isPredicting, showsFields } = session
   const { title, servers } = session.scene
   const known = ["projects", "solutions", "project-11", ...bugs.map(({ id }) => id)]
   const counts = Array.from({ length: sizes.max - sizes.min + 1 }, (_, i) => sizes.min + i)
   return html`<h1>${title}</h1>
-    <span class="soft">${replayed.what !== "our Raft" && replayed.what}</span>
+    <span class="soft">${replay.what !== "our Raft" && replay.what}</span>
     ${running?.isRandom && html`<button data-do="play">Stop</button>`}
     <button popovertarget="scenes">Scenes</button>
     <nav id="scenes" class="panel" popover aria-label="Scenes">

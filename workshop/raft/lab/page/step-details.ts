@@ -2,37 +2,28 @@ import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { firstViolation, violationOf, type ClusterState, type Difference } from "../replay.ts"
 import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
 import { legend } from "./timeline.ts"
+import type { Session } from "./lab-session.ts"
 import { html, type Markup } from "./markup.ts"
 import { reasonView } from "./reasons.ts"
 import { describeAction, referencesView, paraphrase } from "./descriptions.ts"
 
-interface Step {
-  readonly states: readonly ClusterState[]
-  /** The whole scene. */
-  readonly actions: readonly string[]
-  readonly at: number
-  /** Whether the reader is predicting the result. If so, it is not shown. */
-  readonly isAsking: boolean
-  readonly specs: string
-}
-
-/** Shows the last step, and everything that it changed. */
-export function stepView({ states, actions, at, isAsking, specs }: Step): Markup {
+/** Shows the last step, and everything that it changed. @param isAsking  hides that, while the reader predicts a result */
+export function stepView({ replay: { states, actions }, at, data }: Session, isAsking: boolean): Markup {
   const [before, state, last] = [states[at - 1], states[at], actions.length]
   if (last === 0) return html``
-  const place = html`<p>
+  const controls = html`<p>
     <button id="back" data-at="${at - 1}" ${at === 0 && "disabled"}>back</button>
     <button id="forward" data-at="${at + 1}" ${at >= last && "disabled"}>forward</button> ${at} of ${last} steps
   </p>`
-  if (!before || !state || isAsking) return place
+  if (!before || !state || isAsking) return controls
   const { action, frame } = state
   const impossible = html`This is not possible here: no such message is in flight
   (<code>${actions[at - 1] ?? ""}</code>)`
   const parts = (frame?.because ?? []).map((part) => html`<code>${part}</code> `)
-  return html`${place}
+  return html`${controls}
     <p>${action ? describeAction(action) : impossible}.</p>
     ${reasonView(states, at, null)} ${changesView(before, state)}
-    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && referencesView(action, specs)}`
+    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && referencesView(action, data.specs)}`
 }
 
 /** Shows the changed fields of the server that acted, and the messages that it sent. */
@@ -86,12 +77,12 @@ export function differenceView(
 const figure3 = ["Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness", "State Machine Safety"]
 
 export function propertiesView(states: readonly ClusterState[], at: number): Markup {
-  const place = firstViolation(states.slice(0, at + 1))
-  const broken = violationOf(states[place])
+  const step = firstViolation(states.slice(0, at + 1))
+  const broken = violationOf(states[step])
   const kept = figure3.filter((name) => name !== broken?.property)
   return html`<h2>What must hold (Figure 3)</h2>
     <ul class="holds">
-      ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${place}: ${broken.what}</li>`}
+      ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`}
       ${kept.map((name) => html`<li>✔ ${name}</li>`)}
     </ul>
     <p class="soft">${legend}</p>`

@@ -1,0 +1,29 @@
+import type { Raft } from "../../../../projects/08-testing/contract.ts"
+import type { LawfulTesting } from "../../link/link.ts"
+import { applyFrames, SceneReplayer, type Replay, type ReplayRequest, type ReplayResponse } from "../replay.ts"
+import { post } from "./common.ts"
+
+export interface FetchedReplay extends Replay, Pick<ReplayResponse, "next"> {
+  /** Whose Raft it is, as shown on the page. */
+  readonly what: string
+}
+
+type NamedResponse = ReplayResponse & Pick<FetchedReplay, "what">
+
+/** Replays actions on a Raft: in the lab's server or, on the built site, in the page. */
+export async function fetchReplay(raft: string, request: ReplayRequest, isSite: boolean): Promise<FetchedReplay> {
+  const { actions } = request
+  const { initial, frames, ...rest } = isSite
+    ? await replayInPage(raft, request)
+    : ((await post({ raft, ...request })) as NamedResponse)
+  return { ...rest, actions, states: applyFrames(initial, frames, actions) }
+}
+
+async function replayInPage(name: string, request: ReplayRequest): Promise<NamedResponse> {
+  const file = name === "projects" ? "solutions" : name
+  const { tools, raft } = (await import(new URL(`raft-${file}.js`, location.href).href).catch(() => {
+    throw new Error(`This site does not have the Raft ${file}. Choose another one under “More”.`)
+  })) as { readonly tools: LawfulTesting; readonly raft: Raft }
+  const what = name === "projects" ? "our Raft; to run yours, use npx workshop lab on your machine" : ""
+  return { ...new SceneReplayer(tools.withLaws(tools), raft).respond(request), what }
+}
