@@ -61,7 +61,7 @@ function addressOf(command: ChildProcess): Promise<string> {
   )
 }
 
-const says = (text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor()
+const says = (text: string | RegExp, on = page): Promise<void> => on.getByText(text).first().waitFor()
 
 /** Presses the highlighted button, with the keyboard. */
 async function pressNext(on = page): Promise<void> {
@@ -75,7 +75,7 @@ async function choose(on: Page, raft: string): Promise<void> {
 
 inBrowser("with the keyboard alone, six steps lead to a committed command; a reload loses nothing", async () => {
   await says(/your Raft; not written yet, so taken from our solution/)
-  const news = [
+  const situations = [
     "asks the others",
     "n2 has answered",
     "it is the leader",
@@ -83,7 +83,7 @@ inBrowser("with the keyboard alone, six steps lead to a committed command; a rel
     "n2 has answered",
     "it is committed",
   ]
-  for (const text of news) {
+  for (const text of situations) {
     await pressNext()
     await says(text)
   }
@@ -102,7 +102,6 @@ inBrowser("with the keyboard alone, six steps lead to a committed command; a rel
 
 inBrowser("Figure 8 with its notes: the entry is lost as the notes say, but not on a correct Raft", async () => {
   const other = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
-  const shows = (text: string | RegExp): Promise<void> => other.getByText(text).first().waitFor()
   for (const text of [
     /^n1 leads term 1/,
     /^\(a\)/,
@@ -114,16 +113,16 @@ inBrowser("Figure 8 with its notes: the entry is lost as the notes say, but not 
     /^\(d\)/,
   ]) {
     await pressNext(other)
-    await shows(text)
+    await says(text, other)
   }
-  await shows("✘ Leader Completeness")
+  await says("✘ Leader Completeness", other)
   await pressNext(other)
-  await shows(/The mistake was made in step 39/)
+  await says(/The mistake was made in step 39/, other)
   await other.getByRole("button", { name: /^Try the same on your Raft/ }).click()
-  await shows("The result differs at step 39")
-  await shows(/n1 does not commit it: the entry is from term 2/)
+  await says("The result differs at step 39", other)
+  await says(/n1 does not commit it: the entry is from term 2/, other)
   await other.getByRole("button", { name: "Try the same on the Raft of the story" }).click()
-  await shows(/n1 considers it committed/)
+  await says(/n1 considers it committed/, other)
   await other.close()
 })
 

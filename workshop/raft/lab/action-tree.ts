@@ -1,6 +1,6 @@
 export type Branch = readonly string[]
 
-/** Everything that was tried. Continuing from the middle of a branch creates a new one. */
+/** All sequences of actions that the reader has tried. Continuing from the middle of a branch creates a new branch. */
 export interface ActionTree {
   readonly branches: readonly Branch[]
   readonly current: number
@@ -21,8 +21,8 @@ export function addAction(tree: ActionTree, action: string): ActionTree {
   const { branches, current, at } = tree
   const branch = currentBranch(tree)
   const actions = [...branch.slice(0, at), action]
-  const there = [branch, ...branches].find((each) => actions.every((one, i) => each[i] === one))
-  if (there) return { branches, current: branches.indexOf(there), at: at + 1 }
+  const existing = [branch, ...branches].find((each) => actions.every((one, i) => each[i] === one))
+  if (existing) return { branches, current: branches.indexOf(existing), at: at + 1 }
   if (at === branch.length) return { branches: branches.with(current, actions), current, at: at + 1 }
   return { branches: [...branches, actions], current: branches.length, at: at + 1 }
 }

@@ -17,7 +17,7 @@ export interface ServerData {
   readonly lastIndex: number
   readonly commitIndex: number
   readonly periods: readonly Period[]
-  /** Its last output, if it exited by itself. */
+  /** Its last lines of output, if it exited without being killed. */
   readonly lastLines: readonly string[]
 }
 

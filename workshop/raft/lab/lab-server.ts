@@ -55,7 +55,8 @@ export async function serveLab(
   raft = scene.raft,
 ): Promise<string> {
   const rafts = new Map<string, Promise<LoadedRaft>>()
-  const files = new Map(await labFiles({ scene, raft, specs: "projects/", isSite: false }))
+  const files = new Map(await labFiles({ scene, raft, isSite: false }))
+  // The page links to the specs, which have the same paths as on the built site.
   for (const stage of stages)
     files.set(`projects/${stage.name}/`, readFileSync(join(root, folder("projects", stage), "README.md")))
   const handle = async (body: unknown) => {

@@ -19,7 +19,6 @@ export interface LabData {
   /** The planted bugs that can be selected: those that violate a property of Figure 3. */
   readonly bugs: readonly { readonly id: string; readonly what: string }[]
   readonly scenes: Readonly<Record<string, Scene>>
-  readonly specs: string
   /** Whether this is the built site, where only our Rafts run, in the page itself. */
   readonly isSite: boolean
 }
@@ -69,7 +68,7 @@ export async function pageFiles(
 export async function staticLabFiles(): Promise<Files> {
   const graphs = await Promise.all(["solutions", "green-before-red"].map(loadCrossing))
   const files = new Map([
-    ...(await labFiles({ scene: newScene(3), raft: "projects", specs: "../projects/", isSite: true })),
+    ...(await labFiles({ scene: newScene(3), raft: "projects", isSite: true })),
     ...(await pageFiles("crossing", { graphs, isSite: true }, "traffic-light.html")),
   ])
   const toExpression = (commonJs: string): string => `((module) => {\n${commonJs}\nreturn module.exports\n})({})`

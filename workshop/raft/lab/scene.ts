@@ -49,15 +49,15 @@ export const sizes = { min: 2, max: 7 } as const
  */
 const notation = /^(?:[thprcmk][1-9]|[VvAaSs][1-9][1-9](?:\.\d+)?[-+]?)$/
 
-const timers = { t: "timeout", h: "heartbeat", p: "propose", c: "crash" } as const
-const messages = {
+const serverActions = { t: "timeout", h: "heartbeat", p: "propose", c: "crash" } as const
+const messageTypes: Readonly<Record<string, string>> = {
   V: "RequestVote",
   v: "RequestVoteResponse",
   A: "AppendEntries",
   a: "AppendEntriesResponse",
   S: "InstallSnapshot",
   s: "InstallSnapshotResponse",
-} as const
+}
 
 /** An operator's requests are sent as client commands that begin with these words. */
 const operatorCommands = { m: "members", k: "compact" } as const
@@ -81,14 +81,13 @@ export function parseAction(
     }
   }
   if (kind === "k") return { type: "propose", server, command: operatorCommands.k }
-  if (kind in timers || kind === "r") {
-    const type = kind === "r" ? "propose" : timers[kind as keyof typeof timers]
-    if (type !== "propose") return { type, server }
+  if (kind === "t" || kind === "h" || kind === "c") return { type: serverActions[kind], server }
+  if (kind === "p" || kind === "r") {
     const number = actions.slice(0, at + 1).filter((each) => each.startsWith("p")).length
-    return { type, server, command: `x=${number}` }
+    return { type: "propose", server, command: `x=${number}` }
   }
   const newer = Number(/\.(\d+)/.exec(text)?.[1] ?? 0)
-  const type = messages[kind as keyof typeof messages]
+  const type = messageTypes[kind] ?? ""
   const message = inFlight.filter((each) => matches(each, type, server, `n${second}`)).at(-1 - newer)
   if (!message) return null
   return { type: text.endsWith("-") ? "drop" : text.endsWith("+") ? "duplicate" : "deliver", message }
@@ -96,13 +95,13 @@ export function parseAction(
 
 /** Formats an action. The text for a message depends on the other messages in flight. */
 export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight">): string {
-  if ("server" in action) return letterOf(timers, action.type) + action.server.slice(1) // schedules contain no operator requests
+  if ("server" in action) return letterOf(serverActions, action.type) + action.server.slice(1) // schedules contain no operator requests
   const { type, from, to } = action.message
   const matching = inFlight.filter((each) => matches(each, type, from, to))
   const at = matching.indexOf(action.message)
   const newer = matching.length - 1 - (at === -1 ? matching.findIndex((each) => isSame(each, action.message)) : at)
   const end = { deliver: "", drop: "-", duplicate: "+" }[action.type]
-  return `${letterOf(messages, type)}${from.slice(1)}${to.slice(1)}${newer === 0 ? "" : `.${newer}`}${end}`
+  return `${letterOf(messageTypes, type)}${from.slice(1)}${to.slice(1)}${newer === 0 ? "" : `.${newer}`}${end}`
 }
 
 /** A command's name in a picture of a log. */
@@ -152,7 +151,10 @@ const schema = z.object({
 })
 
 export function formatScene({ actions, notes, ...scene }: Scene): string {
-  const entries = notes.map(({ at, text, ...more }) => [at, Object.keys(more).length === 0 ? text : { text, ...more }])
+  const entries = notes.map(({ at, text, ...options }) => [
+    at,
+    Object.keys(options).length === 0 ? text : { text, ...options },
+  ])
   const json = { version: 2, ...scene, actions: actions.join(" "), notes: Object.fromEntries(entries) as unknown }
   return JSON.stringify(json, null, 2) + "\n"
 }
@@ -167,10 +169,10 @@ function parseJson(text: string): unknown {
 
 /** Parses the text of a file. @throws Error that names the invalid field */
 export function parseScene(text: string): Scene {
-  const read = schema.safeParse(parseJson(text))
-  if (!read.success) throw new Error(`invalid scene: ${z.prettifyError(read.error)}`)
-  const { title, servers, raft, notes = {} } = read.data
-  const actions = read.data.actions.match(/\S+/g) ?? []
+  const parsed = schema.safeParse(parseJson(text))
+  if (!parsed.success) throw new Error(`invalid scene: ${z.prettifyError(parsed.error)}`)
+  const { title, servers, raft, notes = {} } = parsed.data
+  const actions = parsed.data.actions.match(/\S+/g) ?? []
   const invalid = actions.find((each) => !notation.test(each))
   if (invalid !== undefined) throw new Error(`invalid scene: unknown action ${invalid}`)
   const list = Object.entries(notes).map(([at, note]) => ({

@@ -1,4 +1,4 @@
-import type { Message } from "../../../../projects/03-planning/contract.ts"
+import type { Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
 import type { InstallSnapshot, InstallSnapshotResponse } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { commandName } from "../scene.ts"
@@ -51,9 +51,11 @@ export function label(message: AnyMessage): string {
 }
 
 export const isYes = (answer: AnyMessage): boolean =>
-  ["voteGranted", "success", "installed"].some((field) =>
-    Object.entries(answer).some(([key, value]) => key === field && value === true),
-  )
+  "voteGranted" in answer
+    ? answer.voteGranted
+    : "success" in answer
+      ? answer.success
+      : "installed" in answer && answer.installed
 
 const commandsIn = (entries: readonly { readonly command: unknown }[], limit: number): string =>
   entries.length > limit ? `${entries.length} entries` : entries.map(({ command }) => commandName(command)).join(", ")
@@ -75,6 +77,18 @@ export function describeAction(action: Action): Markup {
     members: "is asked by an operator to change the members",
   } as const
   return html`<b>${action.server}</b> ${text[operatorCommandOf(action) ?? action.type]}`
+}
+
+/** Formats the fields of a server. Of its log, only the terms are included. */
+export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, string>> {
+  if (!node) return {}
+  const { log, ...others } = node
+  const fields = Object.entries({ ...others, "terms in the log": log.entries.map(({ term }) => term) })
+  const textOf = (value: unknown): string =>
+    JSON.stringify(value)
+      .replace(/["{}[\]]/g, "")
+      .replaceAll(",", ", ")
+  return Object.fromEntries(fields.map(([name, value]) => [name, textOf(value)]))
 }
 
 /** Returns the kind of an operator's request, which is sent as a client's command; `null` for other actions. */
@@ -102,12 +116,12 @@ const references: Readonly<Record<string, readonly [paper: string, project: stri
   compact: ["7", rest, "10 and 11"],
 }
 
-/** Says where to read about an action. @param specs  the URL of the projects' specs */
-export function referencesView(action: Action, specs: string): Markup | false {
+/** Says where to read about an action. */
+export function referencesView(action: Action): Markup | false {
   const kind = operatorCommandOf(action) ?? ("message" in action ? action.message.type : action.type)
   const [section = "", project = "", rules = ""] = references[kind] ?? []
   const paper = html`<a href="https://raft.github.io/raft.pdf" target="_blank" rel="noreferrer">the paper</a>`
-  const spec = html`<a href="${specs}${project}/" target="_blank">project ${Number(project.slice(0, 2))}</a>`
+  const spec = html`<a href="../projects/${project}/" target="_blank">project ${Number(project.slice(0, 2))}</a>`
   return (
     action.type !== "drop" && html`<p class="soft">Read ${paper}, section ${section}, and ${spec}, rules ${rules}.</p>`
   )

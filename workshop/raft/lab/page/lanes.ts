@@ -2,8 +2,7 @@ import type { Message, RaftNode } from "../../../../projects/03-planning/contrac
 import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
 import { commandName, formatAction } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
-import { fieldsOf } from "./step-details.ts"
-import { colour, paraphrase } from "./descriptions.ts"
+import { colour, fieldsOf, paraphrase } from "./descriptions.ts"
 
 /** An empty lane for each server, and the diagram that spans all of them. */
 export const lanesView = ({ nodes }: ClusterState): Markup =>

@@ -3,7 +3,7 @@ import type { Action } from "../../../../projects/08-testing/contract.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
 import { expectedAnswer, type Request } from "../expected-answer.ts"
 import { html, type Markup } from "./markup.ts"
-import { describeAction, isYes } from "./descriptions.ts"
+import { describeAction, fieldsOf, isYes } from "./descriptions.ts"
 
 /** A reader's prediction of whether a server accepts the next request. */
 export interface Guess {
@@ -73,11 +73,9 @@ function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterSt
 /** Returns the position of the last action that changed a field such as `n1 votedFor` or `n1 log.3`; 0 if there is none. */
 export function lastChangeOf(states: readonly ClusterState[], at: number, field: string): number {
   const [id, name = "", index] = field.split(/[ .]/)
-  const valueAt = (step: number): string => {
+  const valueAt = (step: number): string | undefined => {
     const node = states[step]?.nodes.find((each) => each.id === id)
-    const value: unknown =
-      index === undefined ? { ...node }[name as keyof RaftNode] : node && entryAt(node.log, Number(index))
-    return JSON.stringify(value)
+    return index === undefined ? fieldsOf(node)[name] : JSON.stringify(node && entryAt(node.log, Number(index)))
   }
   while (at > 0 && valueAt(at) === valueAt(at - 1)) at--
   return at

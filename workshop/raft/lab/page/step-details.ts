@@ -1,14 +1,13 @@
-import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { firstViolation, violationOf, type ClusterState, type Difference } from "../replay.ts"
 import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
 import { legend } from "./timeline.ts"
 import type { Session } from "./lab-session.ts"
 import { html, type Markup } from "./markup.ts"
 import { reasonView } from "./reasons.ts"
-import { describeAction, referencesView, paraphrase } from "./descriptions.ts"
+import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
 
 /** Shows the last step, and everything that it changed. @param isAsking  hides that, while the reader predicts a result */
-export function stepView({ replay: { states, actions }, at, data }: Session, isAsking: boolean): Markup {
+export function stepView({ replay: { states, actions }, at }: Session, isAsking: boolean): Markup {
   const [before, state, last] = [states[at - 1], states[at], actions.length]
   if (last === 0) return html``
   const controls = html`<p>
@@ -23,7 +22,7 @@ export function stepView({ replay: { states, actions }, at, data }: Session, isA
   return html`${controls}
     <p>${action ? describeAction(action) : impossible}.</p>
     ${reasonView(states, at, null)} ${changesView(before, state)}
-    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && referencesView(action, data.specs)}`
+    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && referencesView(action)}`
 }
 
 /** Shows the changed fields of the server that acted, and the messages that it sent. */
@@ -43,18 +42,6 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
       ${changed.map((name) => row(name, html`<s>${old[name]}</s> → ${now[name]}`))} ${sent !== "" && row("sends", sent)}
     </tbody>
   </table>`
-}
-
-/** Formats the fields of a server. Of its log, only the terms are included. */
-export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, string>> {
-  if (!node) return {}
-  const { log, ...others } = node
-  const fields = Object.entries({ ...others, "terms in the log": log.entries.map(({ term }) => term) })
-  const textOf = (value: unknown): string =>
-    JSON.stringify(value)
-      .replace(/["{}[\]]/g, "")
-      .replaceAll(",", ", ")
-  return Object.fromEntries(fields.map(([name, value]) => [name, textOf(value)]))
 }
 
 /** Shows where two replays differ. @param here  the current position */

@@ -13,10 +13,10 @@ export interface Timeline {
 const [column, left] = [46, 34]
 
 /**
- * Returns the first and the last position to draw, so that long scenes are drawn as fast as short ones. The range moves by half of
+ * Returns the first and the last step to draw, so that long scenes are drawn as fast as short ones. The range moves by half of
  * its length at a time, so that most steps move only the cursor.
  */
-function visibleRange({ states, at, width }: Pick<Timeline, "states" | "at" | "width">): readonly [number, number] {
+function visibleRange({ states, at, width }: Timeline): readonly [number, number] {
   const columns = Math.max(4, Math.floor((width - left - 24) / column))
   const last = states.length - 1
   const half = Math.ceil(columns / 2)
@@ -35,7 +35,7 @@ function pointOf(timeline: Timeline, step: number, id: string): Point {
 const line = ([x1, y1]: Point, [x2, y2]: Point, term: number, kind: string): Markup =>
   html`<line x1="${x1}" y1="${y1}%" x2="${x2}" y2="${y2}%" style="${colour(term)}" class="${kind}" />`
 
-/** @param down  how far below the point, in pixels */
+/** @param dy  how far below the point, in pixels */
 const textView = ([x, y]: Point, dy: number, kind: string, text: string): Markup =>
   html`<text x="${x}" y="${y}%" dy="${dy}" class="${kind}">${text}</text>`
 
@@ -64,10 +64,10 @@ export function timelineView(timeline: Timeline): Markup {
 
 /** Marks the current position, and fades what follows. */
 export function cursorView(timeline: Timeline): Markup {
-  const [now, end] = [timeline.at, visibleRange(timeline)[1]].map((step) => pointOf(timeline, step, "n1")[0])
-  const later = Math.max(0, (end ?? 0) - (now ?? 0))
-  return html`<path d="M${(now ?? 0) - 6} 0h12l-6 7z" class="cursor" />
-    <rect x="${(now ?? 0) + 13}" width="${later}" height="100%" class="future" />`
+  const [x] = pointOf(timeline, timeline.at, "n1")
+  const width = column * Math.max(0, visibleRange(timeline)[1] - timeline.at)
+  return html`<path d="M${x - 6} 0h12l-6 7z" class="cursor" />
+    <rect x="${x + 13}" width="${width}" height="100%" class="future" />`
 }
 
 /** Draws a line for each server, which shows its role and its term. */
