@@ -2,8 +2,8 @@
 import { computed, nextTick, ref, useTemplateRef } from "vue"
 import { data as moments } from "./figure-8.data.ts"
 
-/** The front page's question: the last moments of Figure 8, as the lab replays them. The words are for people who have not read the paper. */
-const words = [
+/** The front page's question: the last moments of Figure 8, as the lab replays them. The captions are for people who have not read the paper. */
+const captions = [
   "A client wrote x=2. The entry is on three of the five servers, so the leader said “saved”. Can it still be lost?",
   "The leader is cut off. n5 is back with an entry of its own, and asks for votes.",
   "n2 and n3 vote for n5, as the rules say: its last entry is of a later term than theirs.",
@@ -12,51 +12,55 @@ const words = [
 
 const at = ref(0)
 const guess = ref<"yes" | "no">()
-const isLive = ref(false)
 const moment = computed(() => moments[at.value])
-const isLast = computed(() => at.value === words.length - 1)
+const isLast = computed(() => at.value === captions.length - 1)
 const buttons = useTemplateRef<HTMLElement>("buttons")
 
-async function show(place: number): Promise<void> {
-  at.value = place
+async function show(index: number): Promise<void> {
+  at.value = index
   await nextTick()
   buttons.value?.querySelector("button")?.focus({ preventScroll: true })
 }
 
-async function answer(given: "yes" | "no"): Promise<void> {
-  guess.value = given
+async function answer(choice: "yes" | "no"): Promise<void> {
+  guess.value = choice
   await show(1)
 }
 </script>
 
 <template>
   <figure class="figure-eight">
-    <figcaption aria-live="polite">{{ words[at] }}</figcaption>
+    <figcaption aria-live="polite">{{ captions[at] }}</figcaption>
     <ul>
-      <li v-for="{ id, is, log } in moment" :key="id" :class="{ off: is === 'cut off', leads: is === 'leader' }">
+      <li
+        v-for="{ id, status, log } in moment"
+        :key="id"
+        :class="{ isolated: status === 'cut off', leader: status === 'leader' }"
+      >
         <strong>{{ id }}</strong>
-        <span class="is">{{ is }}</span>
+        <span class="status">{{ status }}</span>
         <span
           v-for="{ term, isCommitted } in log"
           :key="term"
           class="entry"
-          :class="[`term-${term}`, { committed: isCommitted }]"
+          :class="{ committed: isCommitted }"
+          :style="`--colour: var(--t${term})`"
         >
           x={{ term }}
         </span>
       </li>
     </ul>
-    <div ref="buttons" class="asks">
+    <div ref="buttons" class="choices">
       <template v-if="at === 0">
         <button @click="answer('no')">No, a majority has it</button>
         <button @click="answer('yes')">Yes, it can</button>
       </template>
       <template v-else-if="!isLast">
-        <button class="first" @click="show(at + 1)">Next</button>
+        <button class="primary" @click="show(at + 1)">Next</button>
         <small>{{ guess === "yes" ? "You are right. Watch how." : "It can. Watch how." }}</small>
       </template>
       <template v-else>
-        <a class="first" href="lab/index.html#scene=figure-8">Run these servers yourself</a>
+        <a class="primary" href="lab/index.html#scene=figure-8">Run these servers yourself</a>
         <button @click="show(0)">Again</button>
       </template>
     </div>

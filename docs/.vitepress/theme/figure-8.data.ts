@@ -6,16 +6,16 @@ import { findScene } from "../../../workshop/raft/lab/saved-scenes.ts"
 /** One server of the front page's figure. */
 export interface ShownServer {
   readonly id: string
-  readonly is: string
+  readonly status: string
   readonly log: readonly { readonly term: number; readonly isCommitted: boolean }[]
 }
 
 /** The number of actions before each moment that the figure shows, and the server that is cut off at that moment. */
 const moments = [
-  { at: 39, away: "n5" },
-  { at: 42, away: "n1" },
-  { at: 46, away: "n1" },
-  { at: 49, away: "n1" },
+  { at: 39, isolated: "n5" },
+  { at: 42, isolated: "n1" },
+  { at: 46, isolated: "n1" },
+  { at: 49, isolated: "n1" },
 ]
 
 declare const data: readonly (readonly ShownServer[])[]
@@ -27,21 +27,21 @@ export default {
     const { servers, actions, raft } = findScene("figure-8")
     const { initial, frames } = (await loadRaft(raft)).replay({ servers, actions, seed: 0 })
     const states = applyFrames(initial, frames, actions)
-    return moments.map(({ at, away }) => {
+    return moments.map(({ at, isolated }) => {
       const nodes = states[at]?.nodes ?? []
       const term = Math.max(...nodes.map(({ currentTerm }) => currentTerm))
-      return nodes.map((node) => describeServer(node, away, term))
+      return nodes.map((node) => describeServer(node, isolated, term))
     })
   },
 }
 
 /** @param term  the newest term: votes in older terms are not shown */
-function describeServer(node: RaftNode, away: string, term: number): ShownServer {
+function describeServer(node: RaftNode, isolated: string, term: number): ShownServer {
   const { id, role, leader, votedFor, currentTerm, log, commitIndex } = node
   const hasVoted = role === "follower" && leader === null && votedFor !== null && currentTerm === term
   return {
     id,
-    is: id === away ? "cut off" : hasVoted ? `votes for ${votedFor}` : role,
+    status: id === isolated ? "cut off" : hasVoted ? `votes for ${votedFor}` : role,
     log: log.entries.map(({ term }, i) => ({ term, isCommitted: i < commitIndex })),
   }
 }
