@@ -1,7 +1,7 @@
 import { join } from "node:path"
 import { defineConfig } from "vitepress"
 import { staticLabFiles } from "../../workshop/raft/lab/page-files.ts"
-import { documentPaths, documents, linkedSources } from "./pages.ts"
+import { documents, linkedSources } from "./pages.ts"
 import { slideFiles } from "../../workshop/classroom/slides/build.ts"
 import { base, forStudents, repository } from "./site-options.ts"
 import { markdownOptions, rewrite } from "./render.ts"
@@ -29,7 +29,7 @@ export default defineConfig({
   outDir: join(scratch, forStudents ? "site-for-students" : "site"),
   cacheDir: join(scratch, "site-cache"),
   rewrites: rewrite,
-  markdown: markdownOptions(documentPaths(base), linkedSources(base), repository),
+  markdown: markdownOptions(documents(base), linkedSources(base), repository),
   transformPageData: ({ relativePath, frontmatter }) => {
     if (relativePath === "index.md" && !forStudents)
       Object.assign(frontmatter, { pageClass: "front", sidebar: false, aside: false, next: false })

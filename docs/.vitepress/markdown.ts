@@ -1,8 +1,6 @@
-import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
 import MarkdownIt, { type Token } from "markdown-it"
 
-/** Something in a Markdown file, and its line, counted from 1. */
+/** Text from a Markdown file, and its line number, counted from 1. */
 export interface Located {
   readonly line: number
   readonly text: string
@@ -19,18 +17,12 @@ export interface Fence {
   readonly comment: string | undefined
 }
 
-export interface Heading extends Located {
-  readonly anchor: string
-}
-
 /** The parts of a Markdown file that can be checked. */
 export interface Document {
   /** Relative to the repository's root. */
   readonly path: string
   /** The first heading, without its markup. */
   readonly title: string
-  /** In the order of the document; `text` is without markup. */
-  readonly headings: readonly Heading[]
   /** All anchors that a link can use: headings, and HTML elements with an `id`. */
   readonly anchors: ReadonlySet<string>
   /** The targets of links. */
@@ -42,45 +34,34 @@ export interface Document {
   readonly code: readonly Located[]
 }
 
-/** @param base  the folder that `path` is relative to */
-export function readDocument(base: string, path: string): Document {
-  const file = join(base, path)
-  return parseDocument(path, existsSync(file) ? readFileSync(file, "utf8") : "")
-}
-
 const parser = new MarkdownIt({ html: true })
 parser.normalizeLink = (address) => address // leaves addresses as they are written
 
 export function parseDocument(path: string, markdown: string): Document {
   const blocks = parser.parse(markdown, {})
-  const headings: Located[] = []
+  const headings: string[] = []
   const found: Record<"href" | "src" | "id" | "code", Located[]> = { href: [], src: [], id: [], code: [] }
   const fences: Fence[] = []
   let line = 1
   const read = ({ type, content, attrs }: Token): void => {
     if (type === "softbreak" || type === "hardbreak") line++
     if (type === "code_inline") found.code.push({ line, text: content })
-    const inHtml = type.startsWith("html") ? content.matchAll(/\s(\w+)="([^"]+)"/g) : []
-    for (const [name, text] of [
-      ...(attrs ?? []),
-      ...[...inHtml].map(([, name = "", text = ""]) => [name, text] as const),
-    ])
+    const inHtml = type.startsWith("html") ? [...content.matchAll(/\s(\w+)="([^"]+)"/g)] : []
+    for (const [name, text = ""] of attrs ?? inHtml.map((match) => match.slice(1)))
       if (name === "href" || name === "src" || name === "id") found[name].push({ line, text })
   }
   for (const [i, block] of blocks.entries()) {
     line = block.map ? block.map[0] + 1 : line
     const before = blocks[i - 1]
-    if (before?.type === "heading_open") headings.push({ line, text: textOf(block) })
+    if (before?.type === "heading_open") headings.push(textOf(block))
     if (block.type === "fence") fences.push(fenceOf(block, line, before))
     read(block)
     block.children?.forEach(read)
   }
-  const all = withAnchors(headings)
   return {
     path,
-    title: all[0]?.text ?? path,
-    headings: all,
-    anchors: new Set([...all.map(({ anchor }) => anchor), ...found.id.map(({ text }) => text)]),
+    title: headings[0] ?? path,
+    anchors: new Set([...anchorsOf(headings), ...found.id.map(({ text }) => text)]),
     links: found.href,
     pictures: found.src,
     fences,
@@ -115,14 +96,13 @@ export function anchorOf(text: string): string {
     .replaceAll(" ", "-")
 }
 
-/** Adds anchors to headings. If several have the same text, the later ones get a number: `rules`, `rules-1`. */
-function withAnchors(headings: readonly Located[]): readonly Heading[] {
-  const taken = new Set<string>()
-  return headings.map((at) => {
-    const first = anchorOf(at.text)
+/** If several headings have the same text, the later ones get a number: `rules`, `rules-1`. */
+function anchorsOf(headings: readonly string[]): ReadonlySet<string> {
+  const anchors = new Set<string>()
+  for (const first of headings.map(anchorOf)) {
     let anchor = first
-    for (let n = 1; taken.has(anchor); n++) anchor = `${first}-${n}`
-    taken.add(anchor)
-    return { ...at, anchor }
-  })
+    for (let n = 1; anchors.has(anchor); n++) anchor = `${first}-${n}`
+    anchors.add(anchor)
+  }
+  return anchors
 }

@@ -1,22 +1,17 @@
-import { existsSync, readdirSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path/posix"
 import { filesIn } from "../../workshop/lib/files.ts"
 import { root } from "../../workshop/lib/stages.ts"
-import { readDocument, type Document } from "./markdown.ts"
+import { parseDocument, type Document } from "./markdown.ts"
 
 /** The folders with the site's own files, which are not documents. */
 const siteFolders = ["docs/.vitepress/", "docs/source/"]
 
-/** The repository's Markdown files that people read, as paths relative to its root. */
-export function documentPaths(base = root): readonly string[] {
-  const top = readdirSync(base, { withFileTypes: true }).filter((entry) => entry.isFile())
-  return [...top.map(({ name }) => name).toSorted(), ...filesIn("docs", base), ...filesIn("projects", base)].filter(
-    (path) => path.endsWith(".md") && !siteFolders.some((folder) => path.startsWith(folder)),
-  )
-}
-
+/** The repository's Markdown files that people read. */
 export function documents(base = root): readonly Document[] {
-  return documentPaths(base).map((path) => readDocument(base, path))
+  return [...readdirSync(base).toSorted(), ...filesIn("docs", base), ...filesIn("projects", base)]
+    .filter((path) => path.endsWith(".md") && !siteFolders.some((folder) => path.startsWith(folder)))
+    .map((path) => parseDocument(path, readFileSync(join(base, path), "utf8")))
 }
 
 /** The target of a link within the repository. */
@@ -36,16 +31,15 @@ export function targetOf(from: string, link: string): Target | undefined {
 }
 
 /** The document for a path: the file itself, or a folder's README. */
-export function documentFor(path: string, all: readonly string[]): string | undefined {
-  return [path, join(path, "README.md")].find((each) => all.includes(each))
+export function documentFor(path: string, all: readonly Document[]): Document | undefined {
+  const readme = join(path, "README.md")
+  return all.find((each) => each.path === path || each.path === readme)
 }
 
 /** The files and folders that documents link to, except for documents. */
 export function linkedSources(base = root): readonly string[] {
-  const all = documentPaths(base)
-  const targets = documents(base).flatMap(({ path, links }) =>
-    links.flatMap(({ text }) => targetOf(path, text)?.path ?? []),
-  )
+  const all = documents(base)
+  const targets = all.flatMap(({ path, links }) => links.flatMap(({ text }) => targetOf(path, text)?.path ?? []))
   const isSource = (path: string): boolean => !path.startsWith("..") && existsSync(join(base, path))
   return [...new Set(targets)].filter((path) => !documentFor(path, all) && isSource(path)).toSorted()
 }

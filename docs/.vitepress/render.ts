@@ -1,8 +1,10 @@
+import { basename } from "node:path/posix"
 import type { MarkdownOptions } from "vitepress"
-import { anchorOf } from "./markdown.ts"
+import { anchorOf, type Document } from "./markdown.ts"
 import { documentFor, targetOf } from "./pages.ts"
 
 type Markdown = Parameters<NonNullable<MarkdownOptions["config"]>>[0]
+type State = Parameters<Markdown["core"]["process"]>[0]
 
 /** The HTML elements that documents may use. Anything else in angle brackets is text: `<server>`. */
 const elements = new Set(
@@ -12,11 +14,6 @@ const elements = new Set(
     "FigureEight iframe svg g path line polyline polygon rect circle ellipse text tspan defs marker title desc use",
   ].flatMap((names) => names.split(" ")),
 )
-
-/** The page of a document, or of a file that documents link to; `undefined` if there is none. */
-export function pageFor(path: string, documents: readonly string[], sources: readonly string[]): string | undefined {
-  return documentFor(path, documents) ?? (sources.includes(path) ? `docs/source/${sourceName(path)}.md` : undefined)
-}
 
 /** The name of a file's page. VitePress treats `.md` and `.html` as its own, even in the middle of `PLAN.md.md`. */
 export function sourceName(path: string): string {
@@ -33,7 +30,7 @@ export function rewrite(page: string): string {
  * is no template language, and there are no macros.
  */
 export function markdownOptions(
-  documents: readonly string[],
+  documents: readonly Document[],
   sources: readonly string[],
   repository: string | undefined,
 ): MarkdownOptions {
@@ -47,16 +44,20 @@ export function markdownOptions(
     include: false,
     snippet: false,
     config: (markdown) => {
-      takeLiterally(markdown)
-      linkToPages(markdown, documents, sources)
-      showSlides(markdown)
-      makeFrontPage(markdown, repository)
+      escapeForVue(markdown)
+      markdown.core.ruler.push("workshop", (state) => {
+        const from = documentOf(state.env)
+        if (from === undefined) return
+        linkToPages(state, from, documents, sources)
+        linkToSlides(state, from)
+        if (from === "README.md") makeFrontPage(state, repository)
+      })
     },
   }
 }
 
 /** Vue compiles the HTML that Markdown produces. Unknown elements would be components, and `{{` would begin an expression. */
-function takeLiterally({ renderer, utils }: Markdown): void {
+function escapeForVue({ renderer, utils }: Markdown): void {
   const braces = (html: string): string => html.replaceAll("{{", "&#123;&#123;")
   const html = (content: string): string =>
     braces(
@@ -75,56 +76,47 @@ function takeLiterally({ renderer, utils }: Markdown): void {
 }
 
 /** Links lead to a file's page or a folder's README. If a paragraph is only a link to a scene, it shows the lab. */
-function linkToPages({ core }: Markdown, documents: readonly string[], sources: readonly string[]): void {
-  core.ruler.push("workshop_links", ({ tokens, env }) => {
-    const from = documentOf(env)
-    if (from === undefined) return
-    for (const { children } of tokens) {
-      for (const link of children ?? []) {
-        const href = link.type === "link_open" ? link.attrGet("href") : null
-        if (href === null || href.startsWith("#")) continue
-        const target = targetOf(from, href)
-        const frame = children?.length === 3 ? labPage(target?.path ?? "") : undefined
-        if (frame !== undefined) {
-          link.type = "html_inline"
-          link.content = labFrame(from, frame)
-          continue
-        }
-        const page = target && pageFor(target.path, documents, sources)
-        if (page !== undefined) link.attrSet("href", `/${rewrite(page)}${target?.anchor ? `#${target.anchor}` : ""}`)
-      }
+function linkToPages(
+  { tokens }: State,
+  from: string,
+  documents: readonly Document[],
+  sources: readonly string[],
+): void {
+  for (const { children } of tokens) {
+    for (const link of children ?? []) {
+      const href = link.type === "link_open" ? link.attrGet("href") : null
+      const target = href === null || href.startsWith("#") ? undefined : targetOf(from, href)
+      if (!target) continue
+      const { path, anchor } = target
+      const frame = children?.length === 3 ? labPage(path) : undefined
+      const page = sources.includes(path) ? `docs/source/${sourceName(path)}.md` : documentFor(path, documents)?.path
+      if (frame !== undefined) Object.assign(link, { type: "html_inline", content: labFrame(from, frame) })
+      else if (page !== undefined) link.attrSet("href", `/${rewrite(page)}${anchor && `#${anchor}`}`)
     }
-  })
+  }
 }
 
 /** The page of a slide deck has the slides' text and notes. This adds a link that shows the slides. */
-function showSlides({ core }: Markdown): void {
-  core.ruler.push("workshop_slides", (state) => {
-    const from = documentOf(state.env) ?? ""
-    const name = /^docs\/days\/slides\/([\w-]+)\.md$/.exec(from)?.[1]
-    if (name === undefined) return
-    const address = `${"../".repeat(from.split("/").length - 1)}slides/${name}.html`
-    const shown = new state.Token("html_block", "", 0)
-    shown.content = `<p><a href="${address}" target="_blank">Show these slides</a> (S opens the speaker's view)</p>\n`
-    state.tokens.unshift(shown)
-  })
+function linkToSlides(state: State, from: string): void {
+  const name = /^docs\/days\/slides\/([\w-]+)\.md$/.exec(from)?.[1]
+  if (name === undefined) return
+  const link = `<a href="${pathToRoot(from)}slides/${name}.html" target="_blank">Show these slides</a>`
+  state.tokens.unshift(htmlBlock(state, `<p>${link} (S opens the speaker's view)</p>\n`))
 }
 
 /** The front page is the README, with a live figure as its picture. If the code's address is known, the first commands clone it. */
-function makeFrontPage({ core }: Markdown, repository: string | undefined): void {
-  core.ruler.push("workshop_front", (state) => {
-    if (documentOf(state.env) !== "README.md") return
-    const picture = state.tokens.findIndex(({ children }) => children?.[0]?.attrGet("src")?.endsWith("docs/lab.png"))
-    if (picture === -1) return // a kit has a different README
-    const live = new state.Token("html_block", "", 0)
-    live.content = "<FigureEight />\n"
-    state.tokens.splice(picture - 1, 3, live)
-    const commands = state.tokens.find(({ type }) => type === "fence")
-    const name = /([^/]+?)(\.git)?$/.exec(repository ?? "")?.[1] ?? ""
-    if (commands && repository !== undefined)
-      commands.content = `$ git clone ${repository}\n$ cd ${name}\n${commands.content}`
-  })
+function makeFrontPage(state: State, repository: string | undefined): void {
+  const picture = state.tokens.findIndex(({ children }) => children?.[0]?.attrGet("src")?.endsWith("docs/lab.png"))
+  if (picture === -1) return // a kit has a different README
+  state.tokens.splice(picture - 1, 3, htmlBlock(state, "<FigureEight />\n"))
+  const commands = state.tokens.find(({ type }) => type === "fence")
+  if (commands && repository !== undefined)
+    commands.content = `$ git clone ${repository}\n$ cd ${basename(repository, ".git")}\n${commands.content}`
 }
+
+const htmlBlock = ({ Token }: State, content: string) => Object.assign(new Token("html_block", "", 0), { content })
+
+const pathToRoot = (from: string): string => "../".repeat(from.split("/").length - 1)
 
 /** The page of the lab that shows a file, if there is one. Readers can continue there by hand. */
 function labPage(path: string): string | undefined {
@@ -136,7 +128,7 @@ function labPage(path: string): string | undefined {
 
 /** The lab in a frame, in place of a link that is a paragraph of its own. */
 function labFrame(from: string, page: string): string {
-  const address = `${"../".repeat(from.split("/").length - 1)}lab/${page}`
+  const address = `${pathToRoot(from)}lab/${page}`
   const style = "width: 100%; height: 46rem; border: 1px solid var(--vp-c-divider); border-radius: 8px"
   return `<iframe src="${address}" title="The lab" loading="lazy" style="${style}"></iframe><a href="${address}" target="_blank">`
 }

@@ -1,7 +1,8 @@
 import { spawnSync } from "node:child_process"
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { dirname, join } from "node:path"
+import { readFileSync, rmSync } from "node:fs"
+import { join } from "node:path"
 import { plainFiles } from "../../workshop/classroom/kit/contents.ts"
+import { writeFiles } from "../../workshop/lib/files.ts"
 import { root, scratch } from "../../workshop/lib/stages.ts"
 import { linkedSources } from "./pages.ts"
 import { sourceName } from "./render.ts"
@@ -20,14 +21,12 @@ export const base = forStudents ? writeStudentDocuments() : root
 function writeStudentDocuments(): string {
   const folder = join(scratch, "documents-for-students")
   rmSync(folder, { recursive: true, force: true })
-  const write = (path: string, text: string | Buffer): void => {
-    mkdirSync(dirname(join(folder, path)), { recursive: true })
-    writeFileSync(join(folder, path), text)
-  }
-  for (const [path, text] of plainFiles({ suites: true, references: true }))
-    if (/^(docs|projects)\/|^(README|AGENTS)\.md$/.test(path)) write(path, text)
+  const isDocument = /^(docs|projects)\/|^(README|AGENTS)\.md$/
+  const files = [...plainFiles({ suites: true, references: true })].filter(([path]) => isDocument.test(path))
+  writeFiles(folder, files)
   const [head = ""] = readFileSync(join(root, "docs/source/[file].md"), "utf8").split("<!--")
-  for (const file of linkedSources(folder)) write(`docs/source/${sourceName(file)}.md`, head + contentOf(file, folder))
+  for (const file of linkedSources(folder))
+    writeFiles(folder, [[`docs/source/${sourceName(file)}.md`, head + contentOf(file, folder)]])
   return folder
 }
 

@@ -19,14 +19,10 @@ function problemOf(from: string, link: string, all: readonly Document[], base: s
   if (!target) return undefined
   if (link.startsWith("/")) return "begins with a slash: make it relative to this file"
   if (target.path.startsWith("..")) return "points outside the repository"
-  const page = documentFor(
-    target.path,
-    all.map(({ path }) => path),
-  )
-  if (page === undefined && !existsSync(join(base, target.path)))
+  const document = documentFor(target.path, all)
+  if (!document && !existsSync(join(base, target.path)))
     return `${target.path} does not exist: fix the path, or remove the link`
   if (target.anchor === "") return undefined
-  const document = all.find(({ path }) => path === page)
   if (!document) return `${target.path} is not a Markdown file: remove #${target.anchor}`
   if (document.anchors.has(target.anchor)) return undefined
   return `${document.path} has no heading #${target.anchor}; it has ${[...document.anchors].map((each) => `#${each}`).join(" ")}`
