@@ -20,7 +20,7 @@ const results = new Map<string, ReturnType<typeof run>>()
 
 // Each takes at most a few seconds; `maxConcurrency` in the configuration says how many run at once.
 describe.concurrent("blocks marked <!-- run --> print what they show", () => {
-  test.each(all.flatMap(examplesIn))("$place", async ({ command, prints, code }) => {
+  test.each(all.flatMap(examplesIn))("$location", async ({ command, prints, code }) => {
     const printed: unknown = prints === "" ? expect.any(String) : expect.stringMatching(patternOf(prints))
     const result = results.get(command) ?? run(command)
     results.set(command, result)

@@ -10,17 +10,17 @@ const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
 
 /** Thrown instead of running a command. */
 const wouldRun = new Error("the command would run")
-let isReading = false
+let isChecking = false
 program.hook("preAction", () => {
-  if (isReading) throw wouldRun
+  if (isChecking) throw wouldRun
 })
 
 /** A command begins a line or follows another one, and ends at a comment or where the next one begins. */
 const command = /(?<=^(?:\$ )?(?:\w+=\S+ )*|&& )(npx workshop|npm run) (.+?)(?=$|\s#\s|\s*(?:&&|\|\||[|;&>](?=\s|$)))/g
 
-/** Finds `npx workshop …` and `npm run …` that would fail. @returns a line for each, with its place and the problem */
+/** Finds `npx workshop …` and `npm run …` that would fail. @returns a line for each, with its location and the problem */
 export function commandProblems(all: readonly Document[]): readonly string[] {
-  isReading = true
+  isChecking = true
   const silenced = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true))
   try {
     return all.flatMap(({ path, fences, code }) =>
@@ -33,7 +33,7 @@ export function commandProblems(all: readonly Document[]): readonly string[] {
       ),
     )
   } finally {
-    isReading = false
+    isChecking = false
     for (const each of silenced) each.mockRestore()
   }
 }

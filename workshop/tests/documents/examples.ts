@@ -8,7 +8,7 @@ import { environment, toEnd } from "../clone.ts"
 /** A command in a document, and the output that the document shows for it. If it shows none, any output is accepted. */
 export interface Example {
   /** `docs/student.md:27` */
-  readonly place: string
+  readonly location: string
   readonly command: string
   readonly prints: string
   readonly code: number
@@ -21,15 +21,17 @@ export interface Example {
 export function examplesIn({ path, fences }: Document): readonly Example[] {
   return fences.flatMap(({ line, comment = "", lines }) => {
     if (!comment.startsWith("run")) return []
-    const place = `${path}:${line}`
+    const location = `${path}:${line}`
     const [isKnown, onReference, fails] = /^run( on the reference)?(, exit code 1)?$/.exec(comment) ?? []
     const text = lines.map((each) => each.text).join("\n")
     // After a backslash, or within single quotes, a command continues on the next line.
     const [typed, command = ""] = /^\$ ((?:\\\n|'[^']*'|.)*)/.exec(text) ?? []
     if (isKnown === undefined || typed === undefined)
-      throw new Error(`${place}: <!-- ${comment} --> is misspelled, or the block below it does not begin with "$ "`)
+      throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not begin with "$ "`)
     const code = fails === undefined ? 0 : 1
-    return [{ place, command: onReference ? withSolutions(command) : command, prints: text.slice(typed.length), code }]
+    return [
+      { location, command: onReference ? withSolutions(command) : command, prints: text.slice(typed.length), code },
+    ]
   })
 }
 

@@ -4,7 +4,7 @@ import { root } from "../../lib/stages.ts"
 import type { Document } from "../../../docs/.vitepress/markdown.ts"
 import { documentFor, targetOf } from "../../../docs/.vitepress/pages.ts"
 
-/** Finds broken links within the repository. @returns a line for each, with its place and how to fix it */
+/** Finds broken links within the repository. @returns a line for each, with its location and how to fix it */
 export function linkProblems(all: readonly Document[], base = root): readonly string[] {
   return all.flatMap(({ path, links, pictures }) =>
     [...links, ...pictures].flatMap(({ line, text }) => {

@@ -52,21 +52,23 @@ export function reasonView(states: readonly ClusterState[], at: number, guess: G
 /** Explains why a leader commits an entry that a majority has, or why it does not. */
 function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterState): Markup {
   const { type, to } = action && "message" in action && action.type !== "drop" ? action.message : {}
-  const [was, is] = [nodes, after].map((some) => some.find(({ id }) => id === to))
-  if (type !== "AppendEntriesResponse" || !was || is?.role !== "leader" || is.oldVoters.length > 0) return html``
-  const matchIndexes = is.voters
-    .map((id) => (id === to ? lastIndexOf(is.log) : (is.matchIndex[id] ?? 0)))
+  const [previous, leader] = [nodes, after].map((list) => list.find(({ id }) => id === to))
+  if (type !== "AppendEntriesResponse" || !previous || leader?.role !== "leader" || leader.oldVoters.length > 0)
+    return html``
+  const matchIndexes = leader.voters
+    .map((id) => (id === to ? lastIndexOf(leader.log) : (leader.matchIndex[id] ?? 0)))
     .toSorted((a, b) => b - a)
   const index = matchIndexes[Math.floor(matchIndexes.length / 2)] ?? 0
-  const term = entryAt(is.log, index)?.term
-  if (index <= was.commitIndex || term === undefined) return html``
-  const [did, must] = [is.commitIndex >= index, term === is.currentTerm]
-  const rule = must
+  const term = entryAt(leader.log, index)?.term
+  if (index <= previous.commitIndex || term === undefined) return html``
+  const [commits, mustCommit] = [leader.commitIndex >= index, term === leader.currentTerm]
+  const rule = mustCommit
     ? "it is from the leader's own term"
-    : `the entry is from term ${term}, and ${is.id} leads term ${is.currentTerm}. A leader counts copies only of entries from its own term`
-  const isWrong = did !== must && `, but it must${must ? "" : " not"}`
+    : `the entry is from term ${term}, and ${leader.id} leads term ${leader.currentTerm}. A leader counts copies only of entries from its own term`
+  const isWrong = commits !== mustCommit && `, but it must${mustCommit ? "" : " not"}`
   return html`<p class="${isWrong && "bad"}">
-    A majority has entry ${index}. ${is.id} ${did ? "commits it" : "does not commit it"}${isWrong}: ${rule} (5.4.2).
+    A majority has entry ${index}. ${leader.id} ${commits ? "commits it" : "does not commit it"}${isWrong}: ${rule}
+    (5.4.2).
   </p>`
 }
 
