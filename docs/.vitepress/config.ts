@@ -1,11 +1,12 @@
 import { join } from "node:path"
 import { defineConfig } from "vitepress"
-import { buildLab } from "../../workshop/raft/lab/lab-files.ts"
-import { documentPaths, documents, linkedSources } from "./pages.ts"
-import { buildSlides } from "../../workshop/classroom/slides/build.ts"
-import { base, forStudents, repository } from "./readers.ts"
+import { staticLabFiles } from "../../workshop/raft/lab/page-files.ts"
+import { documents, linkedSources } from "./pages.ts"
+import { slideFiles } from "../../workshop/classroom/slides/build.ts"
+import { base, forStudents, repository } from "./site-options.ts"
 import { markdownOptions, rewrite } from "./render.ts"
 import { sidebar } from "./sidebar.ts"
+import { writeFiles } from "../../workshop/lib/files.ts"
 import { scratch } from "../../workshop/lib/stages.ts"
 
 /** A leader and two followers. Embedded in the page, so that the browser need not load a file. */
@@ -28,14 +29,14 @@ export default defineConfig({
   outDir: join(scratch, forStudents ? "site-for-students" : "site"),
   cacheDir: join(scratch, "site-cache"),
   rewrites: rewrite,
-  markdown: markdownOptions(documentPaths(base), linkedSources(base), repository),
+  markdown: markdownOptions(documents(base), linkedSources(base), repository),
   transformPageData: ({ relativePath, frontmatter }) => {
     if (relativePath === "index.md" && !forStudents)
       Object.assign(frontmatter, { pageClass: "front", sidebar: false, aside: false, next: false })
   },
   buildEnd: async ({ outDir }) => {
-    await buildLab(join(outDir, "lab"))
-    if (!forStudents) await buildSlides(join(outDir, "slides"))
+    writeFiles(outDir, await staticLabFiles())
+    if (!forStudents) writeFiles(outDir, await slideFiles())
   },
   vite: {
     server: { watch: { ignored: ["**/.workshop/**"] } },

@@ -9,7 +9,7 @@ import { makeTree } from "../lib/trees.ts"
 import { type EarlierProjects } from "../run/code-source.ts"
 import { bold, cyan, dim } from "../lib/text/style.ts"
 import { newScene } from "../raft/lab/scene.ts"
-import { serveCrossing, serveLab } from "../raft/lab/server.ts"
+import { serveCrossing, serveLab } from "../raft/lab/lab-server.ts"
 import { courseScenes, findScene } from "../raft/lab/saved-scenes.ts"
 import { serveCluster, type System } from "../raft/lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../raft/link/find-code.ts"
@@ -48,8 +48,8 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   if (bug !== undefined) findBug(bug) // reports an unknown id before the page opens
   const scene = name === undefined ? newScene(count) : findScene(name)
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
-  const own = isCourse && scene.raft === "solutions" ? "projects" : scene.raft // the scene works with any correct Raft
-  return { address: await serveLab(after, scene, port, on, bug ?? subject ?? own), title: scene.title }
+  const defaultRaft = isCourse && scene.raft === "solutions" ? "projects" : scene.raft // the scene works with any correct Raft
+  return { address: await serveLab(after, scene, port, on, bug ?? subject ?? defaultRaft), title: scene.title }
 }
 
 async function bundleSystem({ bug, subject = "projects", on, project }: LabOptions, after: After): Promise<System> {
@@ -61,17 +61,17 @@ async function bundleSystem({ bug, subject = "projects", on, project }: LabOptio
     return { server, what: `our ${servers} with the planted bug ${bug}` }
   }
   const stage = parseStage(project)
-  return await loadForPage(subject, servers, stage, on, async (origin, what) => {
-    const { server, filledIn } = await bundleServer(stage, origin, folder)
+  return await loadForPage(subject, servers, stage, on, async (source, what) => {
+    const { server, filledIn } = await bundleServer(stage, source, folder)
     return { server, what: what + describeFilledIn(filledIn) }
   })
 }
 
-function openBrowser(address: string): void {
+export function openBrowser(address: string): void {
   const { platform, env } = process
   const isDesktop = platform === "darwin" || platform === "win32" || (env.DISPLAY ?? env.WAYLAND_DISPLAY) !== undefined
   if (!isDesktop) return
-  const opener = { darwin: "open", win32: "explorer" }[platform as string] ?? "xdg-open"
+  const opener = platform === "darwin" ? "open" : platform === "win32" ? "explorer" : "xdg-open"
   spawn(opener, [address], { stdio: "ignore", detached: true })
     .on("error", () => undefined)
     .unref()

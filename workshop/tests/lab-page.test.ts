@@ -5,16 +5,18 @@ import type { ChildProcess } from "node:child_process"
 import { join } from "node:path"
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { browserPath } from "../raft/lab/browser.ts"
-import { buildLab } from "../raft/lab/lab-files.ts"
+import { writeFiles } from "../lib/files.ts"
+import { browserPath } from "../raft/lab/browser-path.ts"
+import { staticLabFiles } from "../raft/lab/page-files.ts"
 import { Clone, patience } from "./clone.ts"
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
 
 /** Without an installed browser, these tests are skipped. */
-const isThere = browserPath !== ""
-if (!isThere) console.warn("no browser: skipping the tests of the lab's page (apt-get install chromium-headless-shell)")
-const inBrowser = test.skipIf(!isThere)
+const hasBrowser = browserPath !== ""
+if (!hasBrowser)
+  console.warn("no browser: skipping the tests of the lab's page (apt-get install chromium-headless-shell)")
+const inBrowser = test.skipIf(!hasBrowser)
 
 let clone: Clone
 let browser: Browser
@@ -24,7 +26,7 @@ let address = ""
 const path = "projects/07-leader-election/index.ts"
 
 beforeAll(async () => {
-  if (!isThere) return
+  if (!hasBrowser) return
   clone = new Clone()
   clone.solve("07-leader-election")
   lab = clone.start("lab", "--no-open")
@@ -35,7 +37,7 @@ beforeAll(async () => {
   page = await open(address)
 })
 afterAll(async () => {
-  if (!isThere) return
+  if (!hasBrowser) return
   await browser.close()
   lab.kill("SIGINT")
   await once(lab, "exit")
@@ -59,10 +61,10 @@ function addressOf(command: ChildProcess): Promise<string> {
   )
 }
 
-const says = (text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor()
+const says = (text: string | RegExp, on = page): Promise<void> => on.getByText(text).first().waitFor()
 
 /** Presses the highlighted button, with the keyboard. */
-async function goOn(on = page): Promise<void> {
+async function pressNext(on = page): Promise<void> {
   await on.locator(".next").first().press("Enter")
 }
 
@@ -73,7 +75,7 @@ async function choose(on: Page, raft: string): Promise<void> {
 
 inBrowser("with the keyboard alone, six steps lead to a committed command; a reload loses nothing", async () => {
   await says(/your Raft; not written yet, so taken from our solution/)
-  const news = [
+  const situations = [
     "asks the others",
     "n2 has answered",
     "it is the leader",
@@ -81,8 +83,8 @@ inBrowser("with the keyboard alone, six steps lead to a committed command; a rel
     "n2 has answered",
     "it is committed",
   ]
-  for (const text of news) {
-    await goOn()
+  for (const text of situations) {
+    await pressNext()
     await says(text)
   }
   await page.keyboard.press("ArrowLeft")
@@ -100,7 +102,6 @@ inBrowser("with the keyboard alone, six steps lead to a committed command; a rel
 
 inBrowser("Figure 8 with its notes: the entry is lost as the notes say, but not on a correct Raft", async () => {
   const other = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
-  const shows = (text: string | RegExp): Promise<void> => other.getByText(text).first().waitFor()
   for (const text of [
     /^n1 leads term 1/,
     /^\(a\)/,
@@ -111,17 +112,17 @@ inBrowser("Figure 8 with its notes: the entry is lost as the notes say, but not 
     /You were right/,
     /^\(d\)/,
   ]) {
-    await goOn(other)
-    await shows(text)
+    await pressNext(other)
+    await says(text, other)
   }
-  await shows("✘ Leader Completeness")
-  await goOn(other)
-  await shows(/The mistake was made in step 39/)
+  await says("✘ Leader Completeness", other)
+  await pressNext(other)
+  await says(/The mistake was made in step 39/, other)
   await other.getByRole("button", { name: /^Try the same on your Raft/ }).click()
-  await shows("The result differs at step 39")
-  await shows(/n1 does not commit it: the entry is from term 2/)
+  await says("The result differs at step 39", other)
+  await says(/n1 does not commit it: the entry is from term 2/, other)
   await other.getByRole("button", { name: "Try the same on the Raft of the story" }).click()
-  await shows(/n1 considers it committed/)
+  await says(/n1 considers it committed/, other)
   await other.close()
 })
 
@@ -158,7 +159,7 @@ inBrowser(
   "the built site opens links, runs planted bugs, follows its dark mode, and has the traffic light",
   async () => {
     const site = join(clone.path, "site")
-    await buildLab(site)
+    writeFiles(site, await staticLabFiles())
     await page.getByRole("button", { name: "More", exact: true }).click()
     await page.locator("#share").click()
     await page.waitForURL(/#s=/)
@@ -170,7 +171,7 @@ inBrowser(
     )
     const other = await context.newPage()
     other.setDefaultTimeout(patience)
-    await other.goto(`http://site.example/index.html${new URL(page.url()).hash}`)
+    await other.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
     await other.getByText("leader · term 1").first().waitFor()
     expect(await other.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
     await choose(other, "candidate-no-own-vote")
@@ -180,18 +181,18 @@ inBrowser(
     await other.getByRole("heading", { name: "A joint configuration" }).waitFor()
     await other.getByRole("button", { name: "go on" }).click()
     await other.getByText("An operator wants all four").waitFor()
-    await other.goto("http://site.example/traffic-light.html")
+    await other.goto("http://site.example/lab/traffic-light.html")
     await other.getByText("All 160 states were visited").waitFor()
     await other.selectOption("#whose", { index: 1 })
     await other.getByRole("button", { name: "go there" }).click()
     await other.getByText("now neither is red").waitFor()
-    expect(await findingsIn(other)).toEqual([])
+    expect(await accessibilityProblems(other)).toEqual([])
     await context.close()
   },
 )
 
 /** Returns the accessibility problems that axe finds in a page. */
-async function findingsIn(other: Page): Promise<unknown> {
+async function accessibilityProblems(other: Page): Promise<unknown> {
   await other.evaluate(axe)
   return await other.evaluate(
     "axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ' ' + nodes[0].html))",
@@ -207,7 +208,7 @@ inBrowser("the live cluster: clients notice when servers that lose their data ar
   await other.getByText(/^INCR x 1 after/).waitFor()
   for (const id of ["n1", "n2", "n3"]) await other.getByRole("button", { name: `kill -9 ${id}` }).click()
   await other.getByText("killed", { exact: true }).nth(2).waitFor()
-  expect(await findingsIn(other)).toEqual([])
+  expect(await accessibilityProblems(other)).toEqual([])
   await other.getByRole("button", { name: "heal all" }).click()
   await other.getByRole("button", { name: "stop the clients" }).click()
   await other.getByText("This must never happen").waitFor()
@@ -217,7 +218,7 @@ inBrowser("the live cluster: clients notice when servers that lose their data ar
 })
 
 inBrowser("the page is accessible, and other sites get no answer", async () => {
-  expect(await findingsIn(page)).toEqual([])
-  const asked = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
-  expect(asked.status).toBe(403)
+  expect(await accessibilityProblems(page)).toEqual([])
+  const response = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
+  expect(response.status).toBe(403)
 })

@@ -1,10 +1,10 @@
 import { chromium } from "playwright-core"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { reference } from "../../run/code-source.ts"
-import { browserPath } from "../lab/browser.ts"
+import { browserPath } from "../lab/browser-path.ts"
 import { SceneReplayer } from "../lab/replay.ts"
 import type { Scene } from "../lab/scene.ts"
-import { serveLab } from "../lab/server.ts"
+import { serveLab } from "../lab/lab-server.ts"
 import { linkRaft, linkTesting } from "../link/link.ts"
 import { report } from "./figure.ts"
 
@@ -26,7 +26,7 @@ async function randomScene(): Promise<Scene> {
   const replayer = new SceneReplayer(await linkTesting(reference), await linkRaft(reference))
   const [servers, seed] = [5, 1]
   const actions: string[] = []
-  while (actions.length < length) actions.push(replayer.answer({ servers, actions, seed }).next)
+  while (actions.length < length) actions.push(replayer.respond({ servers, actions, seed }).next)
   return { title: "A long scene", servers, raft: "solutions", actions, notes: [] }
 }
 

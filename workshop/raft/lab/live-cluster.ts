@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises"
-import * as z from "zod"
+import { isDeepStrictEqual } from "node:util"
 import { isInterrupted, type After } from "../../lib/clean-up.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { reference } from "../../run/code-source.ts"
@@ -7,24 +7,22 @@ import { Load, type Client, type Connect } from "../cluster/load.ts"
 import { LocalCluster, serverNames, type ServerState } from "../cluster/local.ts"
 import { Violation } from "../cluster/violation.ts"
 import { linkClient } from "../link/link.ts"
-import { pageFiles } from "./lab-files.ts"
+import { pageFiles } from "./page-files.ts"
 import {
-  clusterCommands,
-  past,
+  clusterCommand,
+  historyLength,
   type ClusterCommand,
   type ClusterData,
   type ServerData,
   type Period,
 } from "./cluster-data.ts"
-import { serve } from "./web.ts"
+import { serve } from "./http-server.ts"
 
 /** In milliseconds. */
 const updateInterval = 250
 
 /** The average pause between two requests of a client, in milliseconds. */
 const pause = 200
-
-const command = z.object({ command: z.enum(clusterCommands), what: z.string() })
 
 export interface System {
   /** The command that starts a server. */
@@ -43,23 +41,20 @@ export async function serveCluster(
   port: number | undefined,
   { server, count, what }: System & { readonly count: number },
 ): Promise<string> {
-  const files = await pageFiles("cluster", {})
-  let live: LiveCluster | undefined
-  const { address, broadcast } = await serve(after, port, files, async (asked) => live?.carryOut(command.parse(asked)))
   const folder = makeTree("live")
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBeCut: true })
   cluster.heal()
   const { connectCluster } = await linkClient(reference)
-  const shown = (live = new LiveCluster(after, cluster, connectCluster))
-  const looking = (async () => {
+  const live = new LiveCluster(after, cluster, connectCluster)
+  const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))
+  const { address, broadcast } = await serve(after, { port, files: await pageFiles("cluster", {}), handle })
+  const sendUpdates = async (): Promise<void> => {
     while (!isInterrupted()) {
-      broadcast(JSON.stringify({ what, ...(await shown.inspect()) } satisfies ClusterData))
+      broadcast(JSON.stringify({ what, ...(await live.inspect()) } satisfies ClusterData))
       await wait(updateInterval)
     }
-  })()
-  looking.catch((error: unknown) => {
-    broadcast(JSON.stringify({ problem: String(error) }))
-  })
+  }
+  sendUpdates().catch((error: unknown) => broadcast(JSON.stringify({ problem: String(error) })))
   return address
 }
 
@@ -67,10 +62,10 @@ class LiveCluster {
   readonly #cluster: LocalCluster
   readonly #load: Load
   /** For the student's own commands. */
-  readonly #own: Client
+  readonly #client: Client
   #stop: () => void = () => undefined
-  readonly #began = performance.now()
-  readonly #cut = new Set<string>()
+  readonly #startTime = performance.now()
+  readonly #isolated = new Set<string>()
   readonly #periods = new Map<string, readonly Period[]>()
   #waits: ClusterData["waits"] = []
   #end: ClusterData["end"] = "working"
@@ -78,42 +73,42 @@ class LiveCluster {
   constructor(after: After, cluster: LocalCluster, connect: Connect) {
     const { addresses } = cluster
     this.#cluster = cluster
-    this.#own = connect({ addresses, patience: Infinity }) // the cluster may be healed much later
-    after(() => this.#own.close())
+    this.#client = connect({ addresses, patience: Infinity }) // the cluster may be healed much later
+    after(() => this.#client.close())
     this.#load = new Load(after, { connect, addresses, pause, patience: Infinity })
     const stopped = new Promise<void>((resolve) => (this.#stop = resolve))
     this.#load.checkDuring(stopped).then(
-      () => (this.#end = "all is well"),
+      () => (this.#end = "passed"),
       (error: unknown) => (this.#end = { violation: error instanceof Violation ? error.message : String(error) }),
     )
   }
 
-  readonly #now = (): number => performance.now() - this.#began
+  readonly #now = (): number => performance.now() - this.#startTime
 
   async inspect(): Promise<Omit<ClusterData, "what">> {
     const seen = await this.#cluster.inspect()
     const now = this.#now()
     const servers = seen.map((each) => this.#dataOf(each, now))
-    const { answered, checked: checked, waiting } = this.#load
-    const of = answered === 0 ? waiting.map(() => 0) : waiting // ignore the time until the servers have started
-    this.#waits = [...this.#waits.filter(({ at }) => at > now - past), { at: now, of }]
+    const { answered, checked, waiting } = this.#load
+    const times = answered === 0 ? waiting.map(() => 0) : waiting // ignore the time until the servers have started
+    this.#waits = [...this.#waits.filter(({ at }) => at > now - historyLength), { at: now, times }]
     return { now, servers, waits: this.#waits, answered, checked, end: this.#end }
   }
 
   #dataOf({ id, port, health, status }: ServerState, now: number): ServerData {
     const known = this.#periods.get(id) ?? []
     const { role = null, currentTerm: term = 0, lastIndex = 0, commitIndex = 0 } = status ?? {}
-    const [last, is] = [known.at(-1), { health, isCut: this.#cut.has(id), role, term }]
-    const isSame = last && JSON.stringify({ ...last, since: 0 }) === JSON.stringify({ since: 0, ...is })
-    const all = isSame ? known : [...known, { since: now, ...is }]
-    const periods = all.filter((_, i) => (all[i + 1]?.since ?? now) > now - past)
+    const [last, current] = [known.at(-1), { health, isCut: this.#isolated.has(id), role, term }]
+    const isSame = last && isDeepStrictEqual(last, { ...last, ...current })
+    const all = isSame ? known : [...known, { since: now, ...current }]
+    const periods = all.filter((_, i) => (all[i + 1]?.since ?? now) > now - historyLength)
     this.#periods.set(id, periods)
     const lastLines = health === "stopped" ? this.#cluster.linesOf(id).slice(-4) : []
     return { id, port, lastIndex, commitIndex, periods, lastLines }
   }
 
   /** @returns the text for the page */
-  async carryOut({ command, what }: ClusterCommand): Promise<string> {
+  async execute({ command, what }: ClusterCommand): Promise<string> {
     switch (command) {
       case "kill":
       case "pause":
@@ -121,32 +116,32 @@ class LiveCluster {
         this.#cluster[command](what)
         break
       case "cut off":
-        this.#cut.add(what)
+        this.#isolated.add(what)
         break
       case "connect":
-        this.#cut.delete(what)
+        this.#isolated.delete(what)
         break
       case "heal":
-        this.#cut.clear()
+        this.#isolated.clear()
         this.#cluster.heal()
         break
       case "check":
         if (this.#end === "working") this.#end = "checking"
         this.#stop()
         break
-      case "ask":
-        return await this.#ask(what)
+      case "send":
+        return await this.#sendCommand(what)
     }
-    this.#cluster.isolate([...this.#cut])
+    this.#cluster.isolate([...this.#isolated])
     return ""
   }
 
-  async #ask(line: string): Promise<string> {
+  async #sendCommand(line: string): Promise<string> {
     const words = line.match(/\S+/g)?.map((word) => Buffer.from(word).toString("latin1"))
     if (!words) return "Type a command, such as SET x 1."
-    const asked = this.#now()
-    const answer = await this.#own.command(...words).catch((error: unknown) => ({ value: String(error) }))
+    const start = this.#now()
+    const answer = await this.#client.command(...words).catch((error: unknown) => ({ value: String(error) }))
     const text = "value" in answer ? answer.value : "items" in answer ? JSON.stringify(answer.items) : "(nil)"
-    return `${Buffer.from(text, "latin1").toString()} after ${Math.round(this.#now() - asked)} ms`
+    return `${Buffer.from(text, "latin1").toString()} after ${Math.round(this.#now() - start)} ms`
   }
 }

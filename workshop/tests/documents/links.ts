@@ -4,7 +4,7 @@ import { root } from "../../lib/stages.ts"
 import type { Document } from "../../../docs/.vitepress/markdown.ts"
 import { documentFor, targetOf } from "../../../docs/.vitepress/pages.ts"
 
-/** Finds broken links within the repository. @returns a line for each, with its place and how to fix it */
+/** Finds broken links within the repository. @returns a line for each, with its location and how to fix it */
 export function linkProblems(all: readonly Document[], base = root): readonly string[] {
   return all.flatMap(({ path, links, pictures }) =>
     [...links, ...pictures].flatMap(({ line, text }) => {
@@ -19,14 +19,10 @@ function problemOf(from: string, link: string, all: readonly Document[], base: s
   if (!target) return undefined
   if (link.startsWith("/")) return "begins with a slash: make it relative to this file"
   if (target.path.startsWith("..")) return "points outside the repository"
-  const page = documentFor(
-    target.path,
-    all.map(({ path }) => path),
-  )
-  if (page === undefined && !existsSync(join(base, target.path)))
+  const document = documentFor(target.path, all)
+  if (!document && !existsSync(join(base, target.path)))
     return `${target.path} does not exist: fix the path, or remove the link`
   if (target.anchor === "") return undefined
-  const document = all.find(({ path }) => path === page)
   if (!document) return `${target.path} is not a Markdown file: remove #${target.anchor}`
   if (document.anchors.has(target.anchor)) return undefined
   return `${document.path} has no heading #${target.anchor}; it has ${[...document.anchors].map((each) => `#${each}`).join(" ")}`

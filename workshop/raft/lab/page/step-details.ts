@@ -1,38 +1,28 @@
-import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
-import { firstBroken, violationOf, type ClusterState, type Difference } from "../replay.ts"
-import { common, type Story } from "../story.ts"
-import { signsText } from "./lane-history.ts"
+import { firstViolation, violationOf, type ClusterState, type Difference } from "../replay.ts"
+import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
+import { legend } from "./timeline.ts"
+import type { Session } from "./lab-session.ts"
 import { html, type Markup } from "./markup.ts"
 import { reasonView } from "./reasons.ts"
-import { describeAction, sourceView, paraphrase } from "./descriptions.ts"
+import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
 
-interface Step {
-  readonly states: readonly ClusterState[]
-  /** The whole scene. */
-  readonly actions: readonly string[]
-  readonly at: number
-  /** Whether the reader is predicting the result. If so, it is not shown. */
-  readonly isAsking: boolean
-  readonly specs: string
-}
-
-/** Shows the last step, and everything that it changed. */
-export function stepView({ states, actions, at, isAsking, specs }: Step): Markup {
+/** Shows the last step, and everything that it changed. @param isAsking  hides that, while the reader predicts a result */
+export function stepView({ replay: { states, actions }, at }: Session, isAsking: boolean): Markup {
   const [before, state, last] = [states[at - 1], states[at], actions.length]
   if (last === 0) return html``
-  const place = html`<p>
+  const controls = html`<p>
     <button id="back" data-at="${at - 1}" ${at === 0 && "disabled"}>back</button>
     <button id="forward" data-at="${at + 1}" ${at >= last && "disabled"}>forward</button> ${at} of ${last} steps
   </p>`
-  if (!before || !state || isAsking) return place
+  if (!before || !state || isAsking) return controls
   const { action, frame } = state
   const impossible = html`This is not possible here: no such message is in flight
   (<code>${actions[at - 1] ?? ""}</code>)`
   const parts = (frame?.because ?? []).map((part) => html`<code>${part}</code> `)
-  return html`${place}
+  return html`${controls}
     <p>${action ? describeAction(action) : impossible}.</p>
     ${reasonView(states, at, null)} ${changesView(before, state)}
-    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && sourceView(action, specs)}`
+    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && referencesView(action)}`
 }
 
 /** Shows the changed fields of the server that acted, and the messages that it sent. */
@@ -54,26 +44,14 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
   </table>`
 }
 
-/** Formats the fields of a server. Of its log, only the terms are included. */
-export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, string>> {
-  if (!node) return {}
-  const { log, ...others } = node
-  const fields = Object.entries({ ...others, "terms in the log": log.entries.map(({ term }) => term) })
-  const textOf = (value: unknown): string =>
-    JSON.stringify(value)
-      .replace(/["{}[\]]/g, "")
-      .replaceAll(",", ", ")
-  return Object.fromEntries(fields.map(([name, value]) => [name, textOf(value)]))
-}
-
 /** Shows where two replays differ. @param here  the current position */
 export function differenceView(
   { at, before, old, now }: Difference,
-  here: number,
+  position: number,
   names: readonly [old: string, now: string],
 ): Markup {
   const title = html`<b>The result differs at step ${at}.</b>`
-  if (here !== at) return html`<p>${title} <button data-at="${at}">go there</button></p>`
+  if (position !== at) return html`<p>${title} <button data-at="${at}">go there</button></p>`
   return html`<div class="panel">
     ${title}
     <p>${names[0]}:</p>
@@ -86,21 +64,21 @@ export function differenceView(
 const figure3 = ["Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness", "State Machine Safety"]
 
 export function propertiesView(states: readonly ClusterState[], at: number): Markup {
-  const place = firstBroken(states.slice(0, at + 1))
-  const broken = violationOf(states[place])
+  const step = firstViolation(states.slice(0, at + 1))
+  const broken = violationOf(states[step])
   const kept = figure3.filter((name) => name !== broken?.property)
   return html`<h2>What must hold (Figure 3)</h2>
     <ul class="holds">
-      ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${place}: ${broken.what}</li>`}
+      ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`}
       ${kept.map((name) => html`<li>✔ ${name}</li>`)}
     </ul>
-    <p class="soft">${signsText}</p>`
+    <p class="soft">${legend}</p>`
 }
 
-export function branchesView({ branches, current }: Story): Markup {
+export function branchesView({ branches, current }: ActionTree): Markup {
   if (branches.length < 2) return html``
   const buttons = branches.map((branch, i) => {
-    const from = i === current ? "this one" : `from step ${common(branch, branches[current] ?? []) + 1} on`
+    const from = i === current ? "this one" : `from step ${commonPrefixLength(branch, branches[current] ?? []) + 1} on`
     return html`<button id="branch-${i}" data-branch="${i}">${i + 1}<small> ${from}</small></button> `
   })
   return html`<h2>What you have tried</h2>

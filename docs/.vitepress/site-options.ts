@@ -1,33 +1,32 @@
 import { spawnSync } from "node:child_process"
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { dirname, join } from "node:path"
+import { readFileSync, rmSync } from "node:fs"
+import { join } from "node:path"
 import { plainFiles } from "../../workshop/classroom/kit/contents.ts"
+import { writeFiles } from "../../workshop/lib/files.ts"
 import { root, scratch } from "../../workshop/lib/stages.ts"
 import { linkedSources } from "./pages.ts"
 import { sourceName } from "./render.ts"
-import { contentOf } from "./source.ts"
+import { contentOf } from "./source-pages.ts"
 
-const wanted = /--for[= ](\S+)/.exec(process.argv.join(" "))?.[1]
-if (wanted !== undefined && wanted !== "students")
-  throw new Error(`--for ${wanted}: unknown audience; expected students`)
+const audience = /--for[= ](\S+)/.exec(process.argv.join(" "))?.[1]
+if (audience !== undefined && audience !== "students")
+  throw new Error(`--for ${audience}: unknown audience; expected students`)
 
 /** `npm run docs -- --for students`: without answers, solutions or pages for teachers. */
-export const forStudents = wanted === "students"
+export const forStudents = audience === "students"
 
 /** The folder with the site's documents. Students get the documents of a kit, which `contents.ts` lists. */
-export const base = forStudents ? layStudents() : root
+export const base = forStudents ? writeStudentDocuments() : root
 
-function layStudents(): string {
+function writeStudentDocuments(): string {
   const folder = join(scratch, "documents-for-students")
   rmSync(folder, { recursive: true, force: true })
-  const write = (path: string, text: string | Buffer): void => {
-    mkdirSync(dirname(join(folder, path)), { recursive: true })
-    writeFileSync(join(folder, path), text)
-  }
-  for (const [path, text] of plainFiles({ suites: true, references: true }))
-    if (/^(docs|projects)\/|^(README|AGENTS)\.md$/.test(path)) write(path, text)
+  const isDocument = /^(docs|projects)\/|^(README|AGENTS)\.md$/
+  const files = [...plainFiles({ suites: true, references: true })].filter(([path]) => isDocument.test(path))
+  writeFiles(folder, files)
   const [head = ""] = readFileSync(join(root, "docs/source/[file].md"), "utf8").split("<!--")
-  for (const file of linkedSources(folder)) write(`docs/source/${sourceName(file)}.md`, head + contentOf(file, folder))
+  for (const file of linkedSources(folder))
+    writeFiles(folder, [[`docs/source/${sourceName(file)}.md`, head + contentOf(file, folder)]])
   return folder
 }
 

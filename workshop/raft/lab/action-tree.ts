@@ -1,0 +1,35 @@
+export type Branch = readonly string[]
+
+/** All sequences of actions that the reader has tried. Continuing from the middle of a branch creates a new branch. */
+export interface ActionTree {
+  readonly branches: readonly Branch[]
+  readonly current: number
+  /** The current position in the current branch: a number of actions. */
+  readonly at: number
+}
+
+export function createTree(actions: Branch, at = actions.length): ActionTree {
+  return { branches: [actions], current: 0, at }
+}
+
+export function currentBranch({ branches, current }: ActionTree): Branch {
+  return branches[current] ?? []
+}
+
+/** Adds an action at the current position, or follows a branch that continues with it. */
+export function addAction(tree: ActionTree, action: string): ActionTree {
+  const { branches, current, at } = tree
+  const branch = currentBranch(tree)
+  const actions = [...branch.slice(0, at), action]
+  const existing = [branch, ...branches].find((each) => actions.every((one, i) => each[i] === one))
+  if (existing) return { branches, current: branches.indexOf(existing), at: at + 1 }
+  if (at === branch.length) return { branches: branches.with(current, actions), current, at: at + 1 }
+  return { branches: [...branches, actions], current: branches.length, at: at + 1 }
+}
+
+/** Returns the length of the common prefix of two lists. */
+export function commonPrefixLength<T>(a: readonly T[], b: readonly T[]): number {
+  let same = 0
+  while (same < a.length && same < b.length && a[same] === b[same]) same++
+  return same
+}

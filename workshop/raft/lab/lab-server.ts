@@ -1,0 +1,77 @@
+import { readFileSync } from "node:fs"
+import { join, resolve } from "node:path"
+import * as z from "zod"
+import type { After } from "../../lib/clean-up.ts"
+import { stampOf } from "../../lib/files.ts"
+import { folder, parseStage, root, stages } from "../../lib/stages.ts"
+import type { EarlierProjects } from "../../run/code-source.ts"
+import { loadCrossing } from "./crossing-graph.ts"
+import { labFiles, pageFiles } from "./page-files.ts"
+import { loadRaft, type LoadedRaft } from "./load-raft.ts"
+import type { Scene } from "./scene.ts"
+import { serve, type ServeOptions } from "./http-server.ts"
+
+const replayRequest = z.object({
+  raft: z.string(),
+  servers: z.number(),
+  actions: z.array(z.string()),
+  seed: z.number(),
+})
+
+/**
+ * Serves a page, and notifies it whenever a file of projects 1 to 11 changes.
+ * @param subject  if it is a path, the folder that contains the projects
+ */
+async function serveAndWatch(
+  after: After,
+  options: ServeOptions,
+  subject: string,
+  onSave?: () => void,
+): Promise<string> {
+  const { address, broadcast } = await serve(after, options)
+  const stamp = (): string => stampOf(/[./\\]/.test(subject) ? resolve(subject) : root, parseStage("11"))
+  let last = stamp()
+  const timer = setInterval(() => {
+    const now = stamp()
+    if (now === last) return
+    last = now
+    onSave?.()
+    broadcast("saved")
+  }, 100)
+  after(() => clearInterval(timer))
+  return address
+}
+
+/**
+ * Serves the lab on this machine.
+ * @param raft  the Raft to run the scene on. Default: the one that the scene specifies
+ * @returns the page's address
+ */
+export async function serveLab(
+  after: After,
+  scene: Scene,
+  port: number | undefined,
+  on: EarlierProjects | undefined,
+  raft = scene.raft,
+): Promise<string> {
+  const rafts = new Map<string, Promise<LoadedRaft>>()
+  const files = new Map(await labFiles({ scene, raft, isSite: false }))
+  // The page links to the specs, which have the same paths as on the built site.
+  for (const stage of stages)
+    files.set(`projects/${stage.name}/`, readFileSync(join(root, folder("projects", stage), "README.md")))
+  const handle = async (body: unknown) => {
+    const { raft: name, ...request } = replayRequest.parse(body)
+    if (/[./\\]/.test(name) && name !== raft) throw new Error(`to run ${name}, start the lab with --subject ${name}`)
+    const loaded = rafts.get(name) ?? loadRaft(name, on)
+    rafts.set(name, loaded)
+    const { what, replay } = await loaded
+    return { ...replay(request), what }
+  }
+  return await serveAndWatch(after, { port, files, handle }, raft, () => rafts.clear())
+}
+
+/** Serves the traffic light's page. @param name  as for `loadCrossing` */
+export async function serveCrossing(after: After, name: string, port: number | undefined): Promise<string> {
+  const files = await pageFiles("crossing", { graphs: [await loadCrossing(name)], isSite: false })
+  return await serveAndWatch(after, { port, files, handle: () => loadCrossing(name) }, name)
+}

@@ -1,0 +1,94 @@
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { build, transform } from "esbuild"
+import { kit } from "../../lib/sealed/kit-info.ts"
+import { root } from "../../lib/stages.ts"
+import { raftMutants } from "../../run/load-mutants.ts"
+import { reference } from "../../run/code-source.ts"
+import { linkedText, mutantText } from "../link/link.ts"
+import { loadCrossing } from "./crossing-graph.ts"
+import type { Files } from "./http-server.ts"
+import { newScene, type Scene } from "./scene.ts"
+import { courseScenes } from "./saved-scenes.ts"
+
+/** The data that is embedded in the lab's page. */
+export interface LabData {
+  readonly scene: Scene
+  /** The Raft to run the scene on. `scene.raft` is the Raft that the scene's notes describe. */
+  readonly raft: string
+  /** The planted bugs that can be selected: those that violate a property of Figure 3. */
+  readonly bugs: readonly { readonly id: string; readonly what: string }[]
+  readonly scenes: Readonly<Record<string, Scene>>
+  /** Whether this is the built site, where only our Rafts run, in the page itself. */
+  readonly isSite: boolean
+}
+
+const pageFolder = join(root, "workshop/raft/lab/page")
+
+/** The planted bugs that violate a property of Figure 3. A kit without suites has none. */
+const unsafeBugs = (): ReturnType<typeof raftMutants> =>
+  (kit?.suites === false ? [] : raftMutants()).map((each) => ({
+    ...each,
+    bugs: each.bugs.filter((bug) => bug.unsafe !== undefined),
+  }))
+
+export async function labFiles(data: Omit<LabData, "bugs" | "scenes">): Promise<Files> {
+  const bugs = unsafeBugs().flatMap((each) => each.bugs.map(({ id, what }) => ({ id, what })))
+  return await pageFiles("lab", { ...data, bugs, scenes: courseScenes() } satisfies LabData)
+}
+
+/** The font of the documentation. A kit does not have it, and uses the system's font. */
+const font = join(root, "node_modules/vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2")
+
+/** Returns the files of a page. @param data  passed to its script as JSON */
+export async function pageFiles(
+  page: "lab" | "crossing" | "cluster",
+  data: unknown,
+  htmlFile = "index.html",
+): Promise<Files> {
+  const { outputFiles } = await build({
+    entryPoints: [join(pageFolder, `${page}-page.ts`)],
+    bundle: true,
+    format: "esm",
+    target: "es2023",
+    write: false,
+  })
+  const read = (file: string): string => readFileSync(join(pageFolder, file), "utf8")
+  const json = JSON.stringify(data).replaceAll("<", "\\u003c")
+  const html = read("index.html").replace("page.js", `${page}.js`)
+  const files = new Map<string, string | Uint8Array>([
+    [htmlFile, html.replace("{}", () => json)],
+    [`${page}.js`, outputFiles[0]?.text ?? ""],
+    ["lab.css", read("colours.css") + read("lab.css")],
+  ])
+  return existsSync(font) ? files.set("inter.woff2", readFileSync(font)) : files
+}
+
+/** Returns the folder `lab/` of the built site, which has no server: there, our Rafts run in the page. */
+export async function staticLabFiles(): Promise<Files> {
+  const graphs = await Promise.all(["solutions", "green-before-red"].map(loadCrossing))
+  const files = new Map([
+    ...(await labFiles({ scene: newScene(3), raft: "projects", isSite: true })),
+    ...(await pageFiles("crossing", { graphs, isSite: true }, "traffic-light.html")),
+  ])
+  const toExpression = (commonJs: string): string => `((module) => {\n${commonJs}\nreturn module.exports\n})({})`
+  const testing = toExpression(await linkedText(reference, "testing"))
+  const addRaft = async (name: string, raft: string): Promise<void> => {
+    const code = `${requireStub}\nexport const [tools, raft] = [${testing}, ${toExpression(raft)}]`
+    files.set(`raft-${name}.js`, (await transform(code, { minify: true })).code)
+  }
+  await addRaft("solutions", await linkedText(reference, "raft"))
+  await addRaft("project-11", await linkedText(reference, "full"))
+  for (const { stage, bugs } of unsafeBugs())
+    for (const bug of bugs) await addRaft(bug.id, await mutantText(stage, bug))
+  return new Map([...files].map(([name, content]) => [`lab/${name}`, content]))
+}
+
+/**
+ * Replaces packages and Node.js modules, which are not available in a page. The lab needs only one of their functions.
+ * When modules are loaded, they also create zod schemas, which are not used.
+ */
+const requireStub = `
+const isDeepStrictEqual = (a, b) => a === b || JSON.stringify(a) === JSON.stringify(b)
+const stub = new Proxy(() => undefined, { get: () => stub, apply: () => stub })
+const require = (name) => (name === "node:util" ? { isDeepStrictEqual } : Object.create(stub))`
