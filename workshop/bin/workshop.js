@@ -20,8 +20,8 @@ async function bundle() {
     format: "esm",
     platform: "node",
     target: "node20",
-    // Packages are bundled, too, since one file loads faster than a hundred. These three are large, and only some commands need them.
-    external: ["esbuild", "eslint", "vite"],
+    // Packages are bundled, too, since one file loads faster than a hundred. These two are large, and only some commands need them.
+    external: ["esbuild", "eslint"],
     banner: { js: 'import { createRequire as make$ } from "node:module"; const require = make$(import.meta.url);' },
     metafile: true,
     logLevel: "silent",
