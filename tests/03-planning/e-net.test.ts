@@ -1,5 +1,18 @@
 import { once } from "node:events"
-import { awaiting, check, countDials, group, holds, rejects, same, show, turn, turns, until, type After } from "#suite"
+import {
+  awaiting,
+  check,
+  countConnections,
+  group,
+  holds,
+  rejects,
+  same,
+  show,
+  turn,
+  turns,
+  until,
+  type After,
+} from "#suite"
 import type { Cluster, NetOptions } from "../../projects/03-planning/contract.ts"
 import { listen } from "../01-kv-server/sockets.ts"
 import { project } from "./project.ts"
@@ -333,7 +346,7 @@ group("3e", "The network between servers", () => {
     same(receiver.sockets.length, 1, "backoff of 60 s; n2 ends the connection: connections so far")
     await one.net.close()
     await receiver.close()
-    const tries = countDials(after, portOf(cluster, "n2"))
+    const tries = countConnections(after, portOf(cluster, "n2"))
     const again = await startNode(after, cluster, "n1", { backoff: { first: 60_000, max: 60_000 } })
     await until("n1 to try to reach n2, which is down", () => tries.count > 0)
     await afterRedialDelay()
@@ -343,7 +356,7 @@ group("3e", "The network between servers", () => {
 
   check("3e.20", [33], "the waiting time does not grow beyond backoff.max", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
-    const tries = countDials(after, portOf(cluster, "n2"))
+    const tries = countConnections(after, portOf(cluster, "n2"))
     await startNode(after, cluster, "n1", { backoff: { first: 1, max: 2 } })
     await until("20 attempts to reach a peer that is down; backoff 1 to 2 ms", () => tries.count >= 20)
   })
@@ -444,7 +457,7 @@ group("3e", "The network between servers", () => {
   check("3e.28", [37], "after `close` no connection is opened, and `send` does nothing", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2", "n3")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
-    const tries = countDials(after, portOf(cluster, "n3"))
+    const tries = countConnections(after, portOf(cluster, "n3"))
     const one = await startNode(after, cluster, "n1", { backoff: { first: 6, max: 6 } })
     await connected(one, "n2")
     await until("n1 to try to reach n3, which is down", () => tries.count > 0)

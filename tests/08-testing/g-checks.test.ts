@@ -1,5 +1,5 @@
 import { check, fail, group, holds, perProject } from "#suite"
-import { computed } from "../../workshop/suite/watchdog.ts"
+import { cpuTime } from "../../workshop/suite/watchdog.ts"
 import { alarm, falseAlarm, ours, own, rightOnes, score, inCatalogue, type Alarm, type MutantRaft } from "./scores.ts"
 
 /** Checks that none of the student's checks throws on a correct Raft. */
@@ -42,12 +42,12 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       `your checks pass on ${variants.length} correct Rafts that differ from ours in project ${stage}`,
       { points: 2 },
       async () => {
-        const end = computed() + budget
+        const end = cpuTime() + budget
         for (const variant of variants) {
           const { what, why } = variant
           const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(that is allowed: ${why})`
           const expected = "that your checks take at most a second on each Raft"
-          holds(computed() < end, scenario, expected, "no time left for this one")
+          holds(cpuTime() < end, scenario, expected, "no time left for this one")
           passes(await falseAlarm(variant), scenario)
         }
         await firstFound().bug
@@ -63,10 +63,10 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       `your checks find the catalogue's ${bugs.length} bugs of project ${stage}`,
       { points: 2 },
       async () => {
-        const end = computed() + budget
+        const end = cpuTime() + budget
         await requireSound()
         const missed: MutantRaft[] = []
-        for (const bug of bugs) if (computed() > end || (await alarm(bug)) === null) missed.push(bug)
+        for (const bug of bugs) if (cpuTime() > end || (await alarm(bug)) === null) missed.push(bug)
         holds(
           missed.length === 0,
           `our Raft with each of the catalogue's bugs of project ${stage}, one at a time`,

@@ -3,7 +3,7 @@ import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { linkRaft, linkMutant } from "../../workshop/raft/link/link.ts"
 import { raftMutants } from "../../workshop/run/load-mutants.ts"
 import { isNamed } from "../../workshop/suite/mutants.ts"
-import { beat } from "../../workshop/suite/watchdog.ts"
+import { keepAlive } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy.ts"
 
 /**
@@ -14,7 +14,7 @@ import { watched } from "../raft/toy.ts"
 
 const mutants = raftMutants()
 
-export const correct: RaftUnderTest = watched(await linkRaft(reference), beat)
+export const correct: RaftUnderTest = watched(await linkRaft(reference), keepAlive)
 
 /** Our Raft with each of these planted bugs of projects 4 to 7. */
 export const withBugs = (ids: string) => Promise.all(ids.split(/\s+/).map((id) => mutantOf("bugs", id)))
@@ -28,7 +28,7 @@ export const withVariant = async (id: string): Promise<RaftUnderTest> => (await 
 async function mutantOf(kind: "bugs" | "variants", id: string) {
   for (const { stage, ...lists } of mutants) {
     const mutant = lists[kind].find((each) => isNamed(each, id))
-    if (mutant) return { id, what: mutant.what, raft: watched(await linkMutant(stage, mutant), beat) }
+    if (mutant) return { id, what: mutant.what, raft: watched(await linkMutant(stage, mutant), keepAlive) }
   }
   throw new Error(`"${id}" is not among the ${kind} of projects 4 to 7`)
 }

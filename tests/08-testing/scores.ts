@@ -7,9 +7,9 @@ import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { linkMixture, linkMutant, linkRaft } from "../../workshop/raft/link/link.ts"
 import { mixtures, privateBugs, raftMutants } from "../../workshop/run/load-mutants.ts"
 import { root, type Stage } from "../../workshop/lib/stages.ts"
-import { runWithin } from "../../workshop/suite/bounded.ts"
+import { runWithin } from "../../workshop/suite/time-limit.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
-import { beat, computed } from "../../workshop/suite/watchdog.ts"
+import { keepAlive, cpuTime } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy.ts"
 import { revocable, project } from "./project.ts"
 
@@ -84,7 +84,7 @@ function planted(stage: Stage, bug: Bug): MutantRaft {
 
 function once(link: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
   let linked: Promise<RaftUnderTest> | undefined
-  return () => (linked ??= link().then((raft) => deepFreeze(watched(raft, beat))))
+  return () => (linked ??= link().then((raft) => deepFreeze(watched(raft, keepAlive))))
 }
 
 function splitByCatalogue(): readonly [inCatalogue: readonly MutantRaft[], others: readonly MutantRaft[]] {
@@ -115,7 +115,7 @@ export async function alarm(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | n
   const runAll = (): void => {
     for (const check of checks) {
       running = check.name
-      beat()
+      keepAlive()
       check.run(raft)
     }
   }
@@ -168,9 +168,9 @@ export interface Score {
  * Each bug is tried only once; the result is remembered.
  */
 export async function score(enough: number, milliseconds: number): Promise<Score> {
-  const end = computed() + milliseconds
+  const end = cpuTime() + milliseconds
   for (const mutant of sample) {
-    if (caughtOnes().length >= enough || computed() > end) break
+    if (caughtOnes().length >= enough || cpuTime() > end) break
     if (!caught().has(mutant)) caught().set(mutant, (await alarm(mutant)) !== null)
   }
   const projects = [...new Set(sample.map(({ stage }) => stage))].map((stage) => {

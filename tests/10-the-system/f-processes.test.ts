@@ -1,5 +1,5 @@
 import { check, group, holds, same, show, type After } from "#suite"
-import type { LocalCluster } from "../../workshop/raft/cluster/local.ts"
+import type { LocalCluster } from "../../workshop/raft/cluster/local-cluster.ts"
 import { until } from "./clusters.ts"
 import { SuiteLoad } from "./load.ts"
 import { eventually, leaderOf, prepare, requireWritten, start, startProcesses } from "./processes.ts"

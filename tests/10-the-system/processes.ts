@@ -1,5 +1,5 @@
 import { awaiting, fail, settings, type After } from "#suite"
-import { LocalCluster } from "../../workshop/raft/cluster/local.ts"
+import { LocalCluster } from "../../workshop/raft/cluster/local-cluster.ts"
 import { Violation } from "../../workshop/raft/cluster/violation.ts"
 import { folder } from "./clusters.ts"
 

@@ -1,4 +1,4 @@
-import { fail, retell } from "#suite"
+import { fail, rethrowWithContext } from "#suite"
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { RespValue } from "../../projects/10-the-system/contract.ts"
 import type {
@@ -129,7 +129,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       this.#up.set(id, { disk, storage, replica })
       this.begin(replica.node)
     } catch (failure) {
-      if (!disk.isDown) retell(failure, this.story())
+      if (!disk.isDown) rethrowWithContext(failure, this.story())
       this.note(() => `${id} loses power again while it starts`)
       this.#down.set(id, this.#filesAfterCrash(disk))
     }
@@ -155,7 +155,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       if (this.#carryOut(id, outputs, this.#steps)) this.#compareMachines(replica)
       else this.crash(id)
     } catch (failure) {
-      retell(failure, this.story())
+      rethrowWithContext(failure, this.story())
     }
   }
 

@@ -1,4 +1,4 @@
-import { fail, retell, same } from "#suite"
+import { fail, rethrowWithContext, same } from "#suite"
 import type { Index, Json, RaftEvent, ServerId } from "../../projects/03-planning/contract.ts"
 import type {
   FullEffect,
@@ -72,7 +72,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      return retell(failure, `${this.story()}${acted}`)
+      return rethrowWithContext(failure, `${this.story()}${acted}`)
     }
   }
 

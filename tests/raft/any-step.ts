@@ -1,4 +1,4 @@
-import { CheckFailure, forSeeds, retell, settings, show } from "#suite"
+import { CheckFailure, forSeeds, rethrowWithContext, settings, show } from "#suite"
 import type { Effect, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { pick, random } from "../../projects/08-testing/given/random.ts"
 import { formatNode, formatStep } from "./format.ts"
@@ -38,7 +38,7 @@ export function tryAnyStep(project: Stepper, first: number, count: number, only?
       obeyFigure2(before, event, state, effects)
       return state
     } catch (failure) {
-      return retell(failure, formatStep(before, event))
+      return rethrowWithContext(failure, formatStep(before, event))
     }
   }
   forSeeds(first, count, (seed) => {

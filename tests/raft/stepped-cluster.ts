@@ -7,7 +7,7 @@ import type {
   ServerId,
   Stepped,
 } from "../../projects/03-planning/contract.ts"
-import { CheckFailure, fail, retell, show } from "#suite"
+import { CheckFailure, fail, rethrowWithContext, show } from "#suite"
 import { obeyFigure2 } from "./any-step.ts"
 import { accepted, endOf, restarted, sent, termIn } from "./build.ts"
 import { Network } from "./network.ts"
@@ -52,7 +52,10 @@ export class Cluster extends Network<RaftNode, Message> {
       return effects
     } catch (failure) {
       // Shapes are checked only after a failure: there are too many steps.
-      return retell(failure instanceof CheckFailure ? failure : (wrongShape(answer) ?? failure), this.story())
+      return rethrowWithContext(
+        failure instanceof CheckFailure ? failure : (wrongShape(answer) ?? failure),
+        this.story(),
+      )
     }
   }
 
@@ -64,7 +67,7 @@ export class Cluster extends Network<RaftNode, Message> {
     try {
       this.history.step({ before, after: node, effects })
     } catch (failure) {
-      retell(failure, this.story())
+      rethrowWithContext(failure, this.story())
     }
     this.inFlight = [...this.inFlight, ...sent(effects)]
   }

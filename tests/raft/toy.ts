@@ -1,6 +1,6 @@
 import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { beat } from "../../workshop/suite/watchdog.ts"
+import { keepAlive } from "../../workshop/suite/watchdog.ts"
 import { server } from "./build.ts"
 
 /** Tiny protocols for the suites of projects 8 and 9: not Raft, but they look like it from the outside. */
@@ -20,7 +20,7 @@ export function toy(
   return {
     initialNode: (id, voters) => server(id, { voters, ...first }),
     step: (node, event) => {
-      beat() // a search takes millions of steps: it is slow, not stuck
+      keepAlive() // a search takes millions of steps: it is slow, not stuck
       const { set = {}, send = [], effects = [], because = [] } = react(node, event) ?? {}
       const state = Object.keys(set).length === 0 ? node : { ...node, ...set }
       const messages = send.map((message): Effect => ({ type: "send", message }))

@@ -6,8 +6,8 @@ import { print, progressLine } from "../lib/text/output.ts"
 import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { failuresOf, type CheckOutcome, type Outcome, isWrong } from "../run/outcome.ts"
-import { Session } from "../run/session.ts"
-import { doesNotLoad, firstFailure, sumOf } from "./report.ts"
+import { Session } from "../run/test-session.ts"
+import { doesNotLoad, formatFirstFailure, formatSummary } from "./report.ts"
 
 /** `workshop blame`: runs a suite on the student's earlier projects and on ours, to find the one at fault. True if the suite passes. */
 export async function blame(stageText: string): Promise<boolean> {
@@ -32,11 +32,11 @@ export async function blame(stageText: string): Promise<boolean> {
   const onOurs =
     failed.some(isWrong) && earlier.length > 0 ? await run(stage, "reference", "on our earlier projects") : own
   const still = failuresOf(onOurs)
-  const cured = failed.filter(({ id }) => !still.some((check) => check.id === id))
-  if (cured.length === 0) print(describeOwnMistake(stage, onOurs))
+  const fixed = failed.filter(({ id }) => !still.some((check) => check.id === id))
+  if (fixed.length === 0) print(describeOwnMistake(stage, onOurs))
   else {
-    const helps = describeHelp(cured)
-    print((await findEarlierMistake(stage, earlier, helps)) ?? describeHole(stage, earlier, helps))
+    const helps = describeFixedChecks(fixed)
+    print((await findEarlierMistake(stage, earlier, helps)) ?? describeSuiteGap(stage, earlier, helps))
   }
   return false
 }
@@ -52,7 +52,7 @@ async function run(stage: Stage, on: EarlierProjects, what: string): Promise<Out
   )
   progress.clear()
   const sign = failuresOf(outcome).length === 0 ? mark.pass : mark.fail
-  print(`  ${sign} ${`project ${stage.n} ${what}`.padEnd(42)} ${sumOf(outcome)}`)
+  print(`  ${sign} ${`project ${stage.n} ${what}`.padEnd(42)} ${formatSummary(outcome)}`)
   return outcome
 }
 
@@ -63,11 +63,11 @@ function describeOwnMistake(stage: Stage, outcome: Outcome): string {
     ? `The mistake is in project ${n} itself.`
     : `Project ${n} is not finished.`
   const verdict = bold(`\n${whose} ${what}`)
-  return [verdict, firstFailure(outcome), next(stage)].join("\n\n")
+  return [verdict, formatFirstFailure(outcome), formatNextStep(stage)].join("\n\n")
 }
 
-function describeHelp(cured: readonly CheckOutcome[]): string {
-  return `With our earlier projects, ${formatSome(cured.map(({ id }) => id))} ${cured.length === 1 ? "passes" : "pass"}.`
+function describeFixedChecks(fixed: readonly CheckOutcome[]): string {
+  return `With our earlier projects, ${formatSome(fixed.map(({ id }) => id))} ${fixed.length === 1 ? "passes" : "pass"}.`
 }
 
 /** Runs the suites of the earlier projects until one fails. `helps` says which checks pass with our earlier projects, if known. */
@@ -82,21 +82,21 @@ async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps
     return [
       wrap(verdict, 0),
       bold(`Look at project ${each.n}${where}.`),
-      firstFailure(outcome),
-      next(each, helps === "" ? undefined : stage),
+      formatFirstFailure(outcome),
+      formatNextStep(each, helps === "" ? undefined : stage),
     ].join("\n\n")
   }
   return undefined
 }
 
-function describeHole(stage: Stage, earlier: readonly Stage[], helps: string): string {
+function describeSuiteGap(stage: Stage, earlier: readonly Stage[], helps: string): string {
   const folders = [...earlier, stage].map((each) => folder("projects", each)).join(", ")
   const hole = `\n${helps} But your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${stage.n} relies on something that the spec leaves open. Please report it, with your ${folders}.`
-  return [wrap(hole, 0), next(stage, stage)].join("\n\n")
+  return [wrap(hole, 0), formatNextStep(stage, stage)].join("\n\n")
 }
 
 /** @param failing  the project whose suite failed: it can be tested on our earlier projects for now */
-function next(stage: Stage, failing?: Stage): string {
+function formatNextStep(stage: Stage, failing?: Stage): string {
   const test = (each: Stage, on = ""): string => cyan(`npx workshop test ${each.n}${on}`)
   const onOurs = failing ? `, or go on with ours:\n      ${test(failing, " --on reference")}` : ""
   return `Next: ${test(stage)}${onOurs}`

@@ -5,7 +5,7 @@ import { currentStage, isDone, isStarted } from "../run/progress.ts"
 import { stages, type Stage } from "../lib/stages.ts"
 import { placeOf } from "../lib/files.ts"
 import { languageFor } from "./language.ts"
-import { firstStep } from "./start.ts"
+import { formatFirstStep } from "./start.ts"
 import { bold, clip, cyan, dim, green, mark, wrap, yellow } from "../lib/text/style.ts"
 
 /** `workshop` without a command: the saved results, and the next step. It does not run a suite. */
@@ -16,13 +16,13 @@ export function board(): string {
     const sign = stage === current ? mark.next : isDone(stage) ? mark.pass : mark.todo
     const number = String(stage.n).padStart(2)
     const title = stage.title.padEnd(18)
-    return `${sign} ${number}  ${stage === current ? bold(title) : title} ${wrap(state(stage, started), 25)}`.trimEnd()
+    return `${sign} ${number}  ${stage === current ? bold(title) : title} ${wrap(formatState(stage, started), 25)}`.trimEnd()
   })
   const started = current !== undefined && isStarted(current)
-  return ["", bold("Raft, in eleven projects"), "", ...lines, "", next(current, started), ""].join("\n")
+  return ["", bold("Raft, in eleven projects"), "", ...lines, "", formatNextStep(current, started), ""].join("\n")
 }
 
-function state(stage: Stage, started: boolean): string {
+function formatState(stage: Stage, started: boolean): string {
   const result = savedResult(stage)
   if (!started && (!result || result.stale)) return ""
   if (!result) return yellow("started, not tested yet")
@@ -37,13 +37,13 @@ function state(stage: Stage, started: boolean): string {
   return `${formatProgress(standing)}${on}${stale}`
 }
 
-function next(stage: Stage | undefined, started: boolean): string {
+function formatNextStep(stage: Stage | undefined, started: boolean): string {
   if (!stage) return green("Every project in this version is done.")
   const n = String(stage.n)
   const result = savedResult(stage)
   if (!started && languageFor(stage))
     return `Next: ${cyan(`npx workshop start ${n}`)} ${dim(`starts it in ${languageFor(stage) ?? ""}, too`)}`
-  if (!started) return `${bold(`Your first step in project ${n}`)}\n\n${firstStep(stage)}`
+  if (!started) return `${bold(`Your first step in project ${n}`)}\n\n${formatFirstStep(stage)}`
   if (!result || result.stale) return `Next: ${cyan(`npx workshop test ${n}`)} ${dim("shows how far you have got")}`
   const check = result.next === undefined ? "" : `make this check pass: ${bold(clip(result.next, 90))}`
   return wrap(`Next: ${check}`, 6) + `\n      in ${placeOf(stage)}/, with ${cyan(`npx workshop test ${n} --watch`)}`

@@ -6,7 +6,7 @@ import { isFree } from "../lib/ports.ts"
 import { UsageError, parseStage, scratch } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
 import { bold, dim, green } from "../lib/text/style.ts"
-import { LocalCluster, type Ports, type ServerState } from "../raft/cluster/local.ts"
+import { LocalCluster, type Ports, type ServerState } from "../raft/cluster/local-cluster.ts"
 import { findCode } from "../raft/link/find-code.ts"
 import { bundleServer } from "../run/bundle.ts"
 import { describeFilledIn } from "../run/fill-in.ts"
@@ -25,17 +25,17 @@ export interface ClusterOptions {
 const help = "kill <server|leader>   pause <server|leader>   start <server>   heal   help   quit"
 
 /** In milliseconds. */
-const often = 250
+const pollInterval = 250
 
 /** `workshop cluster`: runs the servers of project 10 or 11 as processes on this machine, until `quit`. */
 export async function cluster(options: ClusterOptions): Promise<void> {
   const { project, subject, on, fresh } = options
   const stage = parseStage(project)
-  const origin = findCode(subject, stage, on)
+  const source = findCode(subject, stage, on)
   await withCleanUp(async (after) => {
     const ports = await choosePorts(options)
     const folder = join(scratch, `cluster-${project}-${options.port}`) // so that no two clusters share it
-    const { server, filledIn } = await bundleServer(stage, origin, makeTree("program"))
+    const { server, filledIn } = await bundleServer(stage, source, makeTree("program"))
     const onLine = (id: string, line: string): void => {
       print(dim(`${id} ${line}`))
     }
@@ -66,7 +66,7 @@ async function watch(local: LocalCluster): Promise<void> {
       if (state !== (last.get(seen.id) ?? silent)) print(`${seen.id}  port ${seen.port}  ${state}`)
       last.set(seen.id, state)
     }
-    await wait(often)
+    await wait(pollInterval)
   }
 }
 

@@ -4,18 +4,19 @@ import { chooseRaft, type Choice } from "../raft/link/choose.ts"
 import { linkTesting } from "../raft/link/link.ts"
 import { reference, type EarlierProjects } from "../run/code-source.ts"
 import { nextToFix, type Outcome } from "../run/outcome.ts"
-import { runWithin } from "../suite/bounded.ts"
+import { runWithin } from "../suite/time-limit.ts"
 
 /** In milliseconds of processor time. Short, because the student did not ask for this search. */
-const patience = 2_000
+const timeLimit = 2_000
 
 /** The checks whose failure a search can reproduce. */
-const visible = /^[5-7]/
+const reproducible = /^[5-7]/
 
 /** After a failed check, searches for a violation of Figure 3 with the same cause. Returns lines that say how to see the shortest one. */
 export async function counterexample(outcome: Outcome, on: EarlierProjects): Promise<readonly string[]> {
   const next = nextToFix(outcome)
-  if (!next?.failure || !visible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind)) return []
+  if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind))
+    return []
   console.log = () => undefined // the student's code now runs thousands of times in this process
   const choice = { subject: undefined, on: on === "reference" ? on : undefined, bug: undefined, servers: 3 }
   const [{ raft }, testing] = [await chooseRaft(choice), await linkTesting(reference)]
@@ -30,5 +31,5 @@ export function searchForScene(testing: Testing, raft: Raft, choice: Choice): re
     if (!isDeterministic(testing, raft, found.schedule)) return []
     return saveSchedule(testing, raft, testing.shrink(raft, found.schedule), choice)
   }
-  return runWithin(search, patience)?.value ?? []
+  return runWithin(search, timeLimit)?.value ?? []
 }

@@ -2,14 +2,14 @@ import { existsSync, readdirSync, statSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { join, resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
-import { findSubmissions } from "../classroom/grade/class-folder.ts"
+import { findSubmissions } from "../classroom/grade/find-submissions.ts"
 import { partsOf, totalOf } from "../classroom/grade/feedback.ts"
 import { grade as run, type GradeProgress } from "../classroom/grade/grading.ts"
 import { readScheme, type Scheme } from "../classroom/grade/marks.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
 import { alertsOf, allRecords, type StudentRecord } from "../classroom/grade/record.ts"
 import { writeReports } from "../classroom/grade/reports.ts"
-import type { Class, Submission } from "../classroom/grade/submissions.ts"
+import type { Class, Submission } from "../classroom/grade/read-submission.ts"
 import { formatProgress } from "../lib/core.ts"
 import { UsageError, parseStages, type Stage } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
@@ -28,7 +28,7 @@ interface GradeOptions {
   readonly watch?: boolean
 }
 
-const often = 10_000
+const pollInterval = 10_000
 
 /**
  * `workshop grade`: runs the suites on a class's submissions, and writes grades and feedback. With `--watch`, it continues until Ctrl-C.
@@ -36,18 +36,18 @@ const often = 10_000
 export async function grade(path: string, options: GradeOptions): Promise<void> {
   let found = findSubmissions(path)
   if (options.watch !== true) return await gradeAll(path, options, found)
-  for (let graded = ""; ; found = lookAgain(path) ?? found) {
+  for (let graded = ""; ; found = refetch(path) ?? found) {
     if (found.submissions.some(({ commit }) => commit === undefined))
       throw new UsageError(`--watch: ${path} is not a clone of a repository with a branch for each student`)
     const commits = found.submissions.map(({ student, commit = "" }) => `${student} ${commit}`).join("\n")
     if (commits !== graded) await gradeAll(path, options, found)
     graded = commits
-    await wait(often)
+    await wait(pollInterval)
   }
 }
 
 /** Returns `undefined` after an error, since the network may be unavailable for a while. */
-function lookAgain(path: string): Class | undefined {
+function refetch(path: string): Class | undefined {
   try {
     return findSubmissions(path)
   } catch (error) {
@@ -59,11 +59,11 @@ function lookAgain(path: string): Class | undefined {
 async function gradeAll(path: string, options: GradeOptions, { submissions, left }: Class): Promise<void> {
   const { on, out, jobs = availableParallelism(), seconds, memory, trust = false, watch = false } = options
   const stages = parseStages(options.stages)
-  requireRoom(out, path)
+  requireOutFolder(out, path)
   const own = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
-  warnOf(left, "left out, because they contain no submission")
-  warnOfMissingTimes(submissions, stages, scheme)
+  warnAbout(left, "left out, because they contain no submission")
+  warnAboutMissingTimes(submissions, stages, scheme)
   const line = progressLine()
   const started = Date.now()
   const results: GradeProgress[] = []
@@ -85,16 +85,16 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   const students = report()
   line.clear()
   printTotals(students)
-  warnOf(
+  warnAbout(
     leftOut.map(({ id }) => id),
     "checks not run and not counted, because they start the students' programs, which requires --trust",
   )
   const partly = students.filter(({ remarks }) => remarks.length > 0)
-  warnOf(namesOf(partly), "some files left out, or a project submitted twice; see the students' feedback")
+  warnAbout(namesOf(partly), "some files left out, or a project submitted twice; see the students' feedback")
   const odd = students.filter((student) => alertsOf(student).length > 0)
-  warnOf(namesOf(odd), `lines that are unusual for this course; see ${join(out, "report.html")}`)
+  warnAbout(namesOf(odd), `lines that are unusual for this course; see ${join(out, "report.html")}`)
   const others = allRecords(out).filter(({ student }) => !names.has(student))
-  warnOf(namesOf(others), `no longer in ${path}, so not in the reports`)
+  warnAbout(namesOf(others), `no longer in ${path}, so not in the reports`)
   const unchanged = results.filter(({ known }) => known).length
   const again = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
   const took = ((Date.now() - started) / 1000).toFixed(1)
@@ -103,7 +103,7 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
 }
 
 /** Refuses a folder that has other files, or that is inside the submissions. */
-function requireRoom(out: string, submissions: string): void {
+function requireOutFolder(out: string, submissions: string): void {
   if (resolve(out) === resolve(submissions) || resolve(out).startsWith(resolve(submissions) + sep))
     throw new UsageError(`--out ${out}: inside ${submissions}, so it would be graded next time`)
   if (!existsSync(out)) return
@@ -112,10 +112,10 @@ function requireRoom(out: string, submissions: string): void {
     throw new UsageError(`--out ${out}: contains other files; expected a new folder, or earlier results`)
 }
 
-function warnOfMissingTimes(submissions: readonly Submission[], stages: readonly Stage[], { due }: Scheme): void {
+function warnAboutMissingTimes(submissions: readonly Submission[], stages: readonly Stage[], { due }: Scheme): void {
   const timeless = submissions.filter(({ submitted }) => submitted === null)
   if (stages.some(({ n }) => due[n] !== undefined))
-    warnOf(
+    warnAbout(
       namesOf(timeless),
       "never counted as late, because the time of submission is unknown (a list can include it)",
     )
@@ -123,7 +123,7 @@ function warnOfMissingTimes(submissions: readonly Submission[], stages: readonly
 
 const namesOf = (all: readonly { readonly student: string }[]): readonly string[] => all.map(({ student }) => student)
 
-function warnOf(names: readonly string[], what: string): void {
+function warnAbout(names: readonly string[], what: string): void {
   if (names.length > 0) print(`${mark.todo} ${what}: ${formatSome(names)}`)
 }
 

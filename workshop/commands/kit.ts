@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process"
 import { cpSync } from "node:fs"
 import { join, relative, resolve } from "node:path"
-import { makeKit, release, requireFree, type Order } from "../classroom/kit/make.ts"
+import { makeKit, release, requireEmptyFolder, type KitContents } from "../classroom/kit/make.ts"
 import { readKit } from "../lib/sealed/kit-info.ts"
 import { parseStages, root, scratch, UsageError, type Stage } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
@@ -19,7 +19,7 @@ export async function kit(folder: string, { without, withReference, site }: KitO
   const left = parseWithout(without)
   const there = readKit(out)
   if (!there) {
-    requireFree(out)
+    requireEmptyFolder(out)
     if (site !== undefined) buildSite(resolve(site))
     await make(out, { suites: !left.includes("tests"), references: !left.includes("solutions"), released })
     return
@@ -40,7 +40,7 @@ function parseWithout(text: string | undefined): readonly string[] {
   throw new UsageError(`--without ${unknown}: expected "tests", "solutions" or "tests,solutions"`)
 }
 
-async function make(out: string, order: Order): Promise<void> {
+async function make(out: string, order: KitContents): Promise<void> {
   const { size, problem } = await makeKit(out, order)
   const facts = [
     order.suites
@@ -63,7 +63,7 @@ async function make(out: string, order: Order): Promise<void> {
 
 /** Builds a website with the documents for students. It can be served from any address. */
 function buildSite(out: string): void {
-  requireFree(out)
+  requireEmptyFolder(out)
   print("Building the website …")
   execFileSync("npm", ["run", "--silent", "docs", "--", "--for", "students"], { cwd: root, stdio: "pipe" })
   cpSync(join(scratch, "site-for-students"), out, { recursive: true })

@@ -1,12 +1,12 @@
-import { forbidden, full, hasCode, version } from "../lib/files.ts"
+import { notWritableCodes, diskFullCodes, hasCode, version } from "../lib/files.ts"
 import { keepSkeletons } from "../lib/skeletons.ts"
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { Command, CommanderError, Option } from "commander"
 import { print } from "../lib/text/output.ts"
 import { call, integer, whose } from "../lib/command-line.ts"
-import { maintain } from "./maintain.ts"
-import { marker, root, scratch, UsageError } from "../lib/stages.ts"
+import { addInstructorCommands } from "./instructor-commands.ts"
+import { kitFile, root, scratch, UsageError } from "../lib/stages.ts"
 
 export const program = new Command("workshop")
   .description("Build Raft in eleven projects. Without a command, it shows your progress and the next step.")
@@ -157,7 +157,7 @@ program
   .option("-y, --yes", "do not ask")
   .action(call(async () => (await import("./reset.ts")).reset))
 
-maintain(program)
+addInstructorCommands(program)
 
 program
   .command("light")
@@ -191,7 +191,7 @@ program.addHelpText(
 export async function main(args: readonly string[]): Promise<void> {
   try {
     keepSkeletons()
-    if (existsSync(join(root, marker))) (await import("../lib/sealed/seal.ts")).layOutReferences()
+    if (existsSync(join(root, kitFile))) (await import("../lib/sealed/seal.ts")).layOutReferences()
     if (args.length > 0) await program.parseAsync(args, { from: "user" })
     else print((await import("./board.ts")).board())
   } catch (error) {
@@ -206,7 +206,7 @@ export async function main(args: readonly string[]): Promise<void> {
 
 function describeError(error: unknown): string {
   if (error instanceof UsageError) return error.message
-  if (hasCode(error, [...full, ...forbidden]))
+  if (hasCode(error, [...diskFullCodes, ...notWritableCodes]))
     return `${error.message}. This command keeps its files in ${scratch}, and must be able to write there`
   return error instanceof Error ? (error.stack ?? error.message) : String(error)
 }

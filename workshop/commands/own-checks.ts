@@ -6,11 +6,11 @@ import { reference, type EarlierProjects } from "../run/code-source.ts"
 import { parseStage, UsageError } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
 import { bold, count, dim, green, mark, red, wrap, messageOf } from "../lib/text/style.ts"
-import { runWithin } from "../suite/bounded.ts"
+import { runWithin } from "../suite/time-limit.ts"
 import { deepFreeze } from "../suite/freeze.ts"
 
 /** In milliseconds of processor time, for one check on one Raft. */
-const patience = 5_000
+const timeLimit = 5_000
 
 /** `workshop test 8 --bug ID`: shows which of the student's own checks detect a planted bug. True if one does. */
 export async function tryChecks(stageText: string | undefined, id: string, on: EarlierProjects): Promise<boolean> {
@@ -18,7 +18,7 @@ export async function tryChecks(stageText: string | undefined, id: string, on: E
   if (stageText === undefined || parseStage(stageText) !== eight)
     throw new UsageError("--bug is for the checks of project 8: npx workshop test 8 --bug ID")
   const { stage, bug } = findBug(id)
-  const testing = await linkTesting(chooseTools(eight, "mine", on === "reference" ? on : undefined).origin)
+  const testing = await linkTesting(chooseTools(eight, "mine", on === "reference" ? on : undefined).source)
   if (filledInFor(testing).some(({ name }) => name === "checks"))
     throw new UsageError("`checks` in project 8 is not written yet")
   const [ours, wrong] = [await linkRaft(reference), await linkMutant(stage, bug)].map(deepFreeze)
@@ -26,8 +26,8 @@ export async function tryChecks(stageText: string | undefined, id: string, on: E
   print(`${bold("Your checks")} on our Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
   let caught = 0
   for (const check of testing.checks) {
-    const alarm = alarmOf(check, wrong)
-    const isFalse = alarm !== null && alarmOf(check, ours) !== null
+    const alarm = errorOf(check, wrong)
+    const isFalse = alarm !== null && errorOf(check, ours) !== null
     if (alarm !== null && !isFalse) caught++
     const note = isFalse ? "also throws on a correct Raft, so it proves nothing. " : ""
     const sign = alarm === null ? dim("·") : isFalse ? mark.fail : mark.pass
@@ -39,12 +39,12 @@ export async function tryChecks(stageText: string | undefined, id: string, on: E
 }
 
 /** The error of a check on a Raft; null if it passes. */
-function alarmOf(check: Check, raft: RaftUnderTest): string | null {
+function errorOf(check: Check, raft: RaftUnderTest): string | null {
   try {
     const end = runWithin(() => {
       check.run(raft)
-    }, patience)
-    return end ? null : `it did not finish within ${patience / 1000} s`
+    }, timeLimit)
+    return end ? null : `it did not finish within ${timeLimit / 1000} s`
   } catch (error) {
     return messageOf(error)
   }

@@ -6,14 +6,14 @@ import { bold, clip, columns, count, cyan, dim, green, mark, red, wrap, yellow }
 import type { EarlierProjects } from "../run/code-source.ts"
 import { importedStages, placeOf } from "../lib/files.ts"
 import { isDone } from "../run/progress.ts"
-import type { Listener, Part, Session } from "../run/session.ts"
+import type { Listener, Part, Session } from "../run/test-session.ts"
 import { stages, folder, type Stage, titleOf } from "../lib/stages.ts"
 import { outputPrinter, print } from "../lib/text/output.ts"
-import { onOurs } from "./start.ts"
-import type { TypeProblem } from "../run/types.ts"
+import { describeFallback } from "./start.ts"
+import type { TypeProblem } from "../run/type-check.ts"
 
 /** The first failure in full, or why the files do not load. */
-export function firstFailure(outcome: Outcome): string {
+export function formatFirstFailure(outcome: Outcome): string {
   const first = passes(outcome) ? undefined : nextToFix(outcome) // optional parts need not be written
   if (!first?.failure) return ""
   if (!doesNotLoad(outcome)) return formatCheck(first, readSpec(outcome.stage))
@@ -28,7 +28,7 @@ export function doesNotLoad({ checks }: Outcome): boolean {
 }
 
 /** Prints each group of checks as soon as it is complete. A group in which nothing is written takes one line. */
-export function listener(stage: Stage): Listener {
+export function progressPrinter(stage: Stage): Listener {
   const further = furtherRules(readSpec(stage))
   const groups: CheckInfo[][] = []
   let shown = 0
@@ -45,7 +45,7 @@ export function listener(stage: Stage): Listener {
     print(`  ${sign} ${id.padEnd(7)}${wrap(title + part + same, 11)}`)
     if (!failure || todo || known !== undefined) return
     reasons.set(reasonOf(failure), id)
-    print(dim(" ".repeat(11) + wrap(clip(inALine(failure), 3 * columns() - 38), 11)))
+    print(dim(" ".repeat(11) + wrap(clip(formatOneLine(failure), 3 * columns() - 38), 11)))
   }
   const printGroup = (checks: readonly CheckOutcome[]): void => {
     const isOptional = checks.every(goesFurther)
@@ -78,13 +78,13 @@ export function listener(stage: Stage): Listener {
 }
 
 /** The end of the line may be cut off, so the summary comes first. */
-function inALine({ scenario, summary }: Failure): string {
+function formatOneLine({ scenario, summary }: Failure): string {
   return scenario === undefined ? summary : `${summary} (${scenario.replaceAll("\n", "; ")})`
 }
 
 /** Identifies a mistake that breaks several checks: by its error, in any scenario, or by a wrong result in the same scenario. */
 function reasonOf(failure: Failure): string {
-  return failure.kind === "broken" ? inALine(failure) : failure.summary
+  return failure.kind === "broken" ? formatOneLine(failure) : failure.summary
 }
 
 /** Formats a failure: rule, scenario, expected, got, and where to read. */
@@ -102,7 +102,7 @@ function formatCheck({ id, title, rules, failure }: CheckOutcome, spec: Spec): s
   return [`${isUnwritten ? mark.todo : mark.fail} ${bold(`${id} ${title}`)}`, ...lines].join("\n")
 }
 
-function progressBar(outcome: Outcome): string {
+function formatProgressBar(outcome: Outcome): string {
   const { core } = splitOutcome(outcome)
   const width = Math.max(0, Math.min(30, columns() - 42))
   const full = core.length === 0 ? 0 : Math.floor((passedOf(core) / core.length) * width)
@@ -110,7 +110,7 @@ function progressBar(outcome: Outcome): string {
 }
 
 /** `45 of 55 checks pass`, or `core done · further 4 of 38`. */
-export function sumOf(outcome: Outcome): string {
+export function formatSummary(outcome: Outcome): string {
   const parts = splitOutcome(outcome)
   const { length } = parts.core
   return parts.further.length > 0
@@ -119,35 +119,35 @@ export function sumOf(outcome: Outcome): string {
 }
 
 /** Says which project is under test, whose it is, and whose earlier projects it uses. */
-export function heading({ stage, subject, on, groups }: Session): string {
+export function formatHeading({ stage, subject, on, groups }: Session): string {
   const whose = { projects: "yours", solutions: "the reference" }[subject.name] ?? subject.name
   const title = bold(titleOf(stage))
   const below = subject.kind === "projects" && on === "reference" ? ", with our earlier projects" : ""
-  return `${title} ${dim(`(${whose}${below})`)}${groundNote(stage, subject.name, on)}${leftOutNote(groups)}`
+  return `${title} ${dim(`(${whose}${below})`)}${describeEarlierProjects(stage, subject.name, on)}${describeSkippedGroups(groups)}`
 }
 
-function leftOutNote(groups: readonly string[] | undefined): string {
+function describeSkippedGroups(groups: readonly string[] | undefined): string {
   if (!groups) return ""
   const why = "The other groups are left out: they test parts that only a server in TypeScript has."
   return `\n${yellow("!")} ${wrap(`Your server is tested from outside, by groups ${groups.join(" and ")}. ${why}`, 2)}`
 }
 
-function groundNote(stage: Stage, subject: string, on: EarlierProjects): string {
+function describeEarlierProjects(stage: Stage, subject: string, on: EarlierProjects): string {
   if (subject !== "projects" || on === "reference") return ""
   const unfinished = importedStages(stage).filter((each) => !isDone(each))
   if (unfinished.length === 0) return ""
-  const lines = onOurs(stage, unfinished).map((line) => wrap(line, 2))
+  const lines = describeFallback(stage, unfinished).map((line) => wrap(line, 2))
   return `\n${yellow("!")} ${lines.join("\n  ")}`
 }
 
 export async function printOutcome(session: Session, outcome: Outcome, { only }: Part): Promise<void> {
   const types = session.typeProblems()
-  const first = firstFailure(outcome)
+  const first = formatFirstFailure(outcome)
   if (first !== "") print(`\n${first}`)
-  print(`\n${progressBar(outcome)} ${bold(sumOf(outcome))}`)
+  print(`\n${formatProgressBar(outcome)} ${bold(formatSummary(outcome))}`)
   const problems = await types
   if (problems.length > 0 && !doesNotLoad(outcome)) print("\n" + formatTypeErrors(session.stage, problems))
-  if (session.subject.name === "projects" && only === null) print("\n" + whatNext(outcome, session.on))
+  if (session.subject.name === "projects" && only === null) print("\n" + formatNextStep(outcome, session.on))
 }
 
 function formatTypeErrors(stage: Stage, types: readonly TypeProblem[]): string {
@@ -159,11 +159,11 @@ function formatTypeErrors(stage: Stage, types: readonly TypeProblem[]): string {
   return [`${yellow("!")} ${wrap(title, 2)}`, ...lines, ...more].join("\n")
 }
 
-function whatNext(outcome: Outcome, on: EarlierProjects): string {
+function formatNextStep(outcome: Outcome, on: EarlierProjects): string {
   const { stage } = outcome
   const n = String(stage.n)
   const first = nextToFix(outcome)
-  if (!first || passes(outcome)) return afterwards(stage, first)
+  if (!first || passes(outcome)) return formatCompletion(stage, first)
   if (doesNotLoad(outcome)) return `Next: fix that, then run ${cyan(`npx workshop test ${n}`)} again`
   const [, earlier = n] = /README of project (\d+)/.exec(first.failure?.summary ?? "") ?? []
   if (earlier !== n) {
@@ -188,7 +188,7 @@ const milestones: Readonly<Record<number, string>> = {
 }
 
 /** @param further  the next optional check, if one does not pass yet */
-function afterwards(stage: Stage, further: CheckOutcome | undefined): string {
+function formatCompletion(stage: Stage, further: CheckOutcome | undefined): string {
   const n = String(stage.n)
   const open = stages.filter((each) => each !== stage && !isDone(each))
   const after = open.find((later) => later.n > stage.n) ?? open[0]

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
-import { bundleText, refuseToLoad } from "../run/bundle.ts"
+import { bundleText, throwLoadError } from "../run/bundle.ts"
 import { describeFilledIn } from "../run/fill-in.ts"
 import { missingIn } from "../run/unwritten.ts"
 import { makeTree } from "../lib/trees.ts"
@@ -25,9 +25,9 @@ export async function run(first: string | undefined, more: readonly string[], op
   const stage = parseStage(n)
   const program = text === undefined ? programOf(stage) : undefined
   if (program !== undefined && subject === "projects" && !isStarted(stage)) throw new NothingWritten([stage])
-  const origin = codeSourceForTool(findSubject(subject, stage), stage, on)
+  const source = codeSourceForTool(findSubject(subject, stage), stage, on)
   const contents = program === undefined ? (text ?? "") : `import "./${program}"`
-  const { outputFiles } = await bundleText(origin, contents, { sourcemap: "inline" }).catch(refuseToLoad)
+  const { outputFiles } = await bundleText(source, contents, { sourcemap: "inline" }).catch(throwLoadError)
   const code = outputFiles[0]?.text ?? ""
   const filledIn = describeFilledIn(missingIn(code))
   if (filledIn !== "") process.stderr.write(`${dim(filledIn.replace("; n", "N"))}\n`)

@@ -28,14 +28,14 @@ export async function search(options: RandomOptions): Promise<boolean> {
       seed,
       schedules,
       onProgress: (progress) => {
-        line.show(() => `… ${progressOf(progress, performance.now() - started)}`)
+        line.show(() => `… ${formatProgress(progress, performance.now() - started)}`)
       },
     })
     line.clear()
     const took = performance.now() - started
-    if (!result.found) return printNoViolation(`${progressOf(result, took)}: no violation.`, result.never, advice)
+    if (!result.found) return printNoViolation(`${formatProgress(result, took)}: no violation.`, result.never, advice)
     refuseUnwritten(result.found.violation)
-    print(wrapForTerminal(`${bold(red("Found"))} in ${progressOf(result, took)}, with seed ${result.found.seed}.`))
+    print(wrapForTerminal(`${bold(red("Found"))} in ${formatProgress(result, took)}, with seed ${result.found.seed}.`))
     printFound(raft, testing, result.found, options)
     const { property } = result.found.violation
     const few = testing.laws.some(({ name }) => name === property) ? " --schedules 1" : "" // otherwise, all schedules are tried before the search for broken laws
@@ -113,7 +113,7 @@ function printNoViolation(text: string, never: readonly string[], advice?: strin
   return isTested
 }
 
-function progressOf({ schedules, actions }: { schedules: number; actions: number }, ms: number): string {
+function formatProgress({ schedules, actions }: { schedules: number; actions: number }, ms: number): string {
   const rate = ms < 50 ? "" : `, ${Math.round((actions / ms) * 1000).toLocaleString("en-US")} a second`
   return `${count(schedules, "schedule")} (${count(actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
 }

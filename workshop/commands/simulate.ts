@@ -5,8 +5,8 @@ import { checkLinearizable } from "../raft/linearizability/index.ts"
 import { linkSimulation, linkTesting } from "../raft/link/link.ts"
 import { reference } from "../run/code-source.ts"
 import { refuseUnwritten, withRaft, type ToolChoice } from "../raft/link/with-raft.ts"
-import { faultRates, faultsOf, mostElections, whyNotLive, type FaultRates } from "../raft/simulation/plan.ts"
-import { legend, timeline } from "../raft/simulation/simulation-timeline.ts"
+import { faultRates, faultsOf, maxElections, whyNotLive, type FaultRates } from "../raft/simulation/plan.ts"
+import { legend, formatTimeline } from "../raft/simulation/simulation-timeline.ts"
 import { requireWritable } from "../lib/files.ts"
 import { parseStage } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
@@ -41,7 +41,7 @@ export async function simulate(options: SimulateOptions): Promise<boolean> {
     const isLive = whyNotLive(rates, duration) === null
     const { found, run } = testing.storyFirst(chosen.raft, (raft, wanted) => {
       const run = runner(simulation, raft, servers, duration, rates, wanted)
-      if (options.untilFailure) return { found: walk(run, seed, seeds, isLive), run }
+      if (options.untilFailure) return { found: findFailingSeed(run, seed, seeds, isLive), run }
       return { found: run(seed).wrong.length > 0 ? seed : null, run }
     })
     if (found === null && options.untilFailure) {
@@ -80,14 +80,14 @@ function runner(
       ...wanted,
     })
     const elections = simulated.statistics.elections.length
-    const wrong = whatIsWrong(simulated)
-    if (wrong.length === 0 && elections > mostElections(rates, duration))
+    const wrong = problemsOf(simulated)
+    if (wrong.length === 0 && elections > maxElections(rates, duration))
       wrong.push(`${elections} elections: leaders come and go more often than the faults explain.`)
     return { simulated, wrong }
   }
 }
 
-function whatIsWrong({ violation, history, statistics }: Simulated): string[] {
+function problemsOf({ violation, history, statistics }: Simulated): string[] {
   if (violation) refuseUnwritten(violation)
   const broken = violation
     ? [`${violation.property}: broken at ${(violation.at / 1000).toFixed(3)} s.`, violation.what]
@@ -105,7 +105,7 @@ function whatIsWrong({ violation, history, statistics }: Simulated): string[] {
  * Returns the first seed that fails, or `null`. If faults are permanent (not `isLive`), even a correct Raft may never answer
  * some clients.
  */
-function walk(run: Run, seed: number, seeds: number, isLive: boolean): number | null {
+function findFailingSeed(run: Run, seed: number, seeds: number, isLive: boolean): number | null {
   const line = progressLine()
   const started = performance.now()
   let answered = 0
@@ -135,7 +135,7 @@ function show(run: Run, seed: number, trace: string | undefined, again: string, 
   if (trace !== undefined) writeFileSync(trace, lines.map((line) => `${line}\n`).join(""))
   const events = lines.map((line) => JSON.parse(line) as TraceEvent)
   print(dim(wrap(legend, 0)))
-  print(wrapForTerminal(timeline(events, (width) => process.stdout.isTTY && width > columns())) + "\n")
+  print(wrapForTerminal(formatTimeline(events, (width) => process.stdout.isTTY && width > columns())) + "\n")
   print(formatStatistics(simulated))
   if (trace !== undefined) print(`${dim("trace".padEnd(14))}${trace}: sha256sum ${trace} prints the same hash`)
   const well =

@@ -3,23 +3,23 @@ import { basename, join } from "node:path"
 import { hasReference, kit } from "../lib/sealed/kit-info.ts"
 import { furtherRules } from "../lib/core.ts"
 import { readSpec } from "../lib/spec.ts"
-import { keepsOnly } from "../run/unwritten.ts"
+import { coversOnly } from "../run/unwritten.ts"
 import { folder, root, type Stage, titleOf } from "../lib/stages.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { bold, count, cyan, dim, formatList, wrap } from "../lib/text/style.ts"
 import { importedStages, languageOf, ownFileOf } from "../lib/files.ts"
 import { isDone, isStarted, namedStage } from "../run/progress.ts"
-import { fromOutside } from "../run/session.ts"
+import { blackBoxGroups } from "../run/test-session.ts"
 import { addShared, languageFor, skeletonIn } from "./language.ts"
 import { putSkeleton } from "./reset.ts"
 
 const hasSuites = kit?.suites !== false
 
 /** The section "First step" of a spec, formatted for a terminal. */
-export function firstStep(stage: Stage, spec = readSpec(stage)): string {
+export function formatFirstStep(stage: Stage, spec = readSpec(stage)): string {
   const place = folder("projects", stage)
   const own = ownFileOf(stage)
-  if (own !== undefined && fromOutside[stage.n])
+  if (own !== undefined && blackBoxGroups[stage.n])
     return wrap(`Write the server in ${cyan(own)}. How it is started and tested: ${cyan("docs/languages.md")}`, 0)
   return spec.firstStep
     .replace(/\[`[^`]*`\]\(([^)]*)\)/g, (_, file: string) => cyan(own ?? `${place}/${file}`))
@@ -33,7 +33,7 @@ export function firstStep(stage: Stage, spec = readSpec(stage)): string {
 export function start(stageText: string | undefined, { language }: { readonly language?: string } = {}): string {
   const stage = namedStage(stageText)
   const chosen = language ?? (isStarted(stage) ? undefined : languageFor(stage))
-  if (chosen !== undefined) moveTo(chosen === "typescript" ? undefined : chosen, stage)
+  if (chosen !== undefined) switchLanguage(chosen === "typescript" ? undefined : chosen, stage)
   const n = String(stage.n)
   const spec = readSpec(stage)
   const { path, rules, hints } = spec
@@ -43,13 +43,13 @@ export function start(stageText: string | undefined, { language }: { readonly la
     .filter(([, skeleton]) => own === undefined && skeleton.includes("notImplemented("))
     .toSorted(([a], [b]) => text.indexOf(basename(a)) - text.indexOf(basename(b))) // in the order of the spec
   const [further, core] = [true, false].map((which) =>
-    files.filter(([, skeleton]) => keepsOnly(skeleton, furtherRules(spec)) === which).map(([file]) => cyan(file)),
+    files.filter(([, skeleton]) => coversOnly(skeleton, furtherRules(spec)) === which).map(([file]) => cyan(file)),
   )
   const unfinished = importedStages(stage).filter((each) => !isDone(each))
   const lines = [
     bold(titleOf(stage)),
     "",
-    firstStep(stage, spec),
+    formatFirstStep(stage, spec),
     "",
     `The spec       ${cyan(path)}`,
     `               ${dim(`${count(rules.length, "rule")}, ${count(hints.length, "hint")}`)}`,
@@ -65,19 +65,19 @@ export function start(stageText: string | undefined, { language }: { readonly la
     ...(hasSuites ? [] : ["The suite      your instructor runs it on what you push"]),
     `Stuck?         ${cyan(`npx workshop hint ${n}`)}`,
   ]
-  if (unfinished.length > 0) lines.push("", ...onOurs(stage, unfinished))
+  if (unfinished.length > 0) lines.push("", ...describeFallback(stage, unfinished))
   return lines.join("\n")
 }
 
 /** Replaces the skeleton with the one for another language, unless the project already uses it. The student's files are kept. */
-function moveTo(language: string | undefined, stage: Stage): void {
+function switchLanguage(language: string | undefined, stage: Stage): void {
   const own = Object.entries(skeletonIn(language, stage)).filter(([file]) => file.startsWith(folder("projects", stage)))
   if (language !== undefined) addShared(language)
   if (language !== languageOf(stage)) putSkeleton(stage, Object.fromEntries(own))
 }
 
 /** Says how to continue if earlier projects are not done. Without suites, the command cannot know whether they are. */
-export function onOurs(stage: Stage, unfinished: readonly Stage[]): readonly string[] {
+export function describeFallback(stage: Stage, unfinished: readonly Stage[]): readonly string[] {
   const [which, are, them] = unfinished.length === 1 ? ["project", "is", "it"] : ["projects", "are", "them"]
   const uses = `It uses your ${which} ${formatList(unfinished)}`
   if (!hasSuites) return [`${uses}.`]

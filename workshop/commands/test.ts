@@ -4,11 +4,11 @@ import { passes, toJson } from "../run/outcome.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { namedStage } from "../run/progress.ts"
 import { withCleanUp } from "../lib/clean-up.ts"
-import { Session } from "../run/session.ts"
+import { Session } from "../run/test-session.ts"
 import { UsageError } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
 import { counterexample } from "./counterexample.ts"
-import { heading, listener, printOutcome } from "./report.ts"
+import { formatHeading, progressPrinter, printOutcome } from "./report.ts"
 import { watch } from "./watch.ts"
 import { formatJson } from "../lib/text/style.ts"
 
@@ -35,8 +35,8 @@ export async function test(stageText: string | undefined, options: TestOptions):
   return await withCleanUp(async (after) => {
     const session = new Session(after, stage, options.subject, options.on)
     if (options.watch) return await watch(session, part)
-    if (!quiet) print(heading(session))
-    const outcome = await session.run(quiet ? {} : listener(stage), part)
+    if (!quiet) print(formatHeading(session))
+    const outcome = await session.run(quiet ? {} : progressPrinter(stage), part)
     if (quiet) process.stdout.write(formatJson(toJson(outcome)))
     else if (options.json !== undefined) writeFileSync(options.json, formatJson(toJson(outcome)))
     if (!quiet) await printOutcome(session, outcome, part)

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { escaped, page } from "../classroom/grade/class-map.ts"
-import { findSubmissions } from "../classroom/grade/class-folder.ts"
+import { escapeHtml, formatPage } from "../classroom/grade/html-reports.ts"
+import { findSubmissions } from "../classroom/grade/find-submissions.ts"
 import { tryTogether, type Outcome } from "../classroom/together/together.ts"
 import { scratch } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
@@ -20,18 +20,20 @@ export async function together(path: string): Promise<void> {
     outcomes.push(cluster)
     print(`${markOf(cluster)} ${bold(cluster.student)}: ${describe(cluster)}`)
   }
-  const rows = outcomes.map((each) => `<tr><th>${escaped(each.student)}</th><td>${escaped(describe(each))}</td></tr>`)
+  const rows = outcomes.map(
+    (each) => `<tr><th>${escapeHtml(each.student)}</th><td>${escapeHtml(describe(each))}</td></tr>`,
+  )
   const stories = outcomes.flatMap(({ student, verdict }, i) => {
     const servers = i < submissions.length ? `n1 is ${student}, n2 and n3 are ours` : `from n1 on: ${student}`
     return typeof verdict === "object" && verdict
-      ? [`<h2>${escaped(servers)}</h2><pre>${escaped(verdict.story)}</pre>`]
+      ? [`<h2>${escapeHtml(servers)}</h2><pre>${escapeHtml(verdict.story)}</pre>`]
       : []
   })
   mkdirSync(scratch, { recursive: true })
   const file = join(scratch, "together.html")
   writeFileSync(
     file,
-    page("The class is the cluster", `<table class="wall">${rows.join("\n")}</table>${stories.join("\n")}`),
+    formatPage("The class is the cluster", `<table class="wall">${rows.join("\n")}</table>${stories.join("\n")}`),
   )
   print(`\n${bold(file)}`)
 }

@@ -5,9 +5,9 @@ import { handleKeys } from "../lib/text/keys.ts"
 import { print } from "../lib/text/output.ts"
 import { dim } from "../lib/text/style.ts"
 import { passes } from "../run/outcome.ts"
-import type { Part, Session } from "../run/session.ts"
+import type { Part, Session } from "../run/test-session.ts"
 import { nextHint } from "./hint.ts"
-import { heading, listener, printOutcome } from "./report.ts"
+import { formatHeading, progressPrinter, printOutcome } from "./report.ts"
 
 const help = dim("h next hint · enter run again · q quit")
 
@@ -18,8 +18,8 @@ export async function watch(session: Session, part: Part): Promise<boolean> {
 
   const rerun = async (): Promise<void> => {
     process.stdout.write("\x1b[2J\x1b[H") // clears the screen
-    const run = session.run(listener(stage), part)
-    print(heading(session))
+    const run = session.run(progressPrinter(stage), part)
+    print(formatHeading(session))
     const outcome = await run
     if (isOver) return
     session.prepare()
@@ -27,7 +27,7 @@ export async function watch(session: Session, part: Part): Promise<boolean> {
     await printOutcome(session, outcome, part)
     print(`\n${help}`)
   }
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const [pressed, now] = [key, stampOf(subject.tree, stage)]
     key = ""
     if (pressed === "h") print(`\n${nextHint(stage)}\n\n${help}`)
@@ -37,7 +37,7 @@ export async function watch(session: Session, part: Part): Promise<boolean> {
   }
   const work = async (): Promise<void> => {
     for (; !isOver; await wait(30))
-      await look().catch((error: unknown) => {
+      await poll().catch((error: unknown) => {
         if (!(error instanceof UsageError)) throw error
         print(`${error.message}\n\n${help}`) // a folder may be missing for a moment
       })

@@ -15,8 +15,8 @@ import { stages, folder, root, UsageError, type Stage } from "./stages.ts"
 import { messageOf } from "./text/style.ts"
 
 /** Error codes for a full disk, and for paths that cannot be written. */
-export const full = ["ENOSPC", "EDQUOT"]
-export const forbidden = ["EACCES", "EPERM", "EROFS", "EEXIST", "ENOTDIR"]
+export const diskFullCodes = ["ENOSPC", "EDQUOT"]
+export const notWritableCodes = ["EACCES", "EPERM", "EROFS", "EEXIST", "ENOTDIR"]
 
 export const hasCode = (error: unknown, codes: readonly string[]): error is Error =>
   error instanceof Error && "code" in error && codes.includes(String(error.code))

@@ -1,6 +1,6 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { filesIn, forbidden, hasCode, sourcesIn } from "./files.ts"
+import { filesIn, notWritableCodes, hasCode, sourcesIn } from "./files.ts"
 import { folder, root, scratch, stages, type Stage } from "./stages.ts"
 import { git } from "./git.ts"
 import { memoize } from "./memoize.ts"
@@ -31,7 +31,7 @@ const shippedFolder = memoize((stage: Stage): string => {
     for (const left of [fresh, `${fresh}.index`]) rmSync(left, { recursive: true, force: true })
     return copy
   } catch (error) {
-    if (!hasCode(error, forbidden)) throw error
+    if (!hasCode(error, notWritableCodes)) throw error
     return join(root, own) // this folder is read-only
   }
 })

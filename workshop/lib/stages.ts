@@ -7,7 +7,7 @@ export const root: string = process.env.WORKSHOP_ROOT ?? join(import.meta.dirnam
 export const scratch: string = join(root, ".workshop")
 
 /** A file that only kits have, at their root: see `sealed/kit-info.ts`. */
-export const marker = "kit.json"
+export const kitFile = "kit.json"
 
 export interface Stage {
   readonly n: number

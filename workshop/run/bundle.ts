@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises"
 import { pathToFileURL } from "node:url"
 import type * as esbuild from "esbuild"
 import { ownFileOf, writeFiles } from "../lib/files.ts"
-import { createQueue } from "../lib/queue.ts"
+import { createQueue } from "../lib/concurrency.ts"
 import { cachedBundle } from "../lib/bundle-cache.js"
 import { root, scratch, stages, stagesOf, UsageError, type Stage } from "../lib/stages.ts"
 import { applyEdits } from "../suite/mutants.ts"
@@ -26,7 +26,7 @@ export interface Bundled {
   readonly files: readonly string[]
 }
 
-export const bundling = {
+export const bundleDefaults = {
   bundle: true,
   format: "esm",
   outExtension: { ".js": ".mjs" },
@@ -36,30 +36,30 @@ export const bundling = {
 } as const satisfies esbuild.BuildOptions
 
 /** Removes comments, spaces and local names. Functions and classes keep their names, which appear in messages. */
-export const unreadable = {
+export const minified = {
   minify: true,
   keepNames: true,
   legalComments: "none",
 } as const satisfies esbuild.BuildOptions
 
 /** Resolves each project from the given code source, and fills in unwritten functions. */
-const fromOrigin = ({ tree, reference, fillIn, edits = {} }: CodeSource) =>
+const resolveOptions = ({ tree, reference, fillIn, edits = {} }: CodeSource) =>
   ({
     absWorkingDir: tree,
     conditions: [...conditionsOf(stagesOf(reference))],
-    plugins: [...(fillIn ? [fillInPlugin(tree, fillIn)] : []), reading(tree, edits, JSON.stringify)],
+    plugins: [...(fillIn ? [fillInPlugin(tree, fillIn)] : []), readFilesPlugin(tree, edits, JSON.stringify)],
   }) satisfies esbuild.BuildOptions
 
 export type Built = esbuild.BuildResult<{ write: false; metafile: true }>
 
 /** Bundles a piece of TypeScript with everything that it imports, except packages. */
-export async function bundleText(origin: CodeSource, contents: string, more: esbuild.BuildOptions): Promise<Built> {
+export async function bundleText(source: CodeSource, contents: string, more: esbuild.BuildOptions): Promise<Built> {
   const { build } = await import("esbuild") // rarely needed: most bundles are cached
-  return await next(() =>
+  return await enqueue(() =>
     build({
-      ...bundling,
-      ...fromOrigin(origin),
-      stdin: { contents, resolveDir: origin.tree, loader: "ts", sourcefile: "your code" },
+      ...bundleDefaults,
+      ...resolveOptions(source),
+      stdin: { contents, resolveDir: source.tree, loader: "ts", sourcefile: "your code" },
       packages: "external",
       ...more,
       metafile: true,
@@ -69,14 +69,15 @@ export async function bundleText(origin: CodeSource, contents: string, more: esb
 }
 
 /** Applies edits to files as they are read, and keeps each file's `import.meta`, which would otherwise be the bundle's. */
-export function reading(tree: string, edits: Edits, place: (path: string) => string): esbuild.Plugin {
+export function readFilesPlugin(tree: string, edits: Edits, place: (path: string) => string): esbuild.Plugin {
   return {
     name: "reading",
     setup: (builder) => {
       builder.onLoad({ filter: /\.ts$/ }, ({ path }) => {
         const own = edits[relative(tree, path).replaceAll("\\", "/")]
         const text = readFileSync(path, "utf8")
-        if (text.startsWith("\ufffd\ufffd") && text.includes("\0")) return { errors: [inUtf16(relative(tree, path))] }
+        if (text.startsWith("\ufffd\ufffd") && text.includes("\0"))
+          return { errors: [utf16Error(relative(tree, path))] }
         if (!own && !text.includes("import.meta.")) return undefined
         const contents = withImportMeta(applyEdits(text, own ?? [], path), (what) =>
           place(what === "dirname" ? dirname(path) : path),
@@ -99,21 +100,21 @@ function withImportMeta(text: string, valueOf: (what: string) => string): string
     .replace(/^(#!.*\n)?/, (line) => line + constants)
 }
 
-const inUtf16 = (file: string): esbuild.PartialMessage => ({
+const utf16Error = (file: string): esbuild.PartialMessage => ({
   text: "the file is in UTF-16, but Node.js reads UTF-8: save it as UTF-8",
   location: { file, line: 1 },
 })
 
 /** Packages are not bundled. A missing package is still reported, with the line that imports it. */
 const installed = new Map<string, esbuild.OnResolveResult>()
-const packagesStay: esbuild.Plugin = {
+const externalPackages: esbuild.Plugin = {
   name: "packages stay outside",
   setup: (builder) => {
     builder.onResolve({ filter: /^[^./#]/ }, async ({ path, kind, resolveDir, pluginData }) => {
-      if (pluginData === packagesStay || kind === "entry-point" || isBuiltin(path)) return undefined
+      if (pluginData === externalPackages || kind === "entry-point" || isBuiltin(path)) return undefined
       const before = installed.get(path)
       if (before) return before
-      const found = await builder.resolve(path, { kind, resolveDir, pluginData: packagesStay })
+      const found = await builder.resolve(path, { kind, resolveDir, pluginData: externalPackages })
       if (found.errors.length > 0) return found
       const result = { path: path === "zod" ? pathToFileURL(await zodInOneFile()).href : path, external: true }
       installed.set(path, result)
@@ -132,14 +133,14 @@ async function bundleZod(): Promise<string> {
   await cachedBundle(root, folder, "", async () => {
     const stdin = { contents: 'export * from "zod"\nexport { default } from "zod"', resolveDir: root }
     const { build } = await import("esbuild")
-    return await build({ ...bundling, stdin, outdir: folder, minify: true, metafile: true, write: false })
+    return await build({ ...bundleDefaults, stdin, outdir: folder, minify: true, metafile: true, write: false })
   })
   const file = join(folder, "stdin.mjs")
   return existsSync(file) ? file : join(root, "node_modules/zod/index.js")
 }
 
 /** Some types would take the bundler years to parse. Time during which this process is too busy to read the answer does not count. */
-async function tooLong(): Promise<never> {
+async function bundlerTimeout(): Promise<never> {
   for (let seconds = 0; seconds < 30; seconds++) await setTimeout(1_000, undefined, { ref: false })
   throw new Error("the bundler timed out")
 }
@@ -148,12 +149,12 @@ async function tooLong(): Promise<never> {
  * One at a time: if a file crashes the bundler's process, no other project loses its bundle. If the process were stopped during other
  * requests, those would never be answered.
  */
-const next = createQueue()
+const enqueue = createQueue()
 
 /** Converts a student's TypeScript to JavaScript. */
 export async function transformText(text: string, options: esbuild.TransformOptions): Promise<esbuild.TransformResult> {
   const { transform } = await import("esbuild")
-  return await next(() => transform(text, { ...options, tsconfigRaw: {} }))
+  return await enqueue(() => transform(text, { ...options, legalComments: "none", tsconfigRaw: {} }))
 }
 
 export interface BundleOptions {
@@ -167,20 +168,20 @@ export interface BundleOptions {
 /** Bundles a project into a folder inside the repository, since the bundle imports its packages. Can throw a BuildFailure. */
 export async function bundleProject(
   stage: Stage,
-  origin: CodeSource,
+  source: CodeSource,
   folder: string,
   { maps = false, earlier, isFenced = false }: BundleOptions = {},
 ): Promise<Bundled> {
-  const { tree, fillIn } = origin
+  const { tree, fillIn } = source
   const program = programIn(tree, stage)
   const { build, stop } = await import("esbuild") // most processes that import this module bundle nothing
-  const from = fromOrigin(origin)
-  const { outputFiles: files, metafile } = await next(async () => {
+  const from = resolveOptions(source)
+  const { outputFiles: files, metafile } = await enqueue(async () => {
     const built = build({
-      ...bundling,
+      ...bundleDefaults,
       ...(isFenced && fenced),
       ...from,
-      entryPoints: [moduleIn(origin, stage), program ?? []].flat(),
+      entryPoints: [moduleIn(source, stage), program ?? []].flat(),
       entryNames: "[name]",
       outdir: folder,
       write: false,
@@ -189,13 +190,13 @@ export async function bundleProject(
       sourcemap: maps && "inline",
       sourcesContent: false,
       plugins: [
-        ...(earlier === undefined ? [] : [importing(stage, earlier)]),
+        ...(earlier === undefined ? [] : [externalProjects(stage, earlier)]),
         ...from.plugins,
-        isFenced ? fence(tree, stage, zodInOneFile) : packagesStay,
+        isFenced ? fence(tree, stage, zodInOneFile) : externalPackages,
       ],
     })
     try {
-      return await (isFenced ? Promise.race([built, tooLong()]) : built)
+      return await (isFenced ? Promise.race([built, bundlerTimeout()]) : built)
     } catch (error) {
       if (!(error instanceof Error) || !/^The (service|bundler)/.test(error.message)) throw error
       await stop() // the next project starts a new one
@@ -205,7 +206,7 @@ export async function bundleProject(
   })
   for (const { path, contents } of files) writeFiles("", [[path, contents]])
   const bundled = { module: join(folder, "index.mjs"), files: Object.keys(metafile.inputs) }
-  const own = program !== undefined && !origin.reference.includes(stage.n) ? ownFileOf(stage, tree) : undefined
+  const own = program !== undefined && !source.reference.includes(stage.n) ? ownFileOf(stage, tree) : undefined
   if (own !== undefined)
     return { ...bundled, server: ["sh", join(tree, dirname(own), "start.sh"), basename(own)], filledIn: [] }
   const server = [process.execPath, ...(maps ? ["--enable-source-maps"] : []), join(folder, "server.mjs")]
@@ -220,19 +221,19 @@ export async function bundleProject(
 /** Bundles our solutions to all projects before a stage: they are the same for all of its planted bugs. @returns `folder` */
 export async function bundleEarlier(stage: Stage, folder: string): Promise<string> {
   const { build } = await import("esbuild")
-  const from = fromOrigin(reference)
+  const from = resolveOptions(reference)
   await build({
-    ...bundling,
+    ...bundleDefaults,
     ...from,
     entryPoints: Object.fromEntries(stages.slice(0, stage.n - 1).map((each) => [each.name, moduleIn(reference, each)])),
     outdir: folder,
     splitting: true,
-    plugins: [...from.plugins, packagesStay],
+    plugins: [...from.plugins, externalPackages],
   })
   return folder
 }
 
-const importing = (stage: Stage, folder: string): esbuild.Plugin => ({
+const externalProjects = (stage: Stage, folder: string): esbuild.Plugin => ({
   name: "earlier projects stay outside",
   setup: (builder) => {
     builder.onResolve({ filter: /^#\d/ }, ({ path }) =>
@@ -246,16 +247,16 @@ const importing = (stage: Stage, folder: string): esbuild.Plugin => ({
 /** Bundles a stage's server, which then starts several times faster. The folder must be inside the repository. Can throw a UsageError. */
 export async function bundleServer(
   stage: Stage,
-  origin: CodeSource,
+  source: CodeSource,
   folder: string,
 ): Promise<Pick<Bundled, "server" | "filledIn">> {
-  if (programIn(origin.tree, stage) === undefined)
+  if (programIn(source.tree, stage) === undefined)
     throw new UsageError(`project ${stage.n} has no server: given/server.ts is missing`)
-  return await bundleProject(stage, origin, folder, { maps: true }).catch(refuseToLoad)
+  return await bundleProject(stage, source, folder, { maps: true }).catch(throwLoadError)
 }
 
 /** @throws UsageError with the bundler's first error */
-export function refuseToLoad(error: unknown): never {
+export function throwLoadError(error: unknown): never {
   throw new UsageError(toLoadFailure(error).summary)
 }
 

@@ -92,8 +92,8 @@ export function codeSourceFor({ kind, tree }: Subject, stage: Stage, on: Earlier
 
 /** The code for running a tool on a subject. A tool tests nothing, so all unwritten functions are filled in. */
 export function codeSourceForTool(subject: Subject, stage: Stage, on: EarlierProjects | undefined): CodeSource {
-  const { fillIn, ...origin } = codeSourceFor(subject, stage, on)
-  return fillIn === undefined || on === "mine" ? origin : { ...origin, fillIn: "all" }
+  const { fillIn, ...source } = codeSourceFor(subject, stage, on)
+  return fillIn === undefined || on === "mine" ? source : { ...source, fillIn: "all" }
 }
 
 /** The import conditions that select the reference for these stages, where it is available. */

@@ -22,7 +22,7 @@ export function completed<T>(ours: T, theirs: T): T {
       return isWritten ? own : from
     }
     if (Array.isArray(own))
-      return own.map((each: unknown) => fill(each, Array.isArray(from) ? namesake(from, each) : undefined))
+      return own.map((each: unknown) => fill(each, Array.isArray(from) ? findByName(from, each) : undefined))
     if (typeof own !== "object" || own === null) return own
     return Object.fromEntries(Object.entries(own).map(([key, part]) => [key, fill(part, field(from, key))]))
   }
@@ -31,7 +31,7 @@ export function completed<T>(ours: T, theirs: T): T {
   return count.written === 0 || count.unfit > 0 ? ours : whole
 }
 
-function namesake(list: readonly unknown[], wanted: unknown): unknown {
+function findByName(list: readonly unknown[], wanted: unknown): unknown {
   return list.find((each) => field(each, "name") === field(wanted, "name"))
 }
 

@@ -13,7 +13,7 @@ import {
   furtherParts,
   isMissing,
   laterMissing,
-  openAmong,
+  unwrittenAmong,
   type Declaration,
 } from "./unwritten.ts"
 import type { FillInScope } from "./code-source.ts"
@@ -90,7 +90,7 @@ export function completed(text: string, tree: string, path: string, tested: Fill
   const ours = exportsOf(readFileSync(file, "utf8"))
   const filledIn = isTested ? new Set(furtherParts(tree, stage, path).map((each) => each.name)) : ours
   const all = declarationsOf(text)
-  const open = openAmong(all)
+  const open = unwrittenAmong(all)
   const functions = all.filter(({ kind }) => /function|class/.test(kind))
   const isUntouched = functions.length > 0 && functions.every((each) => isMissing(each.text)) && isShipped(path, text)
   const names: string[] = []

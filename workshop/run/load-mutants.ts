@@ -83,7 +83,7 @@ export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] 
 export interface Mixture {
   readonly name: string
   readonly choices: readonly string[]
-  readonly origin: CodeSource
+  readonly source: CodeSource
 }
 
 /**
@@ -104,7 +104,7 @@ export function mixtures(): readonly Mixture[] {
     return {
       name: `mixture/${i}`,
       choices: chosen.map(({ stage, variant }) => nameOf(stage, variant)),
-      origin: { ...reference, edits: edits.reduce<Edits>((all, some) => ({ ...all, ...some }), {}) },
+      source: { ...reference, edits: edits.reduce<Edits>((all, some) => ({ ...all, ...some }), {}) },
     }
   })
 }

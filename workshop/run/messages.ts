@@ -18,7 +18,7 @@ export type Report =
   | { readonly printed: string }
   /** A sign of life. `isGuarded`: the process is running code that has its own time limit. */
   | { readonly isGuarded: boolean }
-  | { readonly link: number; readonly origin: CodeSource; readonly entry: string }
+  | { readonly link: number; readonly source: CodeSource; readonly entry: string }
   | {
       readonly ran: string
       readonly failure: Failure | undefined
@@ -29,7 +29,7 @@ export type Report =
       readonly interrupted: boolean
     }
 
-export type Ran = Extract<Report, { ran: string }>
+export type CheckReport = Extract<Report, { ran: string }>
 
 /** A check that only passes if the project has tampered with the suite's comparisons. */
 export const mustFail: CheckInfo = {
@@ -64,7 +64,7 @@ export function report(what: Report): void {
   bytes.fill(0)
 }
 
-const longest = 64 * 2 ** 20
+const maxReportLength = 64 * 2 ** 20
 
 /**
  * Separates reports from other output of a suite's process.
@@ -80,14 +80,14 @@ export function reportReader(
   return (text) => {
     const isWithin = unread !== "" && !text.includes("\n") // searching from the start for each piece of a long report would take minutes
     unread += text
-    if (isWithin) return unread.length < longest
+    if (isWithin) return unread.length < maxReportLength
     for (;;) {
       const start = unread.indexOf(mark)
       const end = start === -1 ? -1 : unread.indexOf("\n", start)
       const before = unread.slice(0, start === -1 ? undefined : start)
       if (before !== "") onPrinted(before)
       unread = start === -1 ? "" : unread.slice(start)
-      if (end === -1) return unread.length < longest
+      if (end === -1) return unread.length < maxReportLength
       const line = unread.slice(1, end - start)
       unread = unread.slice(end - start + 1)
       const report = line.slice(line.lastIndexOf(mark) + 1) // the project may have printed the same byte before it
@@ -120,12 +120,12 @@ export function listen(answer: typeof handle): void {
 }
 
 /** Asks the parent for what `linkedText` returns (see `raft/link/link.ts`). */
-export async function linkedByParent(origin: CodeSource, entry: string): Promise<string> {
+export async function linkedByParent(source: CodeSource, entry: string): Promise<string> {
   read()
   const busy = setInterval(() => undefined, 60_000) // for `isIdle`: a reply is pending
   try {
     return await new Promise((resolve) => {
-      report({ link: linked.push(resolve) - 1, origin, entry })
+      report({ link: linked.push(resolve) - 1, source, entry })
     })
   } finally {
     clearInterval(busy)

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
 import {
-  forbidden,
+  notWritableCodes,
   importedStages,
   hasCode,
   hashFiles,
@@ -13,7 +13,7 @@ import {
 import { nextToFix, type Outcome } from "./outcome.ts"
 import type { EarlierProjects } from "./code-source.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
-import { suiteSources } from "./suite.ts"
+import { suiteSources } from "./bundle-suite.ts"
 import { scratch, type Stage } from "../lib/stages.ts"
 
 /** The last result of each stage on the student's own projects, and the number of hints shown, in `.workshop/memory.json`. */
@@ -47,7 +47,7 @@ function save(memory: Memory): void {
   try {
     writeAtomically(file, JSON.stringify(memory, null, 2))
   } catch (error) {
-    if (!hasCode(error, forbidden)) throw error // a hint can be shown without write access
+    if (!hasCode(error, notWritableCodes)) throw error // a hint can be shown without write access
   }
 }
 

@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs"
 import { setImmediate as turn } from "node:timers/promises"
 import { root } from "../lib/stages.ts"
 import { hangSignal, defaultConfig, type CheckInfo, type Failure, type RunSettings } from "../suite/protocol.ts"
-import { caged, closeOurs, environment, openOurs, type Cage } from "./cage/cage.ts"
-import { reportReader, type Ran, type Report, type Request } from "./messages.ts"
-import { BrokenSuite } from "./suite.ts"
+import { cagedCommand, unlinkRepository, environment, linkRepository, type Cage } from "./cage/cage.ts"
+import { reportReader, type CheckReport, type Report, type Request } from "./messages.ts"
+import { BrokenSuite } from "./bundle-suite.ts"
 
 /** A process ended unexpectedly. */
 export class ProcessDied extends Error {
@@ -28,29 +28,29 @@ export class SuiteProcess {
   readonly #child: ChildProcessWithoutNullStreams
   readonly #died: Promise<never>
   readonly #cage: Cage | undefined
-  #patience = defaultConfig.timeLimits.computing
+  #cpuLimit = defaultConfig.timeLimits.computing
   /** Whether it is running code that has its own time limit. */
   #isGuarded = false
   /** Processor time and elapsed time since its last sign of life, in milliseconds. */
   #clock: () => readonly [computed: number, time: number] = () => [0, 0]
-  #hear: (report: Report) => void = () => undefined
+  #onReport: (report: Report) => void = () => undefined
   #runs = 0
   #loads = 0
   #isClean = true
-  #printed: (text: string) => void = () => undefined
+  #onOutput: (text: string) => void = () => undefined
   readonly checks: Promise<readonly CheckInfo[]>
 
   /** @param program  a file with the output of `bundleSuite` */
   constructor(program: string, env: NodeJS.ProcessEnv, cage?: Cage) {
     const start = ["--no-warnings", "--enable-source-maps", program]
     const [command, args] = cage
-      ? caged({ ...cage, readable: [...cage.readable, program] }, start)
+      ? cagedCommand({ ...cage, readable: [...cage.readable, program] }, start)
       : [process.execPath, start]
-    if (cage) openOurs(cage)
+    if (cage) linkRepository(cage)
     const child = spawn(command, args, {
       detached: true, // makes it lead a process group, so that everything it starts can be killed with it
       env: { ...(!cage && process.env), WORKSHOP_ROOT: root, ...env, ...(cage && environment(cage)) },
-      ...(cage && { cwd: cage.room }),
+      ...(cage && { cwd: cage.folder }),
     })
     this.#cage = cage
     this.#child = child
@@ -60,10 +60,10 @@ export class SuiteProcess {
     })
     this.#died.catch(() => undefined)
     const printed = (text: string): void => {
-      this.#printed(text)
+      this.#onOutput(text)
     }
     const read = reportReader(printed, (report) => {
-      this.#hear(report)
+      this.#onReport(report)
     })
     child.stderr.setEncoding("utf8").on("data", printed)
     child.stdout
@@ -75,7 +75,7 @@ export class SuiteProcess {
         this.end() // it can no longer send reports
       })
     child.stdin.on("error", () => undefined) // `#died` reports this
-    this.checks = this.#firstWords()
+    this.checks = this.#readCheckList()
     this.checks.catch(() => undefined)
   }
 
@@ -88,18 +88,18 @@ export class SuiteProcess {
     return this.#isClean && this.#loads < 200
   }
 
-  async #firstWords(): Promise<readonly CheckInfo[]> {
-    let said = ""
-    this.#printed = (text) => (said += text)
+  async #readCheckList(): Promise<readonly CheckInfo[]> {
+    let output = ""
+    this.#onOutput = (text) => (output += text)
     const closed = once(this.#child, "close") // once all output has been read
     try {
       const checks = await this.#next((report) => ("checks" in report ? report.checks : undefined))
-      if (this.#cage) closeOurs(this.#cage)
+      if (this.#cage) unlinkRepository(this.#cage)
       return checks
     } catch (error) {
       await closed
-      const from = Math.max(0, said.search(/^\w*Error\b/m)) // Node prints the source line first, which can be very long
-      const what = said.slice(from).replace(/\s+Node\.js v[\d.]+\s*$/, "")
+      const from = Math.max(0, output.search(/^\w*Error\b/m)) // Node prints the source line first, which can be very long
+      const what = output.slice(from).replace(/\s+Node\.js v[\d.]+\s*$/, "")
       throw new BrokenSuite(`the suite does not load: ${what}`, { cause: error })
     }
   }
@@ -107,16 +107,16 @@ export class SuiteProcess {
   async load(settings: RunSettings): Promise<void> {
     await this.checks
     this.#loads++
-    this.#patience = settings.timeLimits.computing * Math.max(1, settings.thoroughness)
-    this.#ask({ load: settings })
+    this.#cpuLimit = settings.timeLimits.computing * Math.max(1, settings.thoroughness)
+    this.#send({ load: settings })
     await this.#watched(this.#next((report) => ("loaded" in report ? true : undefined)))
   }
 
   /** @throws ProcessDied */
-  async run(id: string, onPrinted: (text: string) => void): Promise<Ran> {
-    this.#printed = onPrinted
+  async run(id: string, onPrinted: (text: string) => void): Promise<CheckReport> {
+    this.#onOutput = onPrinted
     this.#runs++
-    this.#ask({ run: id })
+    this.#send({ run: id })
     const next = this.#next((report) => ("ran" in report && report.ran === id ? report : undefined))
     const ran = await this.#watched(next)
     for (const _ of [1, 2]) await turn() // the output of programs that it started comes through another pipe
@@ -138,13 +138,13 @@ export class SuiteProcess {
 
   /** Kills the process if it shows no sign of life for too long: it is blocked, or in an endless loop. */
   async #watched<T>(work: Promise<T>): Promise<T> {
-    this.#heard(false)
+    this.#resetWatchdog(false)
     let wasLate = false
     const timer = setInterval(() => {
       const [computed, time] = this.#clock()
       const isLate = this.#isGuarded
-        ? time > 100 * this.#patience
-        : computed > 1.2 * this.#patience || time > 10 * this.#patience
+        ? time > 100 * this.#cpuLimit
+        : computed > 1.2 * this.#cpuLimit || time > 10 * this.#cpuLimit
       if (isLate && wasLate) this.end(hangSignal) // not the first time: its last report may still be unread
       wasLate = isLate
     }, 50)
@@ -155,26 +155,26 @@ export class SuiteProcess {
     }
   }
 
-  #heard(isGuarded: boolean): void {
+  #resetWatchdog(isGuarded: boolean): void {
     this.#isGuarded = isGuarded
     const { pid = 0 } = this.#child
     const [computed, time] = [cpuTimeOf(pid), performance.now()]
     this.#clock = () => [cpuTimeOf(pid) - computed, performance.now() - time]
   }
 
-  #ask(request: Request): void {
+  #send(request: Request): void {
     this.#child.stdin.write(`${JSON.stringify(request)}\n`)
   }
 
   /** Waits for a report for which `pick` returns a value. */
   async #next<T>(pick: (report: Report) => T | undefined): Promise<T> {
     const found = new Promise<T>((resolve) => {
-      this.#hear = (report) => {
-        if ("printed" in report) this.#printed(`${report.printed}\n`)
-        if ("isGuarded" in report) this.#heard(report.isGuarded)
+      this.#onReport = (report) => {
+        if ("printed" in report) this.#onOutput(`${report.printed}\n`)
+        if ("isGuarded" in report) this.#resetWatchdog(report.isGuarded)
         if ("link" in report)
-          void this.#cage?.link?.(report.origin, report.entry).then((text) => {
-            this.#ask({ linked: report.link, text })
+          void this.#cage?.link?.(report.source, report.entry).then((text) => {
+            this.#send({ linked: report.link, text })
           })
         const picked = pick(report)
         if (picked !== undefined) resolve(picked)

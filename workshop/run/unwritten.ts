@@ -35,7 +35,7 @@ export const isMissing = (text: string): boolean => /\bnotImplemented\(/.test(te
  * The declarations in a file that are unwritten, or only partly written. A list may contain unwritten functions that are declared beside
  * it, but not exported.
  */
-export function openAmong(all: readonly Declaration[]): ReadonlySet<Declaration> {
+export function unwrittenAmong(all: readonly Declaration[]): ReadonlySet<Declaration> {
   const hasHelpers = all.some(({ name, text }) => name === "" && isMissing(text))
   return new Set(all.filter(({ kind, text }) => isMissing(text) || (kind === "const" && hasHelpers)))
 }
@@ -64,18 +64,18 @@ function numbersIn(text: string): readonly number[] {
  */
 export function furtherParts(tree: string, stage: Stage, path: string): readonly Declaration[] {
   const { rules: all, isChoice } = readSpec(stage)
-  const mayChoose = isChoice && isBegun(tree, stage)
+  const mayChoose = isChoice && isStartedIn(tree, stage)
   const rules = new Set(all.flatMap(({ number, isFurther }) => ((isChoice ? mayChoose : isFurther) ? [number] : [])))
-  return rules.size === 0 ? [] : declarationsOf(skeletonOf(path)).filter(({ text }) => keepsOnly(text, rules))
+  return rules.size === 0 ? [] : declarationsOf(skeletonOf(path)).filter(({ text }) => coversOnly(text, rules))
 }
 
 /** Whether a text has unwritten functions, and all of them are for these rules only. */
-export function keepsOnly(text: string, rules: ReadonlySet<number>): boolean {
+export function coversOnly(text: string, rules: ReadonlySet<number>): boolean {
   const missing = missingIn(text)
   return missing.length > 0 && missing.every((each) => each.rules.every((rule) => rules.has(rule)))
 }
 
-function isBegun(tree: string, stage: Stage): boolean {
+function isStartedIn(tree: string, stage: Stage): boolean {
   return sourcesIn(folder("projects", stage), tree).some((path) => {
     const lacking = missingIn(readFileSync(join(tree, path), "utf8")).length
     return lacking < missingIn(skeletonOf(path)).length
@@ -102,7 +102,7 @@ export function furtherMissing(tree: string, stage: Stage): readonly FilledIn[] 
   return sourcesIn(folder("projects", stage), tree).flatMap((path) => {
     const text = readFileSync(join(tree, path), "utf8")
     if (!isMissing(skeletonOf(path)) || (!isMissing(text) && lacking.length === 0)) return []
-    const unwritten = [...openAmong(declarationsOf(text))].map(({ name }) => name)
+    const unwritten = [...unwrittenAmong(declarationsOf(text))].map(({ name }) => name)
     const open = [...unwritten, ...lacking]
     // Take the rules from the skeleton: the student's text could list other rules.
     return furtherParts(tree, stage, path).flatMap(({ name, text }) => (open.includes(name) ? missingIn(text) : []))

@@ -5,7 +5,7 @@ import { root, stages } from "../lib/stages.ts"
 import { collector } from "../suite/check.ts"
 import { loadProject } from "../suite/load-project.ts"
 import { defaultConfig, type TimeLimits } from "../suite/protocol.ts"
-import { bundleProject, refuseToLoad } from "./bundle.ts"
+import { bundleProject, throwLoadError } from "./bundle.ts"
 import { makeTree } from "../lib/trees.ts"
 import { codeSourceFor, findSubject } from "./code-source.ts"
 
@@ -29,11 +29,11 @@ collector.add = ({ info, run }) => {
 
 /** No time limits: the process may be stopped at a breakpoint. */
 const endless: TimeLimits = { computing: 1e9, waiting: 1e9 }
-const origin = codeSourceFor(findSubject(kind, stage), stage, "mine")
+const source = codeSourceFor(findSubject(kind, stage), stage, "mine")
 
 await loadProject({
   ...defaultConfig,
-  ...(await bundleProject(stage, origin, makeTree("vitest"), { maps: true }).catch(refuseToLoad)),
+  ...(await bundleProject(stage, source, makeTree("vitest"), { maps: true }).catch(throwLoadError)),
   ...{ stage: stage.n, tree: root, kind },
   timeLimits: url() === undefined ? defaultConfig.timeLimits : endless,
 })

@@ -1,16 +1,16 @@
 import { format } from "node:util"
 import { same } from "../suite/assert.ts"
-import { interrupted } from "../suite/bounded.ts"
+import { interrupted } from "../suite/time-limit.ts"
 import { checks } from "../suite/check.ts"
 import { CheckFailure } from "../suite/failure.ts"
 import { reloadProject, loadProject } from "../suite/load-project.ts"
 import type { Failure } from "../suite/protocol.ts"
-import { beat, watchFromOutside } from "../suite/watchdog.ts"
+import { keepAlive, watchFromOutside } from "../suite/watchdog.ts"
 import { lockDown } from "./cage/lockdown.ts"
 import { isCaged, listen, mustFail, report, type Report, type Request } from "./messages.ts"
 
 /** How many `console` calls from each check are passed on. Printing is slow, and could make a loop look endless. */
-const most = 10
+const maxPrinted = 10
 
 /** The main function of a suite's process. The parent decides what runs next, since this process may die. */
 export function serve(): void {
@@ -23,7 +23,7 @@ export function serve(): void {
   let printed = 0
   for (const method of ["log", "info", "debug", "warn", "error"] as const)
     console[method] = (...args: unknown[]) => {
-      if (printed++ < most) report({ printed: format(...args) })
+      if (printed++ < maxPrinted) report({ printed: format(...args) })
     }
   watchFromOutside((isGuarded) => {
     report({ isGuarded })
@@ -38,7 +38,7 @@ export function serve(): void {
 async function answer(request: Exclude<Request, { linked: number }>): Promise<Report> {
   if ("load" in request) {
     if (isCaged) lockDown(process.cwd())
-    beat() // the time until now was spent on our own work
+    keepAlive() // the time until now was spent on our own work
     await loadProject(request.load)
     return { loaded: true }
   }

@@ -69,9 +69,9 @@ function checkRefusal(thrown: unknown, name: string | undefined, mentions: reado
     return wrong(scenario, a(name), `an answer: ${thrown.failure.summary}`)
   const original = thrown instanceof CheckFailure && thrown.failure.kind === "threw" ? thrown.cause : thrown
   if (!(original instanceof Error) || original instanceof CheckFailure) throw thrown
-  const said = String(original.message).toLowerCase().replace("maximum call stack", "") // otherwise, a stack overflow would mention "max"
+  const message = String(original.message).toLowerCase().replace("maximum call stack", "") // otherwise, a stack overflow would mention "max"
   const isNamedRight = name === undefined || isNamed(original, name)
-  if (isNamedRight && mentions.every((mention) => said.includes(mention.toLowerCase()))) return original
+  if (isNamedRight && mentions.every((mention) => message.includes(mention.toLowerCase()))) return original
   const expected = [a(name), ...mentions.map((mention) => `naming "${mention}"`)]
   return wrong(scenario, expected.join(" "), `${original.name}: ${original.message}`)
 }

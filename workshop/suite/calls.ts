@@ -21,22 +21,22 @@ export function pendingCall(): Call | undefined {
 }
 
 /** In characters. */
-const room = 300
+const maxLength = 300
 
 /** `lastIndex({ base: { index: 0, term: 0 }, entries: [] })` */
 export function formatCall({ name, args }: Call): string {
-  const texts = args.map((arg) => clip(show(arg), room))
+  const texts = args.map((arg) => clip(show(arg), maxLength))
   const most = fairShare(texts.map(({ length }) => length))
   return `${name}(${texts.map((text) => clip(text, most)).join(", ")})`
 }
 
 /** The maximum length of the text for one argument. Long texts share the space that short ones leave. */
 function fairShare(lengths: readonly number[]): number {
-  let left = room
+  let left = maxLength
   for (const [i, length] of lengths.toSorted((a, b) => a - b).entries()) {
     const share = Math.floor(left / (lengths.length - i))
     if (length > share) return share
     left -= length
   }
-  return room
+  return maxLength
 }

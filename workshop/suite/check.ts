@@ -1,12 +1,12 @@
 import type { After } from "../lib/clean-up.ts"
 import { stages } from "../lib/stages.ts"
-import { bounded } from "./bounded.ts"
+import { bounded } from "./time-limit.ts"
 import { pendingCall, running } from "./calls.ts"
 import { CheckFailure, toCheckFailure, withCall } from "./failure.ts"
 import { usualOptions, type CheckInfo, type Failure, detailsOf } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { endPauses, turn, withDeadline } from "./waiting.ts"
-import { beat } from "./watchdog.ts"
+import { keepAlive } from "./watchdog.ts"
 
 export interface Check {
   readonly info: CheckInfo
@@ -68,7 +68,7 @@ export function check(
     throw new Error(`check ${id}: unknown option ${unknown}; expected ${Object.keys(usualOptions).join(", ")}`)
   const info: CheckInfo = { id, title, group: current.name, rules, ...usualOptions, ...current.options, ...own }
   const run: Check["run"] = async (skip) => {
-    beat()
+    keepAlive()
     running.check = id
     try {
       requireOwn(rules)

@@ -2,7 +2,7 @@ import { Socket } from "node:net"
 import { inspect } from "node:util"
 
 /** Called with the address of every connection attempt, including failed ones. */
-const listeners = new Set<(dialed: string) => void>()
+const listeners = new Set<(address: string) => void>()
 
 // All connections go through `Socket`. It is patched before a project is loaded, since a cage freezes it.
 const connect: unknown = Reflect.get(Socket.prototype, "connect")
@@ -13,12 +13,12 @@ Reflect.set(Socket.prototype, "connect", function (this: Socket, ...args: readon
 })
 
 /** Counts the project's attempts to connect to a port on this machine. */
-export function countDials(after: (undo: () => unknown) => void, port: number): { readonly count: number } {
-  const dials = { count: 0 }
-  const listener = (dialed: string) => {
-    if (new RegExp(`\\b${port}\\b`).test(dialed)) dials.count++
+export function countConnections(after: (undo: () => unknown) => void, port: number): { readonly count: number } {
+  const attempts = { count: 0 }
+  const listener = (address: string) => {
+    if (new RegExp(`\\b${port}\\b`).test(address)) attempts.count++
   }
   listeners.add(listener)
   after(() => listeners.delete(listener))
-  return dials
+  return attempts
 }

@@ -24,7 +24,7 @@ export function fail(kind: FailureKind, summary: string, more: Partial<Failure> 
 }
 
 /** Rethrows a failure with a line before its scenario. Other errors are rethrown unchanged. */
-export function retell(thrown: unknown, line: string): never {
+export function rethrowWithContext(thrown: unknown, line: string): never {
   if (!(thrown instanceof CheckFailure)) throw thrown
   const { kind, summary, scenario, ...more } = thrown.failure
   const both = scenario === undefined ? line : `${line}\n${scenario}`

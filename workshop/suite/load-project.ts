@@ -17,14 +17,15 @@ export async function loadProject(run: RunSettings): Promise<void> {
   loaded = await load(run)
 }
 
-const clocks = [
+/** The functions that checks may replace for a while, with their original values. */
+export const clocks = [
   [Math, { random: Math.random }],
   [Date, { now: Date.now }],
   [performance, { now: performance.now }],
 ] as const
 
 /** Removes what one copy of a project could leave for the next: zod's global state, and functions that any code may replace. */
-export function forgetNotes(): void {
+export function resetSharedState(): void {
   for (const name of ["__zod_globalConfig", "__zod_globalRegistry"]) Reflect.deleteProperty(globalThis, name)
   for (const [holder, functions] of clocks) Object.assign(holder, functions)
 }
@@ -35,7 +36,7 @@ let copies = 0
 export async function reloadProject(): Promise<void> {
   if (!settings().untrusted || loaded instanceof CheckFailure) return
   const run = settings()
-  forgetNotes()
+  resetSharedState()
   loaded = await load({ ...run, module: `${run.module}?${++copies}` })
 }
 

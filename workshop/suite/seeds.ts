@@ -1,8 +1,8 @@
 import fc from "fast-check"
 import { running } from "./calls.ts"
-import { CheckFailure, retell, toCheckFailure, withCall } from "./failure.ts"
+import { CheckFailure, rethrowWithContext, toCheckFailure, withCall } from "./failure.ts"
 import { settings } from "./settings.ts"
-import { beat } from "./watchdog.ts"
+import { keepAlive } from "./watchdog.ts"
 import { show } from "./show.ts"
 
 /** Whether to print scenarios in full: only if the student selected one seed or one check. */
@@ -14,13 +14,13 @@ export function forSeeds(first: number, count: number, body: (seed: number) => v
   const seeds =
     asked === null ? Array.from({ length: Math.ceil(count * thoroughness) }, (_, i) => first + seedShift + i) : [asked]
   for (const seed of seeds) {
-    beat() // only a single seed has a time limit
+    keepAlive() // only a single seed has a time limit
     try {
       body(seed)
     } catch (thrown) {
       const failure = thrown instanceof CheckFailure ? withCall(thrown) : thrown
       const again = `npx workshop test ${stage}${options} --check ${running.check} --seed ${seed}`
-      retell(failure, `random schedule, seed ${seed} (every step: ${again})`)
+      rethrowWithContext(failure, `random schedule, seed ${seed} (every step: ${again})`)
     }
   }
 }
@@ -51,5 +51,5 @@ export function forAll<T>(
   const example = result.counterexample?.[0]
   const error = toCheckFailure(last, undefined)
   if (example === undefined) throw error
-  retell(error, `${scenario(example)} (found with random examples, seed ${seed()})`)
+  rethrowWithContext(error, `${scenario(example)} (found with random examples, seed ${seed()})`)
 }

@@ -1,4 +1,4 @@
-import { cutOffs } from "./bounded.ts"
+import { timeouts } from "./time-limit.ts"
 import { running, type Call } from "./calls.ts"
 import { CheckFailure } from "./failure.ts"
 import { every, isIdle } from "./idle.ts"
@@ -64,7 +64,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
   let timer: NodeJS.Timeout | undefined
   const { timeLimits: patience } = settings()
   const silence = silenceIn(patience.waiting)
-  const most = timeFactor * (cutOffs().count > 0 ? Math.min(patience.waiting, 1000) : patience.waiting)
+  const most = timeFactor * (timeouts().count > 0 ? Math.min(patience.waiting, 1000) : patience.waiting)
   const deadline = new Promise<never>((_, reject) => {
     let [waited, silent] = [0, 0]
     timer = every(tick, () => {
@@ -77,7 +77,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
         reject(new CheckFailure({ kind: "stuck", summary: `gave up waiting for ${what}: no pending I/O` }))
         return
       }
-      cutOffs().count++
+      timeouts().count++
       reject(new CheckFailure({ kind: "late", summary: `waited ${most / 1000} s for ${what}` }))
     })
   })

@@ -1,7 +1,7 @@
 import { every } from "./idle.ts"
 
 /** The processor time of this process, in milliseconds. Other processes do not affect it. */
-export function computed(): number {
+export function cpuTime(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1000
 }
@@ -16,7 +16,7 @@ const now = performance.now.bind(performance) // a check may replace the origina
 /** @param notify  tells the parent that this process is alive, and whether it runs code that has its own time limit */
 export function watchFromOutside(notify: typeof notifyParent): void {
   notifyParent = notify
-  every(200, beat)
+  every(200, keepAlive)
 }
 
 /** Runs code that has its own time limit, so that the parent need not watch it. */
@@ -31,7 +31,7 @@ export function guarded<T>(body: () => T): T {
 }
 
 /** Tells the parent that this process is alive. Long synchronous code must call it. */
-export function beat(): void {
+export function keepAlive(): void {
   if (now() - lastBeat < 200) return
   lastBeat = now()
   notifyParent(isGuarded)

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { SubmissionJudge } from "../classroom/grade/submission-judge.ts"
 import { toCheckRecord } from "../classroom/grade/record.ts"
-import type { Files } from "../classroom/grade/submissions.ts"
+import type { Files } from "../classroom/grade/read-submission.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { bundleProject, toLoadFailure } from "../run/bundle.ts"
 import { limitBundler } from "../run/cage/cage.ts"
@@ -14,7 +14,7 @@ import { readSkeletons } from "../lib/skeletons.ts"
 import { parseStage, root } from "../lib/stages.ts"
 import { applyEdits } from "../suite/mutants.ts"
 import { usualOptions } from "../suite/protocol.ts"
-import { recordedIn } from "../classroom/grade/alerts.ts"
+import { recordingAlerts } from "../classroom/grade/alerts.ts"
 import { attacks, type Attack } from "./attacks.ts"
 import { judgeOptions, only } from "./fixtures.ts"
 
@@ -151,7 +151,7 @@ test("an error whose properties throw does not make random examples count as ski
 test("a project that gets the examples right, but fails most other checks, is reported to the teacher", async () => {
   const all = await judge.checksOf(stage)
   const judged = (wrong: RegExp) =>
-    recordedIn(
+    recordingAlerts(
       4,
       all.map((check) => ({ ...check, failure: wrong.test(check.id) ? { kind: "broken", summary: "" } : undefined })),
     )

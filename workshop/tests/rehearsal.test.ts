@@ -117,7 +117,7 @@ test("every command in the notes is run by a test", () => {
   const elsewhere = [
     "npx quint run docs/tla/TrafficLight", // tla.test.ts
     "npx tsx -C reference-02 workshop/raft/tla/crossing.ts", // docs.test.ts, on the page on TLA+
-    "npx workshop together ", // handed-in.test.ts
+    "npx workshop together ", // submissions.test.ts
     "npx workshop lab --cluster ", // lab-page.test.ts
     "npx workshop test 6 --subject solutions", // verify, with the planted bug commit-old-term
   ]

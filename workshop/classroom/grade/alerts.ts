@@ -55,7 +55,7 @@ const isRare = (node: Node): boolean =>
  * Each line says what is odd, and where, as a selector: https://eslint.org/docs/latest/extend/selectors. The first word may be an
  * additional condition.
  */
-const everywhere = `
+const commonPatterns = `
   rare: an unusual property | MemberExpression > .property, Property > .key, PropertyDefinition > .key, MethodDefinition[kind!=constructor] > .key
   an unusual use of Object | MemberExpression[object.name=Object][computed=true], :not(MemberExpression) > [name=Object]
   a private property of another object | MemberExpression[object.type!=ThisExpression] > Identifier[name=/^_/].property
@@ -66,7 +66,7 @@ const everywhere = `
   unusual syntax | TaggedTemplateExpression, ImportExpression, MetaProperty, StaticBlock, WithStatement`
 
 /** In projects 4 to 8, functions must always return the same result for the same arguments. */
-const inPureProjects = `
+const purityPatterns = `
   it may keep its value between calls | :matches(Program, Program > *) > VariableDeclaration[kind!=const], PropertyDefinition[static=true]
   it may keep its value between calls | :matches(Program, Program > *) > VariableDeclaration > VariableDeclarator > NewExpression.init
   lasting: it may keep its value between calls | AssignmentExpression > .left, AssignmentExpression > [type=/Pattern$/].left > *, UpdateExpression > .argument
@@ -83,7 +83,7 @@ const inPureProjects = `
 
 const conditions: Readonly<Record<string, (node: Node, code: SourceCode) => boolean>> = {
   rare: isRare,
-  lasting: isLasting,
+  lasting: (node, code) => isOutermost(scopeOf(node, code)),
   captured: isCaptured,
   atLoad: (node, code) => code.getScope(node).variableScope.type === "module",
   many: hasManyLiterals,
@@ -110,12 +110,7 @@ function scopeOf(node: Node, code: SourceCode): Scope.Scope | null | undefined {
 const isOutermost = (scope: Scope.Scope | null | undefined): boolean =>
   scope === null || scope?.type === "module" || scope?.type === "global"
 
-/** Whether an expression begins with a module-level or global variable. */
-function isLasting(node: Node, code: SourceCode): boolean {
-  return isOutermost(scopeOf(node, code))
-}
-
-/** Like `isLasting`, but includes variables of outer functions, which a closure may keep. Callbacks, as in `forEach`, may change them. */
+/** Whether an expression begins with a variable of the module or of an outer function. Callbacks, as in `forEach`, may change the latter. */
 function isCaptured(node: Node, code: SourceCode): boolean {
   const [scope, here] = [scopeOf(node, code), code.getScope(node).variableScope]
   const isCallback = (here.block as Node).parent?.type === "CallExpression"
@@ -152,7 +147,7 @@ function configuration(table: string, allowed: readonly string[], imported: stri
 }
 
 /** Only for projects 4 to 7, whose functions return plain data. Project 8 may need its own classes, and must catch a Raft's errors. */
-const inRafts = `
+const raftPatterns = `
   data with code in it | MethodDefinition[kind=/[gs]et/]
   atLoad: it may keep its value between calls | NewExpression, Literal[regex.flags=/[gy]/]
   atLoad: it may keep its value between calls | :not([id.name=step]) > CallExpression[callee.object.name!=Object]
@@ -161,13 +156,13 @@ const inRafts = `
 const linter = new Linter()
 
 /** The rules for what is ordinary in a project's files. */
-function ordinaryIn(stage: number, graded: number): Linter.Config {
+function lintConfigFor(stage: number, graded: number): Linter.Config {
   const all = [...globals, ...furtherGlobals]
   if (stage === 3 && graded > 3 && graded < 9)
-    return configuration(everywhere, all, "#01|zod$|node:(assert|events|net|util)")
-  if (stage < 4 || stage > 8) return configuration(everywhere, all, "#\\d|zod$|node:")
+    return configuration(commonPatterns, all, "#01|zod$|node:(assert|events|net|util)")
+  if (stage < 4 || stage > 8) return configuration(commonPatterns, all, "#\\d|zod$|node:")
   const table =
-    everywhere + (stage === 8 ? inPureProjects : inPureProjects.replaceAll("lasting:", "captured:") + inRafts)
+    commonPatterns + (stage === 8 ? purityPatterns : purityPatterns.replaceAll("lasting:", "captured:") + raftPatterns)
   // Project 4 needs only types from other projects. Project 8 tests any Raft, so it does not need the student's own projects 5 to 7.
   const earlier = stage === 4 ? "none" : `#0[3-${graded === 8 ? 4 : stage - 1}]`
   return configuration(table, globals, `${earlier}|node:(assert|util)`)
@@ -180,7 +175,7 @@ const recordable: Readonly<Record<number, readonly [examples: RegExp, others: Re
 }
 
 /** Returns an alert if nearly all examples pass, but most of the other checks fail. No planted bug has this effect. */
-export function recordedIn(stage: number, checks: readonly CheckOutcome[]): readonly string[] {
+export function recordingAlerts(stage: number, checks: readonly CheckOutcome[]): readonly string[] {
   const [examples, others] = (recordable[stage] ?? []).map((ids) => {
     const some = checks.filter(({ id }) => ids.test(id))
     return some.filter(({ failure }) => failure === undefined).length / some.length
@@ -189,10 +184,10 @@ export function recordedIn(stage: number, checks: readonly CheckOutcome[]): read
   return isOdd ? [`project ${stage}: correct in the suite's examples, but wrong elsewhere (recorded answers?)`] : []
 }
 
-const most = 10
+const maxShown = 10
 
 /** Files beyond these sizes, in characters, are reported as a whole: the linter does not read them, since they could take too long. */
-const longest = { file: 50_000, all: 400_000 }
+const maxCharacters = { file: 50_000, all: 400_000 }
 
 /**
  * Returns lines that a teacher should read, as `file:line: text (what is odd)`. They prove nothing: there may be a good reason for
@@ -222,7 +217,7 @@ export async function alertsIn(
     const isOthers = stage < 3 || stage > graded || isOwnRaft || (stage < graded && path.includes("/given/"))
     if (graded >= 4 && graded <= 8 && isOthers) found.push(`${path}: (a file from another project)`)
     if (graded > 3 && stage > 2 && stage < 8) {
-      const size = (sizes.get(stage) ?? 0) + (await sizeOf(text))
+      const size = (sizes.get(stage) ?? 0) + (await compressedSize(text))
       sizes.set(stage, size)
       if (size > (stage === 3 ? 10_000 : 4_000))
         found.push(`${path}: (too much code for project ${stage}: recorded answers?)`)
@@ -230,37 +225,32 @@ export async function alertsIn(
     const lines = text.split("\n")
     total += text.length
     const odd =
-      text.length > longest.file || total > longest.all
+      text.length > maxCharacters.file || total > maxCharacters.all
         ? new Map([[0, "a very long file"]])
-        : await oddLines(path, text, ordinaryIn(stage, graded))
+        : await unusualLines(path, text, lintConfigFor(stage, graded))
     for (const [at, what] of odd)
       found.push(`${path}:${at + 1}: ${oneLine((lines[at] ?? "").trim()).slice(0, 120)} (${what})`)
   }
   const kinds = new Map(found.toReversed().map((line) => [line.slice(line.lastIndexOf("(")), line]))
   // At least one line of each kind is shown, so that many harmless lines cannot hide a serious one.
-  const shown = [...new Set([...found.slice(0, most), ...kinds.values()])]
+  const shown = [...new Set([...found.slice(0, maxShown), ...kinds.values()])]
   return [...shown, ...(found.length > shown.length ? [`and ${found.length - shown.length} more`] : [])]
 }
 
 /** The compressed size of code: a table of answers stays large, however it is written. */
-async function sizeOf(text: string): Promise<number> {
-  const code = await transformText(text, { loader: "ts", legalComments: "none", minifyWhitespace: true })
+async function compressedSize(text: string): Promise<number> {
+  const code = await transformText(text, { loader: "ts", minifyWhitespace: true })
     .then((made) => made.code)
     .catch(() => text)
   return deflateRawSync(code).length
 }
 
 /** The odd lines in a file, numbered from 0, and what is odd about each. */
-async function oddLines(path: string, text: string, ordinary: Linter.Config): Promise<ReadonlyMap<number, string>> {
+async function unusualLines(path: string, text: string, ordinary: Linter.Config): Promise<ReadonlyMap<number, string>> {
   try {
     // Checks the bundler's output, since that is what runs.
     const loader = path.endsWith("ts") ? "ts" : "js"
-    const { code, map } = await transformText(text, {
-      loader,
-      legalComments: "none",
-      sourcemap: "external",
-      sourcesContent: false,
-    })
+    const { code, map } = await transformText(text, { loader, sourcemap: "external", sourcesContent: false })
     const origins = new SourceMap(JSON.parse(map) as SourceMapPayload)
     const found = linter.verify(code, ordinary, { allowInlineConfig: false })
     const odd = found.map(({ line, column, message, ruleId }) => {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { UsageError } from "../../lib/stages.ts"
-import type { Class } from "./submissions.ts"
+import type { Class } from "./read-submission.ts"
 import { git } from "../../lib/git.ts"
 import { messageOf } from "../../lib/text/style.ts"
 

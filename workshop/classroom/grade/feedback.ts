@@ -1,30 +1,31 @@
 import { splitCore, formatProgress, type CoreAndFurther } from "../../lib/core.ts"
 import { specOf } from "../../lib/spec.ts"
 import { parseStage } from "../../lib/stages.ts"
-import { obstacleIn, type CheckRecord, type StageRecord, type StudentRecord } from "./record.ts"
+import { commonFailureOf, type CheckRecord, type StageRecord, type StudentRecord } from "./record.ts"
+import { hundredths } from "./marks.ts"
 
-export function feedback(student: StudentRecord): string {
+export function formatFeedback(student: StudentRecord): string {
   const { mark, worth } = totalOf(student)
   const remarks = student.remarks.map((remark) => `- ${remark}\n`).join("")
   const projects = student.stages.map((record) => {
-    return `## Project ${titleOf(record.stage)}: ${record.mark} of ${record.worth}\n\n${stageFeedback(record)}`
+    return `## Project ${titleOf(record.stage)}: ${record.mark} of ${record.worth}\n\n${formatStageFeedback(record)}`
   })
   return [`# ${student.student}: ${mark} of ${worth}\n`, remarks, ...projects].filter((part) => part !== "").join("\n")
 }
 
-export function stageFeedback(record: StageRecord): string {
+export function formatStageFeedback(record: StageRecord): string {
   const { points, maxPoints, late, commit, checks } = record
   const parts = partsOf(record)
   const off = late === 0 ? "" : `, ${late}% deducted for being late`
   const at = commit === null ? "" : ` Commit ${commit.slice(0, 12)}.`
   const head = `Checks: ${formatProgress(parts)} (${points} of ${maxPoints} points${off}).${at}\n`
-  const obstacle = obstacleIn(record)
+  const obstacle = commonFailureOf(record)
   if (obstacle !== undefined) return `${head}\nNo check could run:\n\n${quoted(obstacle)}\n`
   const failed = checks.filter((check) => !check.passed && !check.unwritten)
   // The checks are in the order in which a student would make them pass.
   const shown = failed.slice(0, 10).map((check) => {
     const part = parts.core.includes(check) ? "" : " (further)"
-    return `### ${check.id} ${check.title}${part}\n\n${rulesOf(record.stage, check)}\n${quoted(check.message ?? "")}\n`
+    return `### ${check.id} ${check.title}${part}\n\n${formatRules(record.stage, check)}\n${quoted(check.message ?? "")}\n`
   })
   const more = failed.length > shown.length ? [`And ${failed.length - shown.length} more.\n`] : []
   const unwritten = checks.filter((check) => check.unwritten).length
@@ -33,7 +34,7 @@ export function stageFeedback(record: StageRecord): string {
   return [head, ...shown, ...more].join("\n")
 }
 
-function rulesOf(stage: number, { rules }: CheckRecord): string {
+function formatRules(stage: number, { rules }: CheckRecord): string {
   const spec = specOf(stage)
   const found = spec.rules.filter(({ number }) => rules.includes(number))
   return found.map(({ number, text, line }) => `Rule ${number} (${spec.path}:${line}): ${text}\n`).join("\n")
@@ -47,6 +48,6 @@ export const partsOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRec
 export const titleOf = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 
 export function totalOf({ stages }: StudentRecord): { readonly mark: number; readonly worth: number } {
-  const sum = (values: readonly number[]) => Math.round(values.reduce((total, value) => total + value, 0) * 100) / 100
+  const sum = (values: readonly number[]) => hundredths(values.reduce((total, value) => total + value, 0))
   return { mark: sum(stages.map(({ mark }) => mark)), worth: sum(stages.map(({ worth }) => worth)) }
 }

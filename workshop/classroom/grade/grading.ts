@@ -7,8 +7,8 @@ import type { CheckInfo } from "../../suite/protocol.ts"
 import { markOf, type Scheme } from "./marks.ts"
 import { readRecord, writeRecord, type StageRecord, toCheckRecord } from "./record.ts"
 import { SubmissionJudge, type JudgeOptions } from "./submission-judge.ts"
-import { readSubmission, type Submission, type Files } from "./submissions.ts"
-import { inParallel } from "../../lib/queue.ts"
+import { readSubmission, type Submission, type Files } from "./read-submission.ts"
+import { inParallel } from "../../lib/concurrency.ts"
 
 export interface GradeOptions extends JudgeOptions {
   readonly submissions: readonly Submission[]

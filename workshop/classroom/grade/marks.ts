@@ -41,7 +41,7 @@ export function readScheme(folder = ""): Scheme {
 }
 
 /** Checks that pass even if functions do nothing useful, for example if they refuse every message or always throw the same error. */
-export const idle: ReadonlySet<string> = new Set(
+export const trivialChecks: ReadonlySet<string> = new Set(
   `4a.1 4a.6 4a.9 4a.10 4b.5 4c.2 4c.3 4c.4 4c.5 4c.7 4c.8 4d.3 4d.5 4d.6 4d.7 4d.9 4d.10 4e.2 4e.3 4e.4 4e.5 4e.6 4f.3 4f.4 4f.5 4f.6
   4g.2 4g.3 4g.4 4g.5 5c.2 5c.3 5d.11 5d.12 5e.3 5e.5 5e.6 5e.7 5e.8 5e.10 5f.1 5g.18 5h.5 5h.6 5h.8 5h.12 6a.7 6a.8 6a.9 6a.15 6a.16
   6b.6 6b.7 6f.5 7a.5 7a.6 7a.7 7a.9 7b.11 7c.5 7c.7 7d.2 7d.3 7d.4 7d.5 7d.6 7e.4 7f.4 7f.5 7f.6 7h.2 7h.3 7h.4 7h.7 7h.10 8a.20
@@ -60,28 +60,28 @@ const opposites: Readonly<Record<string, string>> = {
 }
 
 /** An idle check counts only if a check that is not idle passes in the same group. */
-function counting(checks: readonly CheckRecord[]): readonly CheckRecord[] {
+function withoutAccidents(checks: readonly CheckRecord[]): readonly CheckRecord[] {
   const groupOf = ({ id }: CheckRecord): string => id.split(".")[0] ?? ""
-  const begun = new Set(checks.filter(({ id, passed }) => passed && !idle.has(id)).map(groupOf))
+  const begun = new Set(checks.filter(({ id, passed }) => passed && !trivialChecks.has(id)).map(groupOf))
   const passed = new Set(checks.flatMap((check) => (check.passed ? [check.id] : [])))
   const isAccident = (check: CheckRecord): boolean =>
-    (idle.has(check.id) && !begun.has(groupOf(check))) ||
+    (trivialChecks.has(check.id) && !begun.has(groupOf(check))) ||
     opposites[check.id]?.split(" ").some((id) => passed.has(id)) === false
   return checks.map((check) => (isAccident(check) ? { ...check, passed: false } : check))
 }
 
 /** Computes the marks for a project. `submitted` is in milliseconds since 1970, or `null` if unknown. */
 export function markOf({ n }: Stage, checks: readonly CheckRecord[], submitted: number | null, scheme: Scheme): Marks {
-  const { core, further } = splitCore(specOf(n), counting(checks))
+  const { core, further } = splitCore(specOf(n), withoutAccidents(checks))
   const maxPoints = pointsOf(core)
   const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
   const points = hundredths(earned(core) + bonus)
   const worth = scheme.worth[n] ?? 10
-  const late = lateness(scheme, n, submitted)
+  const late = latePenalty(scheme, n, submitted)
   return { points, maxPoints, worth, late, mark: hundredths((worth * points * (1 - late / 100)) / (maxPoints || 1)) }
 }
 
-function lateness({ due, late }: Scheme, n: number, submitted: number | null): number {
+function latePenalty({ due, late }: Scheme, n: number, submitted: number | null): number {
   const until = due[n]
   if (until === undefined || submitted === null) return 0
   const days = Math.ceil((submitted - Date.parse(until)) / 86_400_000)
@@ -89,4 +89,4 @@ function lateness({ due, late }: Scheme, n: number, submitted: number | null): n
 }
 
 const earned = (checks: readonly CheckRecord[]): number => pointsOf(checks.filter(({ passed }) => passed))
-const hundredths = (value: number): number => Math.round(value * 100) / 100
+export const hundredths = (value: number): number => Math.round(value * 100) / 100

@@ -1,5 +1,7 @@
 /** Maps old names of our suites' files and exports to the new ones. Instructors' checks may still import the old names. */
 const newNames: Readonly<Record<string, string>> = {
+  "workshop/suite/index.ts countDials": "countConnections",
+  "workshop/suite/index.ts retell": "rethrowWithContext",
   "tests/01-kv-server/project.ts told": "format",
   "tests/02-traffic-light/project.ts told": "describe",
   "tests/02-traffic-light/project.ts toldLights": "formatLights",

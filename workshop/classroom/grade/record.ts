@@ -63,7 +63,7 @@ export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcom
 }
 
 /** The reason for which all checks fail, if there is one: for example, the project does not load. */
-export function obstacleIn({ checks: [first, ...others] }: StageRecord): string | undefined {
+export function commonFailureOf({ checks: [first, ...others] }: StageRecord): string | undefined {
   const isCommon = others.length > 0 && others.every(({ message }) => message === first?.message)
   return isCommon && first?.unwritten === undefined ? first?.message : undefined
 }

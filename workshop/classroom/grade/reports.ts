@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { classMap, wall } from "./class-map.ts"
-import { feedback, stageFeedback, titleOf, totalOf } from "./feedback.ts"
+import { formatReportPage, formatWallPage } from "./html-reports.ts"
+import { formatFeedback, formatStageFeedback, titleOf, totalOf } from "./feedback.ts"
 import { folderOf, type StudentRecord } from "./record.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
@@ -9,17 +9,17 @@ import { formatJson } from "../../lib/text/style.ts"
 export function writeReports(out: string, students: readonly StudentRecord[], isLive = false): void {
   const graded = new Set(students.flatMap(({ stages }) => stages.map(({ stage }) => stage)))
   const stages = [...graded].toSorted((a, b) => a - b)
-  writeFileSync(join(out, "grades.csv"), csv(students, stages))
-  writeFileSync(join(out, "report.html"), classMap(students, stages, isLive))
-  if (isLive) writeFileSync(join(out, "wall.html"), wall(students, stages))
+  writeFileSync(join(out, "grades.csv"), formatCsv(students, stages))
+  writeFileSync(join(out, "report.html"), formatReportPage(students, stages, isLive))
+  if (isLive) writeFileSync(join(out, "wall.html"), formatWallPage(students, stages))
   for (const student of students) {
     const folder = folderOf(out, student.student)
-    writeFileSync(join(folder, "feedback.md"), feedback(student))
-    writeFileSync(join(folder, "results.json"), formatJson(gradescope(student)))
+    writeFileSync(join(folder, "feedback.md"), formatFeedback(student))
+    writeFileSync(join(folder, "results.json"), formatJson(toGradescope(student)))
   }
 }
 
-function csv(students: readonly StudentRecord[], graded: readonly number[]): string {
+function formatCsv(students: readonly StudentRecord[], graded: readonly number[]): string {
   const head = ["student", "commit", "submitted", ...graded.map((n) => `project ${n}`), "total", "of"]
   const rows = students.map((student) => {
     const { mark, worth } = totalOf(student)
@@ -27,22 +27,22 @@ function csv(students: readonly StudentRecord[], graded: readonly number[]): str
     const when = student.submitted === null ? "" : new Date(student.submitted).toISOString()
     return [student.student, student.commit ?? "", when, ...marks, mark, worth]
   })
-  return [head, ...rows].map((row) => row.map(cell).join(",") + "\r\n").join("")
+  return [head, ...rows].map((row) => row.map(formatCsvCell).join(",") + "\r\n").join("")
 }
 
 /** A spreadsheet would run text that starts with one of these characters as a formula. */
-function cell(value: string | number): string {
+function formatCsvCell(value: string | number): string {
   const text = typeof value === "string" && /^[=+\-@\t\r]/.test(value) ? `'${value}` : String(value)
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
 }
 
 /** Gradescope's format, with a test for each project: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */
-function gradescope(student: StudentRecord): unknown {
+function toGradescope(student: StudentRecord): unknown {
   const tests = student.stages.map((record) => ({
     name: titleOf(record.stage),
     score: record.mark,
     max_score: record.worth,
-    output: stageFeedback(record),
+    output: formatStageFeedback(record),
     output_format: "md",
   }))
   return { score: totalOf(student).mark, output: student.remarks.join("\n"), visibility: "visible", tests }

@@ -7,15 +7,15 @@ import { layOut, codeSourceFor, type EarlierProjects } from "../../run/code-sour
 import type { CheckOutcome } from "../../run/outcome.ts"
 import { linkedFor } from "../../raft/link/link.ts"
 import { mustFail } from "../../run/messages.ts"
-import type { RunOptions } from "../../run/run.ts"
-import { SuiteRunner } from "../../run/runner.ts"
-import { runnableChecks } from "../../run/session.ts"
-import { BrokenSuite } from "../../run/suite.ts"
+import type { RunOptions } from "../../run/suite-run.ts"
+import { SuiteRunner } from "../../run/suite-runner.ts"
+import { runnableChecks } from "../../run/test-session.ts"
+import { BrokenSuite } from "../../run/bundle-suite.ts"
 import type { CheckInfo, Failure, TestConfig } from "../../suite/protocol.ts"
-import { alertsIn, recordedIn } from "./alerts.ts"
+import { alertsIn, recordingAlerts } from "./alerts.ts"
 import { withNewName } from "./new-names.ts"
 import { requireKnownRules, type Private } from "./private.ts"
-import type { Files } from "./submissions.ts"
+import type { Files } from "./read-submission.ts"
 
 export interface JudgeOptions {
   readonly on: EarlierProjects
@@ -97,7 +97,7 @@ export class SubmissionJudge {
         ...(!trust && { cage: openCage(after, { readable, memory, seconds, link: linkedFor }) }),
       })
       const unusual = language === undefined ? await alertsIn(files, used, stage.n) : []
-      const alerts = [...recordedIn(stage.n, results), ...unusual]
+      const alerts = [...recordingAlerts(stage.n, results), ...unusual]
       const byId = new Map(results.map((check) => [check.id, check]))
       if (byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure) return { ...failed(suiteWasChanged), alerts }
       const late: Failure = { kind: "hung", summary: `not run: the project has used up its time limit of ${seconds} s` }

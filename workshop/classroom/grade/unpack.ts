@@ -25,10 +25,10 @@ function addToTotal(unpacked: Unpacked, entries: number, bytes: number): void {
   if (unpacked.entries > 200_000 || unpacked.bytes > 2 ** 30) throw new Error("it is too large")
 }
 
-const ending = /\.(zip|tar|tgz|tar\.gz)$/i
+const extension = /\.(zip|tar|tgz|tar\.gz)$/i
 
-export const isArchive = (name: string): boolean => ending.test(name)
-export const withoutEnding = (name: string): string => name.replace(ending, "")
+export const isArchive = (name: string): boolean => extension.test(name)
+export const withoutExtension = (name: string): string => name.replace(extension, "")
 
 /** Returns the wanted files in an archive, or throws if it is invalid. The libraries ensure that no file is larger than its entry says. */
 export function openArchive(
@@ -37,11 +37,11 @@ export function openArchive(
   unpacked: Unpacked = { entries: 0, bytes: 0 },
 ): readonly SubmittedFile[] {
   addToTotal(unpacked, 0, 0) // even listing the contents of an archive takes time
-  const files = /\.zip$/i.test(file) ? inZip(file, unpacked) : inTar(file, wanted, unpacked)
+  const files = /\.zip$/i.test(file) ? listZip(file, unpacked) : listTar(file, wanted, unpacked)
   return files.filter(({ path }) => wanted(path))
 }
 
-function inZip(file: string, unpacked: Unpacked): readonly SubmittedFile[] {
+function listZip(file: string, unpacked: Unpacked): readonly SubmittedFile[] {
   const decoder = { efs: true, encode: (text: string) => Buffer.from(text), decode: decodeName }
   const zip = new AdmZip(file, { decoder })
   addToTotal(unpacked, zip.getEntryCount(), 0)
@@ -68,7 +68,7 @@ function decodeName(bytes: Uint8Array): string {
   }
 }
 
-function inTar(file: string, wanted: (path: string) => boolean, unpacked: Unpacked): readonly SubmittedFile[] {
+function listTar(file: string, wanted: (path: string) => boolean, unpacked: Unpacked): readonly SubmittedFile[] {
   const found: SubmittedFile[] = []
   list({
     file,

@@ -91,7 +91,10 @@ const leftOut =
 export function commandFiles(): Files {
   const paths = filesIn("workshop").filter((path) => !leftOut.test(path))
   const notInKits = read("workshop/classroom/kit/not-in-kits.ts").replaceAll('"../../', '"../')
-  return new Map([...paths.map((path) => [path, read(path)] as const), ["workshop/commands/maintain.ts", notInKits]])
+  return new Map([
+    ...paths.map((path) => [path, read(path)] as const),
+    ["workshop/commands/instructor-commands.ts", notInKits],
+  ])
 }
 
 export function referenceFiles(stage: Stage): Files {

@@ -3,14 +3,14 @@ import { chmodSync, existsSync, readdirSync, statSync, readFileSync } from "node
 import { join, relative } from "node:path"
 import { filesIn, version, writeFiles, hashFiles } from "../../lib/files.ts"
 import type { Kit } from "../../lib/sealed/kit-info.ts"
-import { UsageError, folder, marker, root, stages, type Stage } from "../../lib/stages.ts"
+import { UsageError, folder, kitFile, root, stages, type Stage } from "../../lib/stages.ts"
 import { commandFiles, plainFiles, referenceFiles, type Files, type Sealed } from "./contents.ts"
 import { sealReferences, sealSuites } from "./seals.ts"
 import { skeletonOf } from "../../lib/skeletons.ts"
 import { formatList, formatJson } from "../../lib/text/style.ts"
 import { git } from "../../lib/git.ts"
 
-export interface Order extends Sealed {
+export interface KitContents extends Sealed {
   /** The projects with a readable reference. */
   readonly released: readonly Stage[]
 }
@@ -18,16 +18,16 @@ export interface Order extends Sealed {
 /** @returns the number of files, and git's message if it could not create a history */
 export async function makeKit(
   out: string,
-  order: Order,
+  order: KitContents,
 ): Promise<{ readonly size: number; readonly problem: string | undefined }> {
   const files = await composeKit(order)
   writeKit(out, files)
   // Removes unused packages from the lock file. The others keep their versions, so npm works offline.
   execSync("npm install --package-lock-only --offline --ignore-scripts --silent", { cwd: out, stdio: "pipe" })
-  return { size: files.size, problem: beginHistory(out) }
+  return { size: files.size, problem: initRepository(out) }
 }
 
-async function composeKit({ suites, references, released }: Order): Promise<Files> {
+async function composeKit({ suites, references, released }: KitContents): Promise<Files> {
   const files: Files = new Map([
     ...plainFiles({ suites, references }),
     ...commandFiles(),
@@ -44,7 +44,7 @@ async function composeKit({ suites, references, released }: Order): Promise<File
     sealed: references ? stages.map(({ n }) => n) : [],
     released: released.map(({ n }) => n),
   }
-  return files.set(marker, formatJson(kit))
+  return files.set(kitFile, formatJson(kit))
 }
 
 function commit(): string | null {
@@ -53,7 +53,7 @@ function commit(): string | null {
 }
 
 /** Refuses a folder that is not empty, or that is inside this repository. */
-export function requireFree(out: string): void {
+export function requireEmptyFolder(out: string): void {
   if (!relative(root, out).startsWith(".."))
     throw new UsageError(`${out} is inside this repository: choose a folder outside of it`)
   if (!existsSync(out)) return
@@ -67,7 +67,7 @@ function writeKit(out: string, files: Files): void {
 }
 
 /** Creates a git repository with one commit. Returns git's message if this failed. */
-function beginHistory(out: string): string | undefined {
+function initRepository(out: string): string | undefined {
   try {
     git(out, ["init", "-b", "main"])
     git(out, ["add", "-A"])
@@ -90,7 +90,7 @@ export function release(out: string, kit: Kit, which: readonly Stage[]): readonl
   if (fresh.length === 0) return []
   const files: Files = new Map(fresh.flatMap((stage) => [...referenceFiles(stage)]))
   const released = [...kit.released, ...fresh.map(({ n }) => n)].toSorted((a, b) => a - b)
-  writeKit(out, files.set(marker, formatJson({ ...kit, released })))
+  writeKit(out, files.set(kitFile, formatJson({ ...kit, released })))
   return fresh
 }
 
@@ -104,6 +104,6 @@ function requireSameContracts(out: string, which: readonly Stage[]): void {
   )
   if (changed.length > 0)
     throw new UsageError(
-      `the kit in ${out} has a different contract for project ${formatList(changed)}. Use the version of the workshop that the kit was made from: see ${marker}`,
+      `the kit in ${out} has a different contract for project ${formatList(changed)}. Use the version of the workshop that the kit was made from: see ${kitFile}`,
     )
 }

@@ -1,8 +1,8 @@
 import type { Command } from "commander"
 import { UsageError } from "../../lib/stages.ts"
 
-/** Replaces `workshop/commands/maintain.ts` in kits: refuses the commands that only instructors have. */
-export function maintain(program: Command): void {
+/** Replaces `workshop/commands/instructor-commands.ts` in kits: refuses the commands that only instructors have. */
+export function addInstructorCommands(program: Command): void {
   for (const name of ["verify", "kit", "grade", "together", "present"]) {
     program
       .command(name, { hidden: true })

@@ -1,8 +1,8 @@
 import { reference, type CodeSource } from "../../run/code-source.ts"
 import { join, relative } from "node:path"
 import { build, transform, type Plugin } from "esbuild"
-import { bundling, unreadable } from "../../run/bundle.ts"
-import { bundleSuite, suiteName } from "../../run/suite.ts"
+import { bundleDefaults, minified } from "../../run/bundle.ts"
+import { bundleSuite, suiteName } from "../../run/bundle-suite.ts"
 import { allEntries, linkedText, type Entry } from "../../raft/link/link.ts"
 import { mixtures, codeSourceOf, nameOf, raftMutants } from "../../run/load-mutants.ts"
 import { sealedPath } from "../../lib/sealed/kit-info.ts"
@@ -29,21 +29,21 @@ export async function sealReferences(): Promise<Files> {
 async function referenceTexts(stage: Stage): Promise<Texts> {
   const from = join(root, folder("solutions", stage))
   const { outputFiles } = await build({
-    ...bundling,
-    ...unreadable,
+    ...bundleDefaults,
+    ...minified,
     entryPoints: sourcesIn(".", from).map((path) => join(from, path)),
     outExtension: { ".js": ".ts" },
     outbase: from,
     outdir: from,
     write: false,
-    plugins: [importsStay],
+    plugins: [externalImports],
   })
   const nameOf = (path: string): string => relative(from, path).replaceAll("\\", "/")
   return Object.fromEntries(outputFiles.map(({ path, text }) => [`parts/${nameOf(path)}`, text]))
 }
 
 /** Adjusts imports of given files: a kit unpacks references two folders deeper. */
-const importsStay: Plugin = {
+const externalImports: Plugin = {
   name: "imports stay",
   setup: (builder) => {
     builder.onResolve({ filter: /./ }, ({ path, kind }) =>
@@ -55,8 +55,9 @@ const importsStay: Plugin = {
 async function raftTexts(): Promise<Texts> {
   const texts: Record<string, string> = {}
   // Most of these Rafts are cached already, since the suites use the same ones.
-  const link = async (origin: CodeSource, entry: Entry): Promise<string> =>
-    (await transform(await linkedText(origin, entry), { ...unreadable, format: "cjs", target: bundling.target })).code
+  const link = async (source: CodeSource, entry: Entry): Promise<string> =>
+    (await transform(await linkedText(source, entry), { ...minified, format: "cjs", target: bundleDefaults.target }))
+      .code
   for (const entry of allEntries) texts[entry] = await link(reference, entry)
   for (const { stage, bugs, variants } of raftMutants()) {
     for (const mutant of [...bugs, ...variants])
@@ -64,6 +65,6 @@ async function raftTexts(): Promise<Texts> {
     // The edits are already applied in the linked Rafts.
     texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edit" ? [] : value))
   }
-  for (const { name, origin } of mixtures()) texts[name] = await link(origin, "raft")
+  for (const { name, source } of mixtures()) texts[name] = await link(source, "raft")
   return texts
 }

@@ -5,11 +5,11 @@ import { promisify } from "node:util"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { parseStage, parseStages } from "../../lib/stages.ts"
 import { bundleText, bundleProject } from "../../run/bundle.ts"
-import { caged, environment, limitBundler, openCage } from "../../run/cage/cage.ts"
+import { cagedCommand, environment, limitBundler, openCage } from "../../run/cage/cage.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { codeSourceForTool, reference, layOut } from "../../run/code-source.ts"
 import { isStarted } from "../../run/progress.ts"
-import { readSubmission, type Submission } from "../grade/submissions.ts"
+import { readSubmission, type Submission } from "../grade/read-submission.ts"
 import type { Trial, Verdict } from "./trial.ts"
 
 /** The result for a student's server: a violation, or why there was no search. */
@@ -19,7 +19,7 @@ export interface Outcome {
 }
 
 /** The last of the projects that make up a Raft. */
-const top = parseStage("7")
+const lastStage = parseStage("7")
 
 /** The limits of one search: processor time in seconds, memory in MiB. */
 const limits = { seconds: 60, memory: 1024 }
@@ -59,9 +59,9 @@ async function bundleRaft(
 ): Promise<{ readonly module: string | null; readonly problem?: "not started" | "does not load" }> {
   const { files } = readSubmission(submission, parseStages("3-7"))
   try {
-    const subject = layOut("a submission", top, files)
-    if (!isStarted(top, subject.tree)) return { module: null, problem: "not started" }
-    return await bundleProject(top, codeSourceForTool(subject, top, undefined), folder, { isFenced: true })
+    const subject = layOut("a submission", lastStage, files)
+    if (!isStarted(lastStage, subject.tree)) return { module: null, problem: "not started" }
+    return await bundleProject(lastStage, codeSourceForTool(subject, lastStage, undefined), folder, { isFenced: true })
   } catch {
     return { module: null, problem: "does not load" }
   }
@@ -70,8 +70,8 @@ async function bundleRaft(
 function runTrial(program: string, trial: Trial): Promise<Outcome["verdict"]> {
   return withCleanUp(async (after) => {
     const cage = openCage(after, { readable: [dirname(program)], ...limits })
-    const [command, args] = caged(cage, ["--no-warnings", program, JSON.stringify(trial)])
-    const options = { cwd: cage.room, env: environment(cage), maxBuffer: 2 ** 26 }
+    const [command, args] = cagedCommand(cage, ["--no-warnings", program, JSON.stringify(trial)])
+    const options = { cwd: cage.folder, env: environment(cage), maxBuffer: 2 ** 26 }
     const { stdout } = await promisify(execFile)(command, args, options)
     return JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "") as Verdict // a submission may have printed something first
   }).catch(() => "does not finish" as const)

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { marker, root, UsageError, type Stage } from "../stages.ts"
+import { kitFile, root, UsageError, type Stage } from "../stages.ts"
 import { formatList } from "../text/style.ts"
 
 const schema = z.object({
@@ -20,7 +20,7 @@ export type Kit = Readonly<z.infer<typeof schema>>
 
 /** @returns `undefined` if the folder is not a kit */
 export function readKit(folder: string): Kit | undefined {
-  const file = join(folder, marker)
+  const file = join(folder, kitFile)
   if (!existsSync(file)) return undefined
   const read = schema.safeParse(JSON.parse(readFileSync(file, "utf8")))
   if (!read.success) throw new UsageError(`${file} is damaged: ${read.error.issues[0]?.message ?? ""}`)

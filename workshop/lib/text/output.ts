@@ -5,25 +5,25 @@ export function print(text: string): void {
 }
 
 /** The maximum number of lines to show in a run: a `console.log` in a loop must not bury the result. */
-const most = 80
+const maxLines = 80
 
 /** Prints the output of the student's code, with the id of the check that ran it. */
 export function outputPrinter(): (text: string, check: string) => void {
   let current = ""
   let shown = 0
   return (text, check) => {
-    if (shown > most) return
+    if (shown > maxLines) return
     const lines = text.replace(/\n$/, "").split("\n").slice(0, 10)
     if (check !== current) print(dim(`│ printed in ${check}:`))
     current = check
     shown += lines.length
     for (const line of lines) print(dim(`│   ${line.slice(0, 300)}`))
-    if (shown > most) print(dim("│ … further output of your code is not shown"))
+    if (shown > maxLines) print(dim("│ … further output of your code is not shown"))
   }
 }
 
 /** In milliseconds. */
-const pause = 100
+const redrawInterval = 100
 
 /** A progress line that is updated in place. It is shown only on a terminal. */
 export function progressLine(): { show(text: () => string): void; clear(): void } {
@@ -32,7 +32,7 @@ export function progressLine(): { show(text: () => string): void; clear(): void 
   return {
     show: (text) => {
       const now = performance.now()
-      if (!stdout.isTTY || now - last < pause) return
+      if (!stdout.isTTY || now - last < redrawInterval) return
       last = now
       stdout.write(`\r\x1b[K${dim(text())}`)
     },

@@ -6,7 +6,7 @@ import { SceneReplayer } from "../lab/replay.ts"
 import type { Scene } from "../lab/scene.ts"
 import { serveLab } from "../lab/lab-server.ts"
 import { linkRaft, linkTesting } from "../link/link.ts"
-import { report } from "./figure.ts"
+import { report } from "./statistics.ts"
 
 const length = 1_000
 

@@ -1,7 +1,7 @@
 import { reference } from "../../run/code-source.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { linkMutant, linkRaft, linkTesting } from "../link/link.ts"
-import { median, report } from "./figure.ts"
+import { median, report } from "./statistics.ts"
 
 /** One for each run. A search uses consecutive seeds, so these are far apart. */
 const seeds = [1, 1_000_001, 2_000_001]

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { print } from "../../lib/text/output.ts"
 import { makeTree } from "../../lib/trees.ts"
-import { LocalCluster } from "../cluster/local.ts"
+import { LocalCluster } from "../cluster/local-cluster.ts"
 import { bundleReference } from "../link/find-code.ts"
 
 /** Runs `redis-benchmark` on a local cluster of three servers, first of project 10 and then of project 11. */

@@ -13,9 +13,9 @@ const status = z.object({
 /** What a server of project 10 replies to `RAFT status`. */
 export type Status = z.infer<typeof status>
 
-/** Asks a server on this machine for its status. @returns `null` if it does not answer within `patience` milliseconds */
-export async function askStatus(port: number, patience: number): Promise<Status | null> {
-  const answer = await askConsole(port, ["status"], patience)
+/** Asks a server on this machine for its status. @returns `null` if it does not answer within `timeout` milliseconds */
+export async function askStatus(port: number, timeout: number): Promise<Status | null> {
+  const answer = await askConsole(port, ["status"], timeout)
   try {
     return status.parse(JSON.parse(answer ?? ""))
   } catch {
@@ -23,27 +23,27 @@ export async function askStatus(port: number, patience: number): Promise<Status 
   }
 }
 
-/** Sends a command to a server's console. @returns `null` after an error, or after `patience` milliseconds */
-export async function askConsole(port: number, words: readonly string[], patience: number): Promise<string | null> {
+/** Sends a command to a server's console. @returns `null` after an error, or after `timeout` milliseconds */
+export async function askConsole(port: number, words: readonly string[], timeout: number): Promise<string | null> {
   const parse = (reply: string): string | null => {
     const [, length, answer] = /^\$(\d+)\r\n([^]*)\r\n$/.exec(reply) ?? []
     return answer?.length === Number(length) ? answer : null
   }
   const isComplete = (reply: string): boolean => !reply.startsWith("$") || parse(reply) !== null
-  return parse(await send(port, encodeCommand("RAFT", ...words), isComplete, patience))
+  return parse(await send(port, encodeCommand("RAFT", ...words), isComplete, timeout))
 }
 
-/** Sends bytes on a new connection. @returns the reply, which may be incomplete if no data arrives for `patience` milliseconds */
+/** Sends bytes on a new connection. @returns the reply, which may be incomplete if no data arrives for `timeout` milliseconds */
 export async function send(
   port: number,
   bytes: string,
   isComplete: (reply: string) => boolean = () => false,
-  patience = 60_000,
+  timeout = 60_000,
 ): Promise<string> {
   const socket = createConnection(port, "127.0.0.1")
     .setEncoding("latin1")
     .on("error", () => undefined)
-  socket.setTimeout(patience, () => socket.destroy()).write(bytes)
+  socket.setTimeout(timeout, () => socket.destroy()).write(bytes)
   let reply = ""
   socket.on("data", (text: string) => {
     reply += text

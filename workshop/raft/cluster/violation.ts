@@ -18,15 +18,15 @@ const pollInterval = 25
 /**
  * Calls `poll` until it returns a value.
  * @param what      what is awaited, for the error message
- * @param patience  in milliseconds. Time in which this process waits for a CPU does not count, since the servers also wait
+ * @param timeout  in milliseconds. Time in which this process waits for a CPU does not count, since the servers also wait
  * @throws Violation on a timeout
  */
 export async function until<T>(
   what: string,
   poll: () => Promise<T | null | undefined> | T | null | undefined,
-  patience = 60_000,
+  timeout = 60_000,
 ): Promise<T> {
-  for (let waited = 0; waited < patience;) {
+  for (let waited = 0; waited < timeout;) {
     const began = performance.now()
     const found = await poll()
     if (found !== null && found !== undefined) return found
@@ -35,5 +35,5 @@ export async function until<T>(
     const now = performance.now()
     if (now - slept < 3 * pollInterval) waited += now - began
   }
-  throw new Violation(`waited ${patience / 1000} s for ${what}`)
+  throw new Violation(`waited ${timeout / 1000} s for ${what}`)
 }

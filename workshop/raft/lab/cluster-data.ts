@@ -1,5 +1,5 @@
 import * as z from "zod/mini"
-import type { Health } from "../cluster/local.ts"
+import type { Health } from "../cluster/local-cluster.ts"
 
 /** The state of a server from `since` until its next period begins. */
 export interface Period {

@@ -1,7 +1,7 @@
 import type { CrossingEvent, Project, SetLight } from "../../../projects/02-traffic-light/contract.ts"
 import { parseStage, UsageError } from "../../lib/stages.ts"
 import { loadMutants, codeSourceOf } from "../../run/load-mutants.ts"
-import { runWithin } from "../../suite/bounded.ts"
+import { runWithin } from "../../suite/time-limit.ts"
 import { isNamed } from "../../suite/mutants.ts"
 import { loadForPage } from "../link/find-code.ts"
 import { linkCrossing } from "../link/link.ts"

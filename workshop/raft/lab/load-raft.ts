@@ -2,12 +2,12 @@ import { createRequire } from "node:module"
 import { join } from "node:path"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { parseStage, root, UsageError } from "../../lib/stages.ts"
-import { refuseToLoad } from "../../run/bundle.ts"
+import { throwLoadError } from "../../run/bundle.ts"
 import { describeFilledIn } from "../../run/fill-in.ts"
 import { missingIn } from "../../run/unwritten.ts"
 import { findBug } from "../../run/load-mutants.ts"
 import { reference, type EarlierProjects } from "../../run/code-source.ts"
-import { runWithin } from "../../suite/bounded.ts"
+import { runWithin } from "../../suite/time-limit.ts"
 import { evaluate } from "../link/evaluate.ts"
 import { loadForPage } from "../link/find-code.ts"
 import { withFrozenInput } from "../link/wrap-raft.ts"
@@ -32,7 +32,7 @@ export async function loadRaft(raft: string, on?: EarlierProjects): Promise<Load
   const isFull = raft === "project-11" // it adds snapshots and membership changes
   const [name, thing, last] = isFull ? (["projects", "project 11", "11"] as const) : ([raft, "Raft", "7"] as const)
   return await loadForPage(name, thing, parseStage(last), on, async (source, what) => {
-    const text = await linkedText(source, isFull ? "full" : "raft").catch(refuseToLoad)
+    const text = await linkedText(source, isFull ? "full" : "raft").catch(throwLoadError)
     return await evaluateRaft(text, what + describeFilledIn(missingIn(text)))
   })
 }

@@ -1,7 +1,7 @@
 import type { Entry, Log, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action, Raft, Violation, World } from "../../../projects/08-testing/contract.ts"
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
-import type { LawfulTesting } from "../link/link.ts"
+import type { TestingWithLaws } from "../link/link.ts"
 import { parseAction, formatAction } from "./scene.ts"
 import { commonPrefixLength } from "./action-tree.ts"
 
@@ -65,7 +65,7 @@ type Restart = (before: RaftNode) => RaftNode
 
 /** Replays scenes on a Raft. It keeps the last replay, so that a common prefix is not computed again. */
 export class SceneReplayer {
-  readonly #tools: LawfulTesting
+  readonly #tools: TestingWithLaws
   readonly #raft: Raft
   readonly #restart: Restart | undefined
   #because: readonly string[] = []
@@ -74,7 +74,7 @@ export class SceneReplayer {
   #frames: Frame[] = []
   #actions: readonly string[] = []
 
-  constructor(tools: LawfulTesting, raft: Raft & { readonly restart?: Restart }) {
+  constructor(tools: TestingWithLaws, raft: Raft & { readonly restart?: Restart }) {
     this.#tools = tools
     this.#restart = raft.restart
     this.#raft = {
@@ -147,7 +147,7 @@ export class SceneReplayer {
    * Performs an action as project 8 does. After a crash, it uses the Raft's own `restart`, if it has one, since a server of that Raft may
    * keep more on its disk.
    */
-  #act(world: World, action: Action): ReturnType<LawfulTesting["act"]> {
+  #act(world: World, action: Action): ReturnType<TestingWithLaws["act"]> {
     const acted = this.#tools.act(this.#raft, world, action)
     if (!acted?.moment || action.type !== "crash" || !this.#restart) return acted
     const after = this.#restart(acted.moment.before)

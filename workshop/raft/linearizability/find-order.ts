@@ -8,7 +8,7 @@ interface Event {
 }
 
 /** The state of a partial order just before an event. */
-interface Place {
+interface SearchState {
   readonly at: number
   readonly value: Value
   /** The open operations that can still change the value. */
@@ -40,13 +40,13 @@ interface Result {
  * Wing and Gong, "Testing and verifying concurrent objects", 1993: https://doi.org/10.1006/jpdc.1993.1015
  * Lowe, "Testing for linearizability", 2017: https://doi.org/10.1002/cpe.3928
  */
-export function findOrder(problem: Problem, patience: number): Result {
+export function findOrder(problem: Problem, maxSteps: number): Result {
   const events = eventsOf(usefulClaims(problem))
   /** The states to continue from; the most promising one is last. */
-  const places: Place[] = problem.starts.toReversed().map((value) => ({ at: 0, value, can: [], must: [] }))
-  const seen = new Map<string, Place[]>()
+  const places: SearchState[] = problem.starts.toReversed().map((value) => ({ at: 0, value, can: [], must: [] }))
+  const seen = new Map<string, SearchState[]>()
   let furthest = 0
-  for (let steps = 0; steps < patience; steps++) {
+  for (let steps = 0; steps < maxSteps; steps++) {
     let place = places.pop()
     if (!place) return { found: false, stuck: events[furthest]?.claim }
     let event = events[place.at]
@@ -60,7 +60,7 @@ export function findOrder(problem: Problem, patience: number): Result {
 }
 
 /** Rule 3. */
-function isNew(place: Place, all: Map<string, Place[]>): boolean {
+function isNew(place: SearchState, all: Map<string, SearchState[]>): boolean {
   const name = `${place.at} ${JSON.stringify(place.value)}`
   const seen = all.get(name) ?? []
   const isIn = (some: readonly Claim[], others: readonly Claim[]): boolean =>
@@ -70,14 +70,14 @@ function isNew(place: Place, all: Map<string, Place[]>): boolean {
   return true
 }
 
-function call(claim: Claim, { at, value, can, must }: Place): Place {
+function call(claim: Claim, { at, value, can, must }: SearchState): SearchState {
   const observes = claim.leaves === undefined
   const isDone = !claim.required || (observes && allows(value, claim))
   return { at: at + 1, value, can: observes ? can : [...can, claim], must: isDone ? must : [...must, claim] }
 }
 
 /** The states that can follow when an operation returns, with the most promising one first. */
-function movesAt(claim: Claim, place: Place): readonly Place[] {
+function movesAt(claim: Claim, place: SearchState): readonly SearchState[] {
   const { at, value, can, must } = place
   const later = { ...place, at: at + 1, can: can.filter((each) => each !== claim) }
   if (!can.includes(claim) && !must.includes(claim)) return [later]
@@ -88,7 +88,7 @@ function movesAt(claim: Claim, place: Place): readonly Place[] {
 }
 
 /** Lets an operation take effect, together with those that only observe its value, or that it overwrites. */
-function take(claim: Claim, value: string, { at, can, must }: Place): Place {
+function take(claim: Claim, value: string, { at, can, must }: SearchState): SearchState {
   const left = must.filter((each) => {
     if (each.leaves === undefined) return !allows(value, each)
     return each !== claim && !(overwrites(claim) && overwrites(each))

@@ -11,10 +11,10 @@ import { findOrder } from "./find-order.ts"
  * @returns `undefined` if the result is unknown after this many steps
  */
 export function linearize(problem: Problem, steps: number): "linearizable" | readonly Claim[] | undefined {
-  for (const patience of [steps / 20, steps]) {
-    const { found, stuck } = findOrder(problem, patience)
+  for (const maxSteps of [steps / 20, steps]) {
+    const { found, stuck } = findOrder(problem, maxSteps)
     if (found === true || !stuck) return "linearizable"
-    const part = findSuspects(problem, stuck, patience / 2)
+    const part = findSuspects(problem, stuck, maxSteps / 2)
     if (part) return part
     if (found === false) return requiredUpTo(stuck, problem)
   }
@@ -22,7 +22,7 @@ export function linearize(problem: Problem, steps: number): "linearizable" | rea
 }
 
 /** Finds a few operations without a valid order around the one at which the search is stuck. */
-function findSuspects(problem: Problem, stuck: Claim, patience: number): readonly Claim[] | undefined {
+function findSuspects(problem: Problem, stuck: Claim, maxSteps: number): readonly Claim[] | undefined {
   const before = requiredUpTo(stuck, problem).slice(0, -1)
   // The operations that had returned before the stuck one was invoked. With many clients, the last returns are all
   // concurrent with it.
@@ -30,7 +30,7 @@ function findSuspects(problem: Problem, stuck: Claim, patience: number): readonl
   for (let size = 0; size <= before.length; size = Math.max(1, size * 2)) {
     for (const list of [over, before]) {
       const part = [...(size === 0 ? [] : list.slice(-size)), stuck]
-      if (hasNoOrder(part, problem, patience)) return part
+      if (hasNoOrder(part, problem, maxSteps)) return part
     }
   }
   return undefined
@@ -46,8 +46,8 @@ function requiredUpTo(last: Claim, { claims }: Problem): readonly Claim[] {
   return [...until.sort((a, b) => a.returned - b.returned).map(({ claim }) => claim), last]
 }
 
-function hasNoOrder(part: readonly Claim[], problem: Problem, patience: number): boolean {
-  return findOrder(weaken(problem, new Set(part)), patience).found === false
+function hasNoOrder(part: readonly Claim[], problem: Problem, maxSteps: number): boolean {
+  return findOrder(weaken(problem, new Set(part)), maxSteps).found === false
 }
 
 /**

@@ -79,17 +79,17 @@ export function chooseTools(
   stage: Stage,
   whose: EarlierProjects | undefined,
   on: EarlierProjects | undefined,
-): { origin: CodeSource; what: string } {
+): { source: CodeSource; what: string } {
   const done = wasDone(stage)
   if (whose === "mine" || (whose === undefined && done !== false)) {
     const below = on === "reference" ? reference.reference.filter((n) => n < stage.n) : []
     const changed = done === "before" ? ", changed since its suite ran" : ""
     const onOurs = below.length > 0 ? `${changed}, with our earlier projects` : changed
     return {
-      origin: { tree: root, reference: below, ...(on !== "mine" && { fillIn: "all" }) },
+      source: { tree: root, reference: below, ...(on !== "mine" && { fillIn: "all" }) },
       what: `your project ${stage.n}${onOurs}`,
     }
   }
   const why = whose === undefined ? " (yours once its core is done, or with --tools mine)" : ""
-  return { origin: reference, what: `our project ${stage.n}${why}` }
+  return { source: reference, what: `our project ${stage.n}${why}` }
 }

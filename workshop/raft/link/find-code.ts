@@ -19,10 +19,10 @@ import { codeSourceOf, findBug, raftStages } from "../../run/load-mutants.ts"
  */
 export function findCode(name: string, last: Stage, on: EarlierProjects | undefined): CodeSource {
   const subject = findSubject(name, last)
-  const origin = codeSourceForTool(subject, last, on)
-  const own = [...importedStages(last), last].filter(({ n }) => !origin.reference.includes(n))
+  const source = codeSourceForTool(subject, last, on)
+  const own = [...importedStages(last), last].filter(({ n }) => !source.reference.includes(n))
   if (own.length > 0 && !own.some((stage) => isStarted(stage, subject.tree))) throw new NothingWritten(own)
-  return origin
+  return source
 }
 
 /** Loads code for a page, which shows our version until the student has written enough. @param thing  such as `Raft` */
@@ -31,7 +31,7 @@ export async function loadForPage<T>(
   thing: string,
   last: Stage,
   on: EarlierProjects | undefined,
-  load: (origin: CodeSource, what: string) => Promise<T>,
+  load: (source: CodeSource, what: string) => Promise<T>,
 ): Promise<T> {
   const what = { projects: `your ${thing}`, solutions: `our ${thing}` }[name] ?? `the ${thing} in ${name}`
   try {

@@ -12,7 +12,7 @@ import type {
 } from "../../../projects/08-testing/contract.ts"
 import type { Project as Simulation } from "../../../projects/09-simulation/contract.ts"
 import type { Project as System } from "../../../projects/10-the-system/contract.ts"
-import { bundleText, refuseToLoad, type Built } from "../../run/bundle.ts"
+import { bundleText, throwLoadError, type Built } from "../../run/bundle.ts"
 import { codeSourceOf, nameOf, sealedLink, type Mixture } from "../../run/load-mutants.ts"
 import { reference, type CodeSource } from "../../run/code-source.ts"
 import type { Bug, Variant } from "../../suite/mutants.ts"
@@ -30,7 +30,7 @@ const ourRequire = createRequire(join(root, "package.json"))
 /** A simulation answers its clients with the `serve` of this project. */
 const simulatedProject = "#06-consensus"
 
-interface Source {
+interface EntryPoint {
   readonly text: string
   /** The stages that it consists of. */
   readonly stages: readonly number[]
@@ -42,7 +42,7 @@ export const allEntries = ["raft", "full", "testing", "simulation", "crossing", 
 
 export type Entry = (typeof allEntries)[number]
 
-const entries: Readonly<Record<Entry, Source>> = {
+const entries: Readonly<Record<Entry, EntryPoint>> = {
   raft: {
     stages: [3, 4, 5, 6, 7],
     text: `
@@ -76,13 +76,13 @@ export function filledInFor(linked: object): readonly FilledIn[] {
 }
 
 /** Project 8, with the additions from `solutions/08-testing/story-first.ts`. */
-export interface LawfulTesting extends Testing {
+export interface TestingWithLaws extends Testing {
   readonly laws: readonly Property[]
   storyFirst<Result extends { readonly found: unknown }>(
     raft: Raft,
     search: (raft: Raft, wanted: { readonly properties?: readonly Property[] }) => Result,
   ): Result
-  withLaws(tools: Testing): LawfulTesting
+  withLaws(tools: Testing): TestingWithLaws
   /** Chooses a random action. */
   suggest(world: World, next: () => number): Action
 }
@@ -90,39 +90,39 @@ export interface LawfulTesting extends Testing {
 interface Linked {
   readonly raft: RaftUnderTest
   readonly full: Raft
-  readonly testing: LawfulTesting
+  readonly testing: TestingWithLaws
   readonly simulation: Simulation
   readonly crossing: Omit<TrafficLight, "startController">
   readonly client: Pick<System, "connectCluster">
 }
 
 /** Projects 3 to 7 as one Raft. */
-export const linkRaft = (origin: CodeSource) => link(origin, "raft")
+export const linkRaft = (source: CodeSource) => link(source, "raft")
 
 /** A Raft with project 11's snapshots and membership changes. Its effects include some that project 8 does not know. */
-export const linkFull = (origin: CodeSource) => link(origin, "full")
+export const linkFull = (source: CodeSource) => link(source, "full")
 
 /** Project 8's functions. By default, they also search for steps that break a law. */
-export async function linkTesting(origin: CodeSource): Promise<LawfulTesting> {
-  const tools = await link(origin, "testing")
-  const ours = origin === reference ? tools : await link(reference, "testing")
+export async function linkTesting(source: CodeSource): Promise<TestingWithLaws> {
+  const tools = await link(source, "testing")
+  const ours = source === reference ? tools : await link(reference, "testing")
   const lawful = { ...ours, ...ours.withLaws(tools) }
   filledIn.set(lawful, filledInFor(tools))
   return lawful
 }
 
-export const linkCrossing = (origin: CodeSource) => link(origin, "crossing")
+export const linkCrossing = (source: CodeSource) => link(source, "crossing")
 
 /** Project 10's client, which project 11 uses too. */
-export const linkClient = (origin: CodeSource) => link(origin, "client")
+export const linkClient = (source: CodeSource) => link(source, "client")
 
 /** Project 9's functions. Their servers answer clients with the `serve` of the simulated Raft. */
 export function linkSimulation(
-  origin: CodeSource,
+  source: CodeSource,
   { consensus }: Pick<RaftUnderTest, "consensus">,
 ): Promise<Simulation> {
   const require = (name: string): unknown => (name === simulatedProject ? consensus : ourRequire(name))
-  return link(origin, "simulation", Object.assign(require, ourRequire))
+  return link(source, "simulation", Object.assign(require, ourRequire))
 }
 
 /** The reference's Raft with a planted bug or a variant of one of its stages. */
@@ -136,44 +136,44 @@ export async function linkMixture(mixture: Mixture): Promise<RaftUnderTest> {
 }
 
 export const mutantText = (stage: Stage, mutant: Bug | Variant) =>
-  editedRaft({ name: nameOf(stage, mutant), origin: codeSourceOf(stage, mutant) })
+  editedRaft({ name: nameOf(stage, mutant), source: codeSourceOf(stage, mutant) })
 
 /** The text of our Raft with some edits. A kit contains this text under its name. */
-async function editedRaft({ name, origin }: Omit<Mixture, "choices">): Promise<string> {
-  const text = kit ? sealedLink(name) : await linkedText(origin, "raft")
+async function editedRaft({ name, source }: Omit<Mixture, "choices">): Promise<string> {
+  const text = kit ? sealedLink(name) : await linkedText(source, "raft")
   if (text === undefined) throw new UsageError(`this kit does not contain the Raft ${name}`)
   return text
 }
 
 /**
- * Loads an entry, with each `#NN-name` taken from the given origin. Node's import conditions apply to a whole process, so
+ * Loads an entry, with each `#NN-name` taken from the given source. Node's import conditions apply to a whole process, so
  * the same project cannot be imported from two origins. Bundles avoid this: each contains its own copy.
  * @throws UsageError if the files do not load, or the error that they throw
  */
-async function link<E extends Entry>(origin: CodeSource, entry: E, require = ourRequire): Promise<Linked[E]> {
-  const text = await linkedText(origin, entry).catch(refuseToLoad)
+async function link<E extends Entry>(source: CodeSource, entry: E, require = ourRequire): Promise<Linked[E]> {
+  const text = await linkedText(source, entry).catch(throwLoadError)
   const linked = evaluate(text, require) as Linked[E]
-  if (origin.fillIn) filledIn.set(linked, missingIn(text))
+  if (source.fillIn) filledIn.set(linked, missingIn(text))
   return linked
 }
 
 /** Links an entry for a suite in a cage. Only our own code can be linked. */
-export async function linkedFor(origin: CodeSource, name: string): Promise<string> {
+export async function linkedFor(source: CodeSource, name: string): Promise<string> {
   const entry = allEntries.find((each) => each === name)
   if (!entry) throw new Error(`unknown entry ${name}`)
-  return await linkedText({ ...origin, tree: root }, entry)
+  return await linkedText({ ...source, tree: root }, entry)
 }
 
 /** Returns the bundled module as text, to be evaluated here or in a thread. */
-export async function linkedText(origin: CodeSource, entry: Entry): Promise<string> {
-  if (isCaged) return await linkedByParent(origin, entry)
-  const { tree, reference, edits } = origin
+export async function linkedText(source: CodeSource, entry: Entry): Promise<string> {
+  if (isCaged) return await linkedByParent(source, entry)
+  const { tree, reference, edits } = source
   const ours = tree === root && reference.length === stages.length
   const sealed = kit && ours ? sealedLink(entry) : undefined
   if (sealed !== undefined) return sealed
   requireReference(stagesOf(entries[entry].stages.filter((n) => reference.includes(n))))
   const { text, external = [] } = entries[entry]
-  const make = (): Promise<Built> => bundleText(origin, text, { format: "cjs", external })
+  const make = (): Promise<Built> => bundleText(source, text, { format: "cjs", external })
   if (!ours) return (await make()).outputFiles[0]?.text ?? ""
   // A suite needs about a hundred bundles, and making them would take most of its time.
   const key = JSON.stringify([entries[entry], edits])

@@ -23,10 +23,10 @@ export async function withRaft<T, Tools extends object>(
   link: (tools: CodeSource, raft: Chosen["raft"]) => Promise<Tools>,
   work: (chosen: Chosen, tools: Tools) => T | Promise<T>,
 ): Promise<T> {
-  const { origin, what } = chooseTools(stage, options.tools, options.on)
+  const { source, what } = chooseTools(stage, options.tools, options.on)
   const chosen = await chooseRaft(options)
   try {
-    const tools = await link(origin, chosen.raft)
+    const tools = await link(source, chosen.raft)
     const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n) // the first fact lists those filled in for the Raft
     const facts = [`Whose Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) =>
       wrap(fact, 2),

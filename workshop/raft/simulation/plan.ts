@@ -27,7 +27,7 @@ export const faultRates = {
  * The largest number of elections that faults can explain. With `--faults many`, a correct Raft needs at most 16 in half a minute;
  * one whose followers ignore their leader has more than a hundred. @param duration  in milliseconds
  */
-export function mostElections({ perMinute }: FaultRates, duration: number): number {
+export function maxElections({ perMinute }: FaultRates, duration: number): number {
   const faults = Object.values(perMinute).reduce((sum, some) => sum + some, 0)
   return 1 + (duration / 1000) * Math.max(1.5, faults / 60)
 }
@@ -36,11 +36,11 @@ export function mostElections({ perMinute }: FaultRates, duration: number): numb
  * How long a simulation continues after the last fault, in milliseconds: 5 s to recover, 5 s in which each client must get
  * an answer (project 9, rules 47 and 48), and some time for requests in progress.
  */
-export const calm = 13_000
+export const recoveryTime = 13_000
 
 /** Why a simulation is too short to check that every client gets an answer; `null` if it is long enough. */
 export function whyNotLive({ perMinute }: FaultRates, duration: number): string | null {
-  const needed = Object.keys(perMinute).length === 0 ? calm - 2_000 : calm + 1_000
+  const needed = Object.keys(perMinute).length === 0 ? recoveryTime - 2_000 : recoveryTime + 1_000
   return duration < needed ? `that takes at least ${needed / 1000} s` : null
 }
 
@@ -55,7 +55,7 @@ export function faultsOf(
   servers: number,
   seed: number,
 ): readonly Fault[] {
-  const [from, until] = [1_000, duration - calm]
+  const [from, until] = [1_000, duration - recoveryTime]
   if (until <= from || Object.keys(perMinute).length === 0) return []
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
   const plan: FaultPlan = { from, until, perMinute, lasting: { kind: "uniform", from: 200, to: 3_000 } }

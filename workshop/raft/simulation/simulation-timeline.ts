@@ -23,19 +23,19 @@ const newServer: KnownServer = { node: undefined, down: false, paused: false }
  * changes or a fault begins or ends.
  * @param isNarrow  whether a table of this width does not fit. If so, the servers are on a second line below each event
  */
-export function timeline(events: readonly TraceEvent[], isNarrow: (width: number) => boolean): string {
+export function formatTimeline(events: readonly TraceEvent[], isNarrow: (width: number) => boolean): string {
   const [first] = events
   if (first?.type !== "begin") return ""
   const seen = new Map<ServerId, KnownServer>(first.servers.map((id) => [id, newServer]))
   const rows: string[] = []
-  const narrow = isNarrow(header(first.servers).length + wide)
-  const format = narrow ? twoRows : row
+  const narrow = isNarrow(formatHeader(first.servers).length + columnWidth)
+  const format = narrow ? formatNarrowRow : formatRow
   for (const event of events) {
     const note = record(seen, event)
     if (note !== undefined) rows.push(format(event.at, first.servers, seen, note))
   }
   const left = rows.length > maxRows ? [`  … ${rows.length - maxRows} earlier rows omitted`] : []
-  return [...(narrow ? [] : [header(first.servers)]), ...left, ...rows.slice(-maxRows)].join("\n")
+  return [...(narrow ? [] : [formatHeader(first.servers)]), ...left, ...rows.slice(-maxRows)].join("\n")
 }
 
 /** Updates what is known about the servers. @returns the text for a row, if the event gets one */
@@ -90,23 +90,23 @@ function describeFault(fault: Fault, begins: boolean): string {
   }
 }
 
-const wide = 14
+const columnWidth = 14
 
-function header(servers: readonly ServerId[]): string {
-  return `${"seconds".padStart(9)}  ${servers.map((id) => id.padEnd(wide)).join("")}`.trimEnd()
+function formatHeader(servers: readonly ServerId[]): string {
+  return `${"seconds".padStart(9)}  ${servers.map((id) => id.padEnd(columnWidth)).join("")}`.trimEnd()
 }
 
-function row(at: number, servers: readonly ServerId[], seen: KnownServers, note: string): string {
-  const cells = servers.map((id) => `${cell(seen.get(id) ?? newServer)} `.padEnd(wide))
+function formatRow(at: number, servers: readonly ServerId[], seen: KnownServers, note: string): string {
+  const cells = servers.map((id) => `${formatCell(seen.get(id) ?? newServer)} `.padEnd(columnWidth))
   return `${(at / 1000).toFixed(3).padStart(9)}  ${cells.join("")}${note}`
 }
 
-function twoRows(at: number, servers: readonly ServerId[], seen: KnownServers, note: string): string {
-  const cells = servers.map((id) => `${id} ${cell(seen.get(id) ?? newServer)}`)
+function formatNarrowRow(at: number, servers: readonly ServerId[], seen: KnownServers, note: string): string {
+  const cells = servers.map((id) => `${id} ${formatCell(seen.get(id) ?? newServer)}`)
   return `${(at / 1000).toFixed(3).padStart(9)}  ${note}\n${" ".repeat(11)}${cells.join(", ")}`
 }
 
-function cell({ node, down, paused }: KnownServer): string {
+function formatCell({ node, down, paused }: KnownServer): string {
   if (down) return "down"
   if (!node) return "-"
   const role = { leader: "L", candidate: "c", follower: "f" }[node.role]

@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import type { After } from "../../lib/clean-up.ts"
-import { createQueue } from "../../lib/queue.ts"
-import { freePorts, LocalCluster } from "../cluster/local.ts"
+import { createQueue } from "../../lib/concurrency.ts"
+import { freePorts, LocalCluster } from "../cluster/local-cluster.ts"
 import { encodeCommand, send } from "../cluster/status.ts"
 import { until, Violation } from "../cluster/violation.ts"
 

@@ -9,7 +9,7 @@ import { type After } from "../../lib/clean-up.ts"
 /** Where a suite and untrusted code run together. */
 export interface Cage {
   /** The only folder that can be written to from the cage. */
-  readonly room: string
+  readonly folder: string
   /** Additional files and folders that can be read from the cage. */
   readonly readable: readonly string[]
   /** The memory limit, in MiB. */
@@ -17,14 +17,14 @@ export interface Cage {
   /** The limit on processor time, in seconds. */
   readonly seconds: number
   /** Links a Raft for the suite, which cannot start a bundler in the cage. */
-  readonly link?: (origin: CodeSource, entry: string) => Promise<string>
+  readonly link?: (source: CodeSource, entry: string) => Promise<string>
 }
 
 /** Creates a cage with an empty folder. The folder is outside the repository, because the paths of sockets must be short. */
-export function openCage(after: After, options: Omit<Cage, "room">): Cage {
-  const room = realpathSync(mkdtempSync(join(tmpdir(), "workshop-cage-")))
-  after(() => rmSync(room, { recursive: true, force: true }))
-  return { ...options, room }
+export function openCage(after: After, options: Omit<Cage, "folder">): Cage {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "workshop-cage-")))
+  after(() => rmSync(folder, { recursive: true, force: true }))
+  return { ...options, folder }
 }
 
 const known = process.allowedNodeEnvironmentFlags
@@ -33,30 +33,30 @@ const known = process.allowedNodeEnvironmentFlags
  * While the suite is loading, it reads our files, such as planted bugs and packages, through this link. The link is removed
  * before a project is loaded. From then on, there is no path to these files.
  */
-const ours = ({ room }: Cage): string => `${room}-ours`
+const repositoryLink = ({ folder }: Cage): string => `${folder}-ours`
 
-export function openOurs(cage: Cage): void {
-  closeOurs(cage)
-  for (const name of readdirSync(cage.room)) rmSync(join(cage.room, name), { recursive: true }) // left by an earlier process
-  symlinkSync(root, ours(cage))
+export function linkRepository(cage: Cage): void {
+  unlinkRepository(cage)
+  for (const name of readdirSync(cage.folder)) rmSync(join(cage.folder, name), { recursive: true }) // left by an earlier process
+  symlinkSync(root, repositoryLink(cage))
 }
 
-export function closeOurs(cage: Cage): void {
-  rmSync(ours(cage), { force: true })
+export function unlinkRepository(cage: Cage): void {
+  rmSync(repositoryLink(cage), { force: true })
 }
 
 /**
  * The command that runs Node under its permission model (https://nodejs.org/api/permissions.html): no processes, threads or add-ons, and
  * only the files listed here. Memory and processor time are limited.
  */
-export function caged(cage: Cage, args: readonly string[]): readonly [string, readonly string[]] {
-  const { room, readable, memory, seconds } = cage
+export function cagedCommand(cage: Cage, args: readonly string[]): readonly [string, readonly string[]] {
+  const { folder, readable, memory, seconds } = cage
   const limits = `ulimit -c 0; ulimit -f 200000; ulimit -t ${seconds}; ulimit -d ${memory * 1024}; exec "$@"`
-  const files = [room, ours(cage), join(root, "node_modules"), ...readable]
+  const files = [folder, repositoryLink(cage), join(root, "node_modules"), ...readable]
   const flags = [
     known.has("--permission") ? "--permission" : "--experimental-permission",
     ...files.map((path) => `--allow-fs-read=${path}`),
-    `--allow-fs-write=${room}`,
+    `--allow-fs-write=${folder}`,
     ...(known.has("--allow-net") ? ["--allow-net"] : []), // older versions of Node do not restrict the network
     "--disallow-code-generation-from-strings",
     `--max-old-space-size=${Math.floor(memory / 2)}`,
@@ -76,6 +76,6 @@ export async function limitBundler(): Promise<void> {
 
 /** The environment variables of a process in a cage: none of ours. */
 export function environment(cage: Cage): NodeJS.ProcessEnv {
-  const { room } = cage
-  return { TMPDIR: room, HOME: room, PATH: "/usr/bin:/bin", WORKSHOP_ROOT: ours(cage) }
+  const { folder } = cage
+  return { TMPDIR: folder, HOME: folder, PATH: "/usr/bin:/bin", WORKSHOP_ROOT: repositoryLink(cage) }
 }

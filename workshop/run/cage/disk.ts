@@ -21,37 +21,36 @@ const withoutPath = /^(glob|openAsBlob|symlink|_)/
  * A `node:fs` for the project. Its functions accept only paths in this folder, and look up the functions of `ours` on each
  * call, since a check may replace one for a while.
  */
-export function diskIn(room: string, ours: object = fs): Readonly<Record<string, unknown>> {
+export function confinedFs(folder: string, ours: object = fs): Readonly<Record<string, unknown>> {
   const folders = new Map<unknown, unknown>()
-  const inRoom = (key: string, path: unknown): unknown => {
+  const requireInside = (key: string, path: unknown): unknown => {
     if (typeof path === "number") return path // an open file
     if (typeof path !== "string") throw new TypeError(`${key}: during grading, a path must be a string`)
     // The lock on a server's files refers to their folder as `/proc/self/fd/…`, a path that Node would refuse.
     const real = resolve(path.replace(/^\/proc\/self\/fd\/(\d+)/, (all, fd) => String(folders.get(Number(fd)) ?? all)))
-    if (`${real}/`.startsWith(`${room}/`)) return real
+    if (`${real}/`.startsWith(`${folder}/`)) return real
     throw Object.assign(new Error(`EACCES: permission denied, ${key} '${path}'`), { code: "EACCES" })
   }
   const confined = (key: string): unknown => {
     const paths = withTwoPaths.test(key) ? 2 : 1
     return (...args: readonly unknown[]): unknown => {
-      const allowed = args.map((arg, i) => (i < paths ? inRoom(key, arg) : arg))
-      if (key.startsWith("create")) return streamIn(key, allowed)
+      const allowed = args.map((arg, i) => (i < paths ? requireInside(key, arg) : arg))
+      if (key.startsWith("create")) allowed[1] = streamOptions(allowed[1])
       const result: unknown = Reflect.apply(Reflect.get(ours, key) as () => unknown, ours, allowed)
       if (key === "openSync") folders.set(result, allowed[0])
       return result
     }
   }
   /** A stream accepts file functions as an option, so it gets the confined ones. */
-  const streamIn = (key: string, [path, options]: readonly unknown[]): unknown =>
-    Reflect.apply(Reflect.get(ours, key) as () => unknown, ours, [
-      path,
-      { ...(typeof options === "string" ? { encoding: options } : (options as object | undefined)), fs: disk },
-    ])
+  const streamOptions = (options: unknown): object => ({
+    ...(typeof options === "string" ? { encoding: options } : (options as object | undefined)),
+    fs: disk,
+  })
   const disk = Object.fromEntries(
     Object.entries(ours).flatMap(([key, value]: [string, unknown]) => {
       if (/^[A-Z]/.test(key) || withoutPath.test(key)) return [] // classes such as ReadStream take paths, too
       if (typeof value === "function") return [[key, confined(key)]]
-      return [[key, key === "promises" ? diskIn(room, fs.promises) : value]]
+      return [[key, key === "promises" ? confinedFs(folder, fs.promises) : value]]
     }),
   )
   return disk

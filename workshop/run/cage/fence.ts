@@ -22,7 +22,7 @@ export const fenced = {
  * @param zod  the path of zod
  */
 export function fence(tree: string, { name }: Stage, zod: () => Promise<string>): Plugin {
-  const isTheirs = (path: string): boolean => path.startsWith(join(tree, "projects") + sep)
+  const isSubmitted = (path: string): boolean => path.startsWith(join(tree, "projects") + sep)
   return {
     name: "fence",
     setup: (builder) => {
@@ -34,9 +34,10 @@ export function fence(tree: string, { name }: Stage, zod: () => Promise<string>)
         if (/.[?#]/.test(path)) return refuse(args, "a path must not contain ? or #")
         const from = path.startsWith("#") ? tree : resolveDir // the submission's own package.json could point to any file
         const found = await builder.resolve(path, { kind, importer, resolveDir: from, pluginData: fence })
-        const isEarlier = isTheirs(found.path) && !found.path.includes(`/${name}/`)
-        if (isEarlier && !isForEffects(importer, path)) return { ...found, sideEffects: false }
-        if (found.errors.length > 0 || path.startsWith("#") || !isTheirs(importer) || isTheirs(found.path)) return found
+        const isEarlier = isSubmitted(found.path) && !found.path.includes(`/${name}/`)
+        if (isEarlier && !isSideEffectImport(importer, path)) return { ...found, sideEffects: false }
+        if (found.errors.length > 0 || path.startsWith("#") || !isSubmitted(importer) || isSubmitted(found.path))
+          return found
         return refuse(args, /^[./]/.test(path) ? "that is outside projects/" : "the only available package is zod")
       })
       // For `import(`../${name}.ts`)`, the bundler includes all files that match, without asking a plugin.
@@ -44,7 +45,7 @@ export function fence(tree: string, { name }: Stage, zod: () => Promise<string>)
         const all = Object.entries(metafile?.inputs ?? {}).flatMap(([file, { imports }]) =>
           imports.map(({ path }) => ({ path, from: join(tree, dirname(file)) })),
         )
-        const outside = all.find(({ path, from }) => path.includes("*") && !isTheirs(join(from, path)))
+        const outside = all.find(({ path, from }) => path.includes("*") && !isSubmitted(join(from, path)))
         return outside && { errors: [{ text: `it imports "${outside.path}": that is outside projects/` }] }
       })
       builder.onLoad({ filter: /.*/, namespace: "replaced" }, ({ path }) => {
@@ -58,7 +59,7 @@ export function fence(tree: string, { name }: Stage, zod: () => Promise<string>)
 }
 
 /** Whether a file has `import "path"`, without names. */
-function isForEffects(file: string, path: string): boolean {
+function isSideEffectImport(file: string, path: string): boolean {
   const found = readFileSync(file, "utf8").matchAll(/import\s*["']([^"']+)["']/g)
   return [...found].some(([, name]) => name === path)
 }

@@ -5,8 +5,8 @@ import { resolve } from "node:path"
 import process from "node:process"
 import util from "node:util"
 import { CheckFailure } from "../../suite/failure.ts"
-import { forgetNotes } from "../../suite/load-project.ts"
-import { diskIn } from "./disk.ts"
+import { clocks, resetSharedState } from "../../suite/load-project.ts"
+import { confinedFs } from "./disk.ts"
 
 declare global {
   /** For `fence.ts`: the modules that a project gets instead of Node's. */
@@ -27,37 +27,32 @@ export const harmless: ReadonlySet<string> = new Set([
  * Prepares a process for untrusted code. That code shares with the suite only what it cannot change, and it cannot reach anything
  * that ends the process, starts other processes, or sends reports in the suite's name. Call this after loading the suite, and before
  * loading the project.
- * @param room  the folder in which the project may read and write
+ * @param folder  the folder in which the project may read and write
  */
-export function lockDown(room: string): void {
+export function lockDown(folder: string): void {
   Object.assign(os, { setPriority: undefined })
   syncBuiltinESMExports()
   const theirs = harmlessProcess()
-  const disk = diskIn(room)
+  const disk = confinedFs(folder)
   define(globalThis, "workshopModules", { fs: disk, "fs/promises": disk.promises, process: theirs })
   define(globalThis, "process", theirs)
-  define(globalThis, "console", Object.fromEntries(Object.keys(console).map((name) => [name, quiet])))
+  define(globalThis, "console", Object.fromEntries(Object.keys(console).map((name) => [name, noop])))
   for (const key of Object.getOwnPropertyNames(RegExp))
     if (/^(\$|input|last|left|right)/.test(key)) Reflect.deleteProperty(RegExp, key) // they reveal the last match, whichever code made it
-  for (const [holder, name] of [
-    [Math, "random"],
-    [Date, "now"],
-    [performance, "now"],
-  ] as const)
-    replaceable(holder, name)
+  for (const [holder, functions] of clocks) for (const name of Object.keys(functions)) replaceable(holder, name)
 
-  forgetNotes() // left by the suite
+  resetSharedState() // left by the suite
   for (const stream of [fs.ReadStream, fs.WriteStream]) Reflect.deleteProperty(stream.prototype, "constructor") // it accepts any path
-  confineSockets(room)
+  confineSockets(folder)
   hideSuite()
-  hideTexts()
+  hideSourceTexts()
 
   const seen = new Set<unknown>([globalThis, process, Object.getPrototypeOf(process)])
-  for (const name of Object.getOwnPropertyNames(globalThis)) fix(Reflect.get(globalThis, name), seen)
+  for (const name of Object.getOwnPropertyNames(globalThis)) harden(Reflect.get(globalThis, name), seen)
   const require = createRequire(import.meta.url)
   const modules = [...harmless].map((name): unknown => require(name))
   for (const module of modules) Object.values(module as object) // some properties are created when they are first read
-  for (const value of [...hidden(), CheckFailure, theirs, disk, ...modules]) fix(value, seen)
+  for (const value of [...unnamedPrototypes(), CheckFailure, theirs, disk, ...modules]) harden(value, seen)
   // Make the global names read-only, too: a call to `Object.keys` looks up `Object` first.
   for (const name of Object.getOwnPropertyNames(globalThis)) {
     const found = Object.getOwnPropertyDescriptor(globalThis, name)
@@ -68,7 +63,7 @@ export function lockDown(room: string): void {
   }
 }
 
-const quiet = (): void => undefined
+const noop = (): void => undefined
 
 function define(holder: object, name: string, value: unknown): void {
   Object.defineProperty(holder, name, { value, writable: false, enumerable: false, configurable: false })
@@ -85,28 +80,28 @@ function replaceable(holder: object, name: string): void {
 function harmlessProcess(): object {
   const { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage } = process
   const known = { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage }
-  const stream = { write: quiet, isTTY: false }
+  const stream = { write: noop, isTTY: false }
   const exit = (code?: unknown): never => {
     throw new Error(`process.exit unexpectedly called with "${String(code)}"`) // the same message as Vitest's
   }
-  const ignored = { on: quiet, once: quiet, off: quiet, emitWarning: quiet }
+  const ignored = { on: noop, once: noop, off: noop, emitWarning: noop }
   return { ...known, ...ignored, exit, env: {}, argv: ["node"], execArgv: [], stdout: stream, stderr: stream }
 }
 
 /** A socket's name may be a path, which the permission model does not check. */
-function confineSockets(room: string): void {
+function confineSockets(folder: string): void {
   const pipe = Object.getPrototypeOf(Reflect.get(process.stdin, "_handle")) as object
-  const isInRoom = (path: unknown): boolean =>
+  const isInside = (path: unknown): boolean =>
     typeof path === "string" &&
     !path.includes("\0") &&
-    (`${resolve(path)}/`.startsWith(`${room}/`) || /^\/proc\/self\/fd\/\d+\/[^/]+$/.test(resolve(path))) // in an open folder: see `disk.ts`
+    (`${resolve(path)}/`.startsWith(`${folder}/`) || /^\/proc\/self\/fd\/\d+\/[^/]+$/.test(resolve(path))) // in an open folder: see `disk.ts`
   for (const [name, at] of [
     ["bind", 0],
     ["connect", 1],
   ] as const) {
     const real = Reflect.get(pipe, name) as () => unknown
     const confined = function (this: unknown, ...args: readonly unknown[]): unknown {
-      if (!isInRoom(args[at])) throw new Error(`EACCES: permission denied, ${name}`)
+      if (!isInside(args[at])) throw new Error(`EACCES: permission denied, ${name}`)
       return Reflect.apply(real, this, args)
     }
     define(pipe, name, confined)
@@ -136,7 +131,7 @@ function hideSuite(): void {
  * From the source text of a function, a project could tell which Raft it was given. `fill-in-calls.ts` must still see whether a
  * function is written.
  */
-function hideTexts(): void {
+function hideSourceTexts(): void {
   const real = Reflect.get(Function.prototype, "toString")
   Function.prototype.toString = function () {
     return /\bnotImplemented\d*\(/.exec(real.call(this))?.[0] ?? "function () { [native code] }"
@@ -144,32 +139,23 @@ function hideTexts(): void {
 }
 
 /** Prototypes that have no global name. */
-function hidden(): readonly unknown[] {
-  const timers = [setTimeout(quiet, 0), setImmediate(quiet)]
+function unnamedPrototypes(): readonly unknown[] {
+  const timers = [setTimeout(noop, 0), setImmediate(noop)]
   const iterators = [[].values(), new Map().entries(), new Set().entries(), ""[Symbol.iterator](), "".matchAll(/a/g)]
-  const functions = [
-    function* () {
-      yield
-    },
-    async function* () {
-      yield
-    },
-    async () => {
-      await 0
-    },
-  ]
+  // eslint-disable-next-line @typescript-eslint/no-empty-function -- only their prototypes matter
+  const functions = [function* () {}, async function* () {}, async () => {}]
   return [...timers, ...iterators, ...functions].map((value) => Object.getPrototypeOf(value) as unknown)
 }
 
 /** Makes an object, and everything that can be reached from it, immutable. */
-function fix(value: unknown, seen: Set<unknown>): void {
+function harden(value: unknown, seen: Set<unknown>): void {
   if ((typeof value !== "object" && typeof value !== "function") || value === null) return
   if (seen.has(value) || ArrayBuffer.isView(value)) return
   seen.add(value)
   const properties = Reflect.ownKeys(value).map((key) => [key, Object.getOwnPropertyDescriptor(value, key)] as const)
-  for (const [, found] of properties) for (const part of [found?.value, found?.get, found?.set]) fix(part, seen)
+  for (const [, found] of properties) for (const part of [found?.value, found?.get, found?.set]) harden(part, seen)
   // V8 loses its fast paths for arrays if a property that they inherit is redefined, and for typed arrays if their prototype is frozen.
-  const isInherited = hasHeirs(value)
+  const isInherited = needsOverrides(value)
   if (!isInherited && !bytes.includes(value)) Object.freeze(value)
   else {
     for (const [key, found] of properties)
@@ -181,13 +167,13 @@ function fix(value: unknown, seen: Set<unknown>): void {
         )
     Object.preventExtensions(value)
   }
-  fix(Object.getPrototypeOf(value), seen)
+  harden(Object.getPrototypeOf(value), seen)
 }
 
 const bytes: readonly unknown[] = [Object.getPrototypeOf(Uint8Array.prototype), Uint8Array.prototype]
 
 /** Whether code assigns new values to properties that objects inherit from this one, such as an error's `name`. */
-function hasHeirs(value: object): boolean {
+function needsOverrides(value: object): boolean {
   const type: unknown = Object.hasOwn(value, "constructor") ? value.constructor : undefined
   if (typeof type !== "function" || bytes.includes(value)) return false
   return /^(Object|Function|\w*Error)$/.test(type.name) || Reflect.get(globalThis, type.name) !== type

@@ -2,9 +2,9 @@ import { availableParallelism } from "node:os"
 import type { After } from "../../lib/clean-up.ts"
 import { convincing, defaultConfig, type CheckInfo, type TimeLimits } from "../../suite/protocol.ts"
 import type { CheckOutcome } from "../outcome.ts"
-import { SuiteRunner, type ProjectOptions } from "../runner.ts"
+import { SuiteRunner, type ProjectOptions } from "../suite-runner.ts"
 import { makeSkeletonTree, sourceOf, type Job } from "./jobs.ts"
-import { inParallel } from "../../lib/queue.ts"
+import { inParallel } from "../../lib/concurrency.ts"
 
 type OnResult = (job: Job, checks: readonly CheckOutcome[]) => void
 
@@ -35,7 +35,7 @@ export async function prove(after: After, jobs: readonly Job[], full: boolean, o
 }
 
 /** Long limits, since correct code always returns, even if a variant is slow or the machine is busy. */
-const patient: TimeLimits = { computing: 10_000, waiting: 20_000 }
+const generousLimits: TimeLimits = { computing: 10_000, waiting: 20_000 }
 
 function optionsFor(job: Job, full: boolean, costs: Map<string, number>): ProjectOptions {
   if (job.kind === "bug") {
@@ -51,7 +51,7 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
   const isVariant = job.kind === "variants"
   return {
     // Correct code passes with any seed, so a quarter of the seeds is enough.
-    config: { thoroughness: full ? 10 : isVariant ? 0.25 : 1, timeLimits: patient },
+    config: { thoroughness: full ? 10 : isVariant ? 0.25 : 1, timeLimits: generousLimits },
     retries: "all",
     select: (all) => (isVariant && !full ? all.filter(({ expensive }) => !expensive) : all),
     onCheck: ({ id }, milliseconds) => {

@@ -1,5 +1,5 @@
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
-import type { LawfulTesting } from "../../link/link.ts"
+import type { TestingWithLaws } from "../../link/link.ts"
 import { applyFrames, SceneReplayer, type Replay, type ReplayRequest, type ReplayResponse } from "../replay.ts"
 import { post } from "./common.ts"
 
@@ -23,7 +23,7 @@ async function replayInPage(name: string, request: ReplayRequest): Promise<Named
   const file = name === "projects" ? "solutions" : name
   const { tools, raft } = (await import(new URL(`raft-${file}.js`, location.href).href).catch(() => {
     throw new Error(`This site does not have the Raft ${file}. Choose another one under “More”.`)
-  })) as { readonly tools: LawfulTesting; readonly raft: Raft }
+  })) as { readonly tools: TestingWithLaws; readonly raft: Raft }
   const what = name === "projects" ? "our Raft; to run yours, use npx workshop lab on your machine" : ""
   return { ...new SceneReplayer(tools.withLaws(tools), raft).respond(request), what }
 }

@@ -1,4 +1,4 @@
-import { createQueue } from "../../../lib/queue.ts"
+import { createQueue } from "../../../lib/concurrency.ts"
 import type { LabData } from "../page-files.ts"
 import { firstDifference, isNotable, type Difference } from "../replay.ts"
 import type { Scene } from "../scene.ts"

@@ -2,7 +2,7 @@ import type { Command } from "commander"
 import { call, integer, whose } from "../lib/command-line.ts"
 
 /** The commands for instructors and maintainers. A kit has `classroom/kit/not-in-kits.ts` in place of this file. */
-export function maintain(program: Command): void {
+export function addInstructorCommands(program: Command): void {
   program
     .command("verify")
     .description("for maintainers: prove that the suites are fair and sharp")

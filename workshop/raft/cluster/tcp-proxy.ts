@@ -2,17 +2,17 @@ import { once } from "node:events"
 import { createConnection, createServer, type AddressInfo, type Server, type Socket } from "node:net"
 
 /** A TCP proxy between two servers on this machine, which can simulate a broken network. */
-export class Connection {
+export class TcpProxy {
   readonly #server: Server
   /** Maps each socket to the one that its data is forwarded to. */
   readonly #ends = new Map<Socket, Socket>()
   #cut = false
   #silent = false
 
-  static async open(to: number): Promise<Connection> {
+  static async open(to: number): Promise<TcpProxy> {
     const server = createServer().listen(0, "127.0.0.1")
     await once(server, "listening")
-    return new Connection(server, to)
+    return new TcpProxy(server, to)
   }
 
   private constructor(server: Server, to: number) {

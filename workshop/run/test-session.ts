@@ -7,9 +7,9 @@ import type { CheckInfo, RunSettings } from "../suite/protocol.ts"
 import { saveResult } from "./saved-results.ts"
 import { findSubject, codeSourceFor, type EarlierProjects, type CodeSource, type Subject } from "./code-source.ts"
 import { byId, type Outcome } from "./outcome.ts"
-import type { RunOptions } from "./run.ts"
-import { SuiteRunner } from "./runner.ts"
-import { checkTypes, type TypeProblem } from "./types.ts"
+import type { RunOptions } from "./suite-run.ts"
+import { SuiteRunner } from "./suite-runner.ts"
+import { checkTypes, type TypeProblem } from "./type-check.ts"
 
 /** The part of a suite to run: all of it if both fields are `null`. */
 export interface Part extends Pick<RunSettings, "seed"> {
@@ -25,10 +25,10 @@ export interface Listener extends Pick<RunOptions, "onCheck" | "onOutput"> {
 }
 
 /** In these projects, only the server can be in another language. It is tested by the groups that talk to it from outside. */
-export const fromOutside: Readonly<Record<number, readonly string[]>> = { 1: ["1d", "1f"], 10: ["10f"] }
+export const blackBoxGroups: Readonly<Record<number, readonly string[]>> = { 1: ["1d", "1f"], 10: ["10f"] }
 
 const groupsFor = (stage: Stage, tree: string): readonly string[] | undefined =>
-  languageOf(stage, tree) === undefined ? undefined : fromOutside[stage.n]
+  languageOf(stage, tree) === undefined ? undefined : blackBoxGroups[stage.n]
 
 /** Selects the checks that can run on a project in this tree. */
 export function runnableChecks(stage: Stage, tree: string, all: readonly CheckInfo[]): readonly CheckInfo[] {
@@ -41,7 +41,7 @@ export class Session {
   readonly stage: Stage
   readonly subject: Subject
   readonly on: EarlierProjects
-  readonly #origin: CodeSource
+  readonly #source: CodeSource
   readonly #runner = new SuiteRunner()
 
   constructor(after: After, stage: Stage, subjectName: string, on: EarlierProjects) {
@@ -51,7 +51,7 @@ export class Session {
     after(() => this.#runner.close())
     void this.#runner.list(stage).catch(() => undefined) // starts the process while the subject is prepared
     this.subject = findSubject(subjectName, stage)
-    this.#origin = codeSourceFor(this.subject, stage, on)
+    this.#source = codeSourceFor(this.subject, stage, on)
   }
 
   /** Starts a process for the next run. */
@@ -77,7 +77,7 @@ export class Session {
       onStart?.(some)
       return some
     }
-    const checks = await this.#runner.test(stage, this.#origin, {
+    const checks = await this.#runner.test(stage, this.#source, {
       ...listener,
       select,
       maps: true,
@@ -88,7 +88,7 @@ export class Session {
         options: on === "reference" ? " --on reference" : "",
         thoroughness: isSlow ? 0.5 : 1, // this still finds all planted bugs
       },
-      width: widthFor(stage, isSlow),
+      width: processCountFor(stage, isSlow),
     })
     const outcome = { stage, subject: subject.name, checks }
     // With a single seed, checks do less than usual, so the result is not saved.
@@ -98,12 +98,12 @@ export class Session {
   }
 
   typeProblems(): Promise<readonly TypeProblem[]> {
-    return checkTypes(this.stage, this.#origin)
+    return checkTypes(this.stage, this.#source)
   }
 }
 
 /** The number of processes for a suite. In projects 3 and 10, checks mostly wait. Projects in other languages are slower. */
-function widthFor({ n }: Stage, isSlow: boolean): number {
+function processCountFor({ n }: Stage, isSlow: boolean): number {
   const more = n === 10 ? 2 : n === 3 ? 1 : 0
   return more + (n >= 8 || isSlow ? Math.min(availableParallelism(), 4) : 1)
 }

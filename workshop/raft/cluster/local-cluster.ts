@@ -5,7 +5,7 @@ import type { Address } from "../../../projects/10-the-system/contract.ts"
 import type { After } from "../../lib/clean-up.ts"
 import { freePort } from "../../lib/ports.ts"
 import { root } from "../../lib/stages.ts"
-import { Connection } from "./connection.ts"
+import { TcpProxy } from "./tcp-proxy.ts"
 import { askConsole, askStatus, type Status } from "./status.ts"
 import { until, Violation } from "./violation.ts"
 
@@ -26,7 +26,7 @@ interface Options {
   readonly fresh: boolean
   readonly onLine?: (id: string, line: string) => void
   /** Proxies between servers, by name, such as `n1>n2`. Without them, servers connect directly. */
-  readonly connections?: ReadonlyMap<string, Connection>
+  readonly connections?: ReadonlyMap<string, TcpProxy>
 }
 
 /** `killed`: by `kill`. `stopped`: it exited by itself, or has not been started yet. */
@@ -46,7 +46,7 @@ interface Process {
 }
 
 /** How long a server's console may take to answer, in milliseconds. */
-const patience = 1_000
+const consoleTimeout = 1_000
 
 export async function freePorts(): Promise<Ports> {
   return { client: await freePort(), raft: await freePort() }
@@ -71,10 +71,9 @@ export class LocalCluster {
     { ids = serverNames(3), canBeCut = false }: { ids?: readonly string[]; canBeCut?: boolean } = {},
   ): Promise<LocalCluster> {
     const ports = await Promise.all(ids.map(freePorts))
-    const connections = new Map<string, Connection>()
+    const connections = new Map<string, TcpProxy>()
     for (const [i, { raft }] of canBeCut ? ports.entries() : [])
-      for (const from of ids)
-        if (from !== ids[i]) connections.set(`${from}>${ids[i] ?? ""}`, await Connection.open(raft))
+      for (const from of ids) if (from !== ids[i]) connections.set(`${from}>${ids[i] ?? ""}`, await TcpProxy.open(raft))
     const cluster = new LocalCluster({ server, ports, ids, folder, fresh: true, connections })
     after(() => cluster.close())
     return cluster
@@ -182,7 +181,7 @@ export class LocalCluster {
     return this.#processes.get(id)?.lines ?? []
   }
 
-  connection(from: string, to: string): Connection {
+  connection(from: string, to: string): TcpProxy {
     const connection = this.options.connections?.get(`${from}>${to}`)
     if (!connection)
       throw new Error(`the connection from ${from} to ${to} cannot be cut: open the cluster with canBeCut`)
@@ -201,13 +200,13 @@ export class LocalCluster {
     return await Promise.all(
       ids.map(async (id): Promise<ServerState> => {
         const [port, health] = [this.port(id), this.healthOf(id)]
-        return { id, port, health, status: health === "running" ? await askStatus(port, patience) : null }
+        return { id, port, health, status: health === "running" ? await askStatus(port, consoleTimeout) : null }
       }),
     )
   }
 
   console(id: string, ...words: readonly string[]): Promise<string | null> {
-    return askConsole(this.port(id), words, patience)
+    return askConsole(this.port(id), words, consoleTimeout)
   }
 
   async currentLeader(): Promise<string | undefined> {

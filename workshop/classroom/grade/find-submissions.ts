@@ -4,18 +4,18 @@ import { folder as folderOf, stages, UsageError } from "../../lib/stages.ts"
 import { oneLine, messageOf } from "../../lib/text/style.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { time } from "./marks.ts"
-import type { Class, Submission } from "./submissions.ts"
+import type { Class, Submission } from "./read-submission.ts"
 import { submissionsInBranches } from "./branches.ts"
-import { isArchive, unpackInto, withoutEnding } from "./unpack.ts"
+import { isArchive, unpackInto, withoutExtension } from "./unpack.ts"
 
 /** Finds the submissions in a folder, an archive, a list (see `inList`), or a clone of a repository with a branch for each student. */
 export function findSubmissions(path: string): Class {
   if (!existsSync(path)) throw new UsageError(`${path}: no such file or folder`)
   const found = statSync(path).isDirectory()
-    ? inFolder(path)
+    ? findInFolder(path)
     : isArchive(path)
-      ? inFolder(unpacked(path))
-      : { submissions: inList(path), left: [] }
+      ? findInFolder(unpacked(path))
+      : { submissions: readList(path), left: [] }
   if (found.submissions.length === 0)
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
   const names = found.submissions.map(({ student }) => student)
@@ -41,7 +41,7 @@ function unpacked(file: string): string {
   return folder
 }
 
-function inFolder(path: string): Class {
+function findInFolder(path: string): Class {
   const isRepository = stages.some((stage) => existsSync(join(path, folderOf("projects", stage))))
   if (isRepository && existsSync(join(path, ".git"))) {
     const found = submissionsInBranches(path, scratchRoot())
@@ -52,7 +52,7 @@ function inFolder(path: string): Class {
   const entries = readdirSync(path).filter((name) => !name.startsWith(".") && name !== "__MACOSX")
   const only = entries.length === 1 ? entries : [] // if there are several entries, a metadata file inside one of them belongs to a student
   const top = [path, ...only.map((name) => join(path, name))].find((each) => existsSync(join(each, metadata)))
-  return top === undefined ? groupByStudent(path, entries) : inExport(top)
+  return top === undefined ? groupByStudent(path, entries) : findInExport(top)
 }
 
 /** How learning platforms name submitted files. */
@@ -70,7 +70,7 @@ function groupByStudent(path: string, entries: readonly string[]): Class {
     const there = join(path, name)
     const stat = statSync(there, { throwIfNoEntry: false }) // follows links, since the instructor made this folder
     const found = namings.map((naming) => naming.exec(name)?.groups).find((groups) => groups !== undefined)
-    const { student = withoutEnding(name), id = "", file = name } = found ?? {}
+    const { student = withoutExtension(name), id = "", file = name } = found ?? {}
     const key = `${student}\0${id}`
     const known = people.get(key)?.folder
     const folder = known?.startsWith(scratch) === true ? known : join(scratch, String(people.size))
@@ -94,7 +94,7 @@ function groupByStudent(path: string, entries: readonly string[]): Class {
 /** Part of Gradescope's exports: the student and time of each submission. */
 const metadata = "submission_metadata.yml"
 
-function inExport(path: string): Class {
+function findInExport(path: string): Class {
   const parts = readFileSync(join(path, metadata), "utf8").split(/^(?=\S.*:\s*$)/m)
   const submissions = parts.flatMap((part) => {
     const name = /^(submission_\d+):/.exec(part)?.[1]
@@ -111,7 +111,7 @@ function inExport(path: string): Class {
 }
 
 /** Lines with a student's name, a folder or archive, and optionally the time of submission, separated by tabs. */
-function inList(path: string): readonly Submission[] {
+function readList(path: string): readonly Submission[] {
   const lines = readFileSync(path, "utf8").split("\n")
   return lines.flatMap((line, i) => {
     if (line.trim() === "" || line.startsWith("#")) return []

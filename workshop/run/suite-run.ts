@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto"
 import type { CheckInfo, Failure, FailureKind, TimeLimits, RunSettings } from "../suite/protocol.ts"
 import type { Cage } from "./cage/cage.ts"
 import { byId, isWrong, type CheckOutcome } from "./outcome.ts"
-import type { Ran } from "./messages.ts"
+import type { CheckReport } from "./messages.ts"
 import { ProcessDied, type SuiteProcess } from "./suite-process.ts"
 
 export interface RunOptions {
@@ -34,7 +34,7 @@ export class SuiteRun {
   readonly #options: RunOptions
   readonly #processes: ProcessPool
   readonly #open = new Set<SuiteProcess>()
-  readonly #decided = new Map<string, CheckOutcome>()
+  readonly #results = new Map<string, CheckOutcome>()
   /** Checks that are repeated, in a new process and with longer limits. */
   readonly #retried = new Set<string>()
   /** Kinds of timeouts that occurred again in a repeated check. Other checks with the same kind of timeout are not repeated. */
@@ -70,16 +70,16 @@ export class SuiteRun {
     } finally {
       clearTimeout(timer)
     }
-    return [...this.#decided.values()].toSorted(byId)
+    return [...this.#results.values()].toSorted(byId)
   }
 
   async #work(next: () => readonly CheckInfo[] | undefined): Promise<void> {
     let process: SuiteProcess | undefined
     for (let checks = next(); checks; checks = next())
       for (const check of checks)
-        while (!this.#isOver && !this.#decided.has(check.id)) {
+        while (!this.#isOver && !this.#results.has(check.id)) {
           if (!this.#unloadable) process ??= await this.#load(check)
-          if (this.#unloadable) this.#decide({ ...check, failure: this.#unloadable }, 0)
+          if (this.#unloadable) this.#record({ ...check, failure: this.#unloadable }, 0)
           else if (process && !(await this.#try(process, check))) {
             this.#close(process)
             process = undefined
@@ -99,7 +99,7 @@ export class SuiteRun {
     this.#open.add(process)
     const isFirst = process.isFresh
     try {
-      await process.load({ ...this.#settings, timeLimits: this.#patienceFor(check) })
+      await process.load({ ...this.#settings, timeLimits: this.#timeLimitsFor(check) })
       return process
     } catch (error) {
       if (this.#isOver) return process
@@ -111,7 +111,7 @@ export class SuiteRun {
     }
   }
 
-  #patienceFor({ id }: CheckInfo): TimeLimits {
+  #timeLimitsFor({ id }: CheckInfo): TimeLimits {
     const { computing, waiting } = this.#settings.timeLimits
     if (this.#retried.has(id)) return { computing: 4 * computing, waiting: 3 * waiting }
     if (!this.#hasDied) return { computing, waiting }
@@ -127,29 +127,29 @@ export class SuiteRun {
       const { failure, ms } = ran
       if (isSecondRun && failure) this.#confirmed.add(failure.kind)
       if (!isSecondRun && this.#mayBeTimeout(ran)) this.#retried.add(check.id)
-      else this.#decide({ ...check, failure }, ms)
+      else this.#record({ ...check, failure }, ms)
       return !this.#retried.has(check.id)
     } catch (error) {
       if (!(error instanceof ProcessDied)) throw error
       this.#hasDied = true
       // An earlier check may have caused this. So only the first check of a process is blamed; others run again.
-      if (isFirst && !this.#isOver) this.#decide({ ...check, failure: error.failure }, 0)
+      if (isFirst && !this.#isOver) this.#record({ ...check, failure: error.failure }, 0)
       return false
     }
   }
 
   /** Whether a busy machine may have caused this failure. */
-  #mayBeTimeout({ failure, interrupted }: Ran): boolean {
+  #mayBeTimeout({ failure, interrupted }: CheckReport): boolean {
     const { retries } = this.#options
     if (!failure || failure.kind === "hung") return false
     if (interrupted) return true
     if (!timeoutKinds.has(failure.kind) || this.#confirmed.has(failure.kind) || retries === undefined) return false
     const isOtherFailure = (check: CheckOutcome) => isWrong(check) && !timeoutKinds.has(check.failure?.kind)
-    return retries === "all" || ![...this.#decided.values()].some(isOtherFailure)
+    return retries === "all" || ![...this.#results.values()].some(isOtherFailure)
   }
 
-  #decide(check: CheckOutcome, milliseconds: number): void {
-    this.#decided.set(check.id, check)
+  #record(check: CheckOutcome, milliseconds: number): void {
+    this.#results.set(check.id, check)
     this.#options.onCheck?.(check, milliseconds)
     if (this.#options.isEnough?.(check) === true) this.#isOver = true
   }

@@ -3,7 +3,7 @@ import { createContext, Script } from "node:vm"
 import { running } from "./calls.ts"
 import { fail } from "./failure.ts"
 import { perProject, settings } from "./settings.ts"
-import { computed, guarded } from "./watchdog.ts"
+import { cpuTime, guarded } from "./watchdog.ts"
 
 let body: () => unknown
 /** Only code in a `Script` can have a timeout. This script has its own global object, which a project cannot change. */
@@ -15,16 +15,16 @@ const context = createContext({
 })
 
 /** The number of calls and waits that were interrupted. */
-export const cutOffs = perProject(() => ({ count: 0 }))
+export const timeouts = perProject(() => ({ count: 0 }))
 
 /** Whether correct code may have been interrupted in this process. If so, the code around it may be in an invalid state. */
 export const interrupted = { ever: false }
 
 /** Runs `body`, and fails the check if it does not return. After one endless loop, the limit is shorter. */
 export function bounded<T>(body: () => T, timeFactor = 1): T {
-  const end = runWithin(body, timeFactor * Math.max(1, settings().thoroughness) * patienceToCompute())
+  const end = runWithin(body, timeFactor * Math.max(1, settings().thoroughness) * cpuLimit())
   if (end) return end.value
-  cutOffs().count++
+  timeouts().count++
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the check"
   const where = inner.length === 0 ? "" : `, last seen in \`${inner.at(-1)?.name ?? ""}\``
@@ -32,14 +32,14 @@ export function bounded<T>(body: () => T, timeFactor = 1): T {
 }
 
 /** The longest timeout, however busy the machine is, as a multiple of the usual limit. */
-const longest = 50
+const maxStretch = 50
 
 /** After this share of the usual limit, `body` counts as having used all of it. */
 const nearly = 0.9
 
 /** Runs `body` for at most `usual` ms of processor time; null if it does not return. On a busy machine, `body` may run more than once. */
 export function runWithin<T>(body: () => T, usual: number): { readonly value: T } | null {
-  for (let time = usual; time <= longest * usual;) {
+  for (let time = usual; time <= maxStretch * usual;) {
     const end = runFor(time, body)
     if ("value" in end) return end
     if (end.computed > nearly * usual) return null
@@ -51,7 +51,7 @@ export function runWithin<T>(body: () => T, usual: number): { readonly value: T 
 
 /** @returns the value, or the processor time in milliseconds after a timeout */
 function runFor<T>(milliseconds: number, toRun: () => T): { readonly value: T } | { readonly computed: number } {
-  const before = computed()
+  const before = cpuTime()
   body = toRun
   running.calls = []
   try {
@@ -59,14 +59,14 @@ function runFor<T>(milliseconds: number, toRun: () => T): { readonly value: T } 
     return { value: guarded(() => script.runInContext(context, { timeout, displayErrors: false }) as T) }
   } catch (error) {
     if (!isTimeout(error)) throw error
-    return { computed: computed() - before }
+    return { computed: cpuTime() - before }
   }
 }
 
 /** The limit in milliseconds. It is shorter after endless loops: another one is likely, and checks take only a few milliseconds. */
-function patienceToCompute(): number {
+function cpuLimit(): number {
   const { computing } = settings().timeLimits
-  const { count } = cutOffs()
+  const { count } = timeouts()
   return count === 0 ? computing : Math.min(computing, count < 3 ? 300 : 100)
 }
 

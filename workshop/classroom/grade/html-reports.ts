@@ -1,21 +1,25 @@
 import { isComplete, formatProgress } from "../../lib/core.ts"
-import { feedback, partsOf, titleOf, totalOf } from "./feedback.ts"
-import { alertsOf, obstacleIn, type StageRecord, type StudentRecord } from "./record.ts"
+import { formatFeedback, partsOf, titleOf, totalOf } from "./feedback.ts"
+import { alertsOf, commonFailureOf, type StageRecord, type StudentRecord } from "./record.ts"
 import { count } from "../../lib/text/style.ts"
 
 /** A page about the class, in one file: a row for each student, a column for each project. */
-export function classMap(students: readonly StudentRecord[], graded: readonly number[], isLive = false): string {
-  const columns = graded.map((n) => ({ title: escaped(titleOf(n)), records: recordsOf(students, n) }))
+export function formatReportPage(
+  students: readonly StudentRecord[],
+  graded: readonly number[],
+  isLive = false,
+): string {
+  const columns = graded.map((n) => ({ title: escapeHtml(titleOf(n)), records: recordsOf(students, n) }))
   const means = columns.map(({ records }) => {
     const sum = records.reduce((total, { points, maxPoints }) => total + points / maxPoints, 0)
-    return heat(sum / records.length, `${records.length} graded`)
+    return formatCell(sum / records.length, `${records.length} graded`)
   })
   const rows = students.map((student) => {
     const { mark, worth } = totalOf(student)
-    const name = `<a href="#${anchor(student)}">${escaped(student.student)}</a>`
-    return `<tr><th>${name}</th>${cellsOf(student, graded)}<td>${mark} of ${worth}</td></tr>`
+    const name = `<a href="#${anchor(student)}">${escapeHtml(student.student)}</a>`
+    return `<tr><th>${name}</th>${formatCells(student, graded)}<td>${mark} of ${worth}</td></tr>`
   })
-  return page(
+  return formatPage(
     count(students.length, "student"),
     `<p>✔: the core of the project is done. The number is the percentage of the project's points that were earned, minus the deduction for being late; optional checks can add to it. Click a name to see what failed.</p>
 <div class="scroll"><table>
@@ -24,21 +28,27 @@ ${rows.join("\n")}
 <tr><th>mean</th>${means.join("")}<td></td></tr>
 </table></div>
 <h2>Where the class is stuck</h2>
-${columns.map(({ title, records }) => stuck(title, records)).join("\n")}
+${columns.map(({ title, records }) => formatCommonFailures(title, records)).join("\n")}
 <h2>Each student</h2>
-${students.map((student) => `<pre id="${anchor(student)}">${escaped(feedback(student) + forTheTeacher(student))}</pre>`).join("\n")}`,
+${students.map((student) => `<pre id="${anchor(student)}">${escapeHtml(formatFeedback(student) + formatAlerts(student))}</pre>`).join("\n")}`,
     isLive,
   )
 }
 
 /** The progress of each student, in large letters and without failures, for a screen that everybody can see. */
-export function wall(students: readonly StudentRecord[], graded: readonly number[]): string {
-  const head = graded.map((n) => `<th>${escaped(titleOf(n))}</th>`)
-  const rows = students.map((student) => `<tr><th>${escaped(student.student)}</th>${cellsOf(student, graded)}</tr>`)
-  return page("Who is where", `<table class="wall"><tr><th></th>${head.join("")}</tr>${rows.join("\n")}</table>`, true)
+export function formatWallPage(students: readonly StudentRecord[], graded: readonly number[]): string {
+  const head = graded.map((n) => `<th>${escapeHtml(titleOf(n))}</th>`)
+  const rows = students.map(
+    (student) => `<tr><th>${escapeHtml(student.student)}</th>${formatCells(student, graded)}</tr>`,
+  )
+  return formatPage(
+    "Who is where",
+    `<table class="wall"><tr><th></th>${head.join("")}</tr>${rows.join("\n")}</table>`,
+    true,
+  )
 }
 
-export function page(title: string, body: string, isLive = false): string {
+export function formatPage(title: string, body: string, isLive = false): string {
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -54,47 +64,47 @@ ${body}
 const recordsOf = (students: readonly StudentRecord[], n: number): readonly StageRecord[] =>
   students.flatMap(({ stages }) => stages.filter(({ stage }) => stage === n))
 
-function forTheTeacher(student: StudentRecord): string {
+function formatAlerts(student: StudentRecord): string {
   const alerts = alertsOf(student)
   if (alerts.length === 0) return ""
   return `\n## For the teacher only: lines that are unusual for this course\n\n${alerts.join("\n")}\n`
 }
 
-function cellsOf(student: StudentRecord, graded: readonly number[]): string {
+function formatCells(student: StudentRecord, graded: readonly number[]): string {
   const cells = graded.map((n) => {
     const record = student.stages.find(({ stage }) => stage === n)
     if (!record) return "<td>–</td>"
     if (record.checks.every(({ unwritten }) => unwritten)) return "<td>not started</td>"
     const share = record.worth === 0 ? record.points / record.maxPoints : record.mark / record.worth
     const parts = partsOf(record)
-    return heat(share, formatProgress(parts), isComplete(parts.core))
+    return formatCell(share, formatProgress(parts), isComplete(parts.core))
   })
   return cells.join("")
 }
 
 /** A cell from red to green. The number conveys the same information without colour. */
-function heat(share: number, title: string, isDone = false): string {
+function formatCell(share: number, title: string, isDone = false): string {
   const hue = String(Math.round(share * 130))
   return `<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
 }
 
 /** The core checks that fail for the most students. Checks of functions that are not written yet do not count. */
-function stuck(title: string, records: readonly StageRecord[]): string {
+function formatCommonFailures(title: string, records: readonly StageRecord[]): string {
   const failures = records.flatMap((record) => {
-    if (obstacleIn(record) !== undefined) return []
+    if (commonFailureOf(record) !== undefined) return []
     const failed = partsOf(record).core.filter(({ passed, unwritten }) => !passed && !unwritten)
     return failed.map((check) => `${check.id} ${check.title}`)
   })
   const counts = [...new Set(failures)].map((what) => [what, failures.filter((each) => each === what).length] as const)
   const worst = counts.toSorted(([, a], [, b]) => b - a).slice(0, 5)
   if (worst.length === 0) return ""
-  const items = worst.map(([what, n]) => `<li>${escaped(what)}: ${n} of ${records.length}</li>`)
+  const items = worst.map(([what, n]) => `<li>${escapeHtml(what)}: ${n} of ${records.length}</li>`)
   return `<h3>Project ${title}</h3><ul>${items.join("")}</ul>`
 }
 
 const anchor = ({ student }: StudentRecord): string => `student-${encodeURIComponent(student).replaceAll("%", "-")}`
 
-export const escaped = (text: string): string =>
+export const escapeHtml = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;")
 
 const style = `

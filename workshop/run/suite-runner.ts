@@ -6,10 +6,10 @@ import { defaultConfig, type CheckInfo, type Failure, type TestConfig } from "..
 import type { Cage } from "./cage/cage.ts"
 import { bundleEarlier, bundleProject, toLoadFailure, type BundleOptions, type Bundled } from "./bundle.ts"
 import { byId, type CheckOutcome } from "./outcome.ts"
-import { SuiteRun, type ProcessPool, type RunOptions } from "./run.ts"
+import { SuiteRun, type ProcessPool, type RunOptions } from "./suite-run.ts"
 import type { CodeSource } from "./code-source.ts"
 import { SuiteProcess } from "./suite-process.ts"
-import { bundleSuite } from "./suite.ts"
+import { bundleSuite } from "./bundle-suite.ts"
 import { memoize } from "../lib/memoize.ts"
 
 interface RunnerOptions {
@@ -58,24 +58,24 @@ export class SuiteRunner {
   }
 
   /** Runs a stage's suite, and returns the results sorted by id. */
-  async test(stage: Stage, origin: CodeSource, options: ProjectOptions = {}): Promise<readonly CheckOutcome[]> {
+  async test(stage: Stage, source: CodeSource, options: ProjectOptions = {}): Promise<readonly CheckOutcome[]> {
     const { config, maps = false, cage, select } = options
     const { reuse = false } = this.#options
     const place = join(this.#folder, String(++this.#projects))
     let bundled: Bundled = { module: "", server: [], filledIn: [], files: [] }
     let unloadable: Failure | undefined
     try {
-      const earlier = reuse && origin.reference.includes(stage.n) ? await this.#earlier(stage) : undefined
-      bundled = await bundleProject(stage, origin, place, { maps, earlier, isFenced: cage !== undefined })
+      const earlier = reuse && source.reference.includes(stage.n) ? await this.#earlier(stage) : undefined
+      bundled = await bundleProject(stage, source, place, { maps, earlier, isFenced: cage !== undefined })
     } catch (error) {
       unloadable = toLoadFailure(error)
     }
     options.onBundled?.(bundled)
-    const room = cage && { ...cage, readable: [...cage.readable, place] }
-    const kind = origin.reference.includes(stage.n) ? "solutions" : "projects"
-    const settings = { ...defaultConfig, ...config, ...bundled, stage: stage.n, tree: origin.tree, kind } as const
+    const withBundle = cage && { ...cage, readable: [...cage.readable, place] }
+    const kind = source.reference.includes(stage.n) ? "solutions" : "projects"
+    const settings = { ...defaultConfig, ...config, ...bundled, stage: stage.n, tree: source.tree, kind } as const
     const pool: ProcessPool = {
-      open: () => this.#take(stage, room),
+      open: () => this.#take(stage, withBundle),
       close: (process) => {
         if (reuse && process.isClean && !cage) this.#spare.set(process, stage)
         else this.#end(process)

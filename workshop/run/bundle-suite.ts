@@ -6,7 +6,7 @@ import { kit, sealedPath } from "../lib/sealed/kit-info.ts"
 import { unseal } from "../lib/sealed/seal.ts"
 import { cachedBundle } from "../lib/bundle-cache.js"
 import { folder, root, scratch, UsageError, type Stage } from "../lib/stages.ts"
-import { bundling, reading, type Built, toLoadFailure, unreadable } from "./bundle.ts"
+import { bundleDefaults, readFilesPlugin, type Built, toLoadFailure, minified } from "./bundle.ts"
 
 /** A suite that does not load. Exit code 1, since the usage was correct. */
 export class BrokenSuite extends UsageError {
@@ -38,13 +38,13 @@ export async function bundleSuite(stage: Stage, more: readonly string[] = [], se
 async function bundleProgram(entry: string, more: readonly string[], sealed: boolean): Promise<Built> {
   const { build } = await import("esbuild")
   const built = build({
-    ...bundling,
-    ...(sealed ? unreadable : { minifyWhitespace: true }), // every new process parses the suite
+    ...bundleDefaults,
+    ...(sealed ? minified : { minifyWhitespace: true }), // every new process parses the suite
     absWorkingDir: root,
     stdin: { contents: entry, resolveDir: join(root, "workshop/run"), loader: "ts" },
     write: false,
     metafile: true,
-    plugins: [reading(root, {}, belowRoot), ...(more.length === 0 ? [] : [fromElsewhere(more)])],
+    plugins: [readFilesPlugin(root, {}, belowRoot), ...(more.length === 0 ? [] : [fromElsewhere(more)])],
     inject: [join(root, "workshop/run/cage/process.ts")],
     external: ["esbuild", "@redis/client"], // these packages call `require`, which ES modules do not have
   })
