@@ -40,7 +40,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   if (bug !== undefined && subject !== undefined)
     throw new UsageError("--bug cannot be used with --subject: the bug is planted in the reference")
   if (options.cluster) {
-    const system = await bundleSystem(options, after)
+    const system = await bundleSystem(options)
     return { address: await serveCluster(after, port, { ...system, count }), title: "The live cluster" }
   }
   if (name === "traffic-light")
@@ -52,7 +52,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   return { address: await serveLab(after, scene, port, on, bug ?? subject ?? defaultRaft), title: scene.title }
 }
 
-async function bundleSystem({ bug, subject = "projects", on, project }: LabOptions, after: After): Promise<System> {
+async function bundleSystem({ bug, subject = "projects", on, project }: LabOptions): Promise<System> {
   const folder = makeTree("program")
   const servers = `servers of project ${project}`
   if (bug !== undefined) {

@@ -49,18 +49,16 @@ test("with a secret, only the intended process accepts a packet, and only once, 
 })
 
 test("if several servers start in the same folder at once, exactly one of them gets the lock", async () => {
-  await withCleanUp(async (after) => {
-    const folder = makeTree("lock-test")
-    const path = join(folder, "n1.journal")
-    for (let round = 0; round < 30; round++) {
-      const all = await Promise.allSettled([1, 2, 3].map(() => openLocked(path, () => round)))
-      const winners = all.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []))
-      expect(winners).toHaveLength(1)
-      await expect(openLocked(path, () => 0)).rejects.toThrow("is in use by another server")
-      await winners[0]?.[1]() // the socket's file remains, as after a crash
-    }
-    if (process.platform === "linux") expect(readdirSync(folder).join()).toContain("lock") // containers that share the folder also share the lock
-  })
+  const folder = makeTree("lock-test")
+  const path = join(folder, "n1.journal")
+  for (let round = 0; round < 30; round++) {
+    const all = await Promise.allSettled([1, 2, 3].map(() => openLocked(path, () => round)))
+    const winners = all.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []))
+    expect(winners).toHaveLength(1)
+    await expect(openLocked(path, () => 0)).rejects.toThrow("is in use by another server")
+    await winners[0]?.[1]() // the socket's file remains, as after a crash
+  }
+  if (process.platform === "linux") expect(readdirSync(folder).join()).toContain("lock") // containers that share the folder also share the lock
 })
 
 test("an election timeout never fires early, since leases rely on it", async () => {
