@@ -8,12 +8,12 @@ export class NotConnected extends Error {
   override readonly name = "NotConnected"
 }
 
-/** Given: the command was sent, and no reply came. It may or may not have been carried out. */
+/** Given: the command was sent, but no reply arrived. It may or may not have been executed. */
 export class ConnectionLost extends Error {
   override readonly name = "ConnectionLost"
 }
 
 export async function connect(options: ClientOptions): Promise<Client> {
-  // Replies carry no number. How do you know which command a reply belongs to?
+  // Replies have no ids. How do you know which command a reply belongs to?
   return await Promise.resolve(notImplemented("connect", "1, rules 35 to 39"))
 }

@@ -1,4 +1,4 @@
-/** The types of project 1. */
+/** Types for project 1. */
 
 /** Plain JSON data. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
@@ -9,15 +9,15 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
  */
 export type ByteString = string
 
-/** A message of RESP2, the Redis protocol: a request or a reply. */
+/** A message in RESP2, the Redis protocol: a request or a reply. */
 export type RespValue =
   /** `+OK\r\n` */
   | { readonly type: "simple"; readonly value: ByteString }
   /** `-ERR what went wrong\r\n` */
   | { readonly type: "error"; readonly value: ByteString }
-  /** `:42\r\n`. In decimal, because a signed 64-bit integer does not fit in a JavaScript number. Never with a `+`. */
+  /** `:42\r\n`. A decimal string, because a signed 64-bit integer does not fit in a JavaScript number. Never has a `+`. */
   | { readonly type: "integer"; readonly value: string }
-  /** `$5\r\nhello\r\n`. Any bytes, including line breaks. */
+  /** `$5\r\nhello\r\n`. Arbitrary bytes, including line breaks. */
   | { readonly type: "bulk"; readonly value: ByteString }
   /** `$-1\r\n`: no value. `*-1\r\n` means the same. */
   | { readonly type: "null" }
@@ -32,14 +32,14 @@ export interface DecoderLimits {
   readonly maxBulkBytes: number
   /** Maximum number of items in an array. Default 65,536. */
   readonly maxItems: number
-  /** How deeply arrays may be nested; 1 allows no array inside an array. Default 8. */
+  /** How deeply arrays may be nested; 1 means no nesting. Default 8. */
   readonly maxDepth: number
 }
 
 export interface Decoded {
-  /** The messages that became complete, in order. */
+  /** The messages completed by this chunk, in order. */
   readonly values: readonly RespValue[]
-  /** What is wrong with the bytes after these messages, beginning with `Protocol error`; `null` if nothing is wrong. */
+  /** Describes any invalid bytes after these messages, beginning with `Protocol error`; `null` if there are none. */
   readonly error: string | null
 }
 
@@ -54,7 +54,7 @@ export interface AsyncQueue<T> extends AsyncIterable<T> {
   readonly size: number
   /** @throws QueueClosed after `close` */
   push(item: T): void
-  /** Takes the oldest item; waits while there is none. Rejects with `QueueClosed` once the queue is closed and empty. */
+  /** Takes the oldest item; waits while the queue is empty. Rejects with `QueueClosed` once the queue is closed and empty. */
   shift(): Promise<T>
   close(): void
 }
@@ -62,7 +62,7 @@ export interface AsyncQueue<T> extends AsyncIterable<T> {
 /** What a client asks the state machine to do. */
 // eslint-disable-next-line @typescript-eslint/consistent-type-definitions -- an interface is not assignable to `Json`, as project 10 requires
 export type Command = {
-  /** In upper or lower case: `get` means `GET`. */
+  /** Case-insensitive: `get` means `GET`. */
   readonly name: ByteString
   readonly args: readonly ByteString[]
 }
@@ -80,7 +80,7 @@ export interface ServerOptions {
 }
 
 export interface Server {
-  /** The port that the server listens on. */
+  /** The port the server listens on. */
   readonly port: number
   /** Resolves when the port is free and every connection has ended. */
   close(): Promise<void>
@@ -95,7 +95,7 @@ export interface ClientOptions {
 export interface Client {
   /**
    * Sends a command and resolves to its reply, even if that is an error reply. Rejects with an error named `NotConnected`
-   * when the command was never sent, and with one named `ConnectionLost` when it was sent but no reply came.
+   * when the command was never sent, and with one named `ConnectionLost` when it was sent but no reply arrived.
    */
   command(...args: readonly ByteString[]): Promise<RespValue>
   close(): Promise<void>
@@ -105,7 +105,7 @@ export interface Client {
 export interface Project<State = unknown> {
   readonly RespDecoder: new (limits?: Partial<DecoderLimits>) => RespDecoder
 
-  /** @throws RangeError if a character is not a byte; the message contains that character */
+  /** @throws RangeError if a character is not a byte; the error message contains that character */
   encode(value: RespValue): Uint8Array
 
   readonly AsyncQueue: new <T>() => AsyncQueue<T>
@@ -113,12 +113,12 @@ export interface Project<State = unknown> {
   /** The state of an empty store. Plain JSON, like every state. */
   readonly emptyState: State
 
-  /** Returns the state after the command, and the reply to the client. Never throws. */
+  /** Returns the new state and the reply for the client. Never throws. */
   apply(state: State, command: Command): Applied<State>
 
-  /** Rejects when the port is taken. */
+  /** Rejects if the port is in use. */
   startServer(options: ServerOptions): Promise<Server>
 
-  /** Rejects with an error named `NotConnected` if no server is listening there. */
+  /** Rejects with an error named `NotConnected` if no server is listening at that address. */
   connect(options: ClientOptions): Promise<Client>
 }

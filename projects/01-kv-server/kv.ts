@@ -3,7 +3,7 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { Applied, Command } from "./contract.ts"
 
-/** Change this type as you like, as long as a state is plain JSON: only `apply` looks inside it. */
+/** Change this type as you like, as long as the state is plain JSON. Only `apply` looks inside it. */
 export type KvState = Readonly<Record<string, string>>
 
 export const emptyState: KvState = {}

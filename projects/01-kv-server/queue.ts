@@ -3,7 +3,7 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { AsyncQueue as Contract } from "./contract.ts"
 
-/** Given: what `push` throws and `shift` rejects with, once the queue is closed. */
+/** Given: once the queue is closed, `push` throws this error and `shift` rejects with it. */
 export class QueueClosed extends Error {
   override readonly name = "QueueClosed"
 }

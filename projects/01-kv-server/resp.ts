@@ -11,7 +11,7 @@ export class RespDecoder implements Contract {
   // What has to be remembered from one chunk to the next?
 
   constructor(limits: Partial<DecoderLimits> = {}) {
-    // Limits that are left out have the defaults given in contract.ts.
+    // Omitted limits use the defaults listed in contract.ts.
   }
 
   push(chunk: Uint8Array): Decoded {

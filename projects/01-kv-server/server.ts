@@ -1,4 +1,4 @@
-// 1d. The server: sockets around `apply`.
+// 1d. The server: the socket layer around `apply`.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Server, ServerOptions } from "./contract.ts"

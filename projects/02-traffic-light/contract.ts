@@ -1,4 +1,4 @@
-/** The types of project 2. */
+/** Types for project 2. */
 
 /** North-south or east-west. */
 export type Direction = "NS" | "EW"
@@ -19,7 +19,7 @@ export interface SetLight {
 
 export interface Stepped<State, Effect> {
   readonly state: State
-  /** The effects are to be carried out one after the other, in this order. */
+  /** The effects to execute, one at a time, in this order. */
   readonly effects: readonly Effect[]
 }
 
@@ -32,24 +32,24 @@ export interface Exploration<State, Event> {
   /** Invariants by name. Each must hold in every reachable state. Default: none. */
   readonly invariants?: Readonly<Record<string, (state: State) => boolean>>
   /**
-   * States with the same key count as one state. The default compares the data of states, whatever the order of their
-   * properties; it works for plain JSON.
+   * States with the same key count as one state. The default compares states by value, ignoring
+   * property order; it works for plain JSON.
    */
   readonly key?: (state: State) => string
   /** Maximum number of distinct states to visit. Default: no limit. */
   readonly maxStates?: number
-  /** Called each time all states at one distance from the initial state have been visited. */
+  /** Called each time all states at a given distance from the initial state have been visited. */
   readonly onProgress?: (progress: Progress) => void
 }
 
 export interface Progress {
   /** Distinct states found so far. */
   readonly states: number
-  /** How many events lead from the initial state to the states that were just visited. */
+  /** The distance, in events, from the initial state to the states just visited. */
   readonly depth: number
 }
 
-/** The events that lead from the initial state to a state, and that state. */
+/** A state and the events that lead to it from the initial state. */
 export interface Path<State, Event> {
   readonly events: readonly Event[]
   readonly state: State
@@ -65,14 +65,14 @@ export interface Explored<State, Event> {
   readonly states: number
   /** Whether every reachable state was visited. */
   readonly complete: boolean
-  /** States that no event leads out of, each with a shortest path to it. */
+  /** States with no way out, each with a shortest path to it. */
   readonly deadlocks: readonly Path<State, Event>[]
   /** The nearest state in which an invariant fails; the search ends there. `null` if there is none. */
   readonly violation: Violation<State, Event> | null
 }
 
 export interface Clock {
-  /** Calls `callback` every `milliseconds`. @returns a function that stops this */
+  /** Calls `callback` every `milliseconds`. @returns a function that stops the calls */
   every(milliseconds: number, callback: () => void): () => void
 }
 
@@ -85,7 +85,7 @@ export interface ControllerOptions {
 }
 
 export interface Controller {
-  /** The UDP port that the controller listens on. */
+  /** The UDP port the controller listens on. */
   readonly port: number
   /** Stops the clock and frees the port. Nothing is sent after this has resolved. */
   close(): Promise<void>

@@ -4,6 +4,6 @@ import { notImplemented } from "../not-implemented.ts"
 import type { Cluster } from "./contract.ts"
 
 export function parseCluster(json: unknown): Cluster {
-  // The type `unknown` means that `json` may be any value. How do you continue after the first fault?
+  // The `unknown` type means that `json` may be any value. How do you continue after the first problem?
   return notImplemented("parseCluster", "3, rules 14 to 18")
 }

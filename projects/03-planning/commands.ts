@@ -1,4 +1,4 @@
-// 3f. The commands of a server's console.
+// 3f. A server's console commands.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { ConsoleCommands, NetCommands, PingOptions } from "./contract.ts"

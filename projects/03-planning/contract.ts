@@ -1,5 +1,5 @@
 /**
- * The types of project 3, which all later projects use. The names are those of Figure 2. Everything that describes Raft
+ * Types for project 3, also used by all later projects. The names come from Figure 2. Everything that describes Raft
  * is plain, read-only JSON data.
  */
 
@@ -24,7 +24,7 @@ export interface Envelope {
 
 export interface AppendEntries extends Envelope {
   readonly type: "AppendEntries"
-  /** Index and term of the entry right before the new ones; 0 and 0 if the new ones are the first. */
+  /** Index and term of the entry right before the new ones; 0 and 0 if the new ones start the log. */
   readonly prevLogIndex: Index
   readonly prevLogTerm: Term
   /** The new entries, in order; empty for a heartbeat. */
@@ -36,7 +36,7 @@ export interface AppendEntries extends Envelope {
 export interface AppendEntriesResponse extends Envelope {
   readonly type: "AppendEntriesResponse"
   readonly success: boolean
-  /** After a success, the index up to which the follower's log is known to match the leader's; 0 in a refusal. */
+  /** On success, the index up to which the follower's log is known to match the leader's; 0 on refusal. */
   readonly matchIndex: Index
   /** Project 11: what the follower has at `prevLogIndex`. Only refusals may have this field. Leaders may ignore it. */
   readonly conflict?: Conflict
@@ -45,7 +45,7 @@ export interface AppendEntriesResponse extends Envelope {
 export interface Conflict {
   /** The term of the follower's entry at `prevLogIndex`; null when it has no entry there. */
   readonly term: Term | null
-  /** The index of the follower's first entry of that term; when `term` is null, its last index + 1. */
+  /** The index of the follower's first entry in that term; when `term` is null, its last index + 1. */
   readonly index: Index
 }
 
@@ -63,12 +63,12 @@ export interface RequestVoteResponse extends Envelope {
 
 export type Message = AppendEntries | AppendEntriesResponse | RequestVote | RequestVoteResponse
 
-/** What the console's `ping` sends, and the answer to it. Raft never sees these two. */
+/** The packet sent by the console's `ping`, or its reply. Raft never sees either. */
 export interface Ping {
   readonly type: "Ping" | "Pong"
   readonly from: ServerId
   readonly to: ServerId
-  /** A number that the sender of the Ping chooses. The Pong has the same one. */
+  /** A number chosen by the Ping's sender and echoed in the Pong. */
   readonly nonce: number
 }
 
@@ -77,18 +77,18 @@ export type Packet = Message | Ping
 
 // ---- Events and effects: what goes into `step`, and what comes out. --------------------------------------------------
 
-/** A client wants `command` in the log. The command is never `null`. */
+/** A client's request to append `command` to the log. The command is never `null`. */
 export interface Propose {
   readonly type: "propose"
   readonly command: Json
 }
 
-/** Every server gets this event at a steady rate. */
+/** Every server receives this event at regular intervals. */
 export interface HeartbeatTimeout {
   readonly type: "heartbeatTimeout"
 }
 
-/** The election timer has fired. Every server gets this event, including a leader. */
+/** The election timer has fired. Every server receives this event, including the leader. */
 export interface ElectionTimeout {
   readonly type: "electionTimeout"
 }
@@ -98,15 +98,15 @@ export type RaftEvent = Message | Propose | HeartbeatTimeout | ElectionTimeout
 export type Effect =
   /** Send this message. The network may lose it. */
   | { readonly type: "send"; readonly message: Message }
-  /** Answer to a `propose`: the command is in the leader's log, at this index with this term. */
+  /** Reply to a `propose`: the command is in the leader's log, at this index with this term. */
   | { readonly type: "accepted"; readonly index: Index; readonly term: Term }
-  /** Answer to a `propose`: this server is not the leader. `leader` is the leader, if it is known. */
+  /** Reply to a `propose`: this server is not the leader. `leader` is the current leader, if known. */
   | { readonly type: "refused"; readonly leader: ServerId | null }
-  /** Give this committed entry to the state machine. If the command is `null`, the state machine skips it. */
+  /** Pass this committed entry to the state machine. If the command is `null`, the state machine skips it. */
   | { readonly type: "apply"; readonly index: Index; readonly entry: Entry }
-  /** Restart the election timer, with a new random delay. (When it fires, it restarts by itself.) */
+  /** Restart the election timer with a new random delay. (It restarts automatically when it fires.) */
   | { readonly type: "resetElectionTimer" }
-  /** The entries that the server `to` needs are no longer in the log. It must get a snapshot instead (project 11). */
+  /** The entries that server `to` needs are no longer in the log. It must be sent a snapshot instead (project 11). */
   | { readonly type: "needSnapshot"; readonly to: ServerId }
 
 // ---- One server's state (Figure 2, "State"). --------------------------------------------------------------------------
@@ -115,12 +115,12 @@ export type Role = "follower" | "candidate" | "leader"
 
 export interface RaftNode {
   readonly id: ServerId
-  /** All servers that have a vote, including this one. */
+  /** All voting servers, including this one. */
   readonly voters: readonly ServerId[]
-  /** While the membership changes (section 6; project 11), the voters before the change. Empty at all other times. */
+  /** The previous voters during a membership change (section 6; project 11). Otherwise empty. */
   readonly oldVoters: readonly ServerId[]
 
-  // Persistent: a server still has this after a crash.
+  // Persistent: survives a crash.
   readonly currentTerm: Term
   /** The server that this one voted for in `currentTerm`. */
   readonly votedFor: ServerId | null
@@ -136,7 +136,7 @@ export interface RaftNode {
   // Volatile, on candidates: the servers that granted a vote in `currentTerm`.
   readonly votesGranted: readonly ServerId[]
 
-  // Volatile, on leaders, for each server to which the log is sent.
+  // Volatile, on leaders, for each server that the log is replicated to.
   readonly nextIndex: Readonly<Record<ServerId, Index>>
   readonly matchIndex: Readonly<Record<ServerId, Index>>
 }
@@ -159,9 +159,9 @@ export interface Verdict<S, E> extends Change<S, E> {
 }
 
 /**
- * A part of Raft. Guards, handlers and rules return what they want to change, or `undefined`.
+ * A part of Raft. Guards, handlers and rules return the changes they want to make, or `undefined`.
  * @typeParam S  the state
- * @typeParam I  the events that it handles
+ * @typeParam I  the events it handles
  * @typeParam E  the effects
  */
 export interface Feature<S, I extends Typed, E> {
@@ -177,7 +177,7 @@ export interface Feature<S, I extends Typed, E> {
 
 export interface Stepped<S, E> {
   readonly state: S
-  /** In the order in which they are to be carried out. */
+  /** In the order they must be executed. */
   readonly effects: readonly E[]
   /** The guards, handlers and rules that acted, in order, as `feature.part`. */
   readonly because: readonly string[]
@@ -194,19 +194,19 @@ export interface Address {
 }
 
 export interface Member {
-  /** The address for the other servers. */
+  /** The address that other servers connect to. */
   readonly raft: Address
-  /** The address for clients (project 10). */
+  /** The address that clients connect to (project 10). */
   readonly client: Address
 }
 
 /** All servers, by id; at least one. */
 export type Cluster = Readonly<Record<ServerId, Member>>
 
-/** Turns messages into bytes and back. Later projects have more kinds of messages, and their own codec. */
+/** Turns messages into bytes and back. Later projects have more message types and their own codec. */
 export interface Codec<M> {
   encode(message: M): Uint8Array
-  /** @throws Error saying which field is wrong */
+  /** @throws Error identifying the invalid field */
   decode(bytes: Uint8Array): M
 }
 
@@ -218,13 +218,13 @@ export interface NetOptions<M> {
   onMessage(message: M): void
   /** Called with each line that the operator should see. */
   readonly log?: (line: string) => void
-  /** The largest frame that is accepted or sent, in bytes of payload. Default: 8 MiB. */
+  /** Maximum payload size of an incoming or outgoing frame, in bytes. Default: 8 MiB. */
   readonly maxFrame?: number
-  /** Maximum number of messages waiting for a peer. Default: 1,000. */
+  /** Maximum number of messages queued for a peer. Default: 1,000. */
   readonly maxQueue?: number
-  /** The first and the longest pause before a new attempt to reach a peer, in milliseconds. Default: 50 and 2,000. */
+  /** The initial and maximum delay before reconnecting to a peer, in milliseconds. Default: 50 and 2,000. */
   readonly backoff?: { readonly first: number; readonly max: number }
-  /** Milliseconds that a peer may leave messages unanswered before it counts as lost. Default: 2,000. */
+  /** How many milliseconds a peer may leave messages unanswered before it counts as lost. Default: 2,000. */
   readonly silence?: number
 }
 
@@ -232,14 +232,14 @@ export interface PeerStatus {
   readonly id: ServerId
   readonly address: Address
   readonly connected: boolean
-  /** Messages waiting to be sent to it. */
+  /** The number of messages waiting to be sent to this peer. */
   readonly queued: number
-  /** Messages to it that have been dropped since the start. */
+  /** The number of messages to this peer dropped since startup. */
   readonly dropped: number
 }
 
 export interface RaftNet<M> {
-  /** Sends to the server named in `message.to`. Returns at once and never throws. */
+  /** Sends a message to server `message.to`. Returns immediately and never throws. */
   send(message: M): void
   /** All other servers, sorted by id. */
   peers(): readonly PeerStatus[]
@@ -249,18 +249,18 @@ export interface RaftNet<M> {
 // ---- The console. -----------------------------------------------------------------------------------------------------
 
 export interface ConsoleCommand {
-  /** How to type the command, such as `ping <server>`. */
+  /** The command's syntax, such as `ping <server>`. */
   readonly usage: string
-  /** What it does, in one line, for `help`. */
+  /** A one-line description for `help`. */
   readonly help: string
-  /** @returns what to print */
+  /** @returns the text to print */
   run(args: readonly string[]): string | Promise<string>
 }
 
 /** Commands by name. */
 export type ConsoleCommands = Readonly<Record<string, ConsoleCommand>>
 
-/** The commands `ping` and `peers`. */
+/** The `ping` and `peers` commands. */
 export interface NetCommands {
   readonly commands: ConsoleCommands
   /** Must be called with every Ping and Pong that arrives. */
@@ -270,7 +270,7 @@ export interface NetCommands {
 export interface PingOptions {
   readonly id: ServerId
   readonly net: { send(ping: Ping): void; peers(): readonly PeerStatus[] }
-  /** How long `ping` waits for an answer, in milliseconds. Default: 1,000. */
+  /** How long `ping` waits for a reply, in milliseconds. Default: 1,000. */
   readonly patience?: number
 }
 
@@ -284,11 +284,11 @@ export interface Project {
   /** Given, in `kernel.ts`: whether an event is a message from a server. */
   isMessage(event: Typed): event is Envelope
 
-  /** @throws Error saying what is wrong: `id` is not among `voters`, or a voter is listed twice */
+  /** @throws Error describing the problem: `id` is not among `voters`, or a voter is listed twice */
   initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
 
   /**
-   * Whether the servers for which `agrees` returns true are a majority of `voters`, and also of `oldVoters` unless that is
+   * Whether the servers for which `agrees` returns true form a majority of `voters`, and also of `oldVoters` unless that is
    * empty. Always use this function to count servers: project 11 depends on it.
    */
   isQuorum(node: RaftNode, agrees: (server: ServerId) => boolean): boolean
@@ -299,19 +299,19 @@ export interface Project {
   describe(node: RaftNode): string
 
   /**
-   * Checks and reads a cluster's configuration, given as the result of `JSON.parse`.
-   * @throws Error with one line for each fault
+   * Validates and converts a cluster configuration, given as the result of `JSON.parse`.
+   * @throws Error with one line per problem
    */
   parseCluster(json: unknown): Cluster
 
   encodeMessage(packet: Packet): Uint8Array
 
-  /** @throws Error naming the field that is wrong, such as `entries.2.term` */
+  /** @throws Error identifying the invalid field, such as `entries.2.term` */
   decodeMessage(bytes: Uint8Array): Packet
 
   /**
    * Listens on this server's own raft address and connects to the others.
-   * @throws Error naming the address when it cannot listen there, or `id` when it is not in the cluster
+   * @throws Error that includes the address when it cannot listen there, or `id` when it is not in the cluster
    */
   startRaftNet<M extends { readonly from: ServerId; readonly to: ServerId }>(
     options: NetOptions<M>,
@@ -319,6 +319,6 @@ export interface Project {
 
   netCommands(options: PingOptions): NetCommands
 
-  /** Runs a line that was typed into a console, and returns what to print. Never throws. */
+  /** Runs a line typed into a console and returns the text to print. Never throws. */
   runLine(commands: ConsoleCommands, line: string): Promise<string>
 }

@@ -1,4 +1,4 @@
-// 3a. One server, before anything has happened.
+// 3a. A server's initial state.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { RaftNode, ServerId } from "./contract.ts"
@@ -9,7 +9,7 @@ export function initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
 }
 
 export function isQuorum(node: RaftNode, agrees: (server: ServerId) => boolean): boolean {
-  // How many servers out of four are a majority? And which lists count while the membership changes?
+  // How many servers out of four make a majority? Which lists count during a membership change?
   return notImplemented("isQuorum", "3, rules 3 and 4")
 }
 
@@ -18,6 +18,6 @@ export function others(node: RaftNode): readonly ServerId[] {
 }
 
 export function describe(node: RaftNode): string {
-  // It is two in the morning, and three servers do not agree. What do you want to read first?
+  // Suppose three servers disagree and you have to find out why. What do you want to see first?
   return notImplemented("describe", "3, rule 6")
 }

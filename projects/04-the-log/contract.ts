@@ -1,10 +1,10 @@
-/** The types of project 4. */
+/** Types for project 4. */
 
 import type { Json } from "../01-kv-server/contract.ts"
 
 export type { Json } from "../01-kv-server/contract.ts"
 
-/** The number of a term: 0 before the first election, then 1, 2 and so on (section 5.1). */
+/** A term number: 0 before the first election, then 1, 2 and so on (section 5.1). */
 export type Term = number
 
 /** The position of an entry in the log. The first entry has index 1 (Figure 2); 0 is the position before it. */
@@ -13,12 +13,12 @@ export type Index = number
 export interface Entry {
   /** The term of the leader that created the entry. */
   readonly term: Term
-  /** What the state machine is to do. The log's functions never look inside a command. */
+  /** The command for the state machine. The log functions never look inside a command. */
   readonly command: Json
 }
 
 /**
- * A log. `entries[0]` has index `base.index + 1`. `base` is the last entry that was removed from the beginning: until
+ * A log. `entries[0]` has index `base.index + 1`. `base` is the last entry discarded from the front. Until
  * project 11, it is index 0, term 0.
  */
 export interface Log {
@@ -27,15 +27,15 @@ export interface Log {
 }
 
 export interface AppendResult {
-  /** Whether the log had the entry before the new ones, with the right term. */
+  /** Whether the log had an entry at `prevIndex` with term `prevTerm`. */
   readonly success: boolean
-  /** The log afterwards. When nothing changed, it is the same object that was passed in. */
+  /** The resulting log. If nothing changed, this is the same object that was passed in. */
   readonly log: Log
 }
 
 /** What `projects/04-the-log/index.ts` exports. */
 export interface Project {
-  /** The log of a new server: no entries, base (0, 0). */
+  /** A new server's log: no entries, base (0, 0). */
   readonly emptyLog: Log
 
   /** Index of the last entry; the base's index when there are no entries. */
@@ -65,7 +65,7 @@ export interface Project {
 
   /**
    * Adds the leader's entries to a follower's log: steps 2 to 4 of the AppendEntries receiver in Figure 2.
-   * @param prevIndex  index of the entry just before the new ones; 0 if the new ones are the first
+   * @param prevIndex  index of the entry just before the new ones; 0 if the new ones start the log
    * @param prevTerm   its term in the leader's log; 0 when `prevIndex` is 0
    * @param entries    in order; may be empty
    * @throws RangeError naming `prevIndex`, `prevTerm` or `entries` when an index or a term is not a natural number

@@ -3,10 +3,10 @@ import type { AppendResult, Entry, Index, Json, Log, Term } from "./contract.ts"
 
 export type { AppendResult, Entry, Index, Json, Log, Term } from "./contract.ts"
 
-/** Given: the log of a new server. */
+/** Given: a new server's log. */
 export const emptyLog: Log = { base: { index: 0, term: 0 }, entries: [] }
 
-// 4a. Reading. Which index does `entries[0]` have in a log whose base is at index 3?
+// 4a. Reading. What is the index of `entries[0]` in a log whose base is at index 3?
 
 export function lastIndex(log: Log): Index {
   return notImplemented("lastIndex", "4, rule 1")
@@ -30,7 +30,7 @@ export function appendNewCommand(log: Log, term: Term, command: Json): Log {
   return notImplemented("appendNewCommand", "4, rule 4")
 }
 
-// 4c to 4f. The follower's side. When may the log take the new entries at all? And when it does, which of its old
+// 4c to 4f. The follower's side. When may the log accept the new entries? When it does, which of its old
 // entries must be removed, and which must stay?
 
 export function appendEntries(log: Log, prevIndex: Index, prevTerm: Term, entries: readonly Entry[]): AppendResult {

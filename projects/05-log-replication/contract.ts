@@ -1,4 +1,4 @@
-/** The types of project 5. The messages, events, effects and the node's state are those of project 3. */
+/** Types for project 5. Messages, events, effects and node state are defined in project 3. */
 
 import type {
   AppendEntries,
@@ -20,12 +20,12 @@ export interface Project {
   /** Given: the maximum number of entries in one AppendEntries, 100. */
   readonly maxEntries: number
 
-  /** Makes a server the leader of its current term: returns what changes, and the first messages to the others. */
+  /** Makes a server the leader of its current term. Returns the state changes and the first messages to the others. */
   lead(node: RaftNode): Change<RaftNode, Effect>
 
-  /** Log replication as a feature. Projects 6, 7 and 11 combine it with their own. */
+  /** Log replication as a feature. Projects 6, 7 and 11 combine it with their own features. */
   readonly replication: Feature<RaftNode, ReplicationEvent, Effect>
 
-  /** One server's reaction to one event: `compose(replication)`. All messages have the server's own term. */
+  /** Handles one event on one server: `compose(replication)`. All messages have the server's own term. */
   readonly step: Step<RaftNode, ReplicationEvent, Effect>
 }

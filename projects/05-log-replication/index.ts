@@ -16,7 +16,7 @@ export function lead(node: RaftNode): Change<RaftNode, Effect> {
 }
 
 // 5b to 5e. One handler for each event, and a rule that sends new entries. This feature contains both sides of
-// AppendEntries: the leader sends it and handles the answer, the follower takes the entries and answers.
+// AppendEntries: the leader sends it and handles the reply; the follower accepts the entries and replies.
 
 export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
   name: "replication",
@@ -27,9 +27,9 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
     AppendEntriesResponse: (node, message) => notImplemented("step (AppendEntriesResponse)", "5, rules 14 to 18"),
   },
   rules: {
-    // Rule 8. When does a follower lack an entry, and how do you know that you have not sent it already?
+    // Rule 8. When is a follower missing an entry, and how do you know that you have not sent it already?
   },
 }
 
-/** Given: one server's reaction to one event. */
+/** Given: handles one event on one server. */
 export const step: Step<RaftNode, ReplicationEvent, Effect> = compose(replication)

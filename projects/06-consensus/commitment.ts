@@ -4,7 +4,7 @@ import { replication, type ReplicationEvent } from "#05-log-replication"
 import type { AppendEntries, Change, Effect, Feature, RaftNode, Step } from "../03-planning/contract.ts"
 import { notImplemented } from "../not-implemented.ts"
 
-// 6a to 6c. When this feature sees an event, replication has already handled it: the log is up to date.
+// 6a to 6c. By the time this feature sees an event, replication has already handled it, so the log is up to date.
 
 export const commitment: Feature<RaftNode, AppendEntries, Effect> = {
   name: "commitment",
@@ -15,7 +15,7 @@ export const commitment: Feature<RaftNode, AppendEntries, Effect> = {
   rules: { advanceCommitIndex /* 6c: , applyCommitted */ },
 }
 
-/** Given: one server's reaction to one event. */
+/** Given: handles one event on one server. */
 export const step: Step<RaftNode, ReplicationEvent, Effect> = compose(replication, commitment)
 
 /** The leader's side. Figure 2, "Rules for Servers", the last rule for leaders. Why does it compare the term? */

@@ -1,4 +1,4 @@
-/** The types of project 6. The messages, events, effects and the node's state are those of project 3. */
+/** Types for project 6. Messages, events, effects and node state are defined in project 3. */
 
 import type {
   AppendEntries,
@@ -17,15 +17,15 @@ import type { ReplicationEvent } from "../05-log-replication/contract.ts"
 export interface StateMachine<M, R> {
   /** The state before the first command. */
   readonly initial: M
-  /** Must return the same result for the same arguments on every server. It is never called with the command `null`. */
+  /** Must return the same result for the same arguments on every server. It is never called with a `null` command. */
   apply(state: M, command: Json): { readonly state: M; readonly result: R }
 }
 
-/** A proposal that is in the leader's log and has no answer yet. */
+/** A proposal that is in the leader's log but has not been answered yet. */
 export interface Waiting<P> {
   readonly index: Index
   readonly term: Term
-  /** Any value that identifies the client: project 10 puts its connection here. `serve` does not look inside it. */
+  /** Any value that identifies the client; project 10 stores its connection here. `serve` does not look inside it. */
   readonly proposal: P
 }
 
@@ -43,7 +43,7 @@ export type Answer<P, R> =
   | { readonly type: "applied"; readonly proposal: P; readonly result: R }
   /** The proposal's entry is lost: the command was not applied, and never will be. */
   | { readonly type: "overwritten"; readonly proposal: P }
-  /** This server does not lead. `leader` is the server that does, if it is known. */
+  /** This server is not the leader. `leader` is the current leader, if known. */
   | { readonly type: "refused"; readonly proposal: P; readonly leader: ServerId | null }
 
 export interface Served<M, P, R> {
@@ -53,16 +53,16 @@ export interface Served<M, P, R> {
 
 /** What `projects/06-consensus/index.ts` exports. */
 export interface Project {
-  /** Commitment as a feature. Projects 7 and 11 combine it with their own. */
+  /** Commitment as a feature. Projects 7 and 11 combine it with their own features. */
   readonly commitment: Feature<RaftNode, AppendEntries, Effect>
 
-  /** One server's reaction to one event: `compose(replication, commitment)`. All messages have the server's own term. */
+  /** Handles one event on one server: `compose(replication, commitment)`. All messages have the server's own term. */
   readonly step: Step<RaftNode, ReplicationEvent, Effect>
 
   startService<M, R, P>(machine: StateMachine<M, R>): Service<M, P>
 
   /**
-   * Carries out the effects of one step that concern the application: `accepted`, `refused` and `apply`, in order.
+   * Executes a step's application effects (`accepted`, `refused` and `apply`) in order.
    * @param proposal  what was proposed in this step; omitted when the step handled another kind of event
    * @throws Error naming `proposal` when there is an `accepted` or a `refused` but no proposal was given
    */

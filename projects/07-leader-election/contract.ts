@@ -1,4 +1,4 @@
-/** The types of project 7. The messages, events, effects and the node's state are those of project 3. */
+/** Types for project 7. Messages, events, effects and node state are defined in project 3. */
 
 import type {
   AppendEntries,
@@ -18,12 +18,12 @@ export type ElectionEvent = ElectionTimeout | AppendEntries | RequestVote | Requ
 
 /** What `projects/07-leader-election/index.ts` exports. */
 export interface Project {
-  /** Makes a server stand for election. Project 11 also calls this when there was no timeout. */
+  /** Starts an election. Project 11 also calls this without a timeout. */
   campaign(node: RaftNode): Change<RaftNode, Effect>
 
-  /** Leader election as a feature. Project 11 combines it with its own. */
+  /** Leader election as a feature. Project 11 combines it with its own features. */
   readonly election: Feature<RaftNode, ElectionEvent, Effect>
 
-  /** One server's reaction to one event: `compose(election, replication, commitment)`. */
+  /** Handles one event on one server: `compose(election, replication, commitment)`. */
   readonly step: Step<RaftNode, RaftEvent, Effect>
 }

@@ -17,7 +17,7 @@ export function campaign(node: RaftNode): Change<RaftNode, Effect> {
 export const election: Feature<RaftNode, ElectionEvent, Effect> = {
   name: "election",
   guards: {
-    // 7a. Every event comes here before any handler sees it. `isMessage` says whether it is a message.
+    // 7a. Every event passes through here before any handler sees it. `isMessage` tells you whether it is a message.
     terms: (node, event) => notImplemented(`step (${event.type})`, "7, rules 1 to 5"),
   },
   handlers: {
@@ -31,5 +31,5 @@ export const election: Feature<RaftNode, ElectionEvent, Effect> = {
   },
 }
 
-/** Given: one server's reaction to one event. The guard for terms sees a message before anything else does. */
+/** Given: handles one event on one server. The `terms` guard sees a message before anything else does. */
 export const step: Step<RaftNode, RaftEvent, Effect> = compose(election, replication, commitment)

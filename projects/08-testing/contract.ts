@@ -1,4 +1,4 @@
-/** The types of project 8. The messages, events, effects and a server's state are those of project 3. */
+/** Types for project 8. Messages, events, effects and server state come from project 3. */
 
 import type {
   Effect,
@@ -16,7 +16,7 @@ import type { Project as ReplicationProject } from "../05-log-replication/contra
 import type { Project as ConsensusProject } from "../06-consensus/contract.ts"
 import type { Project as ElectionProject } from "../07-leader-election/contract.ts"
 
-/** Any Raft: how a server begins, and how it reacts to events. */
+/** Any Raft: a server's initial state and how it reacts to events. */
 export interface Raft {
   /** `initialNode` from project 3. */
   initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
@@ -30,7 +30,7 @@ export interface Raft {
 export interface World {
   /** The servers n1, n2, …, in this order. */
   readonly nodes: readonly RaftNode[]
-  /** The messages in flight, the oldest first. A message that was sent twice is in the list twice. */
+  /** The messages in flight, oldest first. A message that was sent twice is in the list twice. */
   readonly inFlight: readonly Message[]
   readonly history: History
 }
@@ -42,7 +42,7 @@ export type Action =
   /** The heartbeat timer fires. */
   | { readonly type: "heartbeat"; readonly server: ServerId }
   | { readonly type: "propose"; readonly server: ServerId; readonly command: Json }
-  /** The server crashes and comes back, with its persistent state (Figure 2) and nothing else. */
+  /** The server crashes and restarts with only its persistent state (Figure 2). */
   | { readonly type: "crash"; readonly server: ServerId }
   /** A message in flight arrives. */
   | { readonly type: "deliver"; readonly message: Message }
@@ -51,7 +51,7 @@ export type Action =
   /** A message is lost. */
   | { readonly type: "drop"; readonly message: Message }
 
-/** The actions that happen, in order, to a new cluster with this many servers. */
+/** A sequence of actions to apply to a new cluster of the given size. */
 export interface Schedule {
   readonly servers: number
   readonly actions: readonly Action[]
@@ -61,7 +61,7 @@ export interface Schedule {
 
 /** What the properties need to know about the past. */
 export interface History {
-  /** For each term, the first server that was seen leading it. */
+  /** For each term, the first server seen as its leader. */
   readonly leaders: Readonly<Record<Term, ServerId>>
   /** For each index, the first entry that a server considered committed there. Index 1 is at position 0. */
   readonly committed: readonly Committed[]
@@ -90,7 +90,7 @@ export interface Moment {
 export type Scope =
   /** One server's step: only `before`, `after` and `effects`. */
   | "step"
-  /** The state that was reached: `nodes` and `history`. The property may use the other fields to save work. */
+  /** The resulting state: `nodes` and `history`. The property may use the other fields to save work. */
   | "state"
 
 /** A property that must hold at every moment. */
@@ -98,7 +98,7 @@ export interface Always {
   readonly kind: "always"
   readonly name: string
   readonly of: Scope
-  /** Returns `null` when it holds; otherwise a sentence about what is wrong, with the servers, terms and indexes. */
+  /** Returns `null` if the property holds, or else a sentence describing the violation, with the servers, terms and indexes. */
   broken(moment: Moment): string | null
 }
 
@@ -131,7 +131,7 @@ export interface Replayed {
   /** The cluster at the end of the schedule, or at the violation. */
   readonly world: World
   readonly violation: Violation | null
-  /** The actions that were possible, up to the one that causes the violation. */
+  /** The actions that were possible, up to the one that caused the violation. */
   readonly schedule: Schedule
 }
 
@@ -159,7 +159,7 @@ export interface SearchProgress {
 export interface Searched extends SearchProgress {
   /** The first violation, which ends the search; `null` when there is none. */
   readonly found: Found | null
-  /** The names of the `sometimes` properties that did not hold at any moment. */
+  /** The names of the `sometimes` properties that never held. */
   readonly never: readonly string[]
 }
 
@@ -176,18 +176,18 @@ export interface Bounds {
   readonly servers: number
   /** The election timer does not fire on a server whose `currentTerm` has reached this. */
   readonly terms: number
-  /** Nothing is proposed to a server whose log is this long. */
+  /** Nothing is proposed to a server whose log has reached this length. */
   readonly entries: number
   /** The maximum number of different messages in flight. */
   readonly messages: number
-  /** The maximum number of crashes, of all servers together. */
+  /** The maximum number of crashes across all servers. */
   readonly crashes: number
 }
 
 export interface ExhaustOptions {
   readonly raft: Raft
   readonly bounds: Bounds
-  /** The size of a step of the search: one `Action`, or a whole election or exchange. Default: `messages`. */
+  /** The size of one search step: one `Action`, or a whole election or exchange. Default: `messages`. */
   readonly mode?: "messages" | "rounds"
   /** Whether worlds that differ only in their servers' names count as one. Default: true. */
   readonly symmetry?: boolean
@@ -212,7 +212,7 @@ export interface Exhausted {
   readonly depth: number
   /** Whether every action was tried in every state within the bounds. */
   readonly complete: boolean
-  /** A violation that takes the fewest actions (or rounds), which ends the search; `null` when there is none. */
+  /** A shortest violation, in actions (or rounds), which ends the search; `null` when there is none. */
   readonly found: Omit<Found, "seed"> | null
   readonly never: readonly string[]
 }
@@ -230,7 +230,7 @@ export interface RaftUnderTest extends Raft {
 export interface Check {
   /** What it checks, in a few words. */
   readonly name: string
-  /** @throws any error when this Raft is wrong; the message says what is wrong */
+  /** @throws any error if `raft` is incorrect; the message says why */
   run(raft: RaftUnderTest): void
 }
 
@@ -238,15 +238,15 @@ export interface Check {
 export interface Project {
   readonly emptyHistory: History
 
-  /** Returns the history, extended by what is new in the server `after`. */
+  /** Returns `history` extended with anything new in `after`. */
   remember(history: History, after: RaftNode): History
 
   readonly properties: readonly Property[]
 
-  /** Returns the first of these properties that is broken at this moment; `null` if none is. */
+  /** Returns the first of `properties` that is broken at `moment`, or `null` if none is. */
   inspect(properties: readonly Property[], moment: Moment): Violation | null
 
-  /** Returns the server as it is after a crash. */
+  /** Returns the server's state after a crash. */
   restart(raft: Raft, node: RaftNode): RaftNode
 
   /** Returns a new cluster. */
@@ -255,13 +255,13 @@ export interface Project {
   /** Returns `null` when the action is impossible. */
   act(raft: Raft, world: World, action: Action): Acted | null
 
-  /** Takes the actions of a schedule up to the first violation, and skips those that are impossible. */
+  /** Applies a schedule's actions up to the first violation, skipping impossible ones. */
   replay(raft: Raft, schedule: Schedule, properties?: readonly Property[]): Replayed
 
   search(options: SearchOptions): Searched
 
   /**
-   * Returns a shorter schedule that breaks the same property, and in which every action is needed.
+   * Returns a shorter schedule that breaks the same property and in which every action is needed.
    * @throws Error when the schedule breaks nothing
    */
   shrink(raft: Raft, schedule: Schedule, properties?: readonly Property[]): Schedule

@@ -2,7 +2,7 @@ import { notImplemented } from "../not-implemented.ts"
 import type { Exhausted, ExhaustOptions } from "./contract.ts"
 import { properties as figure3 } from "./properties.ts"
 
-// 8f. There are millions of worlds, but fewer than a thousand distinct states of a server in them.
+// 8f. There are millions of worlds, but they contain fewer than a thousand distinct server states.
 
 export function exhaust({
   raft,

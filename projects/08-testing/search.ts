@@ -2,7 +2,7 @@ import { notImplemented } from "../not-implemented.ts"
 import type { Searched, SearchOptions } from "./contract.ts"
 import { properties as figure3 } from "./properties.ts"
 
-// 8c. `random.ts` has a generator. Every choice must depend on it alone.
+// 8c. `random.ts` provides a generator. It must be the only source of randomness.
 
 export function search({
   raft,
@@ -13,6 +13,6 @@ export function search({
   properties = figure3,
   onProgress,
 }: SearchOptions): Searched {
-  // What must happen in a cluster before a mistake can have any effect? How likely is that?
+  // What must happen in a cluster before a bug can have any effect? How likely is that?
   return notImplemented("search", "8, rules 20 to 26")
 }

@@ -1,4 +1,4 @@
-/** The types of project 9. */
+/** Types for project 9. */
 
 import type { Message, RaftEvent, Role, ServerId, Term } from "../03-planning/contract.ts"
 import type { Index } from "../04-the-log/contract.ts"
@@ -7,19 +7,19 @@ import type { Property, Raft, Violation } from "../08-testing/contract.ts"
 /** A point in virtual time, or a duration, in milliseconds. Never negative; fractions are allowed. */
 export type Millis = number
 
-// ---- Chance. ----------------------------------------------------------------------------------------------------------
+// ---- Randomness. ------------------------------------------------------------------------------------------------------
 
 /** A stream of random numbers. */
 export interface Random {
-  /** The next number, from 0 up to, but not including, 1. */
+  /** Returns the next number, between 0 (inclusive) and 1 (exclusive). */
   next(): number
-  /** A natural number below `n`; all are equally likely. @throws RangeError naming `n` when it is not a positive integer */
+  /** Returns a uniformly random natural number below `n`. @throws RangeError mentioning `n` if it is not a positive integer */
   below(n: number): number
-  /** True with this probability, from 0 (never) to 1 (always). */
+  /** Returns true with the given probability, from 0 (never) to 1 (always). */
   chance(probability: number): boolean
-  /** An item from the list; all are equally likely. @throws RangeError when it is empty */
+  /** Returns an item chosen uniformly at random. @throws RangeError if `list` is empty */
   pick<T>(list: readonly T[]): T
-  /** Another stream, which depends only on its name and on this stream's seed and name. */
+  /** Returns a new stream that depends only on `name` and on this stream's seed and name. */
   fork(name: string): Random
 }
 
@@ -30,7 +30,7 @@ export type Distribution =
   | { readonly kind: "uniform"; readonly from: Millis; readonly to: Millis }
   /**
    * Measured times: `[0.5, 3]` says that half of all samples take at most 3 ms. The first fraction is 0, the last is 1, and
-   * neither fractions nor times ever go down.
+   * neither fractions nor times ever decrease.
    */
   | { readonly kind: "quantiles"; readonly points: readonly (readonly [fraction: number, ms: Millis])[] }
 
@@ -39,50 +39,50 @@ export type Distribution =
 export interface VirtualClock {
   readonly now: Millis
   /**
-   * Calls `callback` at this time.
+   * Calls `callback` at the given time.
    * @returns a function that cancels the callback
-   * @throws RangeError when the time is not a number, or has passed
+   * @throws RangeError if the time is not a number or is in the past
    */
   at(time: Millis, callback: () => void): () => void
   /**
    * Calls all callbacks that are due up to `until`, in order. Afterwards the time is `until`.
-   * @throws RangeError when the time is not a number, or has passed
+   * @throws RangeError if the time is not a number or is in the past
    */
   run(until: Millis): void
 }
 
 // ---- The network. -----------------------------------------------------------------------------------------------------
 
-/** How one server's messages travel to another. Probabilities are from 0 to 1. */
+/** How one server's messages travel to another. Probabilities are between 0 and 1. */
 export interface Link {
   readonly latency: Distribution
   /** The probability that a message never arrives. */
   readonly loss: number
   /** The probability that a message that is not lost arrives twice, each time with its own latency. */
   readonly duplicate: number
-  /** The probability that an arrival may overtake others, and be overtaken. */
+  /** The probability that an arrival may overtake others and be overtaken. */
   readonly reorder: number
 }
 
 export interface NetworkOptions extends Link {
-  /** Other values for individual directed links, named `n1>n2`. */
+  /** Overrides for individual directed links, with keys such as `n1>n2`. */
   readonly links?: Readonly<Record<string, Partial<Link>>>
 }
 
 export interface Network {
   /**
-   * Returns the times at which a message that is sent now will arrive: none, one or two, in any order. The result does not
-   * account for later cuts: call `isCut` when the message arrives.
+   * Returns the times at which a message sent now will arrive: none, one or two, in any order. The result does not
+   * account for later cuts, so call `isCut` when the message arrives.
    */
   send(from: ServerId, to: ServerId, now: Millis): readonly Millis[]
-  /** Cuts each direction from a server in `from` to one in `to`. @returns a function that undoes this cut, and no other */
+  /** Cuts each direction from a server in `from` to one in `to`. @returns a function that undoes only this cut */
   cut(from: readonly ServerId[], to: readonly ServerId[]): () => void
   isCut(from: ServerId, to: ServerId): boolean
 }
 
 // ---- Faults. ----------------------------------------------------------------------------------------------------------
 
-/** Something that goes wrong. It begins at the time `at`, and its duration is `for`. */
+/** Something that goes wrong. `at` is its start time and `for` is its duration. */
 export type Fault = { readonly at: Millis; readonly for: Millis } & (
   | {
       readonly kind: "partition"
@@ -91,9 +91,9 @@ export type Fault = { readonly at: Millis; readonly for: Millis } & (
     }
   /** No message gets from a server in `from` to a server in `to`; the other direction is open. */
   | { readonly kind: "oneWay"; readonly from: readonly ServerId[]; readonly to: readonly ServerId[] }
-  /** The server does nothing, and what arrives waits in its queue. */
+  /** The server does nothing, and incoming events wait in its queue. */
   | { readonly kind: "pause"; readonly server: ServerId }
-  /** The server is down, and then comes back with what it had saved. */
+  /** The server goes down, then restarts with its saved state. */
   | { readonly kind: "crash"; readonly server: ServerId }
   /** Saving takes longer, by a sample of `extra`. */
   | { readonly kind: "slowDisk"; readonly server: ServerId; readonly extra: Distribution }
@@ -105,9 +105,9 @@ export type Fault = { readonly at: Millis; readonly for: Millis } & (
 export interface FaultPlan {
   readonly from: Millis
   readonly until: Millis
-  /** How many faults of each kind begin in a minute, on average. A kind that is left out does not occur. */
+  /** How many faults of each kind start per minute, on average. Omitted kinds do not occur. */
   readonly perMinute: Readonly<Partial<Record<Fault["kind"], number>>>
-  /** How long each fault lasts, at most until `until`. */
+  /** How long each fault lasts. No fault extends past `until`. */
   readonly lasting: Distribution
 }
 
@@ -120,33 +120,33 @@ export interface Workload {
   readonly mix: { readonly read: number; readonly write: number; readonly cas: number }
   /** How long a client waits before each request. Must not always be 0. */
   readonly think: Distribution
-  /** How long a client waits for an answer before it gives up. */
+  /** How long a client waits for a reply before giving up. */
   readonly patience: Millis
   /** Clients send no requests after this time. */
   readonly until: Millis
 }
 
 /**
- * A client's request for one key, and its result. Values are strings, or `null` if the key has no value, as in the
- * beginning.
+ * A client's request for one key, and its result. Values are strings, or `null` if the key has no value, which is the
+ * initial state.
  */
 export type Operation = {
   readonly client: string
   readonly key: string
   readonly invoked: Millis
-  /** `null` when the client never got an answer. */
+  /** `null` if the client never received a reply. */
   readonly returned: Millis | null
 } & (
   | {
       readonly type: "read"
-      /** The key's value; meaningless without an answer. */ readonly result: string | null
+      /** The key's value; meaningless without a reply. */ readonly result: string | null
     }
   | { readonly type: "write"; readonly value: string }
   | {
       readonly type: "cas"
       readonly expected: string | null
       readonly value: string
-      /** Whether the key had the expected value and got the new one; `null` without an answer. */
+      /** Whether the key had the expected value and was updated; `null` if there was no reply. */
       readonly done: boolean | null
     }
 )
@@ -164,7 +164,7 @@ export type TraceEvent = { readonly at: Millis } &
         readonly servers: readonly ServerId[]
         readonly duration: Millis
       }
-    /** A server handled an event. `at` is the time when the step was saved and its messages left. */
+    /** A server handled an event. `at` is when the step was saved and its messages were sent. */
     | {
         readonly type: "step"
         readonly server: ServerId
@@ -175,7 +175,7 @@ export type TraceEvent = { readonly at: Millis } &
         readonly sent: readonly Sent[]
         readonly node: Summary
       }
-    /** A message does not arrive when it should: its direction is cut, or its receiver is down. */
+    /** A message failed to arrive because its direction is cut or its receiver is down. */
     | { readonly type: "missed"; readonly message: number; readonly why: "cut" | "down" }
     | { readonly type: "fault"; readonly begins: boolean; readonly fault: Fault }
     | {
@@ -215,9 +215,9 @@ export interface Summary {
 
 // ---- The simulation. --------------------------------------------------------------------------------------------------
 
-/** The two timers of every server. */
+/** Each server's two timers. */
 export interface Timers {
-  /** The election timer draws a new delay from this each time it starts. Must not always be 0. */
+  /** The election timer draws a new delay from this distribution each time it starts. Must not always be 0. */
   readonly election: Distribution
   readonly heartbeat: Millis
 }
@@ -226,7 +226,7 @@ export interface SimulateOptions {
   readonly seed: number
   readonly servers: number
   readonly duration: Millis
-  /** The Raft that the servers run: the same for all, or chosen by the server's name. */
+  /** The Raft that the servers run: either the same for all or chosen by server name. */
   readonly node: Raft | ((server: ServerId) => Raft)
   /** Default: election 150 to 300 ms, heartbeat 50 ms. */
   readonly timers?: Partial<Timers>
@@ -243,21 +243,21 @@ export interface SimulateOptions {
   readonly workload?: Partial<Workload> | null
   /** How soon after the last fault the cluster must recover. Default: 5,000 ms. */
   readonly recovery?: Millis
-  /** The properties to check after every step and every crash. Default: those of project 8. */
+  /** The properties to check after every step and every crash. Default: project 8's. */
   readonly properties?: readonly Property[]
   /** Called with every line of the trace, without its line ending. */
   readonly onTrace?: (line: string) => void
 }
 
 export interface Statistics {
-  /** The number of steps. Only those that were saved count. */
+  /** The number of steps, counting only those that were saved. */
   readonly steps: number
   /**
    * `delivered` counts arrivals at servers that are up: a message that arrives twice counts twice. `lost` counts the
    * messages that the network loses, and the arrivals that are `missed` in the trace.
    */
   readonly messages: { readonly sent: number; readonly delivered: number; readonly lost: number }
-  /** The length of each completed period without a leader. The first period begins at the start. See rule 47. */
+  /** The length of each completed period without a leader. The first period starts at time 0. See rule 47. */
   readonly elections: readonly Millis[]
   /** The total time without a leader. */
   readonly unavailable: Millis
@@ -279,20 +279,20 @@ export interface Simulated {
 
 /** What `projects/09-simulation/index.ts` exports. */
 export interface Project {
-  /** @throws RangeError naming `seed` when it is not a natural number */
+  /** @throws RangeError mentioning `seed` if it is not a natural number */
   createRandom(seed: number): Random
 
-  /** Returns a random time. @throws RangeError naming the wrong field: a negative time, `from` above `to`, `points` out of order */
+  /** Returns a random time. @throws RangeError mentioning the invalid field: a negative time, `from` above `to`, `points` out of order */
   sample(distribution: Distribution, random: Random): Millis
 
   createClock(): VirtualClock
 
-  /** @throws RangeError naming the field when a probability is not from 0 to 1, or the latency is invalid */
+  /** @throws RangeError mentioning the field if a probability is not between 0 and 1 or the latency is invalid */
   createNetwork(options: NetworkOptions, random: Random): Network
 
-  /** @throws RangeError naming the field when the plan is invalid */
+  /** @throws RangeError mentioning the field if the plan is invalid */
   scheduleFaults(plan: FaultPlan, servers: readonly ServerId[], random: Random): readonly Fault[]
 
-  /** @throws RangeError naming an invalid option by its path, such as `network.loss` */
+  /** @throws RangeError mentioning the invalid option's path, such as `network.loss` */
   simulate(options: SimulateOptions): Simulated
 }

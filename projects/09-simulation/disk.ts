@@ -1,4 +1,4 @@
-// 9e. A server's disk. In the simulation, only the time that saving takes matters.
+// 9e. A server's disk. The simulation only models how long saving takes.
 
 import type { RaftNode } from "../03-planning/contract.ts"
 import { notImplemented } from "../not-implemented.ts"
@@ -6,7 +6,7 @@ import type { Distribution, Millis, Random } from "./contract.ts"
 
 export class Disk {
   constructor(usual: Distribution, random: Random) {
-    // Faults that slow the disk may overlap: use `Pile` in pile.ts, which is given.
+    // Faults that slow the disk may overlap: use the given `Pile` in pile.ts.
   }
 
   /** Makes saving slower. @returns a function that undoes this */
@@ -16,7 +16,7 @@ export class Disk {
 
   /** Returns how long it takes to save what a step changed. */
   timeToSave(before: RaftNode, after: RaftNode): Millis {
-    // Which fields of a server must be on the disk before it sends an answer? Figure 2 lists them.
+    // Which fields must be on disk before a server sends a reply? Figure 2 lists them.
     return notImplemented("simulate (disk)", "9, rule 32")
   }
 }

@@ -1,4 +1,4 @@
-// 9a. Random numbers that are the same every time.
+// 9a. Reproducible random numbers.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Random } from "./contract.ts"

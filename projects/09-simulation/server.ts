@@ -1,4 +1,4 @@
-// 9e. One server: the shell around `step`. Everything that arrives, from the network, from clients and from its own timers,
+// 9e. One server: the shell around `step`. Everything that arrives from the network, from clients or from its own timers
 // waits in one queue. The server handles one event at a time.
 
 import type { RaftNode, ServerId } from "../03-planning/contract.ts"
@@ -28,15 +28,15 @@ export class Server {
   }
 
   receive(incoming: Incoming): void {
-    // When may this be handled at once, and when must it wait? What does it wait for?
-    // Once a step is saved, its effects go to `serve` from project 6, and to `onStep`. What if `step` or `serve` throws?
+    // When can this be handled immediately, and when must it wait? What does it wait for?
+    // Once a step is saved, its effects go to `serve` from project 6 and to `onStep`. What if `step` or `serve` throws?
     notImplemented("simulate (server)", "9, rules 27, 32 and 34")
   }
 
-  // Each of these begins a fault, and returns a function that ends it. What if two faults of one kind overlap?
+  // Each of these starts a fault and returns a function that ends it. What if two faults of the same kind overlap?
 
   crash(): () => void {
-    // What is still there after a crash, and which parts of the shell are lost? `restart` from project 8 does some of the work.
+    // What survives a crash, and which parts of the shell are lost? `restart` from project 8 does some of the work.
     return notImplemented("simulate (crash)", "9, rule 33")
   }
 

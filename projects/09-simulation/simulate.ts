@@ -1,4 +1,4 @@
-// 9e. Everything put together.
+// 9e. Puts everything together.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { SimulateOptions, Simulated } from "./contract.ts"

@@ -8,7 +8,7 @@ import type { Proposal } from "./given/incoming.ts"
 import type { Tally } from "./given/statistics.ts"
 import type { Trace } from "./given/trace.ts"
 
-/** What the cluster uses, and what it reports to. */
+/** The cluster's dependencies, and where it reports events. */
 export interface Parts {
   readonly settings: Settings
   readonly random: Random

@@ -1,4 +1,4 @@
-// 9e. The two timers of one server.
+// 9e. A server's two timers.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Random, Timers, VirtualClock } from "./contract.ts"
@@ -16,7 +16,7 @@ export class TimerPair {
     return notImplemented("simulate (drift)", "9, rule 36")
   }
 
-  /** Starts a timer. If it is already running, it starts again. */
+  /** Starts a timer, or restarts it if it is already running. */
   start(timer: TimerName, fire: () => void): void {
     notImplemented("simulate (timers)", "9, rules 28 to 30")
   }

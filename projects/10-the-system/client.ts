@@ -1,14 +1,14 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { ClusterClient, ClusterClientOptions } from "./contract.ts"
 
-// 10e: finds the leader, and tries again as long as that is safe. When is it safe?
+// 10e: finds the leader and retries as long as that is safe. When is it safe?
 
-/** The command was sent, and no answer came: it may have been carried out. */
+/** The command was sent but no reply arrived, so it may have been executed. */
 export class OutcomeUnknown extends Error {
   override readonly name = "OutcomeUnknown"
 }
 
-/** The command was not carried out: no server accepted it in time. */
+/** The command was not executed because no server accepted it in time. */
 export class NotDone extends Error {
   override readonly name = "NotDone"
 }

@@ -1,7 +1,7 @@
 import type { EngineOptions, RespValue, Request } from "./contract.ts"
 import { notImplemented } from "../not-implemented.ts"
 
-// 10d: one queue, one loop. It does not use sockets or files directly. Project 11 uses it with a replica of its own.
+// 10d: one queue, one loop. It does not use sockets or files directly. Project 11 uses it with its own replica.
 
 export class ServerEngine<R extends { readonly node: object }, I extends { readonly type: string }, M> {
   /** Starts the timers. */
@@ -9,7 +9,7 @@ export class ServerEngine<R extends { readonly node: object }, I extends { reado
     notImplemented("startServer (ServerEngine)", "10, rules 26 to 32")
   }
 
-  /** The replica, without changes that are not saved yet. */
+  /** The replica, excluding unsaved changes. */
   get replica(): R {
     return notImplemented("startServer (ServerEngine.replica)", "10, rule 29")
   }
@@ -18,20 +18,20 @@ export class ServerEngine<R extends { readonly node: object }, I extends { reado
     return notImplemented("startServer (ServerEngine.node)", "10, rule 29")
   }
 
-  /** Takes an input, and returns at once: the input is handled later. Which inputs come first? What if this is called while an output is being carried out? */
+  /** Queues an input and returns immediately. Which inputs come first? What if this is called while an output is being executed? */
   put(input: I): void {
     notImplemented("startServer (ServerEngine.put)", "10, rules 26 to 32, 43 and 44")
   }
 
   /**
-   * Calls `answer` once, whatever happens.
-   * @param more  further fields for this input. Project 11's replica has some
+   * Always calls `answer` exactly once.
+   * @param more  extra fields for this input, used by project 11's replica
    */
   request(request: Request, answer: (reply: RespValue) => void, more: object = {}): void {
     notImplemented("startServer (ServerEngine.request)", "10, rules 26 to 32")
   }
 
-  /** From now until `resume`, inputs wait and the timers are paused. */
+  /** Queues inputs and pauses the timers until `resume` is called. */
   pause(): void {
     notImplemented("startServer (ServerEngine.pause)", "10, rule 30")
   }
@@ -40,7 +40,7 @@ export class ServerEngine<R extends { readonly node: object }, I extends { reado
     notImplemented("startServer (ServerEngine.resume)", "10, rule 30")
   }
 
-  /** Answers the clients that are still waiting. `start.ts` closes the journal and the connections. */
+  /** Replies to any clients still waiting. `start.ts` closes the journal and the connections. */
   close(): void {
     notImplemented("startServer (ServerEngine.close)", "10, rule 32")
   }

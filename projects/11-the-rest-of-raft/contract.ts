@@ -1,4 +1,4 @@
-/** The types of project 11. Each chapter adds its own fields and messages to those of projects 3 to 7. */
+/** Types for project 11. Each chapter adds its own fields and messages to those of projects 3 to 7. */
 
 import type {
   AppendEntries,
@@ -23,13 +23,13 @@ import type { Disk, MachineState, Output, RaftServer, Request, ServerOptions } f
 
 // ---- What all chapters share. ----------------------------------------------------------------------------------------
 
-/** The servers that have a vote. `oldVoters` is empty except during a change (section 6). */
+/** The voting servers. `oldVoters` is empty except during a change (section 6). */
 export interface Configuration {
   readonly voters: readonly ServerId[]
   readonly oldVoters: readonly ServerId[]
 }
 
-/** Chapter 4: the command of an entry that changes which servers have a vote. The state machine never sees it. */
+/** Chapter 4: the command of an entry that changes the set of voters. The state machine never sees it. */
 export interface ConfigurationCommand extends Configuration {
   readonly type: "configuration"
 }
@@ -39,18 +39,18 @@ export interface Snapshot {
   /** Index and term of the last entry that the snapshot replaces: the log's `base`. */
   readonly lastIncludedIndex: Index
   readonly lastIncludedTerm: Term
-  /** The configuration that was in force after that entry. */
+  /** The configuration that was in effect after that entry. */
   readonly configuration: Configuration
   /** The state machine's state, as text. Raft never looks inside it. */
   readonly data: string
 }
 
-/** Everything that a server still has after a crash. */
+/** The state that survives a crash. */
 export interface Saved {
   readonly currentTerm: Term
   readonly votedFor: ServerId | null
   readonly log: Log
-  /** Initially, the snapshot of an empty log, with the first configuration and `data` "". */
+  /** Initially, the snapshot of an empty log, with the initial configuration and an empty `data`. */
   readonly snapshot: Snapshot
 }
 
@@ -61,15 +61,15 @@ export interface FullNode extends RaftNode {
 
   /** Chapter 3, on followers: the parts of a snapshot that have arrived so far. */
   readonly receiving: Receiving | null
-  /** Chapter 3, on leaders: the snapshots that are being sent, by receiver. */
+  /** Chapter 3, on leaders: the snapshots being sent, by receiver. */
   readonly installing: Readonly<Record<ServerId, Installing>>
 
   /**
    * Chapter 4: where `voters` and `oldVoters` come from. `index` is the entry with that configuration. `upTo` and `term` are
-   * the index and the term of the last entry that was searched for configurations.
+   * the index and term of the last entry searched for configurations.
    */
   readonly configured: { readonly upTo: Index; readonly term: Term; readonly index: Index }
-  /** Chapter 4, on leaders: a change that waits until the new servers have the log. */
+  /** Chapter 4, on leaders: a change waiting for the new servers to catch up. */
   readonly change: PendingChange | null
 
   /** Chapter 5, on leaders: the waiting reads, and the rounds that confirm them. */
@@ -79,14 +79,14 @@ export interface FullNode extends RaftNode {
   readonly heard: boolean
   /** Chapter 6: the servers that would vote for this one in `term`, the next term. */
   readonly preVote: { readonly term: Term; readonly granted: readonly ServerId[] }
-  /** Chapter 6, on leaders: the servers that have answered since the last `electionTimeout`. */
+  /** Chapter 6, on leaders: the servers that have replied since the last `electionTimeout`. */
   readonly active: readonly ServerId[]
-  /** Chapter 6, on leaders: the server that is to lead next, and whether it has been sent `TimeoutNow`. */
+  /** Chapter 6, on leaders: the intended successor, and whether it has been sent `TimeoutNow`. */
   readonly transfer: { readonly to: ServerId; readonly told: boolean } | null
   /** Chapters 5 and 6: the last term in which this server sent `TimeoutNow`; 0 if none. In that term, it has no lease. */
   readonly toldIn: Term
 
-  /** Chapter 7, on leaders: the followers whose last answer in `term` was a success. */
+  /** Chapter 7, on leaders: the followers whose last reply in `term` was a success. */
   readonly flowing: { readonly term: Term; readonly peers: readonly ServerId[] }
 }
 
@@ -100,7 +100,7 @@ export interface Receiving {
 export interface Installing {
   readonly term: Term
   readonly lastIncludedIndex: Index
-  /** Where in `data` the part in progress begins, in characters. */
+  /** The offset of the current part in `data`, in characters. */
   readonly offset: number
 }
 
@@ -112,12 +112,12 @@ export interface PendingChange {
 
 export interface Reading {
   readonly waiting: readonly WaitingRead[]
-  /** The last round of `Confirm` that was begun, and the last one that a majority has confirmed. */
+  /** The last `Confirm` round started, and the last one confirmed by a majority. */
   readonly round: number
   readonly confirmed: number
   /** The servers that have confirmed the round in progress. */
   readonly acks: readonly ServerId[]
-  /** `now` of the first read that is waiting for the round in progress, if that read has one. */
+  /** The `now` of the first read waiting for the current round, if that read has one. */
   readonly began: number | null
   /** The end of the lease, by the same clock; 0 without a lease. */
   readonly leaseUntil: number
@@ -134,7 +134,7 @@ export interface WaitingRead {
 
 // ---- Messages. -------------------------------------------------------------------------------------------------------
 
-/** Chapter 6: `leadershipTransfer` is set by a server that got `TimeoutNow`. */
+/** Chapter 6: `leadershipTransfer` is set by a server that received `TimeoutNow`. */
 export interface FullRequestVote extends RequestVote {
   readonly leadershipTransfer?: true
 }
@@ -145,7 +145,7 @@ export interface InstallSnapshot extends Envelope {
   readonly lastIncludedIndex: Index
   readonly lastIncludedTerm: Term
   readonly configuration: Configuration
-  /** Where in the snapshot's `data` this part belongs, in characters. */
+  /** This part's offset in the snapshot's `data`, in characters. */
   readonly offset: number
   readonly data: string
   /** Whether this is the last part. */
@@ -175,7 +175,7 @@ export interface ConfirmResponse extends Envelope {
 /** Chapter 6: a server asks whether it would get a vote. `term` is the sender's own, as always. */
 export interface PreVote extends Envelope {
   readonly type: "PreVote"
-  /** The term in which the sender would stand for election. */
+  /** The term in which the sender would become a candidate. */
   readonly proposedTerm: Term
   readonly lastLogIndex: Index
   readonly lastLogTerm: Term
@@ -187,7 +187,7 @@ export interface PreVoteResponse extends Envelope {
   readonly voteGranted: boolean
 }
 
-/** Chapter 6: a leader tells its successor to stand for election at once. */
+/** Chapter 6: a leader tells its successor to start an election immediately. */
 export interface TimeoutNow extends Envelope {
   readonly type: "TimeoutNow"
 }
@@ -214,7 +214,7 @@ export interface Compact {
   readonly data: string
 }
 
-/** Chapter 4: an operator wants exactly these servers to have a vote. */
+/** Chapter 4: an operator wants to replace the set of voters with `voters`. */
 export interface ChangeMembership {
   readonly type: "changeMembership"
   readonly voters: readonly ServerId[]
@@ -266,15 +266,15 @@ export type FullEffect =
   | { readonly type: "send"; readonly message: FullMessage }
   /** Chapter 3: replace the state machine's state with this snapshot. */
   | { readonly type: "restore"; readonly snapshot: Snapshot }
-  /** Chapters 4 and 6: what an operator asked for will not be done. */
+  /** Chapters 4 and 6: an operator's request was declined. */
   | {
       readonly type: "declined"
       readonly what: "changeMembership" | "transferLeadership"
       readonly why: string
     }
-  /** Chapter 5: this read may be answered from the state machine as it is now. */
+  /** Chapter 5: this read may be served from the state machine's current state. */
   | { readonly type: "readable"; readonly read: number }
-  /** Chapter 5: this read will not be answered. `leader` is the server that leads, if it is known. */
+  /** Chapter 5: this read will not be served. `leader` is the current leader, if known. */
   | { readonly type: "notReadable"; readonly read: number; readonly leader: ServerId | null }
 
 // ---- The chapters. ---------------------------------------------------------------------------------------------------
@@ -285,16 +285,16 @@ export type FullStep = Step<FullNode, FullEvent, FullEffect>
 
 // ---- Chapter 1: the disk. --------------------------------------------------------------------------------------------
 
-/** Each call returns when it is done, and may throw. What was not synced may be lost in a crash, wholly or in part. */
+/** All calls are synchronous and may throw. A crash may lose some or all unsynced data. */
 export interface Folder {
   list(): readonly string[]
-  /** @throws Error when there is no such file */
+  /** @throws Error if the file does not exist */
   read(name: string): Uint8Array
-  /** Writes a whole file, and replaces its old contents if it exists. */
+  /** Writes a whole file, replacing any existing contents. */
   write(name: string, bytes: Uint8Array): void
   append(name: string, bytes: Uint8Array): void
   truncate(name: string, length: number): void
-  /** Replaces the file `to` if there is one. */
+  /** Replaces the file `to` if it exists. */
   rename(from: string, to: string): void
   remove(name: string): void
   sync(name: string): void
@@ -307,12 +307,12 @@ export interface StorageOptions {
   readonly folder: Folder
   /** The path of the folder, for error messages. */
   readonly where: string
-  /** The first configuration, for an empty folder. An empty list for a server that will be added later. */
+  /** The initial configuration, used if the folder is empty. Pass an empty list for a server that will be added later. */
   readonly voters: readonly ServerId[]
 }
 
 export interface Storage extends Disk<Saved> {
-  /** What was saved when the storage was opened. */
+  /** The saved state found when the storage was opened. */
   readonly saved: Saved
 }
 
@@ -322,7 +322,7 @@ export interface Storage extends Disk<Saved> {
 export interface FullReplica<C> {
   readonly node: FullNode
   readonly service: Service<MachineState, C>
-  /** The requests that are waiting for each read, by the read's number. */
+  /** The requests waiting for each read, by read number. */
   readonly reads: Readonly<Record<number, readonly PendingRead<C>[]>>
   /** How many reads have been requested so far. */
   readonly asked: number
@@ -337,7 +337,7 @@ export interface PendingRead<C> {
 
 export type FullInput<C> =
   | Exclude<FullEvent, Propose | ProposeAll | Read | Compact>
-  /** A client's request. `now`: see `Read`. `ordered`: an earlier write on the same connection has no answer yet. */
+  /** A client's request. `now`: see `Read`. `ordered`: an earlier write on the same connection has no reply yet. */
   | {
       readonly type: "request"
       readonly client: C
@@ -345,7 +345,7 @@ export type FullInput<C> =
       readonly now?: number
       readonly ordered?: boolean
     }
-  /** The client has stopped waiting for its answer. */
+  /** The client has stopped waiting for a reply. */
   | { readonly type: "giveUp"; readonly client: C }
 
 export type FullOutput<C> =
@@ -355,7 +355,7 @@ export type FullOutput<C> =
 
 export interface FullHandled<C> {
   readonly replica: FullReplica<C>
-  /** In the order in which they are to be carried out. */
+  /** In the order they must be executed. */
   readonly outputs: readonly FullOutput<C>[]
 }
 
@@ -369,49 +369,49 @@ export interface ReplicaOptions {
 // ---- The server. -----------------------------------------------------------------------------------------------------
 
 export interface FullServerOptions extends ServerOptions {
-  /** The initial voters. Default: all servers of the cluster. */
+  /** The initial voters. Default: all servers in the cluster. */
   readonly voters?: readonly ServerId[]
   /** See `ReplicaOptions`. Default 2,000, and more when the snapshot is large. */
   readonly compactAt?: number
   /** Whether reads use a lease (chapter 5). Default false. */
   readonly lease?: boolean
-  /** If there is a secret, servers accept only messages that are signed with it. */
+  /** If set, servers accept only messages signed with this secret. */
   readonly secret?: string
 }
 
 /** What `projects/11-the-rest-of-raft/index.ts` exports. */
 export interface Project {
-  /** Returns a server that has just started, with what it had saved. */
+  /** Returns a freshly started server with the given saved state. */
   startNode(id: ServerId, saved: Saved): FullNode
 
-  /** Returns the saved state of a new server, in a cluster with these voters. */
+  /** Returns the saved state of a new server in a cluster with the given voters. */
   firstSaved(voters: readonly ServerId[]): Saved
 
   /**
-   * Given. Returns the `step` of projects 4 to 7 with these chapters.
+   * Given. Returns the `step` of projects 4 to 7 extended with the given chapters.
    * @param lease  chapter 5: how long a lease lasts, in milliseconds; null for no leases
    */
   stepWith(chapters: readonly Chapter[], lease?: number | null): FullStep
 
   readonly chapters: readonly Chapter[]
 
-  /** Chapter 1. @throws Error naming the file and the place in it when the file is damaged */
+  /** Chapter 1. @throws Error mentioning the file and the position in it if the file is damaged */
   openStorage(options: StorageOptions): Storage
 
-  /** Given. Opens a real folder. @throws Error naming the folder */
+  /** Given. Opens a real folder. @throws Error mentioning the folder */
   openFolder(path: string): Folder
 
-  /** Chapter 3: the maximum number of characters of a snapshot in one message, 64 Ki. */
+  /** Chapter 3: the maximum number of snapshot characters in one message (64 Ki). */
   readonly maxPart: number
 
   /**
-   * Chapter 5: how long a lease may be, in milliseconds.
+   * Chapter 5: returns how long a lease may last, in milliseconds.
    * @param shortest  the shortest election timeout, in milliseconds
    * @param drift     how much faster one clock may run than another: 0.1 is ten percent
    */
   leaseFor(shortest: number, drift: number): number
 
-  /** Chapter 7: the maximum number of characters of entries, as JSON, in flight to a follower. */
+  /** Chapter 7: the maximum size of the entries in flight to a follower, in characters of JSON. */
   readonly maxInFlight: number
 
   startFullReplica<C>(node: FullNode): FullReplica<C>
@@ -419,6 +419,6 @@ export interface Project {
   /** Handles inputs in order, with one save for all of them. */
   handleAll<C>(options: ReplicaOptions, replica: FullReplica<C>, inputs: readonly FullInput<C>[]): FullHandled<C>
 
-  /** Given. @throws Error naming the address when it cannot listen there, or `id` when it is not in the cluster */
+  /** Given. @throws Error mentioning the address if it cannot listen there, or `id` if it is not in the cluster */
   startFullServer(options: FullServerOptions): Promise<RaftServer>
 }

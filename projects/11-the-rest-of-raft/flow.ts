@@ -8,7 +8,7 @@ export const maxInFlight = 1_048_576
 
 // 11g: more than one message in flight, as long as the follower accepts them, and within bounds.
 
-/** Wraps a whole step: when the maximum is in flight to a follower, it gets only heartbeats without entries. */
+/** Wraps a whole step: a follower that has reached the in-flight limit is sent only empty heartbeats. */
 export function withRoom(step: FullStep): FullStep {
   return notImplemented("withRoom", "11, rules 49 and 64")
 }
@@ -18,7 +18,7 @@ export const flow: Part<AppendEntriesResponse> = {
   handlers: {
     AppendEntriesResponse: () => notImplemented("flow: AppendEntriesResponse", "11, rule 48"),
   },
-  // A rule runs in every step. Begin with `() => undefined`, and check your handlers before you write the rule.
+  // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
   rules: {
     sendMore: () => notImplemented("flow: what else can be sent", "11, rules 47 to 49"),
   },

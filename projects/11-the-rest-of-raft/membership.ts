@@ -2,8 +2,8 @@ import { notImplemented } from "../not-implemented.ts"
 import type { ChangeMembership } from "./contract.ts"
 import type { Part } from "./given/parts.ts"
 
-// 11d: section 6. Which configuration is in force, and from when? What must be true before a change begins, before the joint
-// configuration begins, and before it ends? Which servers must not stand for election? Which must still be able to?
+// 11d: section 6. Which configuration is in effect, and from when? What must be true before a change starts, before the joint
+// configuration starts, and before it ends? Which servers must not start an election? Which must still be able to?
 
 export const membership: Part<ChangeMembership> = {
   name: "membership",
@@ -11,7 +11,7 @@ export const membership: Part<ChangeMembership> = {
   handlers: {
     changeMembership: () => notImplemented("membership: changeMembership", "11, rules 20 and 21"),
   },
-  // A rule runs in every step. Begin with `() => undefined`, and check your handlers before you write the rule.
+  // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
   rules: {
     followLog: () => notImplemented("membership: the configuration in the log", "11, rules 18, 19 and 22 to 26"),
   },

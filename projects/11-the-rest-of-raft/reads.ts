@@ -3,8 +3,8 @@ import type { HeartbeatTimeout } from "../03-planning/contract.ts"
 import type { Confirm, ConfirmResponse, Read } from "./contract.ts"
 import type { Part } from "./given/parts.ts"
 
-// 11e: section 8 of the paper, and 6.4 of the dissertation. What must a leader know before it may answer from its state
-// machine? Which answers prove that it led when the read arrived, and which do not?
+// 11e: section 8 of the paper, and 6.4 of the dissertation. What must a leader know before it may serve a read from its state
+// machine? Which replies prove that it was leader when the read arrived, and which do not?
 
 export function leaseFor(shortest: number, drift: number): number {
   return notImplemented("leaseFor", "11, rule 35")
@@ -20,7 +20,7 @@ export function reads(lease: number | null): Part<Read | Confirm | ConfirmRespon
       ConfirmResponse: () => notImplemented("reads: ConfirmResponse", "11, rule 31"),
       heartbeatTimeout: () => notImplemented("reads: heartbeatTimeout", "11, rule 33"),
     },
-    // A rule runs in every step. Begin with `() => undefined`, and check your handlers before you write the rule.
+    // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
     rules: {
       release: () => notImplemented("reads: which may be answered", "11, rules 30 to 34"),
     },

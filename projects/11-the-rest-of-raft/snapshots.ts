@@ -6,7 +6,7 @@ import type { Part } from "./given/parts.ts"
 export const maxPart = 65_536
 
 // 11c: section 7 and Figure 13. Which entries may be removed? Which must stay when a snapshot arrives? When is the next part
-// sent, and what if a part or an answer is lost?
+// sent, and what if a part or a reply is lost?
 
 export const snapshots: Part<Compact | InstallSnapshot | InstallSnapshotResponse | HeartbeatTimeout> = {
   name: "snapshots",
@@ -16,7 +16,7 @@ export const snapshots: Part<Compact | InstallSnapshot | InstallSnapshotResponse
     InstallSnapshotResponse: () => notImplemented("snapshots: InstallSnapshotResponse", "11, rules 12 and 17"),
     heartbeatTimeout: () => notImplemented("snapshots: heartbeatTimeout", "11, rule 17"),
   },
-  // A rule runs in every step. Begin with `() => undefined`, and check your handlers before you write the rule.
+  // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
   rules: {
     beginToSend: () => notImplemented("snapshots: who needs one, on leaders", "11, rule 12"),
   },

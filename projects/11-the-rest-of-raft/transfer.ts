@@ -3,7 +3,7 @@ import type { ElectionTimeout } from "../03-planning/contract.ts"
 import type { TimeoutNow, TransferLeadership } from "./contract.ts"
 import type { Part } from "./given/parts.ts"
 
-// 11f: section 3.10 of the dissertation. What must a leader wait for before it tells its successor to stand for
+// 11f: section 3.10 of the dissertation. What must a leader wait for before it tells its successor to start an
 // election? What if the successor never does so?
 
 export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> = {

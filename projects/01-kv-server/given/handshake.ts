@@ -2,7 +2,7 @@ import { encode } from "#01-kv-server"
 import type { Command, RespValue } from "../contract.ts"
 
 /**
- * For each command, its number of words (if negative, the minimum number), and the positions of its first and last key.
+ * For each command, its word count (negative means a minimum) and the positions of its first and last key.
  */
 const commands: Readonly<Record<string, readonly [arity: number, firstKey: number, lastKey: number]>> = {
   ping: [-1, 0, 0],
@@ -18,9 +18,9 @@ const commands: Readonly<Record<string, readonly [arity: number, firstKey: numbe
 }
 
 /**
- * Given. Answers the questions that Redis clients ask before their first command, and those about the server. Each
- * connection has its own `Handshake`. The questions are about databases, passwords and protocol versions, which a
- * key-value server has no need for.
+ * Given. Handles the setup commands that Redis clients send first, as well as queries about the server. Each
+ * connection has its own `Handshake`. These commands concern databases, passwords and protocol versions, none
+ * of which a key-value server needs.
  */
 export class Handshake {
   readonly #isCluster: boolean
@@ -33,12 +33,12 @@ export class Handshake {
     this.#isCluster = isCluster
   }
 
-  /** Whether the connection must be closed after the last answer. Later commands are not carried out. */
+  /** Whether the connection must be closed after the last reply. Later commands are not executed. */
   get isOver(): boolean {
     return this.#isOver
   }
 
-  /** Returns the answer as bytes, or null if the command is for the state machine. */
+  /** Returns the reply as bytes, or null if the command is for the state machine. */
   answer({ name, args }: Command): Uint8Array | null {
     const [first = "", second = ""] = args.slice(0, 2).map((arg) => arg.slice(0, 40).toUpperCase()) // values may be long
     const word = name.toUpperCase()
@@ -77,7 +77,7 @@ export class Handshake {
     return this.#protocol === 3 && reply.type === "null" ? Buffer.from("_\r\n") : encode(reply)
   }
 
-  /** Clients send a whole transaction without waiting for answers. Its commands must not be carried out one by one. */
+  /** Clients send a whole transaction without waiting for replies. Its commands must not be executed individually. */
   #refuse(word: string): Uint8Array {
     this.#isRefused = !["EXEC", "DISCARD", "RESET"].includes(word)
     return encode(error("ERR MULTI is not supported: commands are ignored until EXEC or DISCARD"))
@@ -117,7 +117,7 @@ export class Handshake {
   }
 }
 
-/** The version of Redis that has these commands and answers. Clients use it to decide what to send. */
+/** The Redis version that these commands and replies correspond to. Clients use it to decide what to send. */
 const redisVersion = "7.0.0"
 
 function client(what: string): RespValue {

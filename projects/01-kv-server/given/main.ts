@@ -35,7 +35,7 @@ async function repl(host: string, port: number): Promise<void> {
   await client.close()
 }
 
-/** Splits a line at spaces. A word in double quotes may contain spaces. */
+/** Splits a line on spaces. A word in double quotes may contain spaces. */
 function split(line: string): string[] {
   return [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, bare]) => quoted ?? bare ?? "")
 }
@@ -70,7 +70,7 @@ try {
   })
   const port = Number(values.port)
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
-    throw new TypeError(`--port ${values.port}: expected a port, 0 to 65535`)
+    throw new TypeError(`--port ${values.port}: expected a port between 0 and 65535`)
   await (values.serve ? serve(values.host, port) : repl(values.host, port))
 } catch (error) {
   console.error(error instanceof Error ? error.message : String(error))

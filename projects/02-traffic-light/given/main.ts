@@ -1,4 +1,4 @@
-/** Given: your controller on a real clock. */
+/** Given: runs your controller with a real clock. */
 import { startController, type Clock } from "#02-traffic-light"
 import { parseArgs } from "node:util"
 
@@ -6,7 +6,7 @@ const usage = "usage: npx workshop run 2 [--hardware 127.0.0.1:20000] [--port 20
 
 function toPort(option: string, text: string): number {
   const port = Number(text)
-  if (!/^\d+$/.test(text) || port > 65_535) throw new Error(`${option} ${text}: expected a port, 0 to 65535`)
+  if (!/^\d+$/.test(text) || port > 65_535) throw new Error(`${option} ${text}: expected a port between 0 and 65535`)
   return port
 }
 
@@ -22,7 +22,7 @@ try {
   const hardware = { host, port: toPort("--hardware", hardwarePort) }
   const speed = Number(values.speed)
   if (!(speed > 0 && speed <= 1000))
-    throw new Error(`--speed ${values.speed}: expected a number above 0 and at most 1000`)
+    throw new Error(`--speed ${values.speed}: expected a number greater than 0 and at most 1000`)
   const clock: Clock = {
     every: (milliseconds, callback) => {
       const timer = setInterval(callback, milliseconds / speed)
@@ -36,7 +36,7 @@ try {
     port: toPort("--port", values.port),
     hardware,
   })
-  console.log(`the controller listens on UDP port ${String(controller.port)}; press Ctrl-C to stop`)
+  console.log(`the controller is listening on UDP port ${String(controller.port)}; press Ctrl-C to stop`)
   process.once("SIGINT", () => void controller.close())
 } catch (error) {
   console.error(`${error instanceof Error ? error.message : String(error)}\n${usage}`)

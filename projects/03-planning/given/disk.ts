@@ -1,5 +1,5 @@
 /**
- * Given: stores what a console's server must still have after a crash, in the simplest way. Project 11 does it
+ * Given: stores a console server's persistent state in the simplest possible way. Project 11 does it
  * properly.
  */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"
@@ -19,16 +19,16 @@ const persistent = z.object({
 /** Figure 2, "State": persistent on all servers. */
 export type Persistent = Pick<RaftNode, "currentTerm" | "votedFor" | "log">
 
-/** One file, which is rewritten whenever something in it changes. */
+/** A single file, rewritten on every change. */
 export class Disk {
   readonly #file: string
 
-  /** @param name  the name of the project's folder: each project has its own servers */
+  /** @param name  the project's folder name; each project has its own servers */
   constructor(name: string, id: ServerId) {
     this.#file = join(import.meta.dirname, "..", "..", ".workshop", "console", name, `${id}.json`)
   }
 
-  /** Returns what was saved last; undefined if nothing was saved, or if the file cannot be read. */
+  /** Returns the last saved state, or undefined if nothing was saved or the file cannot be read. */
   load(): Persistent | undefined {
     try {
       return persistent.parse(JSON.parse(readFileSync(this.#file, "utf8")))

@@ -1,6 +1,6 @@
 import type { Json, RaftNode } from "../contract.ts"
 
-/** Given. Formats the end of a server's log for a console, with a line for each entry. */
+/** Given. Formats the end of a server's log for a console, one line per entry. */
 export function formatLog({ log, commitIndex }: Pick<RaftNode, "log" | "commitIndex">): string {
   const lines = log.entries.map(({ term, command }, i) => {
     const index = log.base.index + i + 1

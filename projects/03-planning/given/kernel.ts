@@ -2,8 +2,8 @@ import type { Change, Envelope, Feature, Step, Typed, Verdict } from "../contrac
 
 /**
  * Given. Combines features into one `step`. First, the guards of all features see the event. Unless a guard stops it,
- * the handlers for this event react. Then the rules run until none of them has anything to do. Features act in the
- * order in which they are listed, and every part sees what the parts before it changed.
+ * the handlers for that event run. Then the rules run until none of them has anything to do. Features act in the
+ * order listed, and each part sees the changes made by earlier parts.
  */
 export function compose<S extends object, E, Events extends readonly Typed[]>(
   ...features: { readonly [K in keyof Events]: Feature<S, Events[K], E> }
@@ -46,14 +46,14 @@ export function compose<S extends object, E>(...features: readonly AnyFeature<S,
   }
 }
 
-/** Given. Whether an event is a message from a server, of whatever kind: only messages have a term. */
+/** Given. Whether an event is a message of any type from a server. Only messages have a term. */
 export function isMessage(event: Typed): event is Envelope {
   return "term" in event && "from" in event && "to" in event
 }
 
 type Handler<S, E> = (state: S, event: Typed) => Change<S, E> | undefined
 
-/** A feature without the types of its events: a handler is looked up by the event's `type`. */
+/** A feature with its event types erased. Handlers are looked up by the event's `type`. */
 interface AnyFeature<S, E> {
   readonly name: string
   readonly guards?: Readonly<Record<string, (state: S, event: Typed) => Verdict<S, E> | undefined>>
@@ -63,7 +63,7 @@ interface AnyFeature<S, E> {
 
 type Named<T> = readonly [name: string, part: T]
 
-/** All parts of one kind, in the order of the features, each with the name that appears in `because`. */
+/** All parts of one kind, in feature order, each with the name that appears in `because`. */
 function named<F extends { readonly name: string }, T>(
   features: readonly F[],
   parts: (feature: F) => Readonly<Record<string, T>> | undefined,
@@ -73,10 +73,10 @@ function named<F extends { readonly name: string }, T>(
   )
 }
 
-/** A rule may do a little in each round, such as applying one entry of a long log. No rule needs this many rounds. */
+/** A rule may do only a little work per round, such as applying one entry of a long log, but none needs this many rounds. */
 const manyRounds = 100_000
 
 function endless(because: readonly string[]): string {
   const culprits = [...new Set(because.slice(-20))].join(", ")
-  return `after ${String(manyRounds)} rounds, these rules still find something to do: ${culprits}. A rule must return undefined when nothing is left to do`
+  return `after ${String(manyRounds)} rounds, these rules are still firing: ${culprits}. A rule must return undefined when it has nothing left to do`
 }

@@ -1,5 +1,5 @@
 /**
- * Given: runs one server of a cluster around the `step` of any later project. The consoles of projects 5 to 7 use it.
+ * Given: runs one server in a cluster, using any later project's `step`. The consoles for projects 5 to 7 use it.
  */
 import {
   decodeMessage,
@@ -25,12 +25,12 @@ import { openTerminal, readCluster, readFlags, runProgram, type Flags, type Flag
 export interface Raft {
   /** The project's `step`, which need not handle every kind of event. */
   step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
-  /** The name of the project's folder. The state of its servers is saved under this name. */
+  /** The project's folder name. Server state is saved under this name. */
   readonly name: string
   readonly usage: string
   /** Flags in addition to `--cluster`, `--id` and `--fresh`. */
   readonly flags: FlagTypes
-  /** Returns the server's state before the first event, and its first messages. Both depend on the flags. */
+  /** Returns the server's initial state and its first messages. Both depend on the flags. */
   begin(node: RaftNode, flags: Flags["more"]): Begun
   /** The project's own commands. They can pass events to the server. */
   commands(handle: (event: RaftEvent) => readonly Effect[]): ConsoleCommands
@@ -39,11 +39,11 @@ export interface Raft {
 export interface Begun {
   readonly node: RaftNode
   readonly effects: readonly Effect[]
-  /** Whether timers run by themselves. */
+  /** Whether timers run automatically. */
   readonly timers: boolean
 }
 
-/** Slow enough to watch, in milliseconds. Real clusters are a few hundred times faster. */
+/** In milliseconds, and slow enough to watch. Real clusters are a few hundred times faster. */
 const heartbeatInterval = 1_000
 const electionTimeout = { least: 3_000, most: 6_000 }
 
@@ -57,11 +57,11 @@ export async function runConsole(raft: Raft): Promise<void> {
     const saved = more.fresh === true ? undefined : disk.load()
     if (saved)
       note(
-        `continuing in term ${String(saved.currentTerm)} with ${String(saved.log.entries.length)} entries (to start without them, use --fresh)`,
+        `resuming in term ${String(saved.currentTerm)} with ${String(saved.log.entries.length)} entries (to start without them, use --fresh)`,
       )
     const begun = raft.begin({ ...initialNode(id, Object.keys(cluster)), ...saved }, more)
     disk.save(begun.node)
-    let receive = (_: Packet): void => undefined // what arrives before the server is ready is lost
+    let receive = (_: Packet): void => undefined // anything that arrives before the server is ready is lost
     const net = await startRaftNet<Packet>({
       cluster,
       id,
@@ -99,7 +99,7 @@ interface Parts {
   readonly send: (message: Message) => void
 }
 
-/** The shell of one server: it passes one event after another to `step`, and carries out the effects. */
+/** One server's shell: passes events to `step` one at a time and executes the effects. */
 class LiveServer {
   readonly #parts: Parts
   readonly #timers = new Map<"heartbeatTimeout" | "electionTimeout", NodeJS.Timeout>()
@@ -119,10 +119,10 @@ class LiveServer {
   get commands(): ConsoleCommands {
     return {
       state: { usage: "state", help: "this server's role, term and votes", run: () => formatState(this.#node) },
-      log: { usage: "log", help: "this server's log, and what is committed", run: () => formatLog(this.#node) },
+      log: { usage: "log", help: "this server's log and what is committed", run: () => formatLog(this.#node) },
       why: {
         usage: "why",
-        help: "the last events, and which parts of your code reacted",
+        help: "recent events and which parts of your code handled them",
         run: () => this.#history.slice(-12).join("\n"),
       },
     }
@@ -134,7 +134,7 @@ class LiveServer {
     const { state, effects, because } = raft.step(this.#node, event)
     const { role, currentTerm, votedFor, leader, log } = this.#node
     this.#node = state
-    // Save before anything that depends on it is sent (Figure 2: updated on stable storage before responding).
+    // Save the state before sending anything that depends on it (Figure 2: updated on stable storage before responding).
     if (state.currentTerm !== currentTerm || state.votedFor !== votedFor || state.log !== log) disk.save(state)
     const from = "from" in event ? ` from ${event.from}` : ""
     this.#history.push(`${event.type}${from}: ${because.join(", ") || "nothing to do"}`)
@@ -190,13 +190,13 @@ function formatState(node: RaftNode): string {
   )
   return [
     describe(node),
-    `voters ${voters.join(", ")}; voted for ${votedFor ?? "nobody"}`,
+    `voters ${voters.join(", ")}; voted for ${votedFor ?? "no one"}`,
     ...(role === "candidate" ? [`votes from ${votesGranted.join(", ")}`] : []),
     ...(role === "leader" ? followers : []),
   ].join("\n")
 }
 
-/** For projects 5 and 6: `--leader` determines which server leads. No timer runs, and all servers are in term 1. */
+/** For projects 5 and 6: `--leader` determines the leader. No timers run, and all servers are in term 1. */
 export function ledByDecree(
   lead: (node: RaftNode) => Change<RaftNode, Effect>,
 ): Pick<Raft, "flags" | "begin" | "commands"> {
@@ -224,13 +224,13 @@ export function eventCommands(handle: (event: RaftEvent) => readonly Effect[]): 
   return {
     propose: {
       usage: "propose <command>",
-      help: "put a command into the log; only the leader accepts it",
+      help: "append a command to the log; only the leader accepts it",
       run: (words) => {
-        if (words.length === 0) return "propose what? For instance: propose set x 1"
+        if (words.length === 0) return "missing command; for example: propose set x 1"
         for (const effect of handle({ type: "propose", command: words.join(" ") })) {
           if (effect.type === "accepted") return `accepted: index ${String(effect.index)}, term ${String(effect.term)}`
           if (effect.type === "refused")
-            return effect.leader === null ? "refused: no leader is known" : `refused: ${effect.leader} leads`
+            return effect.leader === null ? "refused: no leader is known" : `refused: ${effect.leader} is the leader`
         }
         return "neither accepted nor refused: step must return one of these effects"
       },

@@ -1,11 +1,11 @@
-/** Given: what the consoles of all projects have in common. Later projects only add commands. */
+/** Given: code shared by all the projects' consoles. Later projects only add commands. */
 import { parseCluster, runLine, type Cluster, type ConsoleCommands, type ServerId } from "#03-planning"
 import { readFileSync } from "node:fs"
 import { join, relative } from "node:path"
 import { createInterface, type Interface } from "node:readline"
 import { parseArgs, styleText } from "node:util"
 
-/** A mistake in the command line. It is printed on one line, and the program ends with exit code 2. */
+/** An invalid command line. The error is printed on one line, and the program exits with code 2. */
 export class UsageError extends Error {
   override readonly name = "UsageError"
 }
@@ -16,11 +16,11 @@ export type FlagTypes = Readonly<Record<string, { readonly type: "string" | "boo
 export interface Flags {
   readonly file: string
   readonly id: ServerId
-  /** The other flags: the value of a flag that takes one, or `true`. */
+  /** The other flags: each flag's value, or `true` if it takes none. */
   readonly more: Readonly<Record<string, string | boolean | undefined>>
 }
 
-/** Reads `--cluster` and `--id`, which every console and server has, and any further flags. */
+/** Reads `--cluster` and `--id`, which every console and server has, and any additional flags. */
 export function readFlags(usage: string, more: FlagTypes = {}): Flags {
   try {
     const { values } = parseArgs({
@@ -31,20 +31,20 @@ export function readFlags(usage: string, more: FlagTypes = {}): Flags {
       },
     })
     const { id, cluster, ...others } = values
-    if (id === undefined) throw new Error("--id is missing: which server of the cluster is this?")
+    if (id === undefined) throw new Error("--id is missing: which server in the cluster is this?")
     return { file: cluster, id, more: others }
   } catch (error) {
     throw new UsageError(`${firstSentence(error)}; usage: ${usage}`, { cause: error })
   }
 }
 
-/** Reads a cluster's file, whose path is relative to the current folder, and checks that `id` is in it. */
+/** Reads a cluster file (relative to the current folder) and checks that `id` is in it. */
 export function readCluster(file: string, id: ServerId): Cluster {
   let json: unknown
   try {
     json = JSON.parse(readFileSync(file, "utf8"))
   } catch (error) {
-    const what = error instanceof SyntaxError ? "is not JSON" : "cannot be read"
+    const what = error instanceof SyntaxError ? "is not valid JSON" : "cannot be read"
     throw new UsageError(`${file} ${what}: ${messageOf(error)}`, { cause: error })
   }
   let cluster: Cluster
@@ -61,9 +61,9 @@ export function readCluster(file: string, id: ServerId): Cluster {
 }
 
 export interface Terminal {
-  /** Prints a dimmed line about something that happened, without disturbing what is being typed. */
+  /** Prints a dimmed status line without disturbing what the user is typing. */
   readonly note: (line: string) => void
-  /** Runs the commands that are typed, until `quit`, `exit` or the end of the input. */
+  /** Runs the user's commands until `quit`, `exit` or the end of input. */
   readonly run: (commands: ConsoleCommands) => Promise<void>
 }
 
@@ -106,7 +106,7 @@ export async function runProgram(program: () => Promise<void>): Promise<void> {
   }
 }
 
-/** The command that starts this program with our code in place of whatever is not written yet. */
+/** Returns the command that runs this program with our code in place of whatever is not written yet. */
 function withOurs(): string {
   const [, program = "", ...words] = process.argv
   const project = /projects.(\d+)/.exec(program)?.[1] ?? "N"
@@ -117,7 +117,7 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }
 
-/** The first sentence is enough: the usage that follows explains the rest. */
+/** The first sentence is enough, because the usage message that follows explains the rest. */
 function firstSentence(error: unknown): string {
   return messageOf(error).split(". ")[0] ?? ""
 }

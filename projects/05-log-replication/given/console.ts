@@ -1,4 +1,4 @@
-/** Given: a console for one server. n1 leads because you say so. */
+/** Given: a console for one server. You choose the leader with `--leader`. */
 import { lead, step } from "#05-log-replication"
 import { ledByDecree, runConsole } from "../../03-planning/given/live.ts"
 

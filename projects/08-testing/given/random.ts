@@ -1,7 +1,7 @@
-/** Given. Random numbers from a seed (mulberry32). The same seed gives the same numbers on every machine. */
+/** Given. A seeded random number generator (mulberry32). The same seed gives the same numbers on every machine. */
 export type Random = () => number
 
-/** @returns a function that returns the next number on each call, from 0 up to, but not including, 1 */
+/** @returns a function that returns the next number on each call, between 0 (inclusive) and 1 (exclusive) */
 export function random(seed: number): Random {
   let state = Math.imul(seed ^ 0x9e3779b9, 0x85ebca6b)
   return () => {
@@ -12,7 +12,7 @@ export function random(seed: number): Random {
   }
 }
 
-/** Returns a random item from the list; all are equally likely. The list must not be empty. */
+/** Returns an item chosen uniformly at random from the list. The list must not be empty. */
 export function pick<T>(list: readonly T[], next: Random): T {
   const picked = list[Math.floor(next() * list.length)]
   if (picked === undefined) throw new RangeError("cannot pick from an empty list")

@@ -4,16 +4,16 @@ import { Broken } from "./broken.ts"
 /** If there are more messages than this, most of them were caused by other messages, not by clients or timers. */
 const storm = 10_000
 
-/** Given. Without events from outside, messages die down (project 5). If they do not, a simulation might never end. */
+/** Given. Without external events, messages die down (project 5). If they do not, a simulation might never end. */
 export class CalmJudge {
   #inFlight = 0
   #now: Millis = 0
   #sentNow = 0
 
-  /** @param arrivals  how often the message will arrive */
+  /** @param arrivals  how many times the message will arrive */
   sent(arrivals: number, now: Millis): void {
-    // Without latency, few messages are in flight at any moment, and time never advances. So the messages that
-    // are sent at the same time are counted as well.
+    // Without latency, few messages are in flight at any point and time never advances, so messages sent
+    // at the same instant are also counted.
     if (now !== this.#now) this.#sentNow = 0
     this.#now = now
     this.#sentNow += arrivals

@@ -1,24 +1,24 @@
 import type { ServerId } from "../../03-planning/contract.ts"
 import type { Distribution, Fault, FaultPlan, Link, Millis, Workload } from "../contract.ts"
 
-// Given. Invalid options are refused before anything happens. The error contains the option's name as the caller knows
-// it.
+// Given. Invalid options are rejected before anything happens. The error contains the name that the caller used for the
+// option.
 
 export function requireNatural(name: string, value: number, least = 0): void {
   if (Number.isSafeInteger(value) && value >= least) return
-  refuse(name, least === 0 ? "a natural number" : `a whole number, ${String(least)} or more`, value)
+  refuse(name, least === 0 ? "a natural number" : `an integer of at least ${String(least)}`, value)
 }
 
 export function requireTime(name: string, value: Millis): void {
-  if (!isTime(value)) refuse(name, "a number, 0 or more", value)
+  if (!isTime(value)) refuse(name, "a non-negative number", value)
 }
 
 export function requirePositive(name: string, value: number): void {
-  if (!isTime(value) || value === 0) refuse(name, "a number above 0", value)
+  if (!isTime(value) || value === 0) refuse(name, "a positive number", value)
 }
 
 export function requireProbability(name: string, value: number): void {
-  if (!isProbability(value)) refuse(name, "a probability, from 0 to 1", value)
+  if (!isProbability(value)) refuse(name, "a probability between 0 and 1", value)
 }
 
 export function requireDistribution(name: string, distribution: Distribution): void {
@@ -26,15 +26,15 @@ export function requireDistribution(name: string, distribution: Distribution): v
   if (what !== null) throw new RangeError(`${name}: ${what}`)
 }
 
-/** Returns which field is wrong, and why. It must be fast, since it is called for every sample. */
+/** Returns which field is invalid and why. Must be fast, because it is called for every sample. */
 function wrongWith(distribution: Distribution): string | null {
   switch (distribution.kind) {
     case "constant":
-      return isTime(distribution.ms) ? null : "ms must be a number, 0 or more"
+      return isTime(distribution.ms) ? null : "ms must be a non-negative number"
     case "uniform": {
       const { from, to } = distribution
-      if (!isTime(from)) return "from must be a number, 0 or more"
-      return isTime(to) && from <= to ? null : "to must be a number that is not less than from"
+      if (!isTime(from)) return "from must be a non-negative number"
+      return isTime(to) && from <= to ? null : "to must be a number greater than or equal to from"
     }
     case "quantiles":
       return wrongWithPoints(distribution.points)
@@ -42,18 +42,18 @@ function wrongWith(distribution: Distribution): string | null {
 }
 
 function wrongWithPoints(points: readonly (readonly [fraction: number, ms: Millis])[]): string | null {
-  if (points[0]?.[0] !== 0) return "points must begin with the fraction 0"
+  if (points[0]?.[0] !== 0) return "points must start with the fraction 0"
   if (points.at(-1)?.[0] !== 1) return "points must end with the fraction 1"
   let [fractionBefore, msBefore] = [0, 0]
   for (const [fraction, ms] of points) {
-    if (!isTime(ms)) return "the times in points must be numbers, 0 or more"
+    if (!isTime(ms)) return "the times in points must be non-negative numbers"
     if (!(fraction >= fractionBefore && ms >= msBefore)) return "the fractions and times in points must never decrease"
     ;[fractionBefore, msBefore] = [fraction, ms]
   }
   return null
 }
 
-/** For times that must not always be 0, because something could then go on forever while no time passes. */
+/** For times that must not always be 0, because something could then loop forever without time advancing. */
 export function requireLasting(name: string, distribution: Distribution): void {
   requireDistribution(name, distribution)
   if (longest(distribution) === 0) throw new RangeError(`${name} must not always be 0`)
@@ -80,7 +80,7 @@ export function requireLink(name: string, { latency, loss, duplicate, reorder }:
 export function requireFaultPlan(name: string, { from, until, perMinute, lasting }: FaultPlan): void {
   requireTime(`${name}from`, from)
   requireTime(`${name}until`, until)
-  if (until < from) refuse(`${name}until`, "no less than from", until)
+  if (until < from) refuse(`${name}until`, "greater than or equal to from", until)
   for (const [kind, rate] of Object.entries(perMinute)) requireTime(`${name}perMinute.${kind}`, rate)
   requireDistribution(`${name}lasting`, lasting)
 }

@@ -5,7 +5,7 @@ import type { Distribution, Millis, Operation, Random, VirtualClock, Workload } 
 import type { Proposal } from "./incoming.ts"
 import type { Command, Result } from "./store.ts"
 
-/** What clients need, and where they report what they do. */
+/** A client's dependencies and callbacks. */
 export interface Surroundings {
   readonly clock: VirtualClock
   /** The client's own stream of random numbers. */
@@ -17,12 +17,12 @@ export interface Surroundings {
   /** Called when a request reaches a server. */
   deliver(server: ServerId, proposal: Proposal): void
   /**
-   * @returns a function to call with the finished operation; if there was no answer, with the same operation as before
+   * @returns a function to call with the finished operation, or with the unchanged operation if there was no reply
    */
   onInvoke(operation: Operation): (learned: Operation) => void
 }
 
-/** A request that is waiting for its answer. */
+/** A request waiting for a reply. */
 interface Pending {
   readonly operation: Operation
   readonly command: Command
@@ -32,9 +32,9 @@ interface Pending {
 }
 
 /**
- * Given. Sends one request after another. A request that was refused, or whose entry was overwritten, was not carried
- * out, so it is sent again. A request without an answer may have been carried out, or may still be, so it is never sent
- * again.
+ * Given. Sends one request after another. A request that was refused, or whose entry was overwritten, was not executed,
+ * so it is retried. A request with no reply may have been executed, or may be executed later, so it is never
+ * retried.
  */
 export class Client {
   readonly #name: string
@@ -108,7 +108,7 @@ export class Client {
         return
       case "refused":
         this.#leader = answer.leader
-        // Two servers that do not lead may refer clients to each other. So only the first hint is followed at once.
+        // Two non-leaders may redirect clients to each other, so only the first hint is followed immediately.
         if (answer.leader !== null && pending.refusals++ === 0) this.#send(pending)
         else
           this.#later(sample(beforeNextTry, this.#world.random), () => {

@@ -4,16 +4,16 @@ import type { Raft } from "../../08-testing/contract.ts"
 import type { Distribution, Random, Timers, VirtualClock } from "../contract.ts"
 import type { Command, Result } from "./store.ts"
 
-/** A client's request, and how to answer it. */
+/** A client's request, and how to reply to it. */
 export interface Proposal {
   readonly command: Command
   reply(answer: Answer<Proposal, Result>): void
 }
 
-/** Something that waits in a server's queue. */
+/** An item waiting in a server's queue. */
 export interface Incoming {
   readonly event: RaftEvent
-  /** The number of the message, if it is one. */
+  /** The message's number, if the event is a message. */
   readonly message?: number
   /** The client's request, if the event is a proposal. */
   readonly proposal?: Proposal
@@ -26,7 +26,7 @@ export interface Did {
   readonly stepped: Stepped<RaftNode, Effect>
 }
 
-/** What a server needs, and where it reports what it does. */
+/** A server's dependencies and callbacks. */
 export interface Ground {
   readonly raft: Raft
   readonly clock: VirtualClock
@@ -34,8 +34,8 @@ export interface Ground {
   readonly disk: Distribution
   /** The server's own stream of random numbers. */
   readonly random: Random
-  /** To be called when a step is saved and the server's `node` has the new state. Then the step's messages are sent. */
+  /** Call this once a step is saved and the server's `node` has the new state. It sends the step's messages. */
   onStep(did: Did): void
-  /** To be called after a crash, when the server's `node` is the restarted one. */
+  /** Call this after a crash, once the server's `node` is the restarted one. */
   onCrash(before: RaftNode, after: RaftNode): void
 }

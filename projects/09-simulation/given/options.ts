@@ -23,7 +23,7 @@ import {
   requireWorkload,
 } from "./check.ts"
 
-/** The options, with defaults for everything that was left out. */
+/** The options, with all defaults filled in. */
 export interface Settings {
   readonly seed: number
   readonly servers: readonly ServerId[]

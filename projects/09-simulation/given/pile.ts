@@ -1,4 +1,4 @@
-/** Given. Holds the active faults of one kind. They add up, and may end in any order. */
+/** Given. Holds the active faults of one kind. They stack and may end in any order. */
 export class Pile<T> {
   #items: readonly { readonly value: T }[] = []
 
@@ -6,7 +6,7 @@ export class Pile<T> {
     return this.#items.map(({ value }) => value)
   }
 
-  /** @returns a function that removes this value, and no other */
+  /** @returns a function that removes only this value */
   add(value: T): () => void {
     const item = { value }
     this.#items = [...this.#items, item]

@@ -1,6 +1,6 @@
 import type { Millis, Statistics } from "../contract.ts"
 
-/** Given. Counts what happens. */
+/** Given. Collects a run's statistics. */
 export class Tally {
   steps = 0
   sent = 0
@@ -14,7 +14,7 @@ export class Tally {
   /** When the current period without a leader began; `null` while there is a leader. */
   #leaderlessSince: Millis | null = 0
 
-  /** To be called whenever a leader may have appeared or disappeared. */
+  /** Call this whenever a leader may have appeared or disappeared. */
   leader(exists: boolean, now: Millis): void {
     if (exists === (this.#leaderlessSince === null)) return
     if (this.#leaderlessSince === null) {
@@ -26,7 +26,7 @@ export class Tally {
     }
   }
 
-  /** Whether there has been a leader at any moment since this time. */
+  /** Whether there has been a leader at any point since `time`. */
   hadLeaderSince(time: Millis): boolean {
     return this.#leaderlessSince === null || this.#leaderlessSince > time
   }

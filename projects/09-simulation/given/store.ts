@@ -10,7 +10,7 @@ export type Command = { readonly id: string; readonly key: string } & (
 
 export type Values = Readonly<Record<string, string>>
 
-/** For a read, the value; for a cas, whether it was done; for a write, `null`. */
+/** For a read, the value; for a cas, whether it succeeded; for a write, `null`. */
 export type Result = string | boolean | null
 
 /** Given. A small version of project 1's key-value store. */

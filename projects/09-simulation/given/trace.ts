@@ -3,11 +3,11 @@ import { lastIndex, lastTerm } from "#04-the-log"
 import type { RaftNode } from "../../03-planning/contract.ts"
 import type { Summary, TraceEvent } from "../contract.ts"
 
-/** Given. Writes one line for each event, and hashes the lines. */
+/** Given. Writes one line per event and hashes the lines. */
 export class Trace {
   readonly #onLine: ((line: string) => void) | undefined
   readonly #hash = createHash("sha256")
-  /** Lines that are not hashed yet. Hashing many at a time is several times faster. */
+  /** Lines not yet hashed. Hashing many at a time is several times faster. */
   #lines: string[] = []
 
   constructor(onLine: ((line: string) => void) | undefined) {
@@ -32,7 +32,7 @@ export class Trace {
   }
 }
 
-/** Given. The most important fields of a server's state. */
+/** Given. Returns the most important fields of a server's state. */
 export function summary({ role, currentTerm, votedFor, log, commitIndex }: RaftNode): Summary {
   return {
     role,
@@ -44,7 +44,7 @@ export function summary({ role, currentTerm, votedFor, log, commitIndex }: RaftN
   }
 }
 
-/** Given. Whether a step changed anything. Heartbeats and their answers usually do not. */
+/** Given. Whether a step changed anything. Heartbeats and their replies usually do not. */
 export function isWorthALine(before: RaftNode, after: RaftNode): boolean {
   if (before === after) return false
   return (Object.keys(after) as (keyof RaftNode)[]).some((field) => before[field] !== after[field])

@@ -4,8 +4,8 @@ import { readCluster, readFlags, runProgram, type Flags, type FlagTypes } from "
 import type { RaftServer, ServerOptions } from "../contract.ts"
 
 /**
- * Runs a server as a program: one server of a cluster, with the options of the command line.
- * @param more  further options, and whether they take a value
+ * Runs one server of a cluster as a program, configured by command-line options.
+ * @param more  extra options, and whether they take a value
  */
 export async function runServer(
   usage: string,
@@ -44,7 +44,7 @@ function attend(server: RaftServer): void {
   void server.ended.then((broken) => {
     if (broken) process.exitCode = 1
     terminal.close()
-    process.stdin.destroy() // otherwise the process would not end
+    process.stdin.destroy() // otherwise the process would not exit
   })
   process.on("SIGINT", stop).on("SIGTERM", stop)
 }

@@ -8,8 +8,8 @@ import type { Room } from "./room.ts"
 
 /**
  * The maximum size of a command: the bytes of its words, plus one for each word. A hundred commands in one message must
- * fit into a frame of project 3, even if JSON needs six characters for each byte. Otherwise a follower that has missed
- * them would never get them.
+ * fit in a project 3 frame, even if JSON needs six characters per byte. Otherwise a follower that missed them
+ * would never receive them.
  */
 export const usualCommandBytes = 12_000
 
@@ -17,22 +17,22 @@ export const usualCommandBytes = 12_000
 const maxFraming = 1024 * 1024
 
 /**
- * The longest pattern, in bytes. A pattern is compared with every key: a long one that nearly matches everywhere would
+ * The maximum pattern length, in bytes. A pattern is matched against every key, so a long one that nearly matches everywhere would
  * keep all servers busy for seconds.
  */
 const maxPattern = 100
 
-/** Clients take turns sending commands that are longer than this, in bytes. */
+/** Clients take turns sending commands longer than this, in bytes. */
 const longBytes = 65_536
 
 /** How long a command may take to arrive completely, in seconds. */
 const maxSeconds = 30
 
-/** The maximum number of commands from one client whose answers are not yet known or not yet sent. */
+/** The maximum number of commands from one client whose replies are pending or unsent. */
 const maxOpen = 1_000
 
 /**
- * Replies are joined and written in pieces of about this many bytes: a system call for each reply would cost more than
+ * Replies are joined and written in chunks of about this many bytes, because one system call per reply would cost more than
  * everything else.
  */
 const pieceBytes = 65_536
@@ -40,11 +40,11 @@ const pieceBytes = 65_536
 /** How long a client may take to read the last reply before its connection is closed, in milliseconds. */
 export const lingerMs = 1_000
 
-/** Commands that are answered without Raft, even if too many others are in flight. */
+/** Commands that are handled without Raft, even if too many others are in flight. */
 const isQuick = (command: Command): boolean =>
   ["PING", "RAFT", "CLUSTER", "READONLY", "READWRITE"].includes(command.name.toUpperCase())
 
-/** A command's place in the queue: answers are sent in the order of the commands, whichever answer is known first. */
+/** A command's place in the queue. Replies are sent in command order, regardless of which is ready first. */
 interface Place {
   reply: RespValue | Uint8Array | null
 }
@@ -57,10 +57,10 @@ export class Connection {
   readonly #maxBytes: number
   readonly #decoder = new RespDecoder()
   readonly #handshake = new Handshake({ isCluster: true })
-  /** Commands that have arrived but have not been passed on yet, the last one first. */
+  /** Commands that have arrived but have not been passed on yet, newest first. */
   #values: RespValue[] = []
   #line: Place[] = []
-  /** Nothing more is accepted, and the connection closes after the last answer. */
+  /** If set, no more input is accepted and the connection closes after the last reply. */
   #isEnded = false
   #isFlushing = false
   /** The protocol error in the bytes after `#values`, if there is one. */
@@ -96,7 +96,7 @@ export class Connection {
     })
   }
 
-  /** Clients take turns with long commands, and with all commands if too many arrive at the same time. */
+  /** Clients take turns sending long commands, or any commands if too many arrive at the same time. */
   #arrive(chunk: Uint8Array): void {
     const { turns } = this.#room
     const isLong = this.#unfinishedBytes >= longBytes
@@ -124,7 +124,7 @@ export class Connection {
     this.#goOn()
   }
 
-  /** Closes the connection if a command stays incomplete for too long, or never ends. */
+  /** Closes the connection if a command stays incomplete for too long or never ends. */
   #watch(bytes: number): void {
     this.#unfinishedBytes = bytes
     if (bytes === 0) {
@@ -142,7 +142,7 @@ export class Connection {
     }, milliseconds)
   }
 
-  /** Sends an error after all outstanding answers, and then closes the connection. */
+  /** Sends an error after all outstanding replies, then closes the connection. */
   #hangUp(why: string): void {
     this.#line.push({ reply: error(why) })
     this.#isEnded = true
@@ -150,7 +150,7 @@ export class Connection {
     this.#flushSoon()
   }
 
-  /** Forgets the commands and bytes that have not been passed on. */
+  /** Discards the commands and bytes that have not been passed on. */
   #forget(): void {
     this.#values = []
     this.#wrong = null
@@ -161,7 +161,7 @@ export class Connection {
     return this.#values.length > 0 || this.#wrong !== null || this.#unread !== null
   }
 
-  /** Passes on the commands that have arrived, as long as there is room for them. Then reads more. */
+  /** Passes on the commands that have arrived, as long as there is room for them, then reads more. */
   #goOn(): void {
     while (!this.#isWaiting && this.#line.length < maxOpen && !this.#socket.writableNeedDrain) {
       const value = this.#values.pop()
@@ -179,7 +179,7 @@ export class Connection {
 
   /** @returns false when there is no room for this command now */
   #begin(value: RespValue): boolean {
-    if (value.type === "array" && value.items.length === 0) return true // Redis does not answer an empty command, either
+    if (value.type === "array" && value.items.length === 0) return true // Redis also ignores empty commands
     const command = toCommand(value)
     const bytes = command ? sizeOf(command) : 0
     const place: Place = { reply: command && this.#handshake.answer(command) }
@@ -215,7 +215,7 @@ export class Connection {
     return true
   }
 
-  /** Waits until the current callback has ended, so that answers that become known at the same time are written together. */
+  /** Waits until the current callback has returned, so that replies that become ready at the same time are written together. */
   #flushSoon(): void {
     if (this.#isFlushing) return
     this.#isFlushing = true
@@ -225,7 +225,7 @@ export class Connection {
     })
   }
 
-  /** A client that does not read its answers gets no more of them, and the rest of its commands wait. */
+  /** A client that does not read its replies is sent no more of them, and the rest of its commands wait. */
   #flush(): void {
     while (this.#line[0]?.reply && !this.#socket.writableNeedDrain) this.#socket.write(this.#piece())
     if (!this.#isEnded || this.#isMore) this.#goOn()
@@ -253,7 +253,7 @@ function tooLong(maxBytes: number): string {
   return `ERR a command can have at most ${String(maxBytes)} bytes`
 }
 
-/** The bytes of all words, plus one for each word: thousands of empty words need memory, too. */
+/** The bytes of all words, plus one for each word, because thousands of empty words also take up memory. */
 function sizeOf({ name, args }: Command): number {
   return args.reduce((size, arg) => size + arg.length + 1, name.length + 1)
 }

@@ -8,7 +8,7 @@ export function consoleCommands(engine: Operated): ConsoleCommands {
   return {
     state: {
       usage: "state",
-      help: "this server's role, term and leader, and how long its log is",
+      help: "this server's role, term and leader, and the length of its log",
       run: () => describe(engine.node),
     },
     status: { usage: "status", help: "the same information as JSON, for programs", run: () => status(engine.node) },
@@ -24,7 +24,7 @@ export function consoleCommands(engine: Operated): ConsoleCommands {
     },
     pause: {
       usage: "pause",
-      help: "handle no events until `resume`; everything that arrives waits",
+      help: "stop handling events until `resume`; incoming events are queued",
       run: () => {
         engine.pause()
         return "paused"
@@ -32,7 +32,7 @@ export function consoleCommands(engine: Operated): ConsoleCommands {
     },
     stepdown: {
       usage: "stepdown",
-      help: "stop leading, so that there is an election",
+      help: "step down as leader to trigger an election",
       run: () => stepDown(engine),
     },
     resume: {

@@ -4,10 +4,10 @@ import type { Output } from "../contract.ts"
 type AnyOutput = Output<unknown, RaftNode, { readonly type: string }> | { readonly type: "tell" }
 
 /**
- * Given. The order in which a server carries out outputs. A leader may send entries before it has saved them, so that all
+ * Given. Puts outputs in execution order. A leader may send entries before it has saved them, so that all
  * servers write at the same time (section 10.2.1 of the dissertation). These messages say nothing about the leader's own
- * disk. But they must not depend on it either, so this is allowed only if the leader has committed nothing that it has not
- * saved.
+ * disk, but they must not depend on it either, so this is allowed only if the leader has saved everything it has
+ * committed.
  */
 export function entriesFirst<O extends AnyOutput>(outputs: readonly O[]): readonly O[] {
   const [first, ...others] = outputs

@@ -5,14 +5,14 @@ import type { Command, RespValue } from "../contract.ts"
 import { error } from "./error-reply.ts"
 
 /**
- * A Redis cluster divides its keys into this many slots, and its slots among several leaders. Here one leader has all
+ * A Redis cluster divides its keys into this many slots, and its slots among several leaders. Here one leader owns all
  * slots.
  */
 const slots = 16_384
 
 /**
- * Given. Answers the questions that clients of a Redis cluster ask to find the right server: the leader has all keys,
- * and the others are its replicas. Servers that this one has no connection to are left out, since clients would try
+ * Given. Handles the commands that Redis Cluster clients use to find the right server: the leader owns all keys, and
+ * the others are its replicas. Servers that this one is not connected to are omitted, because clients would try
  * them. Returns `null` for all other commands.
  */
 export function clusterReply(
@@ -49,8 +49,8 @@ export function clusterReply(
 }
 
 /**
- * Changes a reply from a server that does not lead into what clients of a Redis cluster expect: `MOVED` with the slot
- * of their key. A command that the leader would refuse anyway is refused here.
+ * Converts a non-leader's reply into what Redis Cluster clients expect: `MOVED` with the key's slot.
+ * A command that the leader would reject anyway is rejected here.
  */
 export function asRedisCluster(command: Command, reply: RespValue): RespValue {
   const [word, , where] = reply.type === "error" ? reply.value.split(" ", 3) : []
@@ -61,7 +61,7 @@ export function asRedisCluster(command: Command, reply: RespValue): RespValue {
   return word === "MOVED" ? error(`MOVED ${String(keySlot(command.args[0] ?? ""))} ${where ?? ""}`) : reply
 }
 
-/** CRC-16 (XMODEM) of the key, or of the text in its first braces. A Redis cluster uses these to keep keys together. */
+/** CRC-16 (XMODEM) of the key, or of the text in its first pair of braces, which Redis Cluster uses to keep keys together. */
 export function keySlot(key: string): number {
   const hashed = /^\{([^}]+)\}/.exec(key.slice(key.indexOf("{")))?.[1] ?? key
   let crc = 0
@@ -89,7 +89,7 @@ function formatNode(cluster: Cluster, { id, leader, currentTerm }: RaftNode, ser
   return `${nameOf(server)} ${at} ${flags} ${master} 0 0 ${String(currentTerm)} connected${range}\n`
 }
 
-/** The names of Redis servers consist of forty hexadecimal digits. */
+/** Redis server names consist of forty hexadecimal digits. */
 function nameOf(server: ServerId): string {
   return createHash("sha1").update(server).digest("hex")
 }

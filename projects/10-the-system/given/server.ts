@@ -1,4 +1,4 @@
-/** Given: one server of the cluster, as a process. */
+/** Given: runs one of the cluster's servers as a process. */
 import { startServer } from "#10-the-system"
 import { runServer } from "./attend.ts"
 

@@ -16,9 +16,9 @@ interface More {
 const often = 10
 
 /**
- * Given. Raft's two timers. Each restarts when it fires, and does not fire after `stop`.
+ * Given. Raft's two timers. Each restarts when it fires and does not fire after `stop`.
  *
- * The election timer counts only the time in which this process could read its messages. After a long write to the disk,
+ * The election timer counts only time during which this process could read its messages. After a long disk write,
  * for example, the leader's heartbeats are still unread, and the leader must not be considered dead.
  */
 export class Timers {
@@ -61,12 +61,12 @@ export class Timers {
     this.#checking = undefined
   }
 
-  /** The time since the last check. The next one subtracts it even from a timer that starts now, so `#draw` adds it. */
+  /** The time since the last check. The next check subtracts it even from a timer that starts now, so `#draw` adds it. */
   get #sinceCheck(): number {
     return Math.min(performance.now() - this.#lastCheck, 2 * often)
   }
 
-  /** Section 5.2: random, so that usually one server stands for election before the others do. */
+  /** Section 5.2: random, so that one server usually starts an election before the others. */
   #draw(): number {
     const [atLeast, atMost] = this.#timing.election
     const delay = atLeast + Math.random() * (atMost - atLeast)

@@ -1,7 +1,7 @@
-/** How many commands are read in one turn of the event loop. More would take too long: a leader has to send heartbeats. */
+/** How many commands are read in one turn of the event loop. Reading more would delay a leader's heartbeats. */
 const perTurn = 2_000
 
-/** A long command counts as several: one for each piece of this many bytes. */
+/** A long command counts as several: one for each block of this many bytes. */
 const bytesPerCommand = 128
 
 /** Given. Makes clients take turns when they send more than a server can read between two heartbeats. */
@@ -16,13 +16,13 @@ export class Turns {
     return this.#read >= perTurn
   }
 
-  /** Must be called when this much has been read from a client. */
+  /** Records how much has been read from a client. Must be called after every read. */
   count(commands: number, bytes: number): void {
     this.#read += Math.max(commands, bytes / bytesPerCommand)
     this.#setNext()
   }
 
-  /** @param isFirst  whether this client comes before those that are about to begin a long command */
+  /** @param isFirst  whether this client goes ahead of those about to start a long command */
   wait(read: () => void, isFirst: boolean): void {
     const queue = isFirst ? this.#first : this.#later
     queue.push(read)

@@ -1,6 +1,6 @@
 /**
- * Given: Raft with snapshots and membership changes, as a `Raft` from project 8, for the lab. An operator's requests
- * arrive as clients' commands: `members n1 n2 n3` and `compact`.
+ * Given: Raft with snapshots and membership changes, wrapped as a project 8 `Raft` for the lab. An operator's requests
+ * arrive as client commands: `members n1 n2 n3` and `compact`.
  */
 import type { ServerId, Stepped } from "../../03-planning/contract.ts"
 import type { FullEffect, FullEvent, FullNode } from "../contract.ts"
@@ -9,7 +9,7 @@ import { stepWith } from "./step.ts"
 
 const full = stepWith(["snapshots", "membership"])
 
-/** At the beginning, the first three servers have a vote. The others can be added. */
+/** Initially, the first three servers are voters. The others can be added. */
 export function initialNode(id: ServerId, servers: readonly ServerId[]): FullNode {
   return startNode(id, firstSaved(servers.slice(0, 3)))
 }
@@ -18,7 +18,7 @@ export function step(node: FullNode, event: FullEvent): Stepped<FullNode, FullEf
   return full(node, event.type === "propose" ? asked(node, event) : event)
 }
 
-/** The state after a crash. The snapshot is persistent, too. */
+/** Returns the state after a crash. The snapshot is also persistent. */
 export function restart({ id, currentTerm, votedFor, log, snapshot }: FullNode): FullNode {
   return startNode(id, { currentTerm, votedFor, log, snapshot })
 }

@@ -3,20 +3,20 @@ import type { FullNode } from "../contract.ts"
 import { sizeOf } from "./states.ts"
 import { entryText } from "./text.ts"
 
-/** The longest log, in characters, even if the snapshot is larger. */
+/** The maximum log length, in characters, even if the snapshot is larger. */
 const longestLog = 16 * 1024 * 1024
 
-/** The same, while a follower needs the log. Sending that follower the whole state would cost much more. */
+/** The same limit while a follower needs the log. Sending that follower the whole state would cost much more. */
 const longestForOthers = 4 * longestLog
 
-/** The maximum number of entries in a log: each new entry means copying the list. */
+/** The maximum number of entries in a log. It is limited because each append copies the array. */
 const mostEntries = 20_000
 
 /**
- * Given. How many entries a log may have before it is compacted. A state is always written as a whole, so
- * compaction waits until the log is as long as the snapshot. Then all snapshots together cost at most twice what was
- * written anyway (section 7).
- * @param least  the number for small states
+ * Given. Returns how many entries a log may have before it is compacted. A state is always written as a whole, so
+ * compaction waits until the log is as long as the snapshot. This way, all snapshots combined cost at most twice the data that
+ * was written anyway (section 7).
+ * @param least  the threshold for small states
  */
 export function worthCompacting(least: number, { snapshot, log }: Pick<FullNode, "snapshot" | "log">): number {
   const average = averageOf(log)
@@ -25,7 +25,7 @@ export function worthCompacting(least: number, { snapshot, log }: Pick<FullNode,
 
 /**
  * Given. Whether a follower still needs entries up to `index`, and the snapshot is longer than the log. A follower that
- * needs older entries gets the snapshot in any case.
+ * needs older entries is sent the snapshot anyway.
  */
 export function isNeeded(
   { id, role, matchIndex, log, snapshot }: Pick<FullNode, "id" | "role" | "matchIndex" | "log" | "snapshot">,
@@ -38,7 +38,7 @@ export function isNeeded(
   )
 }
 
-/** How many characters an entry has on average. */
+/** Returns the average entry length, in characters. */
 function averageOf({ entries }: Log): number {
   const last = entries.slice(-8)
   return last.reduce((length, entry) => length + entryText(entry).length, 1) / Math.max(1, last.length)

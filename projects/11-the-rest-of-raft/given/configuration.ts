@@ -13,7 +13,7 @@ interface Found {
 }
 
 /**
- * The last configuration up to an index, and the index that it comes from: that of an entry in the log, or the log's
+ * Returns the last configuration at or before `upTo`, along with its index, which is either a log entry's index or the log's
  * base.
  */
 export function configurationAt(
@@ -23,7 +23,7 @@ export function configurationAt(
   return latest(log, upTo) ?? { index: log.base.index, configuration: snapshot.configuration }
 }
 
-/** The last configuration entry in the log from index `upTo` down to `above`, which is not included. */
+/** Returns the last configuration entry in the log between `above` (exclusive) and `upTo` (inclusive). */
 export function latest(log: Log, upTo: Index, above: Index = log.base.index): Found | undefined {
   for (let index = upTo; index > Math.max(above, log.base.index); index--) {
     const command = entryAt(log, index)?.command
@@ -39,7 +39,7 @@ function entryAt({ base, entries }: Log, index: Index): Entry | undefined {
 }
 
 /**
- * Whether the entries that were searched are still there: index and term identify an entry and everything before it
+ * Whether the entries already searched are still in the log. An index and a term identify an entry and everything before it
  * (section 5.3).
  */
 export function isStill(log: Log, { upTo, term, index }: FullNode["configured"]): boolean {

@@ -16,9 +16,9 @@ import { join } from "node:path"
 import type { Folder } from "../contract.ts"
 
 /**
- * Given. A folder on a real disk. The calls are synchronous, which is faster than promises.
- * @param onSync  called after each sync: a long write consists of many parts with a sync after each, and other work
- * may have to be done in between
+ * Given. A folder on a real disk. The calls are synchronous, which is faster than using promises.
+ * @param onSync  called after each sync. A long write consists of many parts with a sync after each, and other work
+ * may need to run in between
  */
 export function openFolder(path: string, onSync: () => void = () => undefined): Folder {
   try {
@@ -55,11 +55,11 @@ export function openFolder(path: string, onSync: () => void = () => undefined): 
     rename: (from, to) => {
       forget(from)
       const replaced = open.get(to)
-      // Windows cannot rename a file to replace one that is open.
+      // Windows cannot rename over an open file.
       if (process.platform === "win32") forget(to)
       open.delete(to)
       renameSync(join(path, from), join(path, to))
-      // The old file is removed when it is closed. If it is large, that takes a while, but not on this thread.
+      // The old file is removed when it is closed. If it is large, that takes a while, but it happens on another thread.
       if (replaced !== undefined && process.platform !== "win32") close(replaced)
     },
     remove: (name) => {

@@ -11,11 +11,11 @@ export const fullMachine: StateMachine<MachineState, RespValue | null> = {
   apply: (state, command: Json) => (isConfiguration(command) ? { state, result: null } : machine.apply(state, command)),
 }
 
-/** States that have files of their own (`states.ts`), and the names of these files. */
+/** States stored in their own files (`states.ts`), and the names of those files. */
 const names = new WeakMap<MachineState, string>()
 const named = new Map<string, WeakRef<MachineState>>()
 
-/** From now on, `write` returns this name for the state, and `read` returns the state. */
+/** Registers `name` for `state`, so that `write` returns the name and `read` returns the state. */
 export function nameState(state: MachineState, name: string): void {
   names.set(state, name)
   named.set(name, new WeakRef(state))
@@ -37,7 +37,7 @@ export function isState(value: unknown): value is MachineState {
   return written.safeParse(value).success
 }
 
-/** @throws Error when `data` does not come from `write`. The text "" is the state before the first command */
+/** @throws Error if `data` was not produced by `write`. The empty string is the state before the first command */
 export function read(data: string): MachineState {
   if (data === "") return machine.initial
   const known = named.get(data)?.deref()
@@ -49,12 +49,12 @@ export function read(data: string): MachineState {
 
 const readers = new Set(["GET", "EXISTS", "KEYS", "ECHO"])
 
-/** Whether a request changes nothing. A read in a session does: the session remembers its answer. */
+/** Whether a request is read-only. A read in a session is not, because the session stores its reply. */
 export function isRead(request: Request): boolean {
   return request.type === "plain" && readers.has(request.command.name.toUpperCase())
 }
 
-/** Answers a read without changing the state. Even the count of entries stays, as it must be the same on all servers. */
+/** Serves a read without changing the state. Even the entry count is unchanged, since it must be the same on all servers. */
 export function look(state: MachineState, request: Request): RespValue {
   return machine.apply(state, toEntry(request)).result
 }

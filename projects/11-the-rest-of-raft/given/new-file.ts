@@ -2,10 +2,10 @@ import { createHash, randomUUID } from "node:crypto"
 import { open, rename, rm, type FileHandle } from "node:fs/promises"
 import { join } from "node:path"
 
-/** How much of a new file may be unsynced, in bytes. More would make the next save of the log slow. */
+/** How much of a new file may be unsynced, in bytes. More would slow down the next log save. */
 const maxUnsynced = 16 * 1_048_576
 
-/** Given. A state's file, which gets its name only when it is complete and on the disk. */
+/** Given. A state file that gets its final name only once it is complete and on disk. */
 export class NewFile {
   readonly #folder: string
   readonly #path: string

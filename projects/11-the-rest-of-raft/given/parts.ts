@@ -2,11 +2,11 @@ import { lastIndex, lastTerm, appendNewCommand } from "#04-the-log"
 import type { Feature, Typed } from "../../03-planning/contract.ts"
 import type { FullEffect, FullMessage, FullNode } from "../contract.ts"
 
-/** What a chapter adds to `step`: it handles these events. */
+/** What a chapter adds to `step`. `I` is the type of events it handles. */
 export type Part<I extends Typed> = Feature<FullNode, I, FullEffect>
 
 /**
- * Section 8: a leader begins its term with an entry of its own. Before this entry is committed, the leader does not
+ * Section 8: a leader starts its term with an entry of its own. Until this entry is committed, the leader does not
  * know what is committed, so it allows no reads and no membership changes.
  */
 export const ownEntry: Part<never> = {

@@ -5,7 +5,7 @@ import { error } from "../../10-the-system/given/error-reply.ts"
 
 export { error }
 
-/** The reply to a client, as in project 10. */
+/** Returns the reply to a client, as in project 10. */
 export function tell<C>(cluster: Cluster, node: RaftNode, answer: Answer<C, RespValue | null>): RespValue {
   switch (answer.type) {
     case "applied":

@@ -1,4 +1,4 @@
-/** Given: one server of the cluster, as a process. */
+/** Given: runs one of the cluster's servers as a process. */
 import { readFileSync } from "node:fs"
 import { UsageError } from "../../03-planning/given/terminal.ts"
 import { runServer } from "../../10-the-system/given/attend.ts"
@@ -28,7 +28,7 @@ await runServer(usage, more, (options, typed) => {
   })
 })
 
-/** The secret is in a file, because anyone on the machine can read a command line. */
+/** The secret is read from a file because anyone on the machine can see a command line. */
 function readSecret(file: string): string {
   const secret = readFileSync(file, "utf8").trim()
   if (secret.length < 16) throw new UsageError(`--secret-file ${file}: a secret must have at least 16 characters`)

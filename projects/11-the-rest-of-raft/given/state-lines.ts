@@ -1,6 +1,6 @@
 import * as z from "zod"
 
-/** How many levels of a state are divided into lines. Project 1's values are in the fourth. */
+/** How many levels of a state are split into lines. Project 1's values are at the fourth level. */
 const depth = 4
 
 type Path = readonly (string | number)[]
@@ -8,8 +8,8 @@ type Path = readonly (string | number)[]
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
 /**
- * Given. A state as lines. Each line is JSON: a place in the state, and what is there. So a large state can be written
- * and read a little at a time.
+ * Given. Serializes a state as lines of JSON, each holding a path in the state and the value at that path. This lets a large state be
+ * written and read incrementally.
  */
 export function* linesOf(value: unknown, path: Path = []): Generator<string, void> {
   const parts = isObject(value) && path.length < depth ? Object.entries(value) : []
@@ -17,7 +17,7 @@ export function* linesOf(value: unknown, path: Path = []): Generator<string, voi
   for (const [key, item] of parts) yield* linesOf(item, [...path, Array.isArray(value) ? Number(key) : key])
 }
 
-/** How many values a machine's store has. */
+/** Returns the number of values in a machine's store. */
 export function valuesIn(store: unknown, levels = depth - 1): number {
   if (levels === 0 || !isObject(store)) return 1
   const parts: readonly unknown[] = Object.values(store)
@@ -26,7 +26,7 @@ export function valuesIn(store: unknown, levels = depth - 1): number {
 
 const lineShape = z.tuple([z.array(z.union([z.string(), z.number()])), z.unknown()])
 
-/** Puts a state together from its lines, as their bytes are read. */
+/** Rebuilds a state from its lines as their bytes are read. */
 export async function readState(pieces: AsyncIterable<Uint8Array>): Promise<unknown> {
   const whole: { readonly state?: unknown } = {}
   const decoder = new TextDecoder()
@@ -42,7 +42,7 @@ export async function readState(pieces: AsyncIterable<Uint8Array>): Promise<unkn
   return whole.state
 }
 
-/** Puts a value at this place, and creates the objects and arrays along the way. */
+/** Sets the value at `path`, creating objects and arrays along the way. */
 function put(into: object, path: Path, value: unknown): void {
   for (const [i, key] of path.entries()) {
     const next = path[i + 1]

@@ -11,27 +11,27 @@ import { isState, nameState } from "./machine.ts"
 import { NewFile } from "./new-file.ts"
 import { linesOf, readState } from "./state-lines.ts"
 
-/** Asks another server for a piece of a state's file, or contains one. The bytes are characters, as in latin1. */
+/** Requests or carries a piece of a state file. The bytes are encoded as latin1 characters. */
 export type StatePacket = Addressed & { readonly name: string; readonly offset: number } & (
     { readonly type: "GetState" } | { readonly type: "StatePiece"; readonly data: string }
   )
 
-/** The bytes of one piece. Converting this many takes a few milliseconds, in which a server does nothing else. */
+/** The size of one piece, in bytes. Converting a piece blocks the server for a few milliseconds. */
 const usualPiece = 262_144
 
-/** The longest time to spend on converting a state to text without a break, in milliseconds. */
+/** The maximum time to spend serializing a state without yielding, in milliseconds. */
 const slice = 10
 
-/** After this time without an answer, a piece is requested again, in milliseconds. */
+/** How long to wait for a reply before requesting a piece again, in milliseconds. */
 const patience = 1_000
 
-/** How long other servers may copy a state before the next snapshot is made, in milliseconds. */
+/** How long other servers may copy a state before the next snapshot is taken, in milliseconds. */
 const longestGiving = 120_000
 
-/** A name contains the size and the hash of a state. So equal states have the same name on all servers. */
+/** A name contains the state's size and hash, so equal states have the same name on all servers. */
 const nameShape = /^state-(\d+)-[0-9a-f]{64}$/
 
-/** How long a snapshot is, in characters, wherever its data is. */
+/** Returns a snapshot's size in characters, wherever its data is stored. */
 export function sizeOf(data: string): number {
   return Number(nameShape.exec(data)?.[1] ?? data.length)
 }
@@ -45,35 +45,35 @@ interface StatesOptions {
   readonly piece?: number
 }
 
-/** The state that is being written to a file, and whether the file is complete. */
+/** The state being written to a file, and whether the file is complete. */
 interface Writing {
   readonly machine: MachineState
   isDone: boolean
 }
 
-/** A state that is being copied from another server. */
+/** A state being copied from another server. */
 interface Copy {
   readonly name: string
   from: ServerId
 }
 
 /**
- * Given. Keeps large states of the machine in files beside the log. The `data` of a snapshot is then only the name of
- * such a file: it is saved and sent at once, however large the state is. The files are written, copied and read a piece
- * at a time, and between two pieces the server does all its other work.
+ * Given. Keeps large machine states in files next to the log. A snapshot's `data` is then just a file
+ * name, so it is quick to save and send, however large the state is. The files are written, copied and read a piece
+ * at a time, and the server does its other work between pieces.
  */
 export class States {
   readonly #options: StatesOptions
   readonly #piece: number
-  /** The files that are complete; at the start, this includes those that an earlier process left behind. */
+  /** The complete files. At startup, this includes any left behind by an earlier process. */
   readonly #names: Set<string>
   #writing: Writing | undefined
-  /** Settles when the last write has ended. Writes happen one after another. */
+  /** Settles when the last write has finished. Writes happen one after another. */
   #last: Promise<unknown> = Promise.resolve()
   #copy: Copy | undefined
-  /** Emits each piece that arrives, under its name and offset. */
+  /** Emits each piece that arrives, keyed by name and offset. */
   readonly #pieces = new EventEmitter()
-  /** The last state that was read from its lines. The machine's `read` will ask for it. */
+  /** The last state read from its lines. The machine's `read` will ask for it. */
   #read: { readonly name: string; readonly state: MachineState } | undefined
   /** The file last sent to another server, and when its first and last pieces were sent. */
   #given = { name: "", first: 0, last: Number.NEGATIVE_INFINITY }
@@ -86,7 +86,7 @@ export class States {
     this.#names = new Set(readdirSync(options.folder))
   }
 
-  /** Reads the state of the snapshot with which this server starts. */
+  /** Loads the state from the snapshot that this server starts with. */
   async open(data: string): Promise<void> {
     if (nameShape.test(data)) await this.#load(data)
     this.#clean(data)
@@ -104,8 +104,8 @@ export class States {
   }
 
   /**
-   * Whether this state has been written, so that the machine's `write` takes no time. If not, writing begins. A small
-   * state is not written: `write` converts it at once.
+   * Whether `machine` has been written to a file, so that `write` takes no time. If not, starts writing it. A small state
+   * needs no file, because `write` serializes it directly.
    */
   ready(machine: MachineState): boolean {
     if (this.#writing?.machine === machine) return this.#writing.isDone
@@ -121,7 +121,7 @@ export class States {
   }
 
   /**
-   * Whether another server is copying a state. It could never finish if newer states kept replacing that one. But the log
+   * Whether another server is copying a state. The copy could never finish if newer states kept replacing it. But the log
    * grows in the meantime, so there is a time limit.
    */
   get isGiving(): boolean {
@@ -129,7 +129,7 @@ export class States {
     return now - this.#given.last < patience && now - this.#given.first < longestGiving
   }
 
-  /** Must be called when a new snapshot has been saved: from then on, only its file is needed. */
+  /** Must be called when a new snapshot has been saved. From then on, only that snapshot's file is needed. */
   keep(data: string): void {
     this.#read = undefined
     this.#clean(data)
@@ -139,13 +139,13 @@ export class States {
     for (const name of this.#names) {
       if (name === data) continue
       this.#names.delete(name)
-      rm(join(this.#options.folder, name), { force: true }).catch(this.#onBroken) // for a large file it takes a while
+      rm(join(this.#options.folder, name), { force: true }).catch(this.#onBroken) // slow for a large file
     }
   }
 
   /**
-   * Returns a snapshot's part as Raft may see it now. If the state is not here yet, that is an empty part, and the state
-   * is copied from the sender, which repeats the part with every heartbeat.
+   * Returns the snapshot part to pass to Raft. If the state has not arrived yet, returns an empty part and copies
+   * the state from the sender, which resends the part with every heartbeat.
    */
   arriving(part: InstallSnapshot): InstallSnapshot {
     const { data: name, from } = part
@@ -183,7 +183,7 @@ export class States {
       file ??= new NewFile(folder)
       await file.append(Buffer.from(text))
       text = ""
-      await wait(slice) // the servers of a cluster do this at the same time, and may share a processor
+      await wait(slice) // a cluster's servers do this at the same time and may share a processor
       if (!isWanted()) {
         await file.drop()
         return
@@ -198,7 +198,7 @@ export class States {
     nameState(machine, name)
   }
 
-  /** Copies a state, until it is complete or another one is needed. */
+  /** Copies a state until it is complete or a different one is needed. */
   async #copyFrom(copy: Copy): Promise<void> {
     while (this.#copy === copy) {
       const file = new NewFile(this.#options.folder)
@@ -210,13 +210,13 @@ export class States {
       }
       const name = await file.finish()
       this.#names.add(name)
-      if (name !== copy.name) continue // the bytes are wrong: the whole state is copied again
+      if (name !== copy.name) continue // the copy is corrupt, so start over
       await this.#load(name)
       if (this.#copy === copy) this.#copy = undefined
     }
   }
 
-  /** Returns the next piece, or no bytes if there is no answer. */
+  /** Returns the next piece, or no bytes if there is no reply. */
   async #ask({ name, from: to }: Copy, offset: number): Promise<Uint8Array> {
     const answer = once(this.#pieces, `${name} ${String(offset)}`, { signal: AbortSignal.timeout(patience) })
     this.#options.send({ type: "GetState", from: this.#options.id, to, name, offset })
@@ -230,7 +230,7 @@ export class States {
     this.#given = { name, first: name === this.#given.name ? this.#given.first : now, last: now }
     const file = await open(join(this.#options.folder, name))
     try {
-      // A few long answers, since a busy server takes a while for each one.
+      // Send a few large replies, because a busy server is slow to handle each one.
       const length = Math.min(8 * this.#piece, sizeOf(name) - offset)
       const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
       const data = buffer.toString("latin1", 0, bytesRead)
@@ -241,7 +241,7 @@ export class States {
   }
 }
 
-/** Passes bytes on, and hashes them. */
+/** Passes bytes through while hashing them. */
 async function* hashed(pieces: AsyncIterable<Buffer>, hash: Hash): AsyncGenerator<Buffer, void> {
   for await (const piece of pieces) {
     hash.update(piece)

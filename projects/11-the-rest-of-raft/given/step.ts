@@ -28,8 +28,8 @@ export const chapters: readonly Chapter[] = [
 ]
 
 /**
- * Given. The order matters in two places. The guards of `membership` and `prevote` must run before those of project 7,
- * which react to the term of every message. And the voters must be known before any rule counts votes.
+ * Given. The order matters in two places. The guards of `membership` and `prevote` must run before project 7's, which
+ * react to every message's term. The voters must also be known before any rule counts votes.
  */
 export function stepWith(wanted: readonly Chapter[], lease: number | null = null): FullStep {
   const has = (...any: readonly Chapter[]): boolean => any.some((chapter) => wanted.includes(chapter))

@@ -3,7 +3,7 @@ import type { Entry } from "../../03-planning/contract.ts"
 const texts = new WeakMap<Entry, string>()
 
 /**
- * Returns an entry as JSON. An entry never changes, and goes to the disk and to every follower, so it is converted only
+ * Returns an entry as JSON. An entry never changes and goes to disk and to every follower, so it is serialized only
  * once.
  */
 export function entryText(entry: Entry): string {
@@ -20,8 +20,8 @@ export function noteText(entry: Entry, text: string | undefined): void {
 }
 
 /**
- * Converts texts to bytes, one after another. Joining a long text with others first would copy it once more.
- * @param before  how many bytes to leave free at the beginning
+ * Encodes the strings into one buffer, in order. Joining them first would make an extra copy of a long string.
+ * @param before  how many bytes to reserve at the start
  */
 export function bytesOf(texts: readonly string[], before = 0): Buffer {
   const bytes = Buffer.alloc(texts.reduce((length, text) => length + Buffer.byteLength(text), before))
