@@ -8,7 +8,7 @@ export class NotConnected extends Error {
   override readonly name = "NotConnected"
 }
 
-/** The command was sent, but it is not known whether it was executed. */
+/** The command was sent, but may or may not have been executed. */
 export class ConnectionLost extends Error {
   override readonly name = "ConnectionLost"
 }
@@ -19,8 +19,8 @@ export async function connect({ port, host = "127.0.0.1" }: ClientOptions): Prom
   await connection
 
   /**
-   * The current connection, or a new one if it was lost. Commands that arrive in the meantime wait for the same
-   * connection, in order.
+   * Returns the current connection, reconnecting if it was lost. Commands that arrive in the meantime wait for the
+   * same connection, in order.
    */
   const current = async (): Promise<Connection> => {
     if (closed) throw new NotConnected("the client is closed")
@@ -51,7 +51,7 @@ interface Pending {
   readonly reject: (error: Error) => void
 }
 
-/** One TCP connection. Replies have no id: the n-th reply belongs to the n-th request. */
+/** One TCP connection. Replies have no id: the nth reply belongs to the nth request. */
 class Connection {
   readonly #socket: Socket
   readonly #pending: Pending[] = []
@@ -78,11 +78,11 @@ class Connection {
       for (const value of values) this.#pending.shift()?.resolve(value)
       if (error !== null) socket.destroy()
     })
-    socket.on("error", () => undefined) // `close` follows, and rejects the pending requests
+    socket.on("error", () => undefined) // `close` follows and rejects the pending requests
     socket.on("end", () => socket.destroy())
     socket.on("close", () => {
       for (const { reject } of this.#pending.splice(0)) {
-        reject(new ConnectionLost("the connection was lost before the answer arrived"))
+        reject(new ConnectionLost("the connection was lost before the reply arrived"))
       }
     })
   }

@@ -1,10 +1,10 @@
 import type { Applied, Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 
-/** Some keys and their values. Copying an array is much faster than copying an object with the same number of keys. */
+/** A list of key-value pairs. Copying an array is much faster than copying an object with the same number of keys. */
 type Bucket = readonly (readonly [key: string, value: string])[]
 
 /**
- * All keys, in 64 rows of 64 buckets. A state never changes, so a write copies one bucket and one row instead of all
+ * All keys, in 64 rows of 64 buckets. States are immutable, so a write copies one bucket and one row instead of all
  * keys.
  */
 export type KvState = readonly (readonly Bucket[])[]
@@ -101,7 +101,7 @@ function increment(state: KvState, key: string, by: string): Applied<KvState> | 
   return { state: write(state, key, after.toString()), result: { type: "integer", value: after.toString() } }
 }
 
-/** Sorts the keys: replicas with the same keys must give the same answer, in whatever order the keys were added. */
+/** Sorts the keys: replicas with the same keys must give the same reply, regardless of insertion order. */
 function matchingKeys(state: KvState, pattern: string): RespValue {
   const all = state.flat(2).map(([key]) => key)
   const keys = all.filter((key) => matches(pattern, key))
@@ -109,8 +109,8 @@ function matchingKeys(state: KvState, pattern: string): RespValue {
 }
 
 /**
- * Each `*` matches as little as possible; on a mismatch, the last `*` matches one more character. So the time is at most
- * proportional to the product of the two lengths.
+ * Each `*` matches as little as possible; on a mismatch, the last `*` matches one more character. The running time is
+ * therefore at most proportional to the product of the two lengths.
  */
 function matches(pattern: string, key: string): boolean {
   let at = 0
@@ -132,7 +132,7 @@ function matches(pattern: string, key: string): boolean {
   return at === pattern.length
 }
 
-/** A signed 64-bit integer, or `null` if the text is not in the usual form, without a plus sign or leading zeros. */
+/** Parses a signed 64-bit integer. Returns `null` unless the text is in canonical form (no plus sign or leading zeros). */
 function toInt64(text: string): bigint | null {
   if (!/^(0|-?[1-9]\d{0,18})$/.test(text)) return null
   const value = BigInt(text)

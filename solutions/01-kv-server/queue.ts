@@ -9,7 +9,7 @@ interface Waiter<T> {
   readonly reject: (error: Error) => void
 }
 
-/** Either items wait for takers, or takers wait for items; never both. */
+/** Either items are waiting for consumers or consumers are waiting for items, never both. */
 export class AsyncQueue<T> implements Contract<T> {
   readonly #items: T[] = []
   readonly #waiters: Waiter<T>[] = []

@@ -15,23 +15,23 @@ const defaults: DecoderLimits = {
   maxDepth: 8,
 }
 
-/** Never leaves this file: `push` catches it and returns its message. */
+/** Never escapes this module: `push` catches it and returns its message. */
 class ProtocolError extends Error {}
 
-/** An array that is not complete yet. */
+/** An array that is still incomplete. */
 interface OpenArray {
   readonly items: RespValue[]
   readonly length: number
 }
 
 /**
- * Keeps three things between chunks: unused bytes, the length of the bulk string that it is waiting for, and the arrays
- * that are still open. So it never has to start over, however the stream is split.
+ * Keeps three things between chunks: unconsumed bytes, the length of the pending bulk string, and the open arrays.
+ * This way it never has to start over, no matter how the stream is split.
  */
 export class RespDecoder implements Contract {
   readonly #limits: DecoderLimits
   #buffer = Buffer.alloc(0)
-  /** Chunks of a bulk string that is still incomplete. They are joined only once, when it is complete. */
+  /** Chunks of an incomplete bulk string. They are joined only once, when it is complete. */
   #waiting: Uint8Array[] = []
   #waitingBytes = 0
   #scanned = 0
@@ -71,7 +71,7 @@ export class RespDecoder implements Contract {
     return true
   }
 
-  /** The next value that is not an array, or the beginning of an array; `null` when more bytes are needed. */
+  /** The next non-array value or the start of an array; `null` if more bytes are needed. */
   #nextPart(): RespValue | OpenArray | null {
     if (this.#bulkLength !== null) return this.#takeBulk(this.#bulkLength)
     let line = this.#takeLine()
@@ -119,7 +119,7 @@ export class RespDecoder implements Contract {
     }
   }
 
-  /** The next line, without its line ending; `null` when it is incomplete. */
+  /** The next line, without its line ending; `null` if it is incomplete. */
   #takeLine(): string | null {
     const end = this.#buffer.indexOf(LF, this.#scanned)
     const length = end === -1 ? this.#buffer.length : end
@@ -174,7 +174,7 @@ function hasControlBytes(line: string): boolean {
   return false
 }
 
-/** A length in decimal; `null` for -1. */
+/** Parses a decimal length; returns `null` for -1. */
 function parseLength(text: string, max: number, what: string): number | null {
   if (text === "-1") return null
   if (!/^\d{1,15}$/.test(text)) throw new ProtocolError(`invalid ${what}`)
@@ -217,7 +217,7 @@ function toText(value: RespValue): string {
   }
 }
 
-/** Replaces line breaks, since the text after a line break would look like the next message. */
+/** Replaces line breaks, because the text after one would look like the next message. */
 function oneLine(text: string): string {
   return text.replace(/[\r\n]/g, " ")
 }

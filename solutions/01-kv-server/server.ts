@@ -5,13 +5,13 @@ import { Handshake } from "../../projects/01-kv-server/given/handshake.ts"
 import { apply, emptyState, type KvState } from "./kv.ts"
 import { encode, RespDecoder } from "./resp.ts"
 
-/** Executes a command. This is all that the server knows about the state machine. */
+/** Executes a command. This is all the server knows about the state machine. */
 type Execute = (command: Command) => RespValue
 
-/** Replies are written together, up to about this many bytes at a time: one system call for many small ones. */
+/** Replies are batched, up to about this many bytes per write, so many small replies take only one system call. */
 const batchBytes = 65_536
 
-/** How long a client that broke the protocol may keep sending before it is disconnected, in milliseconds. */
+/** How long a client that violated the protocol may keep sending before it is disconnected, in milliseconds. */
 const lingerMs = 1000
 
 export async function startServer({ port, host = "127.0.0.1" }: ServerOptions): Promise<Server> {
@@ -26,11 +26,11 @@ export async function startServer({ port, host = "127.0.0.1" }: ServerOptions): 
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket)
     socket.on("close", () => sockets.delete(socket))
-    // An error on one connection does not affect the others. A `close` event follows, and ends the loop in `serve`.
+    // An error on one connection does not affect the others. A `close` event follows and ends the loop in `serve`.
     socket.on("error", () => undefined)
     serve(socket, execute).catch((error: unknown) => {
       socket.destroy()
-      if (!isOfTheNetwork(error)) throw error // a bug in this server must not be hidden
+      if (!isOfTheNetwork(error)) throw error // do not hide bugs in this server
     })
   })
   server.listen(port, host)
@@ -55,20 +55,20 @@ function isOfTheNetwork(error: unknown): boolean {
 }
 
 /**
- * Handles one connection in one loop: read, execute, write. While a client does not read its replies, `send` does not
- * return, and no more of its requests are read. So a slow client cannot fill the server's memory.
+ * Handles one connection in a single loop: read, execute, write. While a client is not reading its replies, `send`
+ * does not return and no further requests are read, so a slow client cannot fill the server's memory.
  */
 async function serve(socket: Socket, execute: Execute): Promise<void> {
   const decoder = new RespDecoder()
   const handshake = new Handshake()
-  // When the client ends its side, replies may still be in flight. So the end of the loop must not destroy the socket.
+  // When the client closes its side, replies may still be in flight, so ending the loop must not destroy the socket.
   const chunks: AsyncIterable<Uint8Array> = socket.iterator({ destroyOnReturn: false })
   for await (const chunk of chunks) {
     const { values, error } = decoder.push(chunk)
     let batch: Uint8Array[] = []
     let bytes = 0
     for (const value of values) {
-      if (value.type === "array" && value.items.length === 0) continue // Redis does not answer an empty command, either
+      if (value.type === "array" && value.items.length === 0) continue // Redis does not reply to an empty command either
       if (handshake.isOver) break
       const reply = answer(value, handshake, execute)
       batch.push(reply)
@@ -86,8 +86,8 @@ async function serve(socket: Socket, execute: Execute): Promise<void> {
 }
 
 /**
- * Sends a last reply and ends the connection. Later input is read and dropped: closing a socket with unread bytes
- * resets the connection, and the client might never see that reply.
+ * Sends a final reply and ends the connection. Later input is read and discarded, because closing a socket with unread
+ * bytes resets the connection, and the client might never see the reply.
  */
 function hangUp(socket: Socket, last: Uint8Array = new Uint8Array()): void {
   if (!socket.writable) return

@@ -12,7 +12,7 @@ import { initial, lights, step } from "./crossing.ts"
 
 const directions: readonly Direction[] = ["NS", "EW"]
 
-/** The clock and the network only push events; one loop handles them one at a time, and carries out the effects. */
+/** The clock and the network only push events; a single loop handles them one at a time and executes the effects. */
 export async function startController({ clock, port, hardware }: ControllerOptions): Promise<Controller> {
   const queue = new AsyncQueue<CrossingEvent>()
   const socket = createSocket("udp4")
@@ -22,7 +22,7 @@ export async function startController({ clock, port, hardware }: ControllerOptio
   })
   socket.bind(port, "127.0.0.1")
   await once(socket, "listening")
-  socket.on("error", () => undefined) // lights that are switched off must not stop the crossing
+  socket.on("error", () => undefined) // keep running even if the lights are switched off
 
   const send = (effect: SetLight): Promise<void> =>
     new Promise((resolve) => {
@@ -58,14 +58,14 @@ export async function startController({ clock, port, hardware }: ControllerOptio
   }
 }
 
-/** What the lights must show at the start, the red one first. */
+/** The initial light settings, red first. */
 function allLights(): readonly SetLight[] {
   const shown = lights(initial)
   const all = directions.map((direction): SetLight => ({ type: "set", direction, colour: shown[direction] }))
   return all.toSorted((a, b) => Number(b.colour === "red") - Number(a.colour === "red"))
 }
 
-/** For example `NS-G`: the direction, and the colour's first letter. */
+/** For example `NS-G`: the direction and the colour's first letter. */
 function datagram({ direction, colour }: SetLight): string {
   return `${direction}-${colour.charAt(0).toUpperCase()}`
 }

@@ -7,7 +7,7 @@ export interface CrossingState {
   readonly colour: "green" | "yellow"
   /** How long it has shown this colour. */
   readonly seconds: number
-  /** The directions whose button was pressed since they were last green. */
+  /** The directions whose button has been pressed since they were last green. */
   readonly asked: Readonly<Record<Direction, boolean>>
 }
 
@@ -52,7 +52,7 @@ function changeIfDue(state: CrossingState): Stepped<CrossingState, SetLight> {
   if (seconds < yellowSeconds) return { state, effects: [] }
   return {
     state: { moving: next, colour: "green", seconds: 0, asked: { ...asked, [next]: false } },
-    effects: [set(moving, "red"), set(next, "green")], // in this order: between the two, both are red
+    effects: [set(moving, "red"), set(next, "green")], // in this order: both lights are red in between
   }
 }
 

@@ -8,8 +8,8 @@ interface Found<State, Event> {
 }
 
 /**
- * Searches breadth-first: all states one event away, then those two events away, and so on. So every state is first
- * reached by a shortest path, and so is the first violation.
+ * Searches breadth-first: all states one event away, then those two events away, and so on. Every state is therefore
+ * first reached by a shortest path, and so is the first violation.
  */
 export function explore<State, Event>({
   initial,
@@ -26,7 +26,7 @@ export function explore<State, Event>({
   let complete = true
 
   let frontier: Found<State, Event>[] = []
-  /** Records a state if it is new. Returns the name of an invariant that it breaks, if there is one. */
+  /** Records a state if it is new. Returns the name of an invariant it violates, if any. */
   const visit = (found: Found<State, Event>): string | undefined => {
     if (seen.has(found.id)) return undefined
     if (seen.size >= maxStates) {
@@ -72,7 +72,7 @@ function pathTo<State, Event>(end: Found<State, Event>): Path<State, Event> {
   return { events: events.reverse(), state: end.state }
 }
 
-/** JSON in which the properties of every object are sorted by name. */
+/** Serializes to JSON, with every object's properties sorted by name. */
 function canonical(state: unknown): string {
   return JSON.stringify(state, (_, value: unknown) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) return value

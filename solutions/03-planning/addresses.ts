@@ -1,6 +1,6 @@
 import type { Address, Cluster, Member, ServerId } from "../../projects/03-planning/contract.ts"
 
-/** All the faults in a file, one per line, so that they can be corrected in one go. */
+/** All the faults in a file, one per line, so that they can be fixed in one pass. */
 type Faults = string[]
 
 export function parseCluster(json: unknown): Cluster {
@@ -10,11 +10,11 @@ export function parseCluster(json: unknown): Cluster {
   else if (members.length === 0) faults.push("a cluster needs at least one server; this list is empty")
   checkUnique(members, faults)
   if (faults.length > 0) throw new Error(faults.join("\n"))
-  // `fromEntries`, not assignments: a server may be named `__proto__`.
+  // Use `fromEntries` rather than assignment, because a server may be named `__proto__`.
   return Object.fromEntries(members.flatMap(({ id, raft, client }) => (raft && client ? [[id, { raft, client }]] : [])))
 }
 
-/** A server, as far as it could be parsed. The rest of the file is checked even after a fault. */
+/** A server, possibly only partly parsed. The rest of the file is checked even after a fault. */
 interface Parsed {
   readonly id: ServerId
   /** Its name in the list of faults: its id, or its position in the file. */
@@ -72,12 +72,12 @@ function parseAddress(
   return { host: found[1] ?? found[2] ?? "", port }
 }
 
-/** An address as it is written in a file. An IPv6 address contains colons, so it goes in brackets. */
+/** Formats an address as it appears in the file. IPv6 hosts contain colons, so they go in brackets. */
 export function formatAddress({ host, port }: Address): string {
   return `${host.includes(":") ? `[${host}]` : host}:${String(port)}`
 }
 
-/** Checks that no two servers have the same id, and that no address is used twice, for `raft` or for `client`. */
+/** Checks that no two servers have the same id and that no address is used twice, whether for `raft` or `client`. */
 function checkUnique(members: readonly Parsed[], faults: Faults): void {
   const ids = new Set<string>()
   const owners = new Map<string, string>()
@@ -89,7 +89,7 @@ function checkUnique(members: readonly Parsed[], faults: Faults): void {
       const text = formatAddress(address)
       const owner = owners.get(text)
       if (owner !== undefined) faults.push(`${name}: ${key} ${text} is also ${owner}`)
-      else owners.set(text, `the ${key} address of ${name}`)
+      else owners.set(text, `${name}'s ${key} address`)
     }
   }
 }
@@ -106,7 +106,7 @@ function kindOf(value: unknown): string {
       : `${typeof value === "object" ? "an" : "a"} ${typeof value}`
 }
 
-/** A value from the file, shortened for a message. */
+/** Formats a value from the file, truncated for use in a message. */
 function display(value: unknown): string {
   const text = JSON.stringify(value)
   return text.length > 60 ? `${text.slice(0, 59)}…` : text

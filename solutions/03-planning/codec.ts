@@ -1,20 +1,20 @@
 import * as z from "zod"
 import type { Json, Packet } from "../../projects/03-planning/contract.ts"
 
-/** The version of the format. Increase it with every change, so that a server recognizes packets in another format. */
+/** The format version. Increment it with every change, so that a server can detect packets in a different format. */
 const version = 1
 
-/** No legitimate packet is nested more deeply than this. Checking one that is could overflow the stack. */
+/** No legitimate packet is nested more deeply than this. Validating a deeper one could overflow the stack. */
 const maxDepth = 100
 
 const natural = z.int().nonnegative()
 const envelope = { from: z.string().min(1), to: z.string().min(1), term: natural }
 const ping = { from: z.string().min(1), to: z.string().min(1), nonce: z.number() }
 
-// The value comes from JSON.parse, so it is JSON. The only thing left to check is that it is there.
+// The value comes from JSON.parse, so it is JSON. All that is left to check is that it is present.
 const command = z.custom<Json>((value) => value !== undefined, "missing")
 
-/** Checks that a value of unknown type is a `Packet`, as the contract defines it. */
+/** Checks that a value of unknown type is a `Packet`, as defined in the contract. */
 const packet: z.ZodType<Packet> = z.discriminatedUnion("type", [
   z.object({
     type: z.literal("AppendEntries"),

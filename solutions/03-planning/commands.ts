@@ -10,9 +10,9 @@ import type {
 import { formatAddress } from "./addresses.ts"
 
 export function netCommands({ id, net, patience = 1000 }: PingOptions): NetCommands {
-  /** The pings that are waiting for a Pong, by nonce. */
+  /** Pings waiting for a Pong, keyed by nonce. */
   const waiting = new Map<number, { readonly server: ServerId; readonly answered: () => void }>()
-  // Start with a random nonce: a late Pong for an earlier process with this id must not count as an answer.
+  // Start with a random nonce, so that a late Pong meant for an earlier process with this id does not count as a reply.
   let nonce = Math.floor(Math.random() * 2 ** 40)
 
   const isAlive = (server: ServerId): Promise<boolean> =>
@@ -35,12 +35,12 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
 
   const ping: ConsoleCommand = {
     usage: "ping <server>",
-    help: "check whether a server answers, and how long it takes",
+    help: "check whether a server responds and how long it takes",
     run: async ([server]) => {
       const peers = net.peers().map((peer) => peer.id)
       const there = peers.length === 0 ? "there are no other servers" : `other servers: ${peers.join(", ")}`
       if (server === undefined) return `ping needs a server; ${there}`
-      if (server === id) return `${id} is this server itself; ${there}`
+      if (server === id) return `${id} is this server; ${there}`
       if (!peers.includes(server)) return `unknown server ${server}; ${there}`
       const start = performance.now()
       if (!(await isAlive(server))) return `${server} does not answer (waited ${String(patience / 1000)} s)`
@@ -61,7 +61,7 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
         net.send({ type: "Pong", from: id, to: from, nonce })
         return
       }
-      // No ping is waiting for a Pong that is late, duplicated or from another server.
+      // A Pong that is late, duplicated or from the wrong server matches no waiting ping.
       const waiter = waiting.get(nonce)
       if (waiter?.server === from) waiter.answered()
     },
@@ -71,7 +71,7 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
 export async function runLine(commands: ConsoleCommands, line: string): Promise<string> {
   const [name = "", ...args] = line.trim().split(/\s+/)
   if (name === "") return ""
-  // `hasOwn`: every object also has a `constructor`, which is not a command.
+  // Use `hasOwn`, because every object inherits `constructor`, which is not a command.
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined
   if (command === undefined) {
     if (name === "help") return help(commands)
@@ -99,7 +99,7 @@ function toCells({ id, address, connected, queued, dropped }: PeerStatus): reado
   ]
 }
 
-/** Arranges lines of cells in columns, each as wide as its widest cell. */
+/** Arranges rows of cells in columns, each as wide as its widest cell. */
 function columns(lines: readonly (readonly string[])[]): string {
   const width = (column: number) => Math.max(...lines.map((cells) => cells[column]?.length ?? 0))
   return lines

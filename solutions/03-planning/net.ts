@@ -6,26 +6,26 @@ import { formatAddress } from "./addresses.ts"
 /** A frame is the payload's length in 4 bytes, big-endian, followed by the payload. */
 const headerBytes = 4
 
-/** An attempt to connect fails after this time. The operating system would wait for minutes. */
+/** The connection timeout. Without it, the operating system would wait for minutes. */
 const dialMs = 3000
 
 /**
- * A connection is closed if an unfinished frame does not grow for this long. Otherwise, half a frame could stay in
+ * A connection is closed if an unfinished frame does not grow for this long. Otherwise, a partial frame could stay in
  * memory forever.
  */
 const unfinishedMs = 10_000
 
-/** A peer uses only one connection. Any others are old ones whose end has not been noticed yet. */
+/** A peer uses only one connection. Any others are stale ones that have not yet been detected as closed. */
 const connectionsPerPeer = 4
 
 /**
- * `noDelay` sends small messages at once. `keepAlive` detects a machine that vanished without closing its connections.
+ * `noDelay` sends small messages immediately. `keepAlive` detects a machine that vanished without closing its connections.
  */
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 }
 
 /**
- * Each server connects to every other one and only writes to that connection. It only reads from the connections that
- * it accepts. So there is nothing to negotiate when two servers connect to each other at the same time.
+ * Each server connects to every other server. It only writes to outgoing connections and only reads from incoming
+ * ones, so there is nothing to negotiate when two servers connect to each other at the same time.
  */
 export async function startRaftNet<M extends { readonly from: ServerId; readonly to: ServerId }>(
   options: NetOptions<M>,
@@ -72,7 +72,7 @@ export async function startRaftNet<M extends { readonly from: ServerId; readonly
       const peer = peers.get(message.to)
       if (closing) return
       if (!peer) {
-        log(`a message to ${message.to} was dropped: it is not another server of this cluster`)
+        log(`a message to ${message.to} was dropped: it is not a peer in this cluster`)
         return
       }
       try {
@@ -122,7 +122,7 @@ function read(
 ): void {
   const frames = new Frames(maxFrame)
   const who = `${socket.remoteAddress ?? "?"}:${String(socket.remotePort ?? "?")}`
-  socket.on("error", () => undefined) // `close` follows, and the peer reconnects
+  socket.on("error", () => undefined) // `close` follows and the peer reconnects
   socket.on("timeout", () => socket.destroy())
   socket.on("data", (chunk: Buffer) => {
     try {
@@ -168,7 +168,7 @@ class Frames {
     return all.subarray(headerBytes, headerBytes + length)
   }
 
-  /** The first chunk. All chunks are joined into it if it has fewer bytes than needed. */
+  /** Returns the first chunk. If it is shorter than `needed`, all chunks are merged into it. */
   #join(needed: number): Buffer {
     if ((this.#chunks[0]?.length ?? 0) < needed) this.#chunks = [Buffer.concat(this.#chunks)]
     return this.#chunks[0] ?? Buffer.alloc(0)
@@ -184,7 +184,7 @@ interface PeerOptions {
 
 /**
  * Sends messages to one other server. It has at most one connection, a queue of frames, and a timer for the next
- * attempt to connect.
+ * connection attempt.
  */
 class Peer {
   readonly #id: ServerId
@@ -199,7 +199,7 @@ class Peer {
   #connected = false
   #timer: NodeJS.Timeout | undefined
   #delay: number
-  /** Runs from the first message sent to this peer until a message comes from it. */
+  /** Starts with the first message sent to this peer and runs until a message arrives from it. */
   #silent: NodeJS.Timeout | undefined
   #closed = false
 
@@ -227,20 +227,20 @@ class Peer {
   send(bytes: Uint8Array): void {
     this.#queue.push(bytes)
     this.#flush()
-    // Drop the oldest message: Raft repeats what matters, and newer messages contain more.
+    // Drop the oldest message: Raft resends whatever matters, and newer messages contain more.
     for (; this.#queue.length > this.#maxQueue; this.dropped++) this.#queue.shift()
   }
 
-  /** Writes until the socket's buffer is full. The rest stays in the queue, which has a limit; the buffer has none. */
+  /** Writes until the socket's buffer is full. The rest stays in the queue, which is bounded, unlike the buffer. */
   #flush(): void {
     const socket = this.#socket
     while (this.#connected && socket?.writable === true && !socket.writableNeedDrain) {
       const next = this.#queue.shift()
       if (next === undefined) return
       socket.write(next)
-      // After a network failure, TCP retransmits at growing intervals, up to two minutes; a new connection works at
-      // once. A timer decides when to reconnect, not the next `send`: by then, a message from the peer could hide the
-      // fact that ours do not arrive.
+      // After a network failure, TCP retransmits at growing intervals of up to two minutes, whereas a new connection
+      // works immediately. Reconnect on a timer rather than on the next `send`, because by then a message from the peer
+      // could hide the fact that ours are not arriving.
       this.#silent ??= setTimeout(() => this.#socket?.destroy(), this.#silence)
     }
   }
@@ -260,7 +260,7 @@ class Peer {
     socket.on("drain", () => {
       this.#flush()
     })
-    socket.resume() // ignore incoming bytes, but read them: otherwise the connection's end would go unnoticed
+    socket.resume() // read and discard incoming bytes; otherwise a closed connection would go undetected
     socket.on("error", () => undefined) // `close` follows
     socket.on("close", () => {
       this.#retry()

@@ -7,7 +7,7 @@ export type { ReplicationEvent } from "../../projects/05-log-replication/contrac
 
 export const maxEntries = 100
 
-/** Reinitializes nextIndex and matchIndex (Figure 2, "State"), and sends the first heartbeats at once (section 5.2). */
+/** Reinitializes nextIndex and matchIndex (Figure 2, "State") and immediately sends the first heartbeats (section 5.2). */
 export function lead(node: RaftNode): Change<RaftNode, Effect> {
   const leading: RaftNode = {
     ...node,
@@ -58,18 +58,17 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
           },
         }
       }
-      // What has matched in this term will always match, so this refusal is late.
+      // Entries that have matched in this term will always match, so this refusal must be late.
       if (next === match + 1) return undefined
       const back = { ...node, nextIndex: { ...node.nextIndex, [from]: next - 1 } }
-      // Retry at once. But once `next` is back at what is known to match, the rule below sends the entries.
+      // Retry immediately, unless `next` is back at the known match point, in which case the rule below sends the entries.
       return { set: back, effects: next - 1 > match + 1 ? [sendEntries(back, from)] : [] }
     },
   },
   rules: {
     /**
-     * Sends new entries to every follower that is known to have all entries before them. `nextIndex` then moves past
-     * them, so at most one such batch is in flight to each follower. If it is lost, the follower refuses a later
-     * heartbeat.
+     * Sends new entries to every follower known to have all the earlier ones. `nextIndex` then moves past them, so at
+     * most one such batch is in flight per follower. If the batch is lost, the follower refuses a later heartbeat.
      */
     sendNewEntries: (node) => {
       if (node.role !== "leader") return undefined
@@ -94,9 +93,7 @@ function heartbeats(node: RaftNode): readonly Effect[] {
   return Object.keys(node.nextIndex).map((peer) => sendEntries(node, peer))
 }
 
-/**
- * The entries that `peer` probably lacks, with the index and term of the entry before them for its consistency check.
- */
+/** Sends the entries that `peer` probably lacks, with the preceding entry's index and term for the consistency check. */
 function sendEntries(node: RaftNode, peer: ServerId): Effect {
   const next = node.nextIndex[peer] ?? 1
   const prevLogTerm = termAt(node.log, next - 1)

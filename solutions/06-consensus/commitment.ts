@@ -7,13 +7,13 @@ export const commitment: Feature<RaftNode, AppendEntries, Effect> = {
   name: "commitment",
   handlers: {
     /**
-     * Figure 2, AppendEntries receiver, step 5. The handler in `replication` has already added the new entries, if they
+     * Figure 2, AppendEntries receiver, step 5. The `replication` handler has already added the new entries if they
      * fit.
      */
     AppendEntries: (node, { prevLogIndex, prevLogTerm, entries, leaderCommit }) => {
       const lastNewIndex = prevLogIndex + entries.length
       const lastNewTerm = entries.at(-1)?.term ?? prevLogTerm
-      // If the index and term are the same, both logs are the same up to here (section 5.3). Later entries may differ.
+      // If the index and term match, the two logs are identical up to here (section 5.3). Later entries may differ.
       const matches = termAt(node.log, lastNewIndex) === lastNewTerm
       const commitIndex = Math.min(leaderCommit, lastNewIndex)
       if (node.role === "leader" || !matches || commitIndex <= node.commitIndex) return undefined
@@ -26,12 +26,12 @@ export const commitment: Feature<RaftNode, AppendEntries, Effect> = {
 export const step: Step<RaftNode, ReplicationEvent, Effect> = compose(replication, commitment)
 
 /**
- * Figure 2, the last rule for leaders: the largest index that a majority has, if its entry is from the leader's term.
- * An entry from an older term can still be overwritten, even if a majority has it (section 5.4.2, Figure 8).
+ * Figure 2, the last rule for leaders: commits the highest index stored on a majority, if its entry is from the leader's
+ * term. An entry from an older term can still be overwritten, even if a majority has it (section 5.4.2, Figure 8).
  */
 function advanceCommitIndex(node: RaftNode): Change<RaftNode, Effect> | undefined {
   if (node.role !== "leader") return undefined
-  // Only indexes at which some server's log ends need checking: between two of them, the same servers have every entry.
+  // Check only the indexes where some server's log ends: all entries between two such indexes are on the same servers.
   const ends = [lastIndex(node.log), ...Object.values(node.matchIndex)].toSorted((a, b) => b - a)
   for (const n of ends) {
     if (n <= node.commitIndex) return undefined

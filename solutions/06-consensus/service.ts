@@ -22,8 +22,8 @@ export function serve<M, R, P>(
       answers.push({ type: "refused", proposal: required(proposal, effect), leader: effect.leader })
     } else if (effect.type === "apply") {
       const { index, entry } = effect
-      // This entry decides the outcome of these proposals: it has their index, or it comes before them and has a newer
-      // term, and terms never go down in a log.
+      // This entry decides the outcome of these proposals: either it has their index, or it precedes them and has a
+      // newer term (terms in a log never decrease).
       const concerned = waiting.filter((each) => each.index === index || (each.index > index && each.term < entry.term))
       const overwritten = concerned.filter((each) => each.term !== entry.term)
       const due: { readonly index: number; readonly answer: Answer<P, R> }[] = overwritten.map(

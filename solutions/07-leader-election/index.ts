@@ -30,17 +30,14 @@ export function campaign(node: RaftNode): Change<RaftNode, Effect> {
 export const election: Feature<RaftNode, ElectionEvent, Effect> = {
   name: "election",
   guards: {
-    /**
-     * Figure 2, the second rule for all servers. It applies to answers, too, and whatever else the message says
-     * (section 5.1).
-     */
+    /** Figure 2, the second rule for all servers. It applies to any request or reply, regardless of content (section 5.1). */
     newerTerm: (node, event) =>
       isMessage(event) && event.term > node.currentTerm
         ? { set: { currentTerm: event.term, role: "follower", ...nothingDecided } }
         : undefined,
 
     /**
-     * A request from an older term is refused, with the newer term in the answer. An answer from an older term is
+     * A request from an older term is refused, and the reply carries the newer term. A reply from an older term is
      * ignored.
      */
     olderTerm: (node, event) =>
@@ -81,7 +78,7 @@ export const election: Feature<RaftNode, ElectionEvent, Effect> = {
 
 export const step: Step<RaftNode, RaftEvent, Effect> = compose(election, replication, commitment)
 
-/** A new term begins without a vote and without a known leader. */
+/** A new term starts with no vote and no known leader. */
 const nothingDecided = { votedFor: null, leader: null, votesGranted: [] }
 
 const resetElectionTimer: Effect = { type: "resetElectionTimer" }
@@ -90,7 +87,7 @@ function send(message: Message): Effect {
   return { type: "send", message }
 }
 
-/** Section 5.4.1: the later last term wins; if they are equal, the longer log. Equal logs are up to date. */
+/** Section 5.4.1: the later last term wins; on a tie, the longer log wins. An equal log counts as up to date. */
 function isUpToDate({ log }: RaftNode, { lastLogIndex, lastLogTerm }: RequestVote): boolean {
   if (lastLogTerm !== lastTerm(log)) return lastLogTerm > lastTerm(log)
   return lastLogIndex >= lastIndex(log)

@@ -28,13 +28,13 @@ export function exhaust({
     states: breadth.states,
     depth,
     complete: breadth.complete && violation === null,
-    // The replay describes the violation with the names that servers have in the schedule.
+    // The replay describes the violation using the schedule's server names.
     found: schedule && { schedule, violation: replay(raft, schedule, properties).violation ?? violation },
     never: judge.never,
   }
 }
 
-/** Searches breadth-first: all states one move away, then two, and so on. So no violation is nearer than the first one found. */
+/** Searches breadth-first: all states one move away, then two, and so on. The first violation found is therefore the nearest. */
 class Breadth implements Visitor {
   violation: Violation | null = null
   complete = true
@@ -45,7 +45,7 @@ class Breadth implements Visitor {
   readonly #maxStates: number
   readonly #arena: Arena
   /**
-   * The state being expanded, and the canonical form of the state that it led to last. `#number` is the number of the
+   * The state being expanded, and the canonical form of its most recent successor. `#number` is the number of the
    * state being expanded.
    */
   readonly #row: Int32Array
@@ -67,7 +67,7 @@ class Breadth implements Visitor {
     return this.#arena.size
   }
 
-  /** @returns the distance of the farthest state that was found */
+  /** @returns the distance of the farthest state found */
   run(onProgress: ExhaustOptions["onProgress"]): number {
     this.#canonical(this.#first, this.#form)
     this.#arena.add(this.#form, -1, this.#maxStates)
@@ -104,8 +104,8 @@ class Breadth implements Visitor {
   }
 
   /**
-   * The actions that lead to the violation. Only canonical forms are stored, and servers may have been renamed between
-   * one form and the next. So each move is searched for again, from a state that keeps its servers' names.
+   * Returns the actions that lead to the violation. Only canonical forms are stored, and servers may have been renamed
+   * from one form to the next, so each move is rediscovered from a state with the original names.
    */
   wayToViolation(): readonly Action[] {
     const forms: Int32Array[] = []

@@ -14,7 +14,7 @@ export function explain(raft: Raft, schedule: Schedule, properties: readonly Pro
   return [...title, "", ...story(raft, taken, properties)].join("\n")
 }
 
-/** A numbered line for every action, and a table of the logs whenever a server becomes leader, and at the end. */
+/** A numbered line for every action, plus a table of the logs whenever a server becomes leader and at the end. */
 function story(raft: Raft, { servers, actions }: Schedule, properties: readonly Property[]): readonly string[] {
   const lines: string[] = []
   const width = String(actions.length).length

@@ -16,7 +16,7 @@ export function remember(history: History, after: RaftNode): History {
   }
 }
 
-/** The entries of a log after index `known`, up to index `upTo`, as far as the log has them. */
+/** Returns the entries after index `known`, up to index `upTo` or the end of the log. */
 function news(log: Log, known: Index, upTo: Index): readonly Entry[] {
   if (upTo <= known || known < log.base.index) return []
   return log.entries.slice(known - log.base.index, upTo - log.base.index)

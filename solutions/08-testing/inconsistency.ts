@@ -1,7 +1,7 @@
 import type { Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import { entryAt, lastIndex, sameEntry, termAt } from "./log.ts"
 
-/** Says what in a message does not agree with its sender's state; `null` if everything agrees. */
+/** Describes how a message contradicts its sender's state. Returns `null` if it does not. */
 export function findInconsistency(before: RaftNode, after: RaftNode, message: Message): string | null {
   const fault = envelopeFault(before, after, message)
   if (fault !== null) return fault
@@ -21,18 +21,18 @@ export function findInconsistency(before: RaftNode, after: RaftNode, message: Me
       if (!message.voteGranted || after.votedFor === message.to) return null
       return "it grants a vote but has not set votedFor to the candidate"
     default:
-      return null // project 11 has more kinds of messages
+      return null // project 11 has more message types
   }
 }
 
 function envelopeFault(before: RaftNode, after: RaftNode, { from, to, term, type }: Message): string | null {
   if (from !== after.id) return `from is not ${after.id}`
-  // An answer goes to the sender of the request, even if that is not a voter (project 11).
+  // A reply goes to the request's sender, even if that server is not a voter (project 11).
   const isLeader = after.role === "leader"
   const knows = ({ voters, oldVoters, nextIndex }: RaftNode): boolean =>
     voters.includes(to) || oldVoters.includes(to) || (isLeader && to in nextIndex)
   if (to === after.id || !(knows(after) || knows(before) || type.endsWith("Response")))
-    return "its receiver is not another server of the cluster"
+    return "its receiver is not another server in the cluster"
   return term === after.currentTerm ? null : `its term is not ${after.id}'s, ${String(after.currentTerm)}`
 }
 
@@ -41,8 +41,7 @@ function entriesFault(
   after: RaftNode,
   { prevLogIndex, prevLogTerm, entries, leaderCommit }: Extract<Message, { type: "AppendEntries" }>,
 ): string | null {
-  // A leader that was removed steps down in the step that commits its removal, and may still send messages in that same
-  // step (project 11).
+  // A removed leader steps down in the step that commits its removal, but may still send messages in that step (project 11).
   if (after.role !== "leader" && (before.role !== "leader" || before.currentTerm !== after.currentTerm))
     return `${after.id} is not a leader`
   if (termAt(after.log, prevLogIndex) !== prevLogTerm)

@@ -4,7 +4,7 @@ import { findInconsistency } from "./inconsistency.ts"
 import { entryAt, lastDifference, lastIndex, sameEntry } from "./log.ts"
 import { formatLog, formatMessage } from "./words.ts"
 
-/** One server before and after a step. In project 11, a state machine may also continue from a snapshot. */
+/** One server before and after a step. In project 11, a state machine may also be restored from a snapshot. */
 export interface Stepped {
   readonly before: RaftNode
   readonly after: RaftNode
@@ -19,9 +19,9 @@ export interface Law extends Always {
 }
 
 /**
- * Rules that no step of any server may break, whatever happens to it and whichever chapters of project 11 it has. All tools and the
- * suites of projects 5 to 7 and 11 check these laws. Figure 3 is about the whole cluster, and a lot may have to go wrong before it is
- * broken. A law is broken by the very step that is wrong.
+ * Rules that no step may break, on any server, for any event, and with any set of project 11 chapters. All the tools
+ * check these laws, as do the suites for projects 5 to 7 and 11. Figure 3 is about the whole cluster, and a lot may
+ * have to go wrong before it is violated. A law is broken by the faulty step itself.
  */
 export const laws: readonly Law[] = [
   law("Terms never go down (section 5.1)", ({ before, after }) => {
@@ -46,7 +46,7 @@ export const laws: readonly Law[] = [
     if (lastDifference(before.log, after.log, before.commitIndex) !== null || after.commitIndex > lastIndex(after.log))
       return `${after.id} had committed up to ${String(before.commitIndex)} of ${formatLog(before.log)}, and now up to ${String(after.commitIndex)} of ${formatLog(after.log)}`
     if (after.commitIndex >= before.commitIndex || hasRestarted(after)) return null
-    return `the commitIndex of ${after.id} went from ${String(before.commitIndex)} to ${String(after.commitIndex)}`
+    return `${after.id}'s commitIndex went from ${String(before.commitIndex)} to ${String(after.commitIndex)}`
   }),
 
   law("Committed entries are applied in order, each once (Figure 2)", ({ before, after, effects }) => {
@@ -94,7 +94,7 @@ function law(name: string, broken: Law["broken"]): Law {
   return { kind: "always", of: "step", name, broken }
 }
 
-/** The first law that a step breaks, and how. */
+/** Returns the first law that a step breaks, and how it breaks it. */
 export function brokenLaw(step: Stepped): Violation | null {
   for (const law of laws) {
     const what = law.broken(step)
@@ -103,7 +103,7 @@ export function brokenLaw(step: Stepped): Violation | null {
   return null
 }
 
-/** After a crash, a server has only its persistent state (Figure 2), and what its snapshot replaces. */
+/** After a crash, a server has only its persistent state (Figure 2) and whatever its snapshot covers. */
 function hasRestarted({ role, leader, commitIndex, lastApplied, log }: RaftNode): boolean {
   return role === "follower" && leader === null && commitIndex === lastApplied && commitIndex <= log.base.index
 }

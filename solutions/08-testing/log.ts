@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util"
 import type { Entry, Index, Log, Term } from "../../projects/03-planning/contract.ts"
 
-/** Functions that read logs without project 4: code that judges a Raft must not use any of its parts. */
+/** Functions that read logs without project 4, because code that checks a Raft must not depend on any part of it. */
 
 export function lastIndex({ base, entries }: Log): Index {
   return base.index + entries.length
@@ -15,13 +15,13 @@ export function termAt(log: Log, index: Index): Term | undefined {
   return index === log.base.index ? log.base.term : entryAt(log, index)?.term
 }
 
-/** Whether two entries have the same term and command. In a command, the order of properties does not matter. */
+/** Whether two entries have the same term and command. Property order within a command does not matter. */
 export function sameEntry(a: Entry | undefined, b: Entry | undefined): boolean {
   if (a === b || a?.term !== b?.term) return a === b
   return a?.command === b?.command || isDeepStrictEqual(a?.command, b?.command)
 }
 
-/** The last index, up to `upTo`, at which two logs differ; `null` if there is none. Entries that a snapshot has replaced do not count. */
+/** The last index, up to `upTo`, at which two logs differ; `null` if there is none. Entries replaced by a snapshot are ignored. */
 export function lastDifference(a: Log, b: Log, upTo: Index): Index | null {
   if (a === b) return null
   for (let index = upTo; index > Math.max(a.base.index, b.base.index); index--)

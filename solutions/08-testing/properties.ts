@@ -3,7 +3,7 @@ import type { Always, Moment, Property, Sometimes, Violation } from "../../proje
 import { entryAt, lastDifference, lastIndex, sameEntry, termAt } from "./log.ts"
 import { formatLog } from "./words.ts"
 
-/** Says whether everything that a property looks at is unchanged. Only `inspect` uses this, to save time. */
+/** Whether everything a property depends on is unchanged. Used only by `inspect`, as an optimization. */
 interface Unchanged {
   isAsBefore(was: RaftNode, is: RaftNode): boolean
 }
@@ -35,7 +35,7 @@ const leaderAppendOnly: Always = {
   },
 }
 
-/** Figure 3: two logs that have an entry with the same index and term are the same in all entries up to that one. */
+/** Figure 3: if two logs contain an entry with the same index and term, they are identical up to that entry. */
 const logMatching: Always & Unchanged = {
   kind: "always",
   name: "Log Matching",
@@ -74,7 +74,7 @@ const leaderCompleteness: Always & Unchanged = {
     }),
 }
 
-/** Figure 3: if a server has applied an entry at an index, no other ever applies a different one for that index. */
+/** Figure 3: if a server has applied an entry at an index, no other server ever applies a different one for that index. */
 const stateMachineSafety: Always & Unchanged = {
   kind: "always",
   name: "State Machine Safety",
@@ -85,15 +85,15 @@ const stateMachineSafety: Always & Unchanged = {
       firstOf(history.applied.slice(0, lastApplied), (first, i) => {
         const mine = entryAt(log, i + 1)
         if (mine === undefined || sameEntry(mine, first)) return null
-        return `at index ${String(i + 1)} an entry of term ${String(first.term)} was applied, but ${id} has applied one of term ${String(mine.term)}`
+        return `at index ${String(i + 1)} a term ${String(first.term)} entry was applied, but ${id} applied a term ${String(mine.term)} entry`
       }),
     ),
 }
 
 /**
- * Not in Figure 3. Figure 2's matchIndex is "known to be replicated", so the entries that a leader counts must be
- * there. A mistake breaks this property at once, but breaks those of Figure 3 only if more goes wrong. A follower in a
- * later term is exempt: it may follow another leader, and may have lost what this one counted.
+ * Not in Figure 3. Figure 2's matchIndex is "known to be replicated", so followers must have the entries a leader counts. A
+ * bug breaks this property immediately, but breaks the Figure 3 properties only if more goes wrong. A follower in a later
+ * term is exempt, because it may follow another leader and may have lost the entries that were counted.
  */
 const leadersCountWhatIsThere: Always & Unchanged = {
   kind: "always",
@@ -167,8 +167,8 @@ export const properties: readonly Property[] = [
 ]
 
 /**
- * A property of the state is not checked again while everything that it looks at is unchanged: it held before, or the
- * search would have stopped. Most actions change at most one field, so this saves most of the time.
+ * A state property is not rechecked while its inputs are unchanged: it must have held before, or the search would have
+ * stopped. Most actions change at most one field, so this avoids most of the work.
  */
 export function inspect(properties: readonly (Property & Partial<Unchanged>)[], moment: Moment): Violation | null {
   const { before, after } = moment
@@ -180,7 +180,7 @@ export function inspect(properties: readonly (Property & Partial<Unchanged>)[], 
   return null
 }
 
-/** The last index at which both logs have an entry of the same term; if there is none, an index before their entries. */
+/** The last index at which both logs have an entry from the same term; if there is none, an index before their entries. */
 function lastOfSameTerm(a: Log, b: Log): Index {
   let index = Math.min(lastIndex(a), lastIndex(b))
   while (index > Math.max(a.base.index, b.base.index) && entryAt(a, index)?.term !== entryAt(b, index)?.term) index--

@@ -38,7 +38,7 @@ export function search({
   return { schedules, actions, found, never: [...awaited] }
 }
 
-/** One random schedule, up to its first violation. Removes from `awaited` the `sometimes` properties that come true. */
+/** Runs one random schedule, up to its first violation. Removes the `sometimes` properties that come true from `awaited`. */
 export function tryOut(
   raft: Raft,
   servers: number,
@@ -70,11 +70,11 @@ export function tryOut(
 }
 
 /**
- * How likely each kind of action is. Each schedule has its own weather, since some bugs appear only in one kind
- * of weather.
+ * How likely each kind of action is. Each schedule has its own weather, because some bugs appear only under certain
+ * conditions.
  */
 interface Weather {
-  /** These four are per 100 actions. The other actions concern messages. */
+  /** These four are per 100 actions. The remaining actions involve messages. */
   readonly timeout: number
   readonly heartbeat: number
   readonly propose: number
@@ -83,9 +83,9 @@ interface Weather {
   readonly lost: number
   readonly entriesLost: number
   readonly duplicate: number
-  /** The probability that an AppendEntriesResponse has to wait while another message is chosen. */
+  /** The probability that an AppendEntriesResponse is held back in favour of another message. */
   readonly slow: number
-  /** The last server is cut off until it lacks this many entries: all messages from it and to it are lost. */
+  /** The last server is cut off until it is this many entries behind: all messages to and from it are lost. */
   readonly absence: number
 }
 
@@ -94,7 +94,7 @@ function weatherOf(next: Random): Weather {
   return luck < 0.5 ? restless(next) : { ...slow(next), absence: luck < 0.9 ? 0 : 10 }
 }
 
-/** Leaders change often, and most messages arrive, but late: some of them in a later term. */
+/** Leaders change often, and most messages arrive, but late, sometimes in a later term. */
 function restless(next: Random): Weather {
   const lost = pick([0, 0, 10], next)
   return {
@@ -110,7 +110,7 @@ function restless(next: Random): Weather {
   }
 }
 
-/** Entries get lost and votes do not, so logs diverge. Answers to leaders are slow, so old ones arrive late. */
+/** Entries get lost and votes do not, so logs diverge. Replies to leaders are slow, so stale ones arrive late. */
 function slow(next: Random): Weather {
   return {
     timeout: pick([4, 6], next),

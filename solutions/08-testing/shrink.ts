@@ -4,8 +4,8 @@ import { properties as figure3 } from "./properties.ts"
 import { follow, replay } from "./world.ts"
 
 /**
- * Removes actions, many at once and then fewer, as long as the rest still breaks the same property. At the end, no
- * single action can be removed.
+ * Removes actions in large chunks, then in smaller ones, as long as the rest still breaks the same property. In the
+ * result, no single action can be removed.
  */
 export function shrink(raft: Raft, schedule: Schedule, properties: readonly Property[] = figure3): Schedule {
   const whole = replay(raft, schedule, properties)
@@ -47,8 +47,8 @@ function withoutCopies(
 }
 
 /**
- * Replays a schedule with similar messages where the exact ones do not exist. For example, once an election that had
- * no result is removed, all later terms are smaller by one, so all later messages are different.
+ * Replays a schedule, substituting similar messages where the exact ones do not exist. For example, removing an
+ * inconclusive election lowers all later terms by one, which changes all later messages.
  */
 function replayLoosely(raft: Raft, schedule: Schedule, properties: readonly Property[]): Replayed {
   return follow(raft, schedule, properties, (action, { inFlight }) =>
@@ -57,8 +57,8 @@ function replayLoosely(raft: Raft, schedule: Schedule, properties: readonly Prop
 }
 
 /**
- * The wanted message if it is in flight; otherwise the latest one of its type between the same two servers. If there is
- * no such message either, returns the wanted one, which is not in flight.
+ * Returns `wanted` if it is in flight, and otherwise the latest message of the same type between the same two servers.
+ * If there is none, returns `wanted` anyway.
  */
 function alike(inFlight: readonly Message[], wanted: Message): Message {
   if (inFlight.includes(wanted)) return wanted

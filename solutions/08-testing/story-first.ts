@@ -1,13 +1,13 @@
 import type { Project, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
 import { brokenLaw, laws } from "./laws.ts"
 
-/** How many steps are checked for broken laws. The mistake itself breaks a law, so violations come early, and every check takes time. */
+/** How many steps are checked against the laws. Checking takes time, and violations come early because the bug itself breaks a law. */
 const watchedSteps = 50_000
 
 /**
- * First searches for violations that are easy to see, such as two leaders or a lost entry. If there are none, but a step
+ * First searches for violations that are easy to see, such as two leaders or a lost entry. If there are none but a step
  * has broken a law, it searches for broken laws instead.
- * @param search  looks for these properties, by default those of project 8; `found` is `null` when it finds nothing
+ * @param search  looks for the given properties (by default, project 8's); `found` is `null` when it finds nothing
  */
 export function storyFirst<Result extends { readonly found: unknown }>(
   raft: Raft,
@@ -25,7 +25,7 @@ export function storyFirst<Result extends { readonly found: unknown }>(
   return result.found !== null || !isBroken ? result : search(raft, { properties: laws })
 }
 
-/** Makes any project 8 look for broken laws, too, unless the caller says what to look for. */
+/** Wraps any project 8 so that it also looks for broken laws, unless the caller specifies the properties. */
 export function withLaws(tools: Project): Project & { readonly laws: typeof laws } {
   const brokenBy = (raft: Raft, schedule: Schedule): readonly Property[] =>
     tools.replay(raft, schedule).violation ? tools.properties : laws
@@ -47,7 +47,7 @@ export function withLaws(tools: Project): Project & { readonly laws: typeof laws
   }
 }
 
-/** The first step that breaks a law: often long before there are two leaders, or an entry is lost. */
+/** The first step that breaks a law, which is often long before there are two leaders or an entry is lost. */
 function firstBroken({ replay }: Project, raft: Raft, schedule: Schedule): string {
   const { violation, schedule: taken } = replay(raft, schedule, laws)
   if (!violation || !laws.some(({ name }) => name === violation.property)) return "" // a step threw an error

@@ -1,16 +1,16 @@
 import type { Effect, Log, Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Action, Moment } from "../../projects/08-testing/contract.ts"
 
-/** The terms of entries, in order. If there are many, only the first and last ones. */
+/** The entries' terms, in order. Long lists show only the first and last few. */
 export function termsOf({ entries }: Pick<Log, "entries">): string {
   const terms = entries.map(({ term }) => String(term))
   if (terms.length > 60) terms.splice(5, terms.length - 15, `… (${String(terms.length - 15)} more) …`)
   return terms.join(" ")
 }
 
-/** A log in a few words. */
+/** A short description of a log. */
 export function formatLog(log: Log): string {
-  const behind = log.base.index === 0 ? "" : ` behind (${String(log.base.index)}, ${String(log.base.term)})`
+  const behind = log.base.index === 0 ? "" : ` after base (${String(log.base.index)}, ${String(log.base.term)})`
   return log.entries.length === 0 ? `an empty log${behind}` : `a log with terms ${termsOf(log)}${behind}`
 }
 
@@ -26,15 +26,15 @@ export function formatAction(action: Action): string {
     case "crash":
       return `${action.server} crashes and restarts`
     case "deliver":
-      return `${action.message.to} gets ${formatMessage(action.message)}`
+      return `${action.message.to} receives ${formatMessage(action.message)}`
     case "duplicate":
-      return `${action.message.to} gets ${formatMessage(action.message)}, and a copy stays in flight`
+      return `${action.message.to} receives ${formatMessage(action.message)}, and a copy stays in flight`
     case "drop":
-      return `${action.message.to} never gets ${formatMessage(action.message)}`
+      return `${action.message.to} never receives ${formatMessage(action.message)}`
   }
 }
 
-/** A message in a few words, without its receiver. */
+/** A short description of a message, without its receiver. */
 export function formatMessage(message: Message): string {
   return `${message.type} from ${message.from} (term ${String(message.term)}, ${details(message)})`
 }
@@ -43,23 +43,23 @@ function details(message: Message): string {
   switch (message.type) {
     case "AppendEntries": {
       const { prevLogIndex, prevLogTerm, entries } = message
-      const what = entries.length === 0 ? "no entries" : `entries of terms ${termsOf(message)}`
+      const what = entries.length === 0 ? "no entries" : `entries with terms ${termsOf(message)}`
       return `${what} after ${place(prevLogIndex, prevLogTerm)}`
     }
     case "AppendEntriesResponse":
       return message.success ? `has everything up to ${String(message.matchIndex)}` : "refused"
     case "RequestVote":
-      return `its log ends with ${place(message.lastLogIndex, message.lastLogTerm)}`
+      return `its log ends at ${place(message.lastLogIndex, message.lastLogTerm)}`
     case "RequestVoteResponse":
       return message.voteGranted ? "granted" : "refused"
   }
 }
 
 function place(index: number, term: number): string {
-  return index === 0 ? "nothing" : `entry ${String(index)} of term ${String(term)}`
+  return index === 0 ? "index 0" : `entry ${String(index)} of term ${String(term)}`
 }
 
-/** What the server did: everything that a reader needs in order to follow the story. */
+/** What the server did: everything a reader needs to follow the story. */
 export function formatReaction({ before, after, effects }: Moment): string {
   const { log, commitIndex, matchIndex } = after
   const learned = Object.entries(matchIndex).filter(
@@ -82,11 +82,13 @@ function roleChange(before: RaftNode, { role, currentTerm }: RaftNode): readonly
   if (!isNewTerm && role === before.role) return []
   switch (role) {
     case "candidate":
-      return [`stands for election in ${term}`]
+      return [`starts an election in ${term}`]
     case "leader":
       return [`leads ${term}`]
     case "follower":
-      return [`${isNewTerm ? "enters" : "follows in"} ${term}${before.role === "leader" ? " and no longer leads" : ""}`]
+      return [
+        `${isNewTerm ? "enters" : "is a follower in"} ${term}${before.role === "leader" ? " and no longer leads" : ""}`,
+      ]
   }
 }
 
@@ -95,7 +97,7 @@ function voteChange(before: RaftNode, after: RaftNode): readonly string[] {
   const isNew = votedFor !== before.votedFor || after.currentTerm !== before.currentTerm
   if (votedFor !== null && votedFor !== id && isNew) return [`votes for ${votedFor}`]
   const grown = role === "candidate" && before.role === "candidate" && votesGranted.length > before.votesGranted.length
-  return grown ? [`has the votes of ${votesGranted.join(", ")}`] : []
+  return grown ? [`has votes from ${votesGranted.join(", ")}`] : []
 }
 
 /** What the server sends, grouped by type. */

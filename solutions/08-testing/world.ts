@@ -56,7 +56,7 @@ export function act(raft: Raft, world: World, action: Action): Acted | null {
   }
 }
 
-/** Lets one server handle one event. */
+/** Has one server handle one event. */
 function happen(raft: Raft, world: World, server: string, event: RaftEvent): Acted | null {
   const at = world.nodes.findIndex(({ id }) => id === server)
   const before = world.nodes[at]
@@ -87,7 +87,7 @@ function messagesIn(effects: readonly Effect[]): readonly Message[] {
   return messages
 }
 
-/** The position of a message among those in flight: the same object, or an equal one. */
+/** The position of a message in the in-flight list, matched by identity or else by value. */
 function find({ inFlight }: World, message: Message): number {
   const at = inFlight.indexOf(message)
   return at === -1 ? inFlight.findIndex((each) => isDeepStrictEqual(each, message)) : at
@@ -97,7 +97,7 @@ export function replay(raft: Raft, schedule: Schedule, properties: readonly Prop
   return follow(raft, schedule, properties, (action) => action)
 }
 
-/** Replays a schedule. `read` may replace each action, and sees the world in which it happens. */
+/** Replays a schedule. `read` receives each action and the current world, and may replace the action. */
 export function follow(
   raft: Raft,
   schedule: Schedule,
@@ -125,7 +125,7 @@ export interface Attempt {
   readonly violation: Violation | null
 }
 
-/** Performs an action. Reports a violation if that breaks a property, or if the step throws an error. */
+/** Performs an action. Reports a violation if it breaks a property or if the step throws. */
 export function attempt(raft: Raft, world: World, action: Action, properties: readonly Property[]): Attempt | null {
   let acted: Acted | null
   try {

@@ -17,7 +17,7 @@ class Clock implements VirtualClock {
     this.#requireFuture("time", time)
     const due: Due = { time, order: this.#asked++, callback }
     this.#due.push(due)
-    // A cancelled callback stays in the heap until its time comes: searching for it would cost more.
+    // A cancelled callback stays in the heap until it is due, because searching for it would cost more.
     return () => {
       due.callback = null
     }
@@ -37,7 +37,7 @@ class Clock implements VirtualClock {
   }
 
   #requireFuture(name: string, time: Millis): void {
-    if (time >= this.#now) return // never true of NaN
+    if (time >= this.#now) return // false for NaN
     throw new RangeError(`${name} must not be in the past: got ${String(time)}, but it is already ${String(this.#now)}`)
   }
 }
@@ -49,14 +49,12 @@ interface Due {
   callback: (() => void) | null
 }
 
-/**
- * Callbacks for the same time run in the order in which they were requested. Without `order`, the heap would decide.
- */
+/** Callbacks due at the same time run in the order they were scheduled. Without `order`, the heap would decide. */
 function isBefore(a: Due, b: Due): boolean {
   return a.time < b.time || (a.time === b.time && a.order < b.order)
 }
 
-/** A binary heap: the item at i comes before those at 2i + 1 and 2i + 2, so the first of all is at 0. */
+/** A binary heap: the item at i comes before those at 2i + 1 and 2i + 2, so the earliest is at 0. */
 class Heap {
   readonly #items: Due[] = []
 
@@ -78,7 +76,7 @@ class Heap {
     items[place] = item
   }
 
-  /** The last item takes the place of the first, and moves down past all items that come before it. */
+  /** The last item replaces the first and moves down past all items that come before it. */
   pop(): void {
     const items = this.#items
     const item = items.pop()

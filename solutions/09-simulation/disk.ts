@@ -3,7 +3,7 @@ import type { Distribution, Millis, Random } from "../../projects/09-simulation/
 import { sample } from "./distribution.ts"
 import { Pile } from "../../projects/09-simulation/given/pile.ts"
 
-/** A server's disk. Only the time that saving takes is simulated. */
+/** A server's disk. Only the time it takes to save is simulated. */
 export class Disk {
   readonly #usual: Distribution
   readonly #random: Random

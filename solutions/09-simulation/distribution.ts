@@ -13,18 +13,18 @@ export function sample(distribution: Distribution, random: Random): Millis {
   }
 }
 
-/** The time that this fraction of all samples does not exceed. */
+/** Returns the quantile for `fraction`, interpolating between the points. */
 function quantile(points: readonly (readonly [number, Millis])[], fraction: number): Millis {
   let [before, least] = [0, 0]
   for (const [after, most] of points) {
-    // This is the first point beyond `fraction`, so `after` is larger than `before`, and nothing is divided by 0.
+    // This is the first point beyond `fraction`, so `after` is greater than `before` and there is no division by 0.
     if (fraction < after) return between(least, most, (fraction - before) / (after - before))
     ;[before, least] = [after, most]
   }
   return least
 }
 
-/** Never more than `to`, in spite of rounding. */
+/** Never exceeds `to`, even with rounding errors. */
 function between(from: Millis, to: Millis, fraction: number): Millis {
   return Math.min(to, from + (to - from) * fraction)
 }

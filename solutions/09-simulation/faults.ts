@@ -5,7 +5,7 @@ import { sample } from "./distribution.ts"
 
 export function scheduleFaults(plan: FaultPlan, servers: readonly ServerId[], random: Random): readonly Fault[] {
   requireFaultPlan("", plan)
-  // Each kind has its own random stream, so that more crashes do not change the partitions.
+  // Each kind has its own random stream, so that adding crashes does not change the partitions.
   const faults = kinds.flatMap((kind) => drawAll(kind, plan, servers, random.fork(kind)))
   return faults.toSorted((a, b) => a.at - b.at)
 }
@@ -31,7 +31,7 @@ function drawAll(
   })
 }
 
-/** A fault without its times. */
+/** A fault without its timing. */
 type What = Fault extends infer F ? (F extends Fault ? Omit<F, "at" | "for"> : never) : never
 
 function what(kind: Kind, servers: readonly ServerId[], random: Random): What {

@@ -4,7 +4,7 @@ import type { History, Property } from "../../projects/08-testing/contract.ts"
 import type { Millis } from "../../projects/09-simulation/contract.ts"
 import { Broken } from "../../projects/09-simulation/given/broken.ts"
 
-/** Safety: nothing bad ever happens. Looks at the whole cluster after every step and every crash. */
+/** Safety: nothing bad ever happens. Checks the whole cluster after every step and every crash. */
 export class SafetyJudge {
   readonly #properties: readonly Property[]
   #nodes: readonly RaftNode[]
@@ -29,13 +29,13 @@ export class SafetyJudge {
   }
 }
 
-/** Liveness: once all faults are over, something good happens, and keeps happening. */
+/** Liveness: once all faults are over, something good happens and keeps happening. */
 export class LivenessJudge {
-  /** There must have been a leader by this time, and clients must get answers from then on. */
+  /** There must have been a leader by this time, and clients must get replies from then on. */
   readonly deadline: Millis
   readonly #recovery: Millis
   readonly #patience: Millis
-  /** For each client, how many requests in a row it has given up on. Only requests made after the deadline count. */
+  /** For each client, the number of consecutive requests it has given up on. Only requests made after the deadline count. */
   readonly #inVain = new Map<string, number>()
 
   constructor(lastFaultEnds: Millis, recovery: Millis, patience: Millis) {
@@ -44,7 +44,7 @@ export class LivenessJudge {
     this.#patience = patience
   }
 
-  /** To be called at the deadline. */
+  /** Call this at the deadline. */
   expectLeader(hadOne: boolean): void {
     if (hadOne) return
     throw new Broken("Recovery", `no leader for ${String(this.#recovery)} ms after the last fault ended`)
@@ -55,15 +55,15 @@ export class LivenessJudge {
   }
 
   /**
-   * When messages are lost, a single request may fail, for example because of a new election. But a client's requests
-   * must not keep failing for longer than the cluster may need to recover.
+   * When messages are lost, a single request may fail, for example because of a new election. However, a client's
+   * requests must not keep failing for longer than the cluster may need to recover.
    */
   gaveUp(client: string, invoked: Millis): void {
     if (invoked < this.deadline) return
     const count = (this.#inVain.get(client) ?? 0) + 1
     this.#inVain.set(client, count)
     if (count * this.#patience < this.#recovery) return
-    const what = `${client} got no answer to its last ${String(count)} requests, though all faults are over`
+    const what = `${client} got no reply to its last ${String(count)} requests, although all faults have ended`
     throw new Broken("Every client is answered", what)
   }
 }

@@ -13,7 +13,7 @@ export function createNetwork(options: NetworkOptions, random: Random): Network 
 class SimulatedNetwork implements Network {
   readonly #options: NetworkOptions
   readonly #random: Random
-  /** By sender and receiver. */
+  /** Keyed by sender and receiver. */
   readonly #ways = new Map<ServerId, Map<ServerId, Way>>()
 
   constructor(options: NetworkOptions, random: Random) {
@@ -51,15 +51,12 @@ class SimulatedNetwork implements Network {
   }
 }
 
-/**
- * The link from one server to another. It has its own random stream, so that other messages do not change what happens
- * here.
- */
+/** The link from one server to another. It has its own random stream, so that traffic on other links does not affect it. */
 class Way {
   cuts = 0
   readonly #link: Link
   readonly #random: Random
-  /** The latest arrival so far of a message that was not reordered. */
+  /** The latest arrival time so far among messages that were not reordered. */
   #last: Millis = 0
 
   constructor(link: Link, random: Random) {
@@ -71,8 +68,8 @@ class Way {
     const last = this.#last
     const arrivals = this.#arrivals(now)
     if (this.cuts === 0) return arrivals
-    // The random numbers are drawn anyway, so that a cut does not change what happens to later messages. But a
-    // lost message must not delay them, so `#last` is restored.
+    // The random numbers are drawn anyway, so that a cut does not change what happens to later messages. A lost message
+    // must not delay them either, so `#last` is restored.
     this.#last = last
     return []
   }

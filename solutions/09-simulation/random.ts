@@ -10,11 +10,11 @@ export function createRandom(seed: number): Random {
 type State = readonly [number, number, number, number]
 
 /**
- * Chris Doty-Humphrey's generator sfc32: 128 bits of state, and nothing but additions, shifts and exclusive ors of
- * 32-bit integers, which give the same results on every machine.
+ * Chris Doty-Humphrey's sfc32 generator: 128 bits of state and only 32-bit additions, shifts and XORs, which give the
+ * same results on every machine.
  */
 class Stream implements Random {
-  /** The initial state. Forks depend on it, but not on how many numbers were drawn. */
+  /** The initial state. Forks depend on it, but not on how many numbers have been drawn. */
   readonly #beginning: State
   #a: number
   #b: number
@@ -27,7 +27,7 @@ class Stream implements Random {
   }
 
   next(): number {
-    // 53 bits, as many as a number between 0 and 1 can have.
+    // 53 bits, the full precision of a number between 0 and 1.
     const high = this.#bits() >>> 5
     const low = this.#bits() >>> 6
     return (high * 2 ** 26 + low) / 2 ** 53
@@ -49,7 +49,7 @@ class Stream implements Random {
 
   fork(name: string): Random {
     const [a, b, c, counter] = this.#beginning
-    // Without the mark, a fork with an empty name would be this same stream.
+    // Without the mark, a fork with an empty name would be identical to this stream.
     let state: State = stirred([a, b, c ^ forkMark, counter])
     for (let i = 0; i < name.length; i++) {
       const [a, b, c, counter] = state

@@ -18,8 +18,8 @@ interface Saving {
 }
 
 /**
- * One server: the shell around `step`. Events from the network, from clients and from its own timers wait in one queue.
- * They are handled one at a time, and none while a step is being saved.
+ * One server: the shell around `step`. Events from the network, from clients and from its own timers wait in one
+ * queue. They are handled one at a time, and never while a step is being saved.
  */
 export class Server {
   readonly id: ServerId
@@ -30,7 +30,7 @@ export class Server {
   #service: Service<Values, Proposal> = startService(store)
   #queue: Incoming[] = []
   #saving: Saving | null = null
-  /** How many faults currently keep this server down, and how many keep it paused. */
+  /** The number of active crash faults and pause faults on this server. */
   #crashes = 0
   #pauses = 0
 
@@ -62,7 +62,7 @@ export class Server {
     this.#work()
   }
 
-  // ---- Faults. Each of these returns a function that ends the fault. ----
+  // ---- Faults. Each method returns a function that ends the fault. ----
 
   crash(): () => void {
     if (++this.#crashes === 1) this.#goDown()
@@ -89,7 +89,7 @@ export class Server {
   }
 
   /**
-   * Everything that is not on the disk is lost: the queue, the step that was being saved, the state machine, and the
+   * Everything that is not on disk is lost: the queue, the step that was being saved, the state machine, and the
    * waiting clients.
    */
   #goDown(): void {
@@ -103,7 +103,7 @@ export class Server {
     this.#ground.onCrash(before, this.#node)
   }
 
-  // ---- One event after another. ----
+  // ---- Handling events one at a time. ----
 
   #startTimers(): void {
     this.#startTimer("electionTimeout")
@@ -111,7 +111,7 @@ export class Server {
   }
 
   #startTimer(name: TimerName): void {
-    // The timer may have fired already, and its event may be in the queue. A restart cancels that event, too.
+    // The timer may already have fired, leaving its event in the queue. Restarting it also cancels that event.
     if (this.#queue.length > 0) this.#queue = this.#queue.filter(({ event }) => event.type !== name)
     this.#timers.start(name, () => {
       this.receive({ event: { type: name } })
@@ -128,8 +128,8 @@ export class Server {
 
   #handle(incoming: Incoming): void {
     const { event } = incoming
-    // A timer restarts when its event is handled, not when it fires. So the queue of a busy server has only one such
-    // event.
+    // A timer restarts when its event is handled, not when it fires, so a busy server has only one such event in its
+    // queue.
     if (event.type === "electionTimeout" || event.type === "heartbeatTimeout") this.#startTimer(event.type)
     const stepped = trying(() => this.#ground.raft.step(this.#node, event))
     const time = this.#disk.timeToSave(this.#node, stepped.state)
@@ -152,7 +152,7 @@ export class Server {
     this.#saving = saving
   }
 
-  /** The step is saved: from now on the new state counts, and the effects are carried out. */
+  /** The step has been saved, so the new state becomes current and the effects are executed. */
   #finish(incoming: Incoming, stepped: Stepped<RaftNode, Effect>): void {
     const { effects } = stepped
     const before = this.#node
@@ -165,7 +165,7 @@ export class Server {
   }
 }
 
-/** An error in the tested Raft is a finding, and must not stop the simulator. */
+/** An error in the Raft under test is a finding and must not crash the simulator. */
 function trying<T>(attempt: () => T): T {
   try {
     return attempt()

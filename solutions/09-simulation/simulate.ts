@@ -115,7 +115,7 @@ class Simulation {
     })
   }
 
-  /** @returns a function to call with what the client knows about the operation in the end */
+  /** @returns a function to call with the operation's final outcome, as seen by the client */
   #note(asked: Operation, liveness: LivenessJudge): (learned: Operation) => void {
     const { client, key, invoked } = asked
     const place = this.#history.push(asked) - 1

@@ -18,7 +18,7 @@ export interface Parts {
   readonly tally: Tally
 }
 
-/** The servers, the network between them, and the faults in both. */
+/** The servers, the network between them, and the faults affecting both. */
 export class Cluster {
   readonly #parts: Parts
   readonly #network: Network
@@ -44,7 +44,7 @@ export class Cluster {
     return this.#safety.commits
   }
 
-  /** A client's request arrives. A server that is down refuses the connection. */
+  /** Delivers a client request. A server that is down refuses the connection. */
   propose(server: ServerId, proposal: Proposal): void {
     const receiver = this.#servers.get(server)
     if (!receiver || receiver.isDown) proposal.reply({ type: "refused", proposal, leader: null })
@@ -161,8 +161,8 @@ export class Cluster {
   }
 
   /**
-   * Whether the server can exchange messages with a majority, itself included. If not, it does not count as a leader,
-   * whatever its role.
+   * Whether the server can exchange messages with a majority, including itself. If not, it does not count as a leader,
+   * regardless of its role.
    */
   #reachesMajority(server: Server): boolean {
     const servers = [...this.#servers.values()]

@@ -4,7 +4,7 @@ import { Pile } from "../../projects/09-simulation/given/pile.ts"
 
 export type TimerName = "electionTimeout" | "heartbeatTimeout"
 
-/** The two timers of one server. They run on the server's own clock, which may be fast or slow. */
+/** A server's two timers. They run on the server's own clock, which may be fast or slow. */
 export class TimerPair {
   readonly #clock: VirtualClock
   readonly #timers: Timers

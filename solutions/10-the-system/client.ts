@@ -5,20 +5,20 @@ import type { ClusterClient, ClusterClientOptions, RespValue } from "../../proje
 
 type Connection = Awaited<ReturnType<typeof connect>>
 
-/** The command was sent, but its answer was lost. It may have been executed. */
+/** The command was sent, but its reply was lost. It may have been executed. */
 export class OutcomeUnknown extends Error {
   override readonly name = "OutcomeUnknown"
 }
 
-/** The command was not executed, since no server accepted it. */
+/** The command was not executed because no server accepted it. */
 export class NotDone extends Error {
   override readonly name = "NotDone"
 }
 
-/** The first and the longest pause before another attempt, in milliseconds. */
+/** The initial and maximum pause before a retry, in milliseconds. */
 const [firstPause, longestPause] = [10, 200]
 
-/** How long to wait for one answer if another attempt is allowed, in milliseconds. */
+/** How long to wait for each reply when retries are allowed, in milliseconds. */
 const oneAnswer = 1_000
 
 export function connectCluster({ addresses, once = true, patience = 10_000 }: ClusterClientOptions): ClusterClient {
@@ -39,7 +39,7 @@ export function connectCluster({ addresses, once = true, patience = 10_000 }: Cl
       again: true,
     })
     if (isError(reply, "NOSESSION")) {
-      session = null // the next command opens another session
+      session = null // the next command opens a new session
       throw new OutcomeUnknown(`${words.join(" ")}: ${reply.value}`)
     }
     return reply
@@ -48,7 +48,7 @@ export function connectCluster({ addresses, once = true, patience = 10_000 }: Cl
   return {
     command: (...words) => {
       if (words.length === 0) return Promise.reject(new RangeError("a command needs a name"))
-      // One command at a time: in a session, a larger number means that the earlier answers are no longer needed.
+      // One command at a time, because in a session a higher sequence number means earlier replies are no longer needed.
       const mine = last.then(() => run(words))
       last = mine.catch(() => undefined)
       return mine
@@ -60,11 +60,11 @@ export function connectCluster({ addresses, once = true, patience = 10_000 }: Cl
 interface Attempt {
   /** When to stop trying, as a timestamp like `Date.now()`. */
   readonly until: number
-  /** Whether the command may be sent again even if it may have been executed already. */
+  /** Whether the command may be resent even though it may already have been executed. */
   readonly again: boolean
 }
 
-/** Finds the leader: knows which server to ask next. */
+/** Finds the leader by tracking which server to try next. */
 class Route {
   readonly #known: Address[]
   readonly #connections = new Map<string, Promise<Connection>>()
@@ -79,7 +79,7 @@ class Route {
     let unknown = false
     let moves = 0
     for (let pause = firstPause; ; pause = Math.min(pause * 2, longestPause)) {
-      // If the command may be sent again, do not wait until the end: this server may be stopped, or cut off.
+      // If the command can be resent, do not wait until the deadline: this server may be stopped or cut off.
       const outcome = await this.#try(words, again ? Math.min(until, Date.now() + oneAnswer) : until)
       if (outcome.type === "done") return outcome.reply
       unknown ||= outcome.type === "unknown"
@@ -87,7 +87,7 @@ class Route {
         const Reason = unknown ? OutcomeUnknown : NotDone
         throw new Reason(`${words.join(" ")}: ${outcome.why}`)
       }
-      // Follow one redirect at once, but pause after the next: right after an election, two servers may redirect to each other.
+      // Follow one redirect immediately, but pause after the next: right after an election, two servers may redirect to each other.
       moves = outcome.type === "moved" ? moves + 1 : 0
       if (moves !== 1) await wait(pause)
     }
@@ -122,7 +122,7 @@ class Route {
     const connection = await this.#connection(address)
     const abort = new AbortController()
     const tooLate = wait(Math.max(0, until - Date.now()), null, { signal: abort.signal }).then(() => {
-      throw new Error("no answer in time")
+      throw new Error("timed out waiting for a reply")
     })
     tooLate.catch(() => undefined)
     try {
@@ -183,5 +183,5 @@ function isError(reply: RespValue, word: string): reply is RespValue & { readonl
 
 function text(reply: RespValue): string {
   if (reply.type === "bulk") return reply.value
-  throw new NotDone(`no session could be opened: ${JSON.stringify(reply)}`)
+  throw new NotDone(`cannot open a session: ${JSON.stringify(reply)}`)
 }

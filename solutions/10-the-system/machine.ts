@@ -7,7 +7,7 @@ import type { Command, MachineState, Request, RespValue, Session } from "../../p
 
 export const maxSessions = 1_000
 
-/** The longest answer that a session remembers, in bytes. */
+/** The longest reply that a session remembers, in bytes. */
 const maxRemembered = 1_000
 
 interface Answer {
@@ -20,7 +20,7 @@ export const machine: StateMachine<MachineState, RespValue> = {
   apply: (before, json) => {
     const state = { ...before, applied: before.applied + 1 }
     const request = parse(json)
-    if (!request) return { state, result: error("ERR the log has an entry that is not a request") }
+    if (!request) return { state, result: error("ERR log entry is not a request") }
     switch (request.type) {
       case "plain":
         return execute(state, request.command)
@@ -37,7 +37,7 @@ function execute(state: MachineState, command: Command): Answer {
   return { state: { ...state, store }, result }
 }
 
-/** The name of a session is a number: the same on every server, and never used twice. */
+/** A session's name is a number that is the same on every server and is never reused. */
 function open(state: MachineState): Answer {
   const opened = state.opened + 1
   const session: Session = { sequence: 0, reply: null, used: state.applied }
@@ -46,8 +46,8 @@ function open(state: MachineState): Answer {
 }
 
 /**
- * The age is counted in applied commands, not measured by a clock. So every server forgets the same session, at the
- * same entry.
+ * Age is measured in applied commands rather than clock time, so every server forgets the same session at the same
+ * entry.
  */
 function forgetOldest(sessions: MachineState["sessions"]): MachineState["sessions"] {
   const entries = Object.entries(sessions)
@@ -56,11 +56,11 @@ function forgetOldest(sessions: MachineState["sessions"]): MachineState["session
   return Object.fromEntries(entries.filter(([, { used }]) => used !== oldest))
 }
 
-/** Section 8: a command whose number has been seen is not executed again. Its client gets the answer that it missed. */
+/** Section 8: a command whose sequence number has been seen is not executed again. Its client gets the reply it missed. */
 function once(state: MachineState, { session: name, sequence, command }: Request & { type: "once" }): Answer {
   const session = Object.hasOwn(state.sessions, name) ? state.sessions[name] : undefined
   // Do not execute the command: it may have been executed before the session was forgotten.
-  if (!session) return { state, result: error(`NOSESSION there is no session ${name}, or it was forgotten`) }
+  if (!session) return { state, result: error(`NOSESSION unknown or forgotten session ${name}`) }
   if (sequence < session.sequence)
     return { state, result: error(`ERR session ${name} is already at sequence ${String(session.sequence)}`) }
   const done = sequence === session.sequence
@@ -69,7 +69,7 @@ function once(state: MachineState, { session: name, sequence, command }: Request
   return { state: { ...after, sessions: { ...after.sessions, [name]: used } }, result }
 }
 
-/** Writes have short answers. A long answer comes from a read, which can be repeated, so it is not worth the memory. */
+/** Writes have short replies. A long reply comes from a read, which can be repeated, so it is not worth storing. */
 function isShort(reply: RespValue): boolean {
   return reply.type === "null" || (reply.type !== "array" && reply.value.length <= maxRemembered)
 }
@@ -92,6 +92,6 @@ export function toRequest(command: Command): Request | (RespValue & { type: "err
   if (what.toUpperCase() === "OPEN" && command.args.length === 1) return { type: "open" }
   if (what.toUpperCase() !== "ONCE" || session === undefined || number === undefined || name === undefined)
     return error("ERR SESSION OPEN, or SESSION ONCE <session> <sequence> <command...>")
-  if (!/^[1-9]\d{0,14}$/.test(number)) return error(`ERR a sequence is a positive whole number, not '${number}'`)
+  if (!/^[1-9]\d{0,14}$/.test(number)) return error(`ERR sequence must be a positive integer, not '${number}'`)
   return { type: "once", session, sequence: Number(number), command: { name, args } }
 }

@@ -13,8 +13,8 @@ import type { FullEffect, FullNode, FullStep } from "../../projects/11-the-rest-
 import type { Part } from "../../projects/11-the-rest-of-raft/given/parts.ts"
 
 /**
- * The end of section 5.3, on followers: a refusal describes the conflicting entry. Project 5 creates the refusal,
- * and this wrapper around the whole step completes it, so project 5 does not have to change.
+ * End of section 5.3, the follower side: a refusal describes the conflicting entry. Project 5 creates the
+ * refusal and this wrapper around the whole step fills it in, so project 5 does not have to change.
  */
 export function withConflicts(step: FullStep): FullStep {
   return (node, event) => {
@@ -35,7 +35,7 @@ function conflictAt(log: Log, index: Index): Conflict {
 }
 
 /**
- * The first index of the term that the log has at `index`. Entries that are gone were committed, so they do not
+ * The first index with the same term as the entry at `index`. Compacted entries were committed, so they cannot
  * conflict.
  */
 function firstOf(log: Log, term: Term, index: Index): Index {
@@ -44,7 +44,7 @@ function firstOf(log: Log, term: Term, index: Index): Index {
   return first
 }
 
-/** On leaders: `nextIndex` goes back by a whole term at once, instead of one entry at a time. */
+/** The leader side: `nextIndex` moves back a whole term at a time instead of one entry at a time. */
 export const backtracking: Part<never> = {
   name: "backtracking",
   guards: {
@@ -58,22 +58,22 @@ function skip(node: FullNode, from: string, conflict: Conflict): Verdict<FullNod
   const next = node.nextIndex[from]
   const match = node.matchIndex[from]
   if (next === undefined || match === undefined) return undefined
-  // The handler of project 5 then goes back one more entry and tries again, so leave that entry to it.
+  // Project 5's handler then goes back one more entry and retries, so stop one entry short.
   const target = Math.max(nextFor(node.log, conflict), match + 1) + 1
   return target < next ? { set: { nextIndex: { ...node.nextIndex, [from]: target } } } : undefined
 }
 
 /**
- * The index after the last entry that both logs may share: the leader's own last entry of that term, or else the entry
- * before the follower's first entry of that term. The leader's base counts, too: a follower that has the base's entry
- * needs no snapshot.
+ * The index after the last entry that the two logs may share: the leader's last entry from that term, or else the
+ * entry before the follower's first entry from that term. The leader's base also counts, because a follower that has
+ * the base entry needs no snapshot.
  */
 function nextFor(log: Log, { term, index }: Conflict): Index {
   if (term === null) return index
   for (let last = lastIndex(log); last >= log.base.index; last--) {
     const mine = termAt(log, last) ?? 0
     if (mine === term) return last + 1
-    if (mine < term) break // terms in a log never go down
+    if (mine < term) break // terms in a log never decrease
   }
   return index
 }

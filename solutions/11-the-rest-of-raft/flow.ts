@@ -7,7 +7,7 @@ import { entryText } from "../../projects/11-the-rest-of-raft/given/text.ts"
 /** The maximum amount of data in flight to one follower, in characters of JSON. */
 export const maxInFlight = 1_048_576
 /**
- * The minimum that is worth a message of its own. Anything smaller waits for the next answer, and is sent together with
+ * The minimum size worth a separate message. Anything smaller waits for the next reply and is sent together with
  * whatever has arrived by then.
  */
 const worthSending = 65_536
@@ -15,13 +15,13 @@ const worthSending = 65_536
 const maxBatch = 500
 
 /**
- * Section 10.2.1 of the dissertation: a leader need not wait for an answer before it sends the next entries. Project 5
- * has one batch in flight to each follower. This part sends more, as long as the follower accepts them.
+ * Section 10.2.1 of the dissertation: a leader need not wait for a reply before sending more entries. Project 5 keeps
+ * one batch in flight per follower. This part sends more, as long as the follower accepts them.
  */
 export const flow: Part<AppendEntriesResponse> = {
   name: "flow",
   handlers: {
-    /** After a refusal, it is unknown what the follower has: send one message at a time until one fits. */
+    /** After a refusal, the follower's state is unknown, so send one message at a time until one fits. */
     AppendEntriesResponse: (node, { from, success }) => {
       if (node.role !== "leader" || isFlowing(node, from) === success) return undefined
       const others = node.flowing.term === node.currentTerm ? node.flowing.peers.filter((peer) => peer !== from) : []
@@ -41,9 +41,9 @@ export const flow: Part<AppendEntriesResponse> = {
 }
 
 /**
- * Limits all AppendEntries, whichever part created them. A heartbeat carries no entries: otherwise, a server that is
- * stopped would be sent the same entries every time. Other messages are cut off at `maxInFlight`, so that they fit in a
- * frame; `nextIndex` then shows that the rest is still to be sent.
+ * Limits the size of every AppendEntries, whichever part created it. Heartbeats carry no entries; otherwise, a stopped
+ * server would be sent the same entries every time. Other messages are truncated at `maxInFlight` so that they fit in
+ * a frame, and `nextIndex` then shows that the rest has yet to be sent.
  */
 export function withRoom(step: FullStep): FullStep {
   return (node, event) => {
@@ -53,7 +53,7 @@ export function withRoom(step: FullStep): FullStep {
     const effects = stepped.effects.flatMap((effect): readonly FullEffect[] => {
       if (effect.type !== "send" || effect.message.type !== "AppendEntries") return [effect]
       const { to, prevLogIndex, entries } = effect.message
-      if (prevLogIndex >= (reached[to] ?? nextIndex[to] ?? 0)) return [] // this message follows one that was cut short
+      if (prevLogIndex >= (reached[to] ?? nextIndex[to] ?? 0)) return [] // this message follows a truncated one
       const fitting = event.type === "heartbeatTimeout" ? [] : batch(entries, maxInFlight)
       reached[to] = prevLogIndex + fitting.length + 1
       return fitting.length === entries.length ? [effect] : [send({ ...effect.message, entries: fitting })]
@@ -93,14 +93,14 @@ function sendMore(node: FullNode, to: ServerId): Change<FullNode, FullEffect> | 
   }
 }
 
-/** The first entries, until they have `enough` characters; at least one entry. */
+/** Takes entries from the front until they total `enough` characters, and always at least one. */
 function batch(entries: readonly Entry[], enough = worthSending): readonly Entry[] {
   let bytes = 0
   const end = entries.findIndex((entry) => (bytes += bytesOf([entry])) >= enough)
   return end === -1 ? entries : entries.slice(0, end + 1)
 }
 
-/** How many characters of entries this follower was sent and has not acknowledged. */
+/** The size, in characters, of the entries sent to `peer` but not yet acknowledged. */
 function inFlight({ log, nextIndex, matchIndex }: FullNode, peer: ServerId): number {
   const first = Math.max((matchIndex[peer] ?? 0) + 1, log.base.index + 1)
   const next: Index = nextIndex[peer] ?? first

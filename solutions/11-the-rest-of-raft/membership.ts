@@ -12,9 +12,9 @@ export const membership: Part<ChangeMembership> = {
   name: "membership",
   guards: {
     /**
-     * A server without a vote in the committed configuration never stands for election: it was removed, or has yet to be
-     * added. But until its removal is committed, a server may be the only one that can lead (dissertation, 4.2.2): its
-     * log has the entry with the removal, and the voters' logs may not.
+     * A server with no vote in the committed configuration never starts an election: it was removed or has yet to be
+     * added. Until its removal is committed, however, a server may be the only one that can lead (dissertation,
+     * 4.2.2), because its log has the removal entry and the voters' logs may not.
      */
     noVote: ({ id, voters, oldVoters, configured, commitIndex }, { type }) => {
       if (type !== "electionTimeout" && type !== "TimeoutNow") return undefined
@@ -26,9 +26,9 @@ export const membership: Part<ChangeMembership> = {
     changeMembership: (node, { voters }) => {
       const why = whyNot(node, voters)
       if (why !== undefined) return { effects: [declined(why)] }
-      // A change may be replaced while its new servers are catching up: it is not in the log yet, and they may never
-      // catch up.
-      const effects = node.change === null ? [] : [declined("another change took its place")]
+      // A change may be replaced while its new servers are catching up, because it is not in the log yet and they may
+      // never catch up.
+      const effects = node.change === null ? [] : [declined("replaced by another change")]
       return { set: { change: { voters, upTo: lastIndex(node.log) } }, effects }
     },
   },
@@ -42,9 +42,9 @@ function whyNot(node: FullNode, voters: readonly ServerId[]): string | undefined
   if (voters.length === 0) return "a cluster needs at least one voter"
   if (twice !== undefined) return `${twice} is listed twice`
   if (oldVoters.length > 0 || configured.index > commitIndex) return "the last change is not committed yet"
-  // Otherwise, a leader of an earlier term may have begun a change that only it knows of. This mistake was found in the
-  // dissertation's single-server changes: https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E
-  if (termAt(log, commitIndex) !== currentTerm) return "no entry of this term is committed yet"
+  // Otherwise, a leader from an earlier term may have started a change that only it knows about. This bug was found in
+  // the dissertation's single-server changes: https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E
+  if (termAt(log, commitIndex) !== currentTerm) return "no entry from this term is committed yet"
   return undefined
 }
 
@@ -54,21 +54,21 @@ function followLog(node: FullNode): Changed {
   const upTo = lastIndex(log)
   const term = termAt(log, upTo) ?? 0
   if (configured.upTo === upTo && configured.term === term && configured.index >= log.base.index) return undefined
-  // If the entries examined before are still there, examine only the new ones.
+  // If the previously examined entries are still there, examine only the new ones.
   const found = isStill(log, configured) ? latest(log, upTo, configured.upTo) : configurationAt(node)
   return {
     set: { ...found?.configuration, configured: { upTo, term, index: found?.index ?? configured.index } },
   }
 }
 
-/** A leader sends its log to all other voters, and to those that are about to become voters. */
+/** A leader sends its log to all other voters and to servers that are about to become voters. */
 function trackServers(node: FullNode): Changed {
   if (node.role !== "leader") return undefined
   const known = Object.keys(node.nextIndex)
   const wanted = new Set([...others(node), ...(node.change?.voters ?? [])].filter((server) => server !== node.id))
   if (known.length === wanted.size && known.every((server) => wanted.has(server))) return undefined
   const all = (values: FullNode["nextIndex"], first: Index): FullNode["nextIndex"] => {
-    const old = new Map(Object.entries(values)) // a server may have any name: every object has a `constructor`
+    const old = new Map(Object.entries(values)) // a server may have any name, and every object has a `constructor`
     return Object.fromEntries([...wanted].map((server) => [server, old.get(server) ?? first]))
   }
   return {
@@ -76,7 +76,7 @@ function trackServers(node: FullNode): Changed {
   }
 }
 
-/** Section 6: new servers catch up before they get a vote. From this entry on, both majorities decide. */
+/** Section 6: new servers catch up before they get a vote. From this entry onwards, decisions need both majorities. */
 function enterJoint(node: FullNode): Changed {
   const { role, id, change, voters, matchIndex } = node
   if (role !== "leader" || change === null) return undefined
@@ -94,11 +94,11 @@ function leaveJoint(node: FullNode): Changed {
   const { role, id, voters, oldVoters, configured, commitIndex } = node
   if (role !== "leader" || configured.index > commitIndex) return undefined
   if (oldVoters.length > 0) return { set: configure(node, voters, []) }
-  // The new configuration is committed. A leader that does not belong to it now steps down.
+  // The new configuration is committed. A leader that is not part of it now steps down.
   return voters.includes(id) ? undefined : { set: { role: "follower", leader: null } }
 }
 
-/** A leader uses a new configuration as soon as it is in its log, even to commit this very entry. */
+/** A leader uses a new configuration as soon as it is in its log, even to commit that same entry. */
 function configure(
   node: FullNode,
   voters: readonly ServerId[],

@@ -25,28 +25,28 @@ type FromLeader = AppendEntries | InstallSnapshot | Confirm
 type ToLeader = AppendEntriesResponse | InstallSnapshotResponse | ConfirmResponse
 type PreVoteEvent = PreVote | PreVoteResponse | MinimumElectionTimeout | FromLeader | ToLeader
 
-/** Sections 4.2.3 and 9.6 of the dissertation, section 6 of the paper: avoids needless elections. */
+/** Sections 4.2.3 and 9.6 of the dissertation, section 6 of the paper: avoids unnecessary elections. */
 export const prevote: Part<PreVoteEvent> = {
   name: "prevote",
   guards: {
-    /** Section 6: a server that hears from a leader ignores vote requests, even their terms. */
+    /** Section 6: a server that hears from a leader ignores vote requests, including their terms. */
     loyal: (node, event) => (isAsking(event) && (node.role === "leader" || node.heard) ? { stop: true } : undefined),
 
     /**
-     * Answers a question from an older term with the newer term. Project 7's rule does not know about this type of
-     * message.
+     * Replies to a PreVote from an older term with the newer term. Project 7's rule does not know about this message
+     * type.
      */
     askedFromThePast: (node, event) =>
       event.type === "PreVote" && isPreVote(event) && event.term < node.currentTerm
         ? { stop: true, effects: [answer(node, event, false)] }
         : undefined,
 
-    /** Before it stands for election, a server asks whether it could win. Its term stays as it is. */
+    /** Before starting an election, a server asks whether it could win. Its term does not change. */
     askFirst: (node, { type }) => (type === "electionTimeout" && node.role !== "leader" ? ask(node) : undefined),
 
     /**
-     * A leader steps down if no majority has answered since the last timeout: there may be another leader. This is a
-     * guard because project 7 must not mistake the event for a follower's timeout.
+     * A leader steps down if it has not heard from a majority since the last timeout, as there may be another
+     * leader. This is a guard because project 7 must not mistake the event for a follower's timeout.
      */
     checkQuorum: (node, { type }) => {
       if (type !== "electionTimeout" || node.role !== "leader") return undefined
@@ -77,7 +77,7 @@ export const prevote: Part<PreVoteEvent> = {
   rules: {
     stand: (node) =>
       isAsked(node) && isQuorum(node, (server) => node.preVote.granted.includes(server)) ? standing(node) : undefined,
-    /** A new leader begins with no answers, and has a whole timeout to get them. */
+    /** A new leader starts with no replies and has a full timeout to collect them. */
     beginToCount: (node) => (node.role !== "leader" && node.active.length > 0 ? { set: { active: [] } } : undefined),
   },
 }
@@ -104,7 +104,7 @@ function standing(node: FullNode): Change<FullNode, FullEffect> {
   return { set: { ...set, preVote: { term: 0, granted: [] } }, effects }
 }
 
-/** Whether this server is asking about the next term. If its term has changed since, the answers no longer count. */
+/** Whether this server is running a pre-vote for the next term. If its term has since changed, the replies no longer count. */
 function isAsked({ role, currentTerm, preVote }: FullNode): boolean {
   return role !== "leader" && preVote.granted.length > 0 && preVote.term === currentTerm + 1
 }
@@ -129,7 +129,7 @@ function noteAnswer({ role, active }: FullNode, { from }: ToLeader): Change<Full
   return role !== "leader" || active.includes(from) ? undefined : { set: { active: [...active, from] } }
 }
 
-/** A PreVote or a RequestVote. A server that the leader told to stand for election is exempt. */
+/** Whether an event is a PreVote or a RequestVote. Requests for a leadership transfer are exempt. */
 function isAsking(event: Typed): boolean {
   if (event.type === "PreVote") return true
   return event.type === "RequestVote" && !("leadershipTransfer" in event && event.leadershipTransfer === true)

@@ -15,14 +15,14 @@ import { send, type Part } from "../../projects/11-the-rest-of-raft/given/parts.
 type Changed = Change<FullNode, FullEffect> | undefined
 
 /**
- * How long a majority's answers allow reads without another round. A server that hears from the leader ignores
- * elections until the shortest election timeout has passed, by its own clock. The leader's clock may be slower.
+ * How long a majority's replies allow reads without another round. A server that hears from the leader ignores
+ * elections until the minimum election timeout has elapsed on its own clock. The leader's clock may be slower.
  */
 export function leaseFor(shortest: number, drift: number): number {
   return shortest / (1 + drift)
 }
 
-/** Section 8 of the paper and section 6.4 of the dissertation: reads without entries in the log. */
+/** Section 8 of the paper and section 6.4 of the dissertation: reads that bypass the log. */
 export function reads(lease: number | null): Part<Read | Confirm | ConfirmResponse | HeartbeatTimeout> {
   return {
     name: "reads",
@@ -30,7 +30,7 @@ export function reads(lease: number | null): Part<Read | Confirm | ConfirmRespon
       read: (node, { read, now }) => {
         if (node.role !== "leader") return { effects: [{ type: "notReadable", read, leader: node.leader }] }
         const { reading } = node
-        // This read needs a new round: servers that have answered the current one may follow another leader by now.
+        // This read needs a new round, because servers that replied in the current one may now follow another leader.
         const round = isLeased(node, now) ? reading.confirmed : reading.round + 1
         const waiting = [...reading.waiting, { read, round, index: null, now: now ?? null }]
         return { set: { reading: { ...reading, waiting } } }
@@ -64,8 +64,8 @@ export function reads(lease: number | null): Part<Read | Confirm | ConfirmRespon
 }
 
 /**
- * There is no lease once this leader has told a server to stand for election: that server gets votes even from servers
- * that still hear from this leader.
+ * There is no lease once this leader has told a server to start an election, because that server gets votes even from
+ * servers that still hear from this leader.
  */
 function isLeased({ reading, currentTerm, toldIn }: FullNode, now: number | undefined): boolean {
   return now !== undefined && now < reading.leaseUntil && toldIn !== currentTerm
@@ -80,8 +80,8 @@ function questions(node: FullNode, round: number): readonly FullEffect[] {
 }
 
 /**
- * Section 6.4: the commitIndex when the read arrives, or a later one. A leader knows it only once an entry from its
- * own term is committed.
+ * Section 6.4: the commitIndex at the time the read arrives, or a later one. A leader knows it only once an entry from
+ * its own term is committed.
  */
 function noteIndex(node: FullNode): Changed {
   const { role, reading, log, commitIndex, currentTerm } = node

@@ -2,9 +2,9 @@ import { crc32 } from "node:zlib"
 import { bytesOf } from "../../projects/11-the-rest-of-raft/given/text.ts"
 
 /**
- * A record has four parts: the length of its content, the checksum of its content, the checksum of these eight bytes
- * (all little-endian, four bytes each), and the content. The second checksum is for the length: if the length is wrong,
- * there is no way to tell where the next record begins, or whether there is one.
+ * A record has four parts: the content length, the content checksum, a checksum of those eight bytes (all
+ * little-endian, four bytes each), and the content. The second checksum protects the length: if the length is wrong,
+ * there is no way to tell where the next record starts, or whether there is one.
  */
 const headLength = 12
 
@@ -19,11 +19,11 @@ export function toRecord(texts: readonly string[]): Uint8Array {
 
 export interface Records {
   readonly texts: readonly string[]
-  /** How many bytes the records take. What follows was being written when the power failed. */
+  /** The total size of the records in bytes. Anything after that was being written when the power failed. */
   readonly length: number
 }
 
-/** @param name  of the file, for the error  @throws Error when the file is damaged */
+/** @param name  the file name, for error messages  @throws Error if the file is damaged */
 export function readRecords(bytes: Uint8Array, name: string): Records {
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const texts: string[] = []
@@ -36,12 +36,12 @@ export function readRecords(bytes: Uint8Array, name: string): Records {
     else
       throw new Error(
         `${name} is damaged at byte ${String(at)}: there is no valid record here, but more records follow. ` +
-          "Do not start this server with it: restore the file from a backup, or start it as a new server, to which the others will send a snapshot",
+          "Do not start this server with this file: restore it from a backup, or start as a new server and the others will send a snapshot",
       )
   }
 }
 
-/** Where the record that begins at `at` ends; null if its first bytes are missing or damaged. */
+/** The end of the record that starts at `at`; null if its header is missing or damaged. */
 function endOf(file: Buffer, at: number): number | null {
   if (at + headLength > file.length) return null
   if (crc32(file.subarray(at, at + 8)) !== file.readUInt32LE(at + 8)) return null
@@ -55,7 +55,7 @@ function isWhole(file: Buffer, at: number): boolean {
 
 /**
  * Every record is synced before the next one is written, so only the last one can be torn. If another record follows,
- * this one was complete, and the server may have answered that it is saved.
+ * this one was complete, and the server may have acknowledged it.
  */
 function isTorn(file: Buffer, at: number, end: number | null): boolean {
   if (end !== null) return end >= file.length

@@ -21,8 +21,8 @@ export function startFullReplica<C>(node: FullNode): FullReplica<C> {
 }
 
 /**
- * Handles every input in turn, as if it had arrived alone, and then saves once for all of them. Nothing is sent before that.
- * So only the last state is saved, and all messages and answers wait until it is safe.
+ * Handles each input in turn, as if it had arrived alone, then saves once for all of them. Only the final state is
+ * saved, and no message or reply is sent until it is safely on disk.
  */
 export function handleAll<C>(
   options: ReplicaOptions,
@@ -89,7 +89,7 @@ function handleOne<C>(
 
 type Asked<C> = Extract<FullInput<C>, { readonly type: "request" }>
 
-/** Proposes all commands at once, so that they go to each follower in one message. */
+/** Proposes all the commands together, so that they go to each follower in one message. */
 function propose<C>(options: ReplicaOptions, replica: FullReplica<C>, writes: readonly Asked<C>[]): FullHandled<C> {
   const commands = writes.map(({ request }) => toEntry(request))
   return take(
@@ -101,8 +101,8 @@ function propose<C>(options: ReplicaOptions, replica: FullReplica<C>, writes: re
 }
 
 /**
- * Reads are not in the log: they wait until Raft says that the machine may be read. For Raft, reads that arrive together
- * are a single read, with the time of the last one.
+ * Reads are not added to the log; they wait until Raft says that the state machine may be read. Raft sees reads that
+ * arrive together as a single read, with the last one's time.
  */
 function ask<C>(options: ReplicaOptions, replica: FullReplica<C>, requests: readonly Asked<C>[]): FullHandled<C> {
   const asked = replica.asked + 1
@@ -111,7 +111,7 @@ function ask<C>(options: ReplicaOptions, replica: FullReplica<C>, requests: read
   return take(options, { ...replica, asked, reads }, { type: "read", read: asked, ...(now !== undefined && { now }) })
 }
 
-/** Raft's step, and what its effects mean for the machine and for clients. */
+/** Runs one Raft step and applies its effects to the state machine and the clients. */
 function take<C>(
   options: ReplicaOptions,
   replica: FullReplica<C>,
@@ -125,7 +125,7 @@ function take<C>(
     current = handled.replica
     for (const output of handled.outputs) outputs.push(output)
   }
-  // A restored machine replaces the old one, so only what follows the last `restore` is applied to it.
+  // A restored state machine replaces the old one, so only what follows the last `restore` is applied to it.
   const restored = effects.findLastIndex(({ type }) => type === "restore")
   for (const effect of effects.slice(0, restored + 1))
     if (effect.type === "restore") note(restore(current, effect.snapshot))
@@ -151,7 +151,7 @@ function apply<C>(
     for (const answer of served.answers)
       outputs.push({ type: "reply", client: answer.proposal, reply: tell(cluster, replica.node, answer) })
   }
-  // First one answer for each proposal, in their order; then what is applied, which may include some of the proposals.
+  // First one answer per proposal, in order; then the applied entries, which may include some of those proposals.
   const ours = effects.filter(concernsMachine)
   for (const [i, answer] of ours.filter(({ type }) => type !== "apply").entries()) note([answer], clients[i])
   note(ours.filter(({ type }) => type === "apply"))
@@ -164,7 +164,7 @@ function concernsMachine(effect: FullEffect): effect is ServedEffect {
   return effect.type === "accepted" || effect.type === "refused" || effect.type === "apply"
 }
 
-/** The snapshot does not say what became of its entries, so clients that are waiting for them get `unknown`. */
+/** The snapshot does not record the outcome of its entries, so clients waiting for them get `unknown`. */
 function restore<C>(replica: FullReplica<C>, { lastIncludedIndex, data }: Snapshot): FullHandled<C> {
   const machine = read(data)
   const isPast = ({ index }: { readonly index: number }): boolean => index <= lastIncludedIndex
@@ -212,9 +212,9 @@ function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
 }
 
 /**
- * Makes the snapshot from an earlier state, `checkpoint`, so that a quarter of `compactAt` entries stays in the log.
- * Followers that are a little behind need these entries, and a snapshot would cost them much more. Keeping the earlier
- * state costs little, since states never change.
+ * Takes the snapshot from an earlier state, `checkpoint`, so that a quarter of `compactAt` entries stay in the log.
+ * Followers that are slightly behind need these entries, and a snapshot would cost them much more. Keeping the earlier
+ * state is cheap, since states are immutable.
  */
 function compact<C>(options: ReplicaOptions, replica: FullReplica<C>): FullHandled<C> {
   const { node, checkpoint, service } = replica

@@ -20,7 +20,7 @@ export const snapshots: Part<SnapshotEvent> = {
   name: "snapshots",
   guards: {
     /**
-     * Answers with the newer term; otherwise the sender would go on forever. Project 7's rule does not know about
+     * Replies with the newer term; otherwise the sender would retry forever. Project 7's rule does not know about
      * snapshots.
      */
     fromThePast: (node, event) =>
@@ -29,7 +29,7 @@ export const snapshots: Part<SnapshotEvent> = {
         : undefined,
   },
   handlers: {
-    /** Applied entries are in the state machine, and need not stay in the log. */
+    /** Applied entries are in the state machine and need not stay in the log. */
     compact: (node, { index, data }) => {
       const lastIncludedTerm = termAt(node.log, index)
       if (lastIncludedTerm === null || index <= node.log.base.index || index > node.lastApplied) return undefined
@@ -37,18 +37,18 @@ export const snapshots: Part<SnapshotEvent> = {
       return { set: behind(node, { lastIncludedIndex: index, lastIncludedTerm, configuration, data }) }
     },
 
-    /** Figure 13, receiver. As for AppendEntries, its sender is the leader, and the election timer restarts. */
+    /** Figure 13, receiver. As with AppendEntries, the sender is the leader and the election timer restarts. */
     InstallSnapshot: (node, message) => (node.role === "leader" ? undefined : receive(node, message)),
 
     InstallSnapshotResponse: (node, answer) => {
       const installing = node.installing[answer.from]
       if (!isUnderWay(node, installing, answer.lastIncludedIndex)) return undefined
       if (answer.installed) return installed(node, answer.from, answer.lastIncludedIndex)
-      if (answer.received === installing.offset) return undefined // the part in progress was lost, or has yet to arrive
+      if (answer.received === installing.offset) return undefined // the current part was lost or has yet to arrive
       return sendPart(node, answer.from, answer.received)
     },
 
-    /** Repeats the current part, since that part or its answer may have been lost. */
+    /** Resends the current part, since the part or its reply may have been lost. */
     heartbeatTimeout: (node) => {
       const again = Object.entries(node.installing).filter(([peer]) => lacks(node, peer))
       return node.role === "leader" && again.length > 0
@@ -57,7 +57,7 @@ export const snapshots: Part<SnapshotEvent> = {
     },
   },
   rules: {
-    /** A follower that needs entries that are gone gets the latest snapshot, from the beginning. */
+    /** A follower that needs compacted entries is sent the latest snapshot, from the beginning. */
     beginToSend: (node) => {
       if (node.role !== "leader") return undefined
       const { lastIncludedIndex } = node.snapshot
@@ -69,7 +69,7 @@ export const snapshots: Part<SnapshotEvent> = {
   },
 }
 
-/** Whether the next entry for this server is gone from the log. */
+/** Whether the next entry for `peer` has been compacted. */
 function lacks({ nextIndex, log }: FullNode, peer: ServerId): boolean {
   return (nextIndex[peer] ?? Number.POSITIVE_INFINITY) <= log.base.index
 }
@@ -102,7 +102,7 @@ function part({ id, currentTerm, snapshot }: FullNode, to: ServerId, offset: num
   return send({ type: "InstallSnapshot", from: id, to, term: currentTerm, ...which, offset, data, done })
 }
 
-/** The follower has the whole snapshot. From now on it gets entries again. */
+/** The follower has the whole snapshot. From now on, it receives entries again. */
 function installed(node: FullNode, from: ServerId, index: number): Change<FullNode, FullEffect> {
   const { [from]: _done, ...installing } = node.installing
   const match = Math.max(node.matchIndex[from] ?? 0, index)
@@ -121,7 +121,7 @@ function receive(node: FullNode, message: InstallSnapshot): Change<FullNode, Ful
   const heard = { role: "follower", leader: from } as const
   const timer: FullEffect = { type: "resetElectionTimer" }
 
-  // This server has already committed everything in the snapshot: installing it would only be a step back.
+  // This server has already committed everything in the snapshot, so installing it would only roll it back.
   if (lastIncludedIndex <= node.commitIndex) {
     return { set: { ...heard, receiving: null }, effects: [timer, answer(0, true)] }
   }
@@ -158,8 +158,8 @@ function answerTo(node: FullNode, part: InstallSnapshot, received: number, insta
 }
 
 /**
- * The snapshot, and the log from there on. Entries after the snapshot stay if they fit it: they may already have been
- * acknowledged.
+ * Returns the snapshot and the log that follows it. Entries after the snapshot are kept if they are consistent with
+ * it, because they may already have been acknowledged.
  */
 function behind({ log }: FullNode, snapshot: Snapshot): Pick<FullNode, "log" | "snapshot"> {
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot

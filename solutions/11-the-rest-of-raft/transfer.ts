@@ -13,7 +13,7 @@ import { send, type Part } from "../../projects/11-the-rest-of-raft/given/parts.
 export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> = {
   name: "transfer",
   guards: {
-    /** New entries would delay the transfer again and again: the successor needs all of them first. */
+    /** New entries would keep delaying the transfer, because the successor needs all of them first. */
     takeNothingNew: ({ role, transfer }, { type }) =>
       role === "leader" && transfer !== null && type === "propose"
         ? { stop: true, effects: [{ type: "refused", leader: null }] }
@@ -26,21 +26,21 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       return { set: { transfer: { to, told: false } }, effects: [{ type: "resetElectionTimer" }] }
     },
 
-    /** Stands for election at once. The flag explains why: all other servers still hear from the leader. */
+    /** Starts an election immediately. The flag is needed because all the other servers still hear from the leader. */
     TimeoutNow: (node) => {
       if (node.role === "leader") return undefined
       const { set, effects = [] } = campaign(node)
       return { ...(set && { set }), effects: effects.map(flagged) }
     },
 
-    /** The successor has not taken over in time and may never do so, so this leader continues. */
+    /** The successor has not taken over in time and may never do so, so this server stays leader. */
     electionTimeout: ({ role, transfer }) =>
       role === "leader" && transfer !== null
         ? { set: { transfer: null }, effects: [declined(`${transfer.to} did not take over in time`)] }
         : undefined,
   },
   rules: {
-    /** The successor must have the whole log: otherwise it might not win, or entries would be lost. */
+    /** The successor must have the whole log; otherwise, it might not win, or entries would be lost. */
     handOver: (node) => {
       const { role, transfer, matchIndex, log, id, currentTerm } = node
       if (role !== "leader" || transfer === null || transfer.told) return undefined
@@ -56,7 +56,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
 function whyNot(node: FullNode, to: ServerId): string | undefined {
   const { id, role, leader, voters, oldVoters } = node
   if (role !== "leader") return `${id} is not the leader (known leader: ${leader ?? "none"})`
-  if (to === id) return `${id} already leads`
+  if (to === id) return `${id} is already the leader`
   if (!voters.includes(to) || (oldVoters.length > 0 && !oldVoters.includes(to)))
     return `${to} is not one of the voters (${voters.join(", ")})`
   return node.transfer === null ? undefined : `leadership is already being transferred to ${node.transfer.to}`

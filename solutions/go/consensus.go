@@ -34,19 +34,19 @@ func commit(node Node, event Event) (Node, []Effect) {
 	return node, effects
 }
 
-// followCommit is step 5 of Figure 2's AppendEntries RPC.
+// followCommit implements step 5 of Figure 2's AppendEntries RPC.
 func followCommit(node *Node, message Event) {
 	last, term := message.PrevLogIndex+len(message.Entries), message.PrevLogTerm
 	if len(message.Entries) > 0 {
 		term = message.Entries[len(message.Entries)-1].Term
 	}
-	// If the index and term are the same, both logs are the same up to here (section 5.3).
+	// If the index and term match, the two logs are identical up to here (section 5.3).
 	if own := termAt(node.Log, last); own != nil && *own == term && node.CommitIndex < min(message.LeaderCommit, last) {
 		node.CommitIndex = min(message.LeaderCommit, last)
 	}
 }
 
-// advanceCommitIndex is the last of Figure 2's rules for leaders.
+// advanceCommitIndex implements the last of Figure 2's rules for leaders.
 func advanceCommitIndex(node *Node) {
 	for index := lastIndex(node.Log); node.Role == "leader" && index > node.CommitIndex; index-- {
 		if *termAt(node.Log, index) != node.CurrentTerm {
@@ -95,7 +95,7 @@ func serve(machine Machine, service Service, effects []Event, proposal JSON) (Se
 	return service, answers
 }
 
-// settle answers the proposals whose outcome is known now that an entry with this index and term has been applied.
+// settle answers the proposals whose outcome is known now that an entry with the given index and term has been applied.
 func settle(service *Service, index, term int, result JSON) (answers []Effect) {
 	before := service.Waiting
 	service.Waiting = []Waiting{}
@@ -104,7 +104,7 @@ func settle(service *Service, index, term int, result JSON) (answers []Effect) {
 		switch {
 		case each.Index == index && each.Term == term && result != nil:
 			answers = append(answers, Effect{"type": "applied", "proposal": each.Proposal, "result": result})
-		case each.Index == index && each.Term != term, each.Index > index && each.Term < term: // terms never go down in a log
+		case each.Index == index && each.Term != term, each.Index > index && each.Term < term: // terms in a log never decrease
 			answers = append(answers, Effect{"type": "overwritten", "proposal": each.Proposal})
 		default:
 			service.Waiting = append(service.Waiting, each)

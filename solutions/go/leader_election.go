@@ -54,7 +54,7 @@ func elect(node Node, event Event) (Node, []Effect) {
 	return node, effects
 }
 
-// isUpToDate compares logs: the later last term wins; if the terms are equal, the longer log (section 5.4.1).
+// isUpToDate compares logs: the later last term wins; on a tie, the longer log wins (section 5.4.1).
 func isUpToDate(log Log, request Event) bool {
 	if request.LastLogTerm != lastTerm(log) {
 		return request.LastLogTerm > lastTerm(log)

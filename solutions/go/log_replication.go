@@ -80,14 +80,14 @@ func receiveAnswer(node Node, event Event, match int) []Effect {
 		}
 	} else if next > match+1 { // otherwise the refusal is late
 		node.NextIndex[server] = next - 1
-		if next-1 > match+1 { // otherwise, sendNewEntries does it
+		if next-1 > match+1 { // otherwise, sendNewEntries retries
 			return []Effect{sendEntries(node, server)}
 		}
 	}
 	return nil
 }
 
-// sendNewEntries sends new entries to each follower that is known to have all earlier ones. NextIndex moves past them, so they are sent only once.
+// sendNewEntries sends new entries to each follower known to have all earlier ones. NextIndex moves past them, so they are sent once.
 func sendNewEntries(node Node) (effects []Effect) {
 	if node.Role != "leader" {
 		return nil
@@ -103,7 +103,7 @@ func sendNewEntries(node Node) (effects []Effect) {
 	return effects
 }
 
-// followers lists the servers that this leader sends its log to. It sorts them, because Go visits a map in a different order each time.
+// followers lists the servers that this leader sends its log to. They are sorted because Go's map iteration order is random.
 func followers(node Node) (servers []ServerID) {
 	for server := range node.NextIndex {
 		servers = append(servers, server)

@@ -59,7 +59,7 @@ func appendEntries(log Log, prevIndex, prevTerm int, entries []Entry) (success b
 		terms = append(terms, entry.Term)
 	}
 	if gone := log.Base.Index - prevIndex; gone > len(entries) {
-		// The message ends below the base: nothing in it can be checked, except that terms never go down.
+		// The message ends below the base, so the only possible check is that terms never decrease.
 		return terms[len(entries)] <= log.Base.Term, log
 	} else if gone > 0 {
 		return appendEntries(log, log.Base.Index, terms[gone], entries[gone:])

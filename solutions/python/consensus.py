@@ -18,7 +18,7 @@ def step(node, event):
 
 
 def followCommit(node, message, effects):
-    """Figure 2, AppendEntries RPC, step 5. The answer to the message says up to where the log matches the leader's."""
+    """Figure 2, AppendEntries RPC, step 5. The reply to the message says how far the log matches the leader's."""
     for effect in effects:
         if effect["type"] == "send" and effect["message"]["type"] == "AppendEntriesResponse":
             index = min(message["leaderCommit"], effect["message"]["matchIndex"])
@@ -66,7 +66,7 @@ def serve(machine, service, effects, *proposal):
             if command is not None:
                 applied = machine["apply"](state, command)
                 state = applied["state"]
-            # Terms never go down in a log: after an entry from this term, there is none from an older one.
+            # Terms in a log never decrease, so no entry from an older term can follow an entry from this term.
             isDecided = lambda each: each["index"] == index or each["index"] > index and each["term"] < term
             for each in sorted(filter(isDecided, waiting), key=lambda each: each["index"]):
                 if each["term"] != term:

@@ -9,12 +9,12 @@ lock = threading.Lock()
 
 
 def startServer(options):
-    """Returns the port that it listens on."""
+    """Returns the listening port."""
     return listen(options.get("host", "127.0.0.1"), options["port"], lambda *client: serve(*client, answer))
 
 
 def listen(host, port, handle):
-    """Handles each connection in a thread of its own. Returns the port."""
+    """Handles each connection in its own thread. Returns the port."""
     server = socket.create_server((host, port))
 
     def accept():
@@ -27,7 +27,7 @@ def listen(host, port, handle):
             try:
                 handle(connection, stream)
             except OSError:
-                pass  # the other side has vanished
+                pass  # the client has disconnected
 
     start(accept)
     return server.getsockname()[1]
@@ -43,7 +43,7 @@ def answer(name, args):
 
 
 def serve(client, stream, answer):
-    """Sends one reply after another. If a client does not read its replies, its further requests wait."""
+    """Sends replies one at a time. If a client does not read its replies, its later requests wait."""
     try:
         talk(client, stream, answer)
     except ValueError as error:
@@ -81,7 +81,7 @@ def talk(client, stream, answer):
 
 
 def read(stream, isNested=False):
-    """The next message: bytes, a number, a list, or None. `EOFError` at the end. @raise ValueError for garbage"""
+    """Returns the next message (bytes, a number, a list or None), or `EOFError` at the end. Raises ValueError on garbage."""
     line = stream.readline(65536)
     if not line.endswith(b"\n"):
         if len(line) == 65536:
@@ -102,7 +102,7 @@ def read(stream, isNested=False):
     if kind == b"$":
         data = stream.read(number + 2)
         if len(data) == number + 2 and not data.endswith(b"\r\n"):
-            raise ValueError("a string does not end where its length says")
+            raise ValueError("a bulk string does not match its length")
         return data[:-2] if len(data) == number + 2 else EOFError
     items = [read(stream, True) for _ in range(number)]
     return EOFError if EOFError in items else items
@@ -113,7 +113,7 @@ def bulk(value):
 
 
 def apply(name, args):
-    """The reply to a command; None for "there is no value"."""
+    """Returns the reply to a command, or None if there is no value."""
     count, run = commands.get(name, (None, None))
     if run is None:
         return b"-ERR unknown command '%s'\r\n" % name

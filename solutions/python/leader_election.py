@@ -51,7 +51,7 @@ def elect(node, event):
 
 
 def vote(node, request):
-    # Section 5.4.1: the later last term is more up to date; with equal terms, the longer log is.
+    # Section 5.4.1: the log with the later last term is more up to date; on a tie, the longer log is.
     log = node["log"]
     isUpToDate = (request["lastLogTerm"], request["lastLogIndex"]) >= (lastTerm(log), lastIndex(log))
     if not isUpToDate or node["votedFor"] not in (None, request["from"]):

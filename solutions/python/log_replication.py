@@ -42,7 +42,7 @@ def heartbeatTimeout(node, event):
 
 
 def receiveEntries(node, message):
-    """Figure 2, AppendEntries RPC: what its receiver does."""
+    """Figure 2, AppendEntries RPC: the receiver implementation."""
     if node["role"] == "leader":
         return node, []
     before, entries = message["prevLogIndex"], message["entries"]
@@ -68,7 +68,7 @@ def receiveAnswer(node, message):
         "nextIndex": {**node["nextIndex"], server: next},
         "matchIndex": {**node["matchIndex"], server: match},
     }
-    # Try again at once, unless `sendNewEntries` does it.
+    # Retry immediately, unless `sendNewEntries` will do so.
     return node, [] if message["success"] or next == match + 1 else [sendEntries(node, server)]
 
 

@@ -41,7 +41,7 @@ def appendEntries(log, prevIndex, prevTerm, entries):
         natural("the term of one of the entries", entry["term"])
     base, own = log["base"], log["entries"]
     if prevIndex < base["index"]:
-        # The entry at prevIndex is gone, so the message is checked at the base.
+        # The entry at prevIndex has been compacted, so the message is checked at the base.
         gone = base["index"] - prevIndex
         terms = [prevTerm] + [entry["term"] for entry in entries]
         if gone > len(entries):

@@ -1,4 +1,4 @@
-"""Project 10: one server of the replicated database, as a program. It can join a cluster with our servers in TypeScript."""
+"""Project 10: one server of the replicated database, as a program. It can join a cluster of our TypeScript servers."""
 
 import argparse
 import itertools
@@ -20,7 +20,7 @@ heartbeat, election, patience = 0.05, (0.2, 0.4), 5  # in seconds
 
 class Server:
     def __init__(self, id, cluster, path):
-        self.inputs = queue.Queue()  # events for Raft, each with the client that is waiting for its answer, if any
+        self.inputs = queue.Queue()  # events for Raft, each with the client waiting for its answer, if any
         self.cluster = cluster
         self.node, self.journal = openJournal(path, newNode(id, list(cluster)))
         self.peers = {peer: queue.Queue(1000) for peer in cluster if peer != id}
@@ -30,7 +30,7 @@ class Server:
         kv_server.listen(*address(cluster[id]["client"]), lambda *client: kv_server.serve(*client, self.ask))
 
     def run(self):
-        """One loop: takes an event, and carries out its effects. What a crash must not undo is saved first."""
+        """The main loop: takes an event and executes its effects. Anything that must survive a crash is saved first."""
         service, beatAt, voteAt = startService(machine), 0, time.monotonic() + random.uniform(*election)
         while True:
             now = time.monotonic()
@@ -55,7 +55,7 @@ class Server:
                 answer["proposal"].put(answer)
 
     def ask(self, name, args):
-        """Answers a client. Everything except PING and RAFT goes through the log, even reads."""
+        """Handles a client command. Everything except PING and RAFT goes through the log, even reads."""
         if name == b"PING":
             return kv_server.apply(name, args)
         if name == b"RAFT":
@@ -83,7 +83,7 @@ class Server:
 
 
 def sendTo(address, messages):
-    """Reconnects after each failure. Messages may be lost: Raft repeats what matters."""
+    """Reconnects after each failure. Messages may be lost: Raft resends whatever matters."""
     while True:
         try:
             with socket.create_connection(address, timeout=1) as connection:
@@ -107,7 +107,7 @@ def newNode(id, voters):
 
 
 def openJournal(path, node):
-    """Each line contains what was new in one save. If the last line was cut off, it does not count."""
+    """Each line contains the changes from one save. A truncated last line is ignored."""
     file = open(path, "a+b")
     file.seek(0)
     entries, end = [], 0
@@ -136,7 +136,7 @@ def save(file, before, node):
 
 
 def toRequest(name, args):
-    """Returns a client's command in the form in which the log stores it."""
+    """Converts a client's command to the form stored in the log."""
     words = [word.decode("latin-1") for word in (name, *args)]
     if name != b"SESSION":
         return {"type": "plain", "command": {"name": words[0], "args": words[1:]}}
@@ -147,11 +147,11 @@ def toRequest(name, args):
 
 
 names = itertools.count(1)
-sessions = {}  # for each, the number of its last command, and the answer; the most recently used session is at the end
+sessions = {}  # each session's last sequence number and reply; the most recently used session comes last
 
 
 def execute(request):
-    """Section 8: a command whose number has been seen is not executed again. The store is that of project 1."""
+    """Section 8: a command whose sequence number has been seen is not executed again. Uses project 1's store."""
     if request["type"] == "open":
         if len(sessions) == 1000:
             del sessions[next(iter(sessions))]
@@ -163,10 +163,10 @@ def execute(request):
         return kv_server.apply(name.upper(), args)
     session, sequence = request["session"], request["sequence"]
     if session not in sessions:
-        return b"-NOSESSION there is no such session, or it was forgotten\r\n"
+        return b"-NOSESSION unknown or forgotten session\r\n"
     last, answer = sessions[session]
     if sequence < last:
-        return b"-ERR this session has already used a larger number\r\n"
+        return b"-ERR this session has already used a higher sequence number\r\n"
     if sequence > last:
         answer = kv_server.apply(name.upper(), args)
     del sessions[session]

@@ -29,7 +29,7 @@ def step(state, event):
 
 
 def change(state, directions):
-    """The lights of these directions are set in this order: first the one that turns red."""
+    """Sets the lights for `directions` in the given order, starting with the one that turns red."""
     shown = lights(state)
     return state, [{"type": "set", "direction": each, "colour": shown[each]} for each in directions]
 
@@ -38,7 +38,7 @@ def explore(machine):
     """Searches breadth-first, so that the first path to a state is a shortest one."""
     key = machine.get("key", lambda state: json.dumps(state, sort_keys=True))
     most = machine.get("maxStates", float("inf"))
-    ways = {}  # for each state, by its key: the state before it, and the event between them
+    ways = {}  # maps each state's key to the previous state and the event between them
     result = {"complete": True, "deadlocks": [], "violation": None}
 
     def path(id, state):
@@ -49,7 +49,7 @@ def explore(machine):
         return {"events": events[::-1], "state": state}
 
     def visit(id, state, way):
-        """Returns whether the search should go on."""
+        """Returns whether the search should continue."""
         if id in ways:
             return True
         if len(ways) >= most:

@@ -16,7 +16,7 @@ const encodings: readonly (readonly [value: RespValue, wire: string])[] = [
   [array(integer(1), array(simple("a"), nothing), array()), "*3\r\n:1\r\n*2\r\n+a\r\n$-1\r\n*0\r\n"],
 ]
 
-/** Any value that a stream can carry. Arrays are nested no deeper than the default limits allow. */
+/** Any value a stream can carry. Arrays are nested no deeper than the default limits allow. */
 const { value: anyValue } = fc.letrec<{ value: RespValue; leaf: RespValue }>((tie) => {
   const byte = fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code))
   const line = fc.string({ unit: byte.filter((char) => !/[\r\n]/.test(char)) })
@@ -36,7 +36,7 @@ const { value: anyValue } = fc.letrec<{ value: RespValue; leaf: RespValue }>((ti
   }
 })
 
-/** The suite's own encoder, written from the protocol's definition. */
+/** The suite's own encoder, written from the protocol specification. */
 function wireOf(value: RespValue): string {
   switch (value.type) {
     case "simple":
@@ -64,7 +64,7 @@ function cut(data: Uint8Array, at: readonly number[]): readonly Uint8Array[] {
 function requireProtocolError(wire: string, what: string, limits?: Parameters<typeof decode>[1]): void {
   const { values, error } = decode([bytes(wire)], limits)
   const isRefused = values.length === 0 && error?.startsWith("Protocol error") === true
-  holds(isRefused, what, "no values, and an error that begins with “Protocol error”", show({ values, error }))
+  holds(isRefused, what, "no values, and an error starting with “Protocol error”", show({ values, error }))
 }
 
 group("1a", "Framing", () => {
@@ -76,7 +76,7 @@ group("1a", "Framing", () => {
     for (const [value, wire] of encodings) same(latin1(project.encode(value)), wire, `encode ${show(value)}`)
   })
 
-  check("1a.3", [2], "a bulk string's length counts bytes, whatever their values", () => {
+  check("1a.3", [2], "a bulk string's length counts bytes, regardless of their values", () => {
     const text = Buffer.from("naïve €", "utf8").toString("latin1")
     const wire = Buffer.concat([Buffer.from("$10\r\n"), Buffer.from("naïve €", "utf8"), Buffer.from("\r\n")])
     same(latin1(project.encode(bulk(text))), latin1(wire), "encode a bulk string with the UTF-8 bytes of “naïve €”")
@@ -84,7 +84,7 @@ group("1a", "Framing", () => {
     same(latin1(project.encode(bulk(all))), `$256\r\n${all}\r\n`, "encode a bulk string of all 256 bytes")
   })
 
-  check("1a.4", [3], "`encode` refuses a character that does not fit in one byte", () => {
+  check("1a.4", [3], "`encode` rejects a character that does not fit in one byte", () => {
     refuses(() => project.encode(bulk("10 €")), "RangeError", ["€"], "encode a bulk string that contains “€”")
     refuses(() => project.encode(bulk("a 😀")), "RangeError", ["😀"], "encode a bulk string that contains “😀”")
     refuses(() => project.encode(simple("€")), "RangeError", ["€"], "encode a simple string “€”")
@@ -111,7 +111,7 @@ group("1a", "Framing", () => {
     same(decode([first, second]).values, [array(bulk("ECHO"), bulk("hi"))], `${format(first)}, then ${format(second)}`)
   })
 
-  check("1a.8", [6], "a chunk may contain several messages, and end in the middle of another", () => {
+  check("1a.8", [6], "a chunk may contain several messages and end in the middle of another", () => {
     const wire = bytes("+a\r\n+b\r\n$1\r\nc\r\n:4\r\n+e")
     const values = [simple("a"), simple("b"), bulk("c"), integer(4)]
     same(decode([wire]).values, values, format(wire))
@@ -172,15 +172,15 @@ group("1a", "Framing", () => {
     ["$x\r\n", "a length that is not a number"],
     ["$-2\r\n", "a negative length"],
     ["$+3\r\nabc\r\n", "a length with a plus sign"],
-    ["$1.5\r\n", "a length with a fraction"],
+    ["$1.5\r\n", "a fractional length"],
     ["*abc\r\n", "an array length that is not a number"],
     ["*-5\r\n", "a negative array length"],
-    ["$3\r\nabcde\r\n", "a bulk string that is longer than announced"],
+    ["$3\r\nabcde\r\n", "a bulk string longer than its declared length"],
     ["$3\r\nabc\n\r", "a bulk string that ends with \\n\\r"],
-    [":12a\r\n", "an integer with a letter"],
+    [":12a\r\n", "an integer containing a letter"],
     [":\r\n", "an empty integer"],
     [":0x10\r\n", "a hexadecimal integer"],
-    [": 5\r\n", "an integer after a space"],
+    [": 5\r\n", "an integer with a leading space"],
     [":-9223372036854775809\r\n", "an integer below the 64-bit range"],
     ["$\r\n", "an empty length"],
     ["$0x3\r\nabc\r\n", "a hexadecimal length"],
@@ -194,7 +194,7 @@ group("1a", "Framing", () => {
     ["\u0016\u0003\u0001\u0002\u0000\r\n", "unprintable bytes: the start of a TLS connection"],
   ] as const
 
-  check("1a.15", [9], "garbage causes a protocol error in the result; `push` does not throw", () => {
+  check("1a.15", [9], "given garbage, `push` returns a protocol error instead of throwing", () => {
     for (const [wire, what] of malformed) requireProtocolError(wire, `${show(wire)}: ${what}`)
   })
 
@@ -204,23 +204,23 @@ group("1a", "Framing", () => {
     holds(error !== null, "“+a\\r\\n:1\\r\\n$oops\\r\\n+b\\r\\n”", "an error", "null")
   })
 
-  check("1a.17", [9], "after an error, `push` returns no more values, only the same error again", () => {
+  check("1a.17", [9], "after an error, `push` returns the same error again and no more values", () => {
     const decoder = new project.RespDecoder()
     const { error } = decoder.push(bytes("$oops\r\n"))
     same(decoder.push(bytes("+OK\r\n")), { values: [], error }, "“$oops\\r\\n”, then “+OK\\r\\n”")
   })
 
-  check("1a.18", [10], "a message over a limit is refused before the rest has arrived", () => {
+  check("1a.18", [10], "a message that exceeds a limit is rejected before the rest arrives", () => {
     const limits = { maxLineBytes: 20, maxBulkBytes: 10, maxItems: 3, maxDepth: 2 }
     const tooBig = [
-      ["$11\r\n", "an announced bulk string of 11 bytes"],
-      ["*4\r\n", "an announced array of 4 items"],
+      ["$11\r\n", "a bulk string header that declares 11 bytes"],
+      ["*4\r\n", "an array header that declares 4 items"],
       ["*1\r\n*1\r\n*1\r\n", "three nested arrays"],
       ["*1\r\n*1\r\n*0\r\n", "an empty array inside two others"],
-      ["+12345678901234567890\r\n", "a line of 21 bytes"],
-      ["12345678901234 word 22\r\n", "an inline command of 22 bytes"],
-      ["+123456789012345678901", "21 bytes of a line that has not ended"],
-      ["+123456789012345678901\r\n", "a line of 22 bytes"],
+      ["+12345678901234567890\r\n", "a 21-byte line"],
+      ["12345678901234 word 22\r\n", "a 22-byte inline command"],
+      ["+123456789012345678901", "21 bytes of an unterminated line"],
+      ["+123456789012345678901\r\n", "a 22-byte line"],
     ] as const
     for (const [wire, what] of tooBig) requireProtocolError(wire, `limits ${show(limits)}; ${what}`, limits)
     requireProtocolError("$999999999999\r\n", "only maxDepth set; “$999999999999”", { maxDepth: 2 })
@@ -229,7 +229,7 @@ group("1a", "Framing", () => {
       requireProtocolError(wire, `default limits; ${show(wire.slice(0, 40))}`)
   })
 
-  check("1a.19", [10], "a message that just fits within the limits is accepted", () => {
+  check("1a.19", [10], "a message exactly at the limits is accepted", () => {
     const limits = { maxLineBytes: 20, maxBulkBytes: 10, maxItems: 3, maxDepth: 2 }
     const wire = "$10\r\n0123456789\r\n*3\r\n:1\r\n:2\r\n*1\r\n:3\r\n+1234567890123456789\r\n"
     const { values, error } = decode([bytes(wire)], limits)

@@ -28,7 +28,7 @@ const upTo = (n: number): readonly number[] => Array.from({ length: n }, (_, i) 
 const sorted = (items: readonly number[]): readonly number[] => items.toSorted((a, b) => a - b)
 
 group("1b", "An asynchronous queue", () => {
-  check("1b.1", [12], "items are shifted in the order in which they were pushed", async () => {
+  check("1b.1", [12], "items are shifted in the order they were pushed", async () => {
     const queue = new project.AsyncQueue<string>()
     for (const item of ["a", "b", "c"]) queue.push(item)
     same(queue.size, 3, "size after three pushes")
@@ -46,11 +46,11 @@ group("1b", "An asynchronous queue", () => {
     same(queue.size, 0, "size afterwards: the item went to the waiting call")
   })
 
-  check("1b.3", [14], "the call to `shift` that has waited longest gets the next item", async () => {
+  check("1b.3", [14], "the longest-waiting `shift` call gets the next item", async () => {
     const queue = new project.AsyncQueue<number>()
     const waiting = [queue.shift(), queue.shift(), queue.shift()]
     for (const item of [1, 2, 3]) queue.push(item)
-    same(await Promise.all(waiting), [1, 2, 3], "three shifts, then push 1, 2, 3: what each shift gets")
+    same(await Promise.all(waiting), [1, 2, 3], "three shifts, then push 1, 2, 3: what each shift returns")
   })
 
   check("1b.4", [12, 13], "any value can be an item, even undefined, null, 0 or false", async () => {
@@ -87,7 +87,7 @@ group("1b", "An asynchronous queue", () => {
     await rejects(queue.shift(), "QueueClosed", [], "push a, b; close; shift a third time")
   })
 
-  check("1b.7", [16], "`close` rejects pending calls to `shift`", async () => {
+  check("1b.7", [16], "`close` rejects pending `shift` calls", async () => {
     const queue = new project.AsyncQueue<string>()
     const waiting = [queue.shift(), queue.shift()]
     const refused = waiting.map((each) => rejects(each, "QueueClosed", [], "two shifts on an empty queue, then close"))

@@ -4,7 +4,7 @@ import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { machineRow, machineRows } from "./machine-rows.ts"
 import { array, bulk, command, integer, nothing, project, run } from "./project.ts"
 
-/** Starts a state machine, and returns a function that answers its commands. */
+/** Starts a state machine and returns a function that runs commands on it. */
 const start = () => {
   let state = project.emptyState
   return (line: string): RespValue => {
@@ -36,7 +36,7 @@ group("1c", "The state machine", () => {
     1c.2 [18] SET and GET
       GET k = null | SET k v = OK | GET k = "v" | GET K = null | SET k w = OK | GET k = "w"
 
-    1c.3 [18] DEL returns how many keys it deleted, EXISTS how many exist
+    1c.3 [18] DEL returns the number of keys deleted, and EXISTS the number that exist
       SET a 1 | SET b 2 | DEL a b c = 2 | GET a = null
       SET a 1 | EXISTS a b = 1 | EXISTS a a = 2 | DEL a a = 1
 
@@ -45,7 +45,7 @@ group("1c", "The state machine", () => {
       INCRBY n 7 = 7 | GET n = "7"
   `)
 
-  check("1c.5", [20], "INCR and INCRBY accept only integers in plain decimal", () => {
+  check("1c.5", [20], "INCR and INCRBY accept only plain decimal integers", () => {
     for (const text of ["1.5", "1e3", "0x10", "abc", "01", "+1", "-0", "--1", "1_000", "NaN", "Infinity"]) {
       row(`SET n ${text} | INCR n = ${notInteger}`)
       row(`INCRBY n ${text} = ${notInteger}`)
@@ -58,7 +58,7 @@ group("1c", "The state machine", () => {
   })
 
   rows(`
-    1c.6 [20] integers have exactly 64 bits
+    1c.6 [20] integers are exactly 64 bits wide
       SET n 9007199254740993 | INCR n = 9007199254740994
       SET n ${max} | INCRBY n -1 = 9223372036854775806 | INCR n = ${max} | INCR n = ${overflow} | GET n = "${max}"
       SET n ${min} | INCR n = -9223372036854775807 | INCRBY n -1 = ${min} | INCRBY n -1 = ${overflow}
@@ -80,7 +80,7 @@ group("1c", "The state machine", () => {
       SET k a | CAS k x b = 0 | GET k = "a" | CAS k a b = 1 | GET k = "b"
       CAS k a b = 0 | GET k = null
 
-    1c.8 [22] KEYS lists the keys that match, sorted
+    1c.8 [22] KEYS lists the matching keys in sorted order
       KEYS * = [] | SET b 1 | SET a 1 | SET c 1 | KEYS * = [a b c]
       SET user:2 x | SET user:1 x | SET other x | KEYS user:* = [user:1 user:2]
       SET ab x | SET abc x | KEYS a? = [ab]
@@ -104,7 +104,7 @@ group("1c", "The state machine", () => {
     same(result, array(bulk("two\nlines")), "a key with a line break; KEYS two*")
   })
 
-  check("1c.10", [23], "an unknown command or a wrong number of arguments returns an error, and does not throw", () => {
+  check("1c.10", [23], "an unknown command or the wrong argument count returns an error instead of throwing", () => {
     row("NOPE = ERR unknown command | constructor = ERR unknown command")
     const exact = { GET: 1, SET: 2, INCR: 1, INCRBY: 2, CAS: 3, KEYS: 1, ECHO: 1 }
     const wrong = Object.entries(exact).flatMap(([name, n]) => [n - 1, n + 1].map((count) => name + " x".repeat(count)))

@@ -10,7 +10,7 @@ setFlagsFromString("--expose-gc")
 
 const pong = "+PONG\r\n"
 
-/** Fails unless the server at `port` still answers. */
+/** Fails unless the server at `port` still responds. */
 async function requireServing(port: number, after: After, scenario: string): Promise<void> {
   const wire = await Wire.open(port, after)
   same(await wire.ask("PING"), pong, `${scenario}; then another client sends PING`)
@@ -19,7 +19,7 @@ async function requireServing(port: number, after: After, scenario: string): Pro
 /** The replies, with `error` in place of each error reply. */
 const kindsOf = (replies: readonly string[]) => replies.map((reply) => (reply.startsWith("-ERR") ? "error" : reply))
 
-/** Connects with the npm package @redis/client. It is imported only here, since importing it takes longer than the other checks. */
+/** Connects with the npm package @redis/client. It is imported lazily because the import takes longer than the other checks. */
 async function redisClient(after: After, port: number, options: object = {}) {
   const { createClient } = await import("@redis/client")
   const client = createClient({ socket: { port, host: "127.0.0.1", reconnectStrategy: false }, ...options })
@@ -40,7 +40,7 @@ group("1d", "The server", () => {
     same(await wire.ask("GET", "k"), "$1\r\nv\r\n", "GET k over TCP")
   })
 
-  check("1d.2", [28], "pipelining: many requests at once, replies in the same order", async ({ after }) => {
+  check("1d.2", [28], "pipelining: replies arrive in the same order as the requests", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     const words = Array.from({ length: 200 }, (_, i) => (i % 3 === 0 ? `${"x".repeat(5000)}${i}` : String(i)))
     wire.send(words.map((word) => request("ECHO", word)).join(""))
@@ -51,7 +51,7 @@ group("1d", "The server", () => {
     }
   })
 
-  check("1d.3", [28], "pipelining: even errors and slow commands are answered in order", async ({ after }) => {
+  check("1d.3", [28], "pipelining: replies stay in order despite errors and slow commands", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     const lines = [["INCR", "n"], ["NOPE"], ["INCR", "n"], ["KEYS", "*"], ["GET"], ["INCR", "n"]]
     wire.send(lines.map((words) => request(...words)).join(""))
@@ -60,7 +60,7 @@ group("1d", "The server", () => {
     same(kindsOf(replies), expected, "INCR n, NOPE, INCR n, KEYS *, GET, INCR n, sent at once")
   })
 
-  check("1d.4", [28], "a request in many small pieces is one request", async ({ after }) => {
+  check("1d.4", [28], "a request may arrive in many small pieces", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     for (const byte of request("ECHO", "hello")) {
       wire.send(byte)
@@ -69,7 +69,7 @@ group("1d", "The server", () => {
     same(await wire.reply(), "$5\r\nhello\r\n", "ECHO hello, one byte at a time")
   })
 
-  check("1d.5", [29], "clients share the state, but not their half-sent requests", async ({ after }) => {
+  check("1d.5", [29], "clients share state, but not their partial requests", async ({ after }) => {
     const { port } = await startServer(after)
     const [one, two] = [await Wire.open(port, after), await Wire.open(port, after)]
     one.send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n")
@@ -96,7 +96,7 @@ group("1d", "The server", () => {
     holds(
       error.startsWith("-ERR Protocol error"),
       "PING, INCR n, garbage, INCR n",
-      "an error reply that begins with “ERR Protocol error”",
+      "an error reply starting with “ERR Protocol error”",
       show(error),
     )
     same(await wire.untilEnd(), "", "what follows the error reply")
@@ -104,7 +104,7 @@ group("1d", "The server", () => {
     same(await other.ask("GET", "n"), "$1\r\n1\r\n", "GET n, to see whether the request after the garbage was executed")
   })
 
-  check("1d.20", [30], "after garbage, the server keeps reading for a moment", async ({ after }) => {
+  check("1d.20", [30], "after garbage, the server keeps reading briefly", async ({ after }) => {
     const { port } = await startServer(after)
     const other = await Wire.open(port, after)
     // On a busy machine, the server may stop reading before the suite has sent everything, so there are three attempts.
@@ -120,18 +120,18 @@ group("1d", "The server", () => {
         await other.ask("PING")
       }
       if (errors.length === 0) return
-      holds(attempt < 3, "bytes right after the error reply", "the server drops them", "a reset connection")
+      holds(attempt < 3, "bytes right after the error reply", "the server to discard them", "a connection reset")
     }
   })
 
   check("1d.8", [30], "anything but a command gets an error; an empty array gets no reply", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     wire.send("$-1\r\n:5\r\n*1\r\n:5\r\n*2\r\n$4\r\nPING\r\n*0\r\n*0\r\n\r\nPING\r\n")
-    const scenario = "a null, an integer, an array of an integer, a nested array, an empty array, PING"
+    const scenario = "a null, an integer, an array containing an integer, a nested array, an empty array, PING"
     same(kindsOf(await wire.replies(5)), ["error", "error", "error", "error", pong], scenario)
   })
 
-  check("1d.9", [31], "a client that vanishes in the middle of a request does no harm", async ({ after }) => {
+  check("1d.9", [31], "a client that disappears in the middle of a request does no harm", async ({ after }) => {
     const { port } = await startServer(after)
     for (let i = 0; i < 20; i++) {
       const wire = await Wire.open(port, after)
@@ -139,10 +139,10 @@ group("1d", "The server", () => {
       await turn()
       wire.socket.resetAndDestroy()
     }
-    await requireServing(port, after, "20 clients send half a request and reset their connection")
+    await requireServing(port, after, "20 clients send half a request and reset their connections")
   })
 
-  check("1d.10", [31], "a client that vanishes before it reads its replies does no harm", async ({ after }) => {
+  check("1d.10", [31], "a client that disappears before reading its replies does no harm", async ({ after }) => {
     const { port } = await startServer(after)
     for (let i = 0; i < 10; i++) {
       const wire = await Wire.open(port, after)
@@ -150,7 +150,7 @@ group("1d", "The server", () => {
       await turn()
       wire.socket.resetAndDestroy()
     }
-    await requireServing(port, after, "10 clients send 50 requests each and reset their connection")
+    await requireServing(port, after, "10 clients send 50 requests each and reset their connections")
   })
 
   check("1d.11", [28, 31], "a half-closed client still gets its replies", async ({ after }) => {
@@ -176,9 +176,9 @@ group("1d", "The server", () => {
     }
     holds(
       sent < limit,
-      "a client sends ECHO requests of 64 KiB and reads no reply, while another client sends PING",
+      "a client sends 64 KiB ECHO requests and reads no replies, while another client sends PING",
       "the server to stop reading from it once the buffers are full",
-      `the server took all ${limit / 1024 / 1024} MiB and holds the replies in memory`,
+      `the server read all ${limit / 1024 / 1024} MiB and is holding the replies in memory`,
     )
     const wanted = Math.floor(sent / chunk.length)
     let received = 0
@@ -188,14 +188,14 @@ group("1d", "The server", () => {
       while (received < wanted * reply) await once(flooder, "data")
     })()
     await awaiting("the replies, once the client reads again", all)
-    same(received, wanted * reply, `the client reads again: bytes of ${wanted} replies`)
+    same(received, wanted * reply, `the client reads again: the total size of ${wanted} replies`)
   })
 
   check("1d.17", [32], "replies to a client that reads nothing do not pile up in memory", async ({ after }) => {
     const { port } = await startServer(after)
     const other = await Wire.open(port, after)
     await other.ask("SET", "big", "x".repeat(32_768))
-    runInNewContext("gc()") // old buffers freed later would offset the memory that the replies take up
+    runInNewContext("gc()") // old buffers freed later would offset the memory used by the replies
     const before = process.memoryUsage().arrayBuffers
     const silent = await Wire.open(port, after)
     silent.socket.pause()
@@ -208,7 +208,7 @@ group("1d", "The server", () => {
     const mib = Math.round(held / 1024 / 1024)
     holds(
       mib < 64,
-      "a client asks 4000 times for a value of 32 KiB, in 100 KB of requests, and reads nothing",
+      "a client requests a 32 KiB value 4000 times (100 KB of requests) and reads nothing",
       "the server to produce replies only as fast as it can send them (a few MiB at a time)",
       `${mib} MiB of replies in memory`,
     )
@@ -233,15 +233,15 @@ group("1d", "The server", () => {
     await requireServing(port, after, "a new server on the same port")
   })
 
-  check("1d.14", [33], "startServer rejects when the port is taken; closing twice is fine", async ({ after }) => {
+  check("1d.14", [33], "startServer rejects when the port is in use; closing twice is fine", async ({ after }) => {
     const server = await startServer(after)
     await rejects(project.startServer({ port: server.port }), undefined, [], "a second server on the same port")
-    await requireServing(server.port, after, "a second server on the same port was refused")
+    await requireServing(server.port, after, "a second server failed to start on the same port")
     await server.close()
     await awaiting("the second `server.close` to resolve", server.close())
   })
 
-  check("1d.15", [34], "keys and values may hold any bytes", async ({ after }) => {
+  check("1d.15", [34], "keys and values may contain any bytes", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     const all = String.fromCharCode(...Array.from({ length: 256 }, (_, i) => i))
     same(await wire.ask("SET", all, all), "+OK\r\n", "SET with a key and a value of all 256 bytes")
@@ -252,16 +252,16 @@ group("1d", "The server", () => {
     const { port } = await startServer(after)
     const client = await redisClient(after, port, { RESP: 2, disableClientInfo: true })
     same(await client.set("greeting", "grüß dich €"), "OK", "client.set")
-    same(await client.get("greeting"), "grüß dich €", "client.get of a text with umlauts")
+    same(await client.get("greeting"), "grüß dich €", "client.get of a string with umlauts")
     const counts = await Promise.all(Array.from({ length: 100 }, () => client.incr("n")))
     const expected = counts.map((_, i) => i + 1)
-    same(counts, expected, "100 calls of client.incr at once")
+    same(counts, expected, "100 concurrent calls to client.incr")
     const more = [await client.get("none"), await client.del(["n", "x"]), await client.keys("*")]
     same(more, [null, 1, ["greeting"]], "get, del, keys")
     await rejects(client.sendCommand(["NOPE"]), undefined, ["unknown command"], "an unknown command")
   })
 
-  check("1d.19", [34, 41], "Redis clients need no settings; web pages cannot run commands", async ({ after }) => {
+  check("1d.19", [34, 41], "Redis clients need no options; web pages cannot run commands", async ({ after }) => {
     const { port } = await startServer(after)
     const client = await redisClient(after, port)
     same([await client.get("none"), await client.incr("n")], [null, 1], "get of a missing key, and incr")
@@ -271,14 +271,14 @@ group("1d", "The server", () => {
     same(await client.incr("n"), 2, "incr, after a web page has sent INCR n in a POST")
   })
 
-  check("1d.18", [33], "the server listens only on 127.0.0.1: other machines cannot reach it", async ({ after }) => {
+  check("1d.18", [33], "the server listens only on 127.0.0.1, so other machines cannot connect", async ({ after }) => {
     const { port } = await startServer(after)
     const elsewhere = once(createConnection({ port, host: "127.0.0.2", timeout: 1000 }), "connect")
-    await rejects(elsewhere, undefined, [], "a connection to 127.0.0.2, another address of this machine")
+    await rejects(elsewhere, undefined, [], "a connection to 127.0.0.2, another address on this machine")
   })
 })
 
-/** Whether `greedy` still cannot write after another client has received 200 replies. */
+/** Whether `flooder` still cannot write after another client has received 200 replies. */
 async function stalls(flooder: ReturnType<typeof createConnection>, other: Wire): Promise<boolean> {
   const flooderCan = { write: false }
   const onDrain = () => (flooderCan.write = true)

@@ -12,7 +12,7 @@ group("1e", "The client", () => {
     same(server.received(), request("PING"), "what the server received")
   })
 
-  check("1e.2", [35], "your client gets every kind of reply from your server, including errors", async ({ after }) => {
+  check("1e.2", [35], "your client handles every kind of reply from your server, even errors", async ({ after }) => {
     const client = await connect((await startServer(after)).port, after)
     same(await client.command("SET", "k", "a\r\nb\u00ff"), ok, "SET k")
     same(await client.command("GET", "k"), bulk("a\r\nb\u00ff"), "GET k")
@@ -32,7 +32,7 @@ group("1e", "The client", () => {
     const numbers = Array.from({ length: 50 }, (_, i) => String(i))
     const all = Promise.all(numbers.map((number) => client.command("GET", number)))
     const replies = await awaiting(
-      "50 replies from a server that answers only when it has received all 50 commands",
+      "50 replies from a server that replies only after it has received all 50 commands",
       all,
     )
     same(replies, numbers.map(bulk), "GET 0 to GET 49, without waiting in between")
@@ -54,7 +54,7 @@ group("1e", "The client", () => {
       if (server.received().endsWith(request("C"))) socket.destroy()
     })
     const client = await connect(server.port, after)
-    const scenario = "A, B and C sent; the server hangs up without an answer"
+    const scenario = "A, B and C sent; the server hangs up without replying"
     const waiting = ["A", "B", "C"].map((name) => rejects(client.command(name), "ConnectionLost", [], scenario))
     await Promise.all(waiting)
   })
@@ -66,7 +66,7 @@ group("1e", "The client", () => {
       else socket.destroy()
     })
     const client = await connect(server.port, after)
-    const scenario = "INCR n; the server hangs up without an answer"
+    const scenario = "INCR n; the server hangs up without replying"
     await rejects(client.command("INCR", "n"), "ConnectionLost", [], scenario)
     answers = true
     same(await client.command("PING"), ok, `${scenario}; then PING`)
@@ -85,10 +85,10 @@ group("1e", "The client", () => {
       },
       first.port,
     )
-    await turns() // until the client notices that its connection is gone
+    await turns() // until the client detects that its connection is gone
     const replies = await Promise.all([client.command("B"), client.command("C"), client.command("D")])
-    same(replies, [integer(1), integer(2), integer(3)], "B, C, D at once, after the server was restarted")
-    same(second.connections(), 1, "B, C, D at once, after the server was restarted: new connections")
+    same(replies, [integer(1), integer(2), integer(3)], "B, C, D concurrently, after the server was restarted")
+    same(second.connections(), 1, "B, C, D concurrently, after the server was restarted: new connections")
   })
 
   check("1e.8", [38], "a command rejects with NotConnected when no server is listening", async ({ after }) => {
@@ -96,7 +96,7 @@ group("1e", "The client", () => {
     const client = await connect(server.port, after)
     await client.command("A")
     await server.close()
-    await turns() // until the client notices that its connection is gone
+    await turns() // until the client detects that its connection is gone
     await rejects(client.command("B"), "NotConnected", [], "A; the server stops; B")
     await rejects(client.command("C"), "NotConnected", [], "A; the server stops; B; C")
     await fakeServer(after, (socket) => socket.write("+back\r\n"), server.port)
@@ -106,13 +106,13 @@ group("1e", "The client", () => {
   check("1e.9", [39], "`connect` rejects with NotConnected when no server is listening", async ({ after }) => {
     const server = await fakeServer(after, () => undefined)
     await server.close()
-    await rejects(project.connect({ port: server.port }), "NotConnected", [], "connect to a port without a server")
+    await rejects(project.connect({ port: server.port }), "NotConnected", [], "connect to a port with no server")
   })
 
   check("1e.10", [39], "`close`: sent commands get ConnectionLost, later ones NotConnected", async ({ after }) => {
     const server = await fakeServer(after, () => undefined)
     const client = await connect(server.port, after)
-    const waiting = rejects(client.command("A"), "ConnectionLost", [], "A, never answered; close")
+    const waiting = rejects(client.command("A"), "ConnectionLost", [], "A, which gets no reply; close")
     await turn()
     await awaiting("`client.close` to resolve", client.close())
     await waiting
@@ -123,13 +123,13 @@ group("1e", "The client", () => {
   check("1e.11", [37], "the client closes the connection when the server sends garbage", async ({ after }) => {
     const server = await fakeServer(after, (socket) => socket.write("$oops\r\n"))
     const client = await connect(server.port, after)
-    await rejects(client.command("A"), "ConnectionLost", [], "A; the server answers with garbage")
+    await rejects(client.command("A"), "ConnectionLost", [], "A; the server replies with garbage")
   })
 
-  check("1e.12", [35], "a command without words rejects at once, and the client keeps working", async ({ after }) => {
+  check("1e.12", [35], "an empty command rejects immediately, and the client keeps working", async ({ after }) => {
     const client = await connect((await startServer(after)).port, after)
-    await rejects(client.command(), undefined, [], "command() without arguments")
-    same(await client.command("PING"), simple("PONG"), "command() without arguments; then PING")
+    await rejects(client.command(), undefined, [], "command() with no arguments")
+    same(await client.command("PING"), simple("PONG"), "command() with no arguments; then PING")
     await rejects(client.command("ECHO", "€"), undefined, [], "a word that contains “€”")
     same(await client.command("PING"), simple("PONG"), "a word that contains “€”; then PING")
   })
@@ -141,7 +141,7 @@ group("1e", "The client", () => {
     })
     const client = await connect(server.port, after)
     await rejects(client.command("A"), "ConnectionLost", [], "A; half a reply, then the connection ends")
-    await turns() // until the client notices that its connection is gone
+    await turns() // until the client detects that its connection is gone
     same(await client.command("B"), simple("whole"), "A; half a reply, then the connection ends; B on a new one")
   })
 
@@ -165,7 +165,7 @@ group("1f", "Where to count", () => {
     same([a, b], [bulk("0"), bulk("0")], "both clients GET n")
     await one.command("SET", "n", "1")
     await two.command("SET", "n", "1")
-    same(await one.command("GET", "n"), bulk("1"), "both clients add 1 to what they got, and SET the result: GET n")
+    same(await one.command("GET", "n"), bulk("1"), "both clients add 1 to what they read and SET the result: GET n")
   })
 
   check("1f.2", [40], "when two clients count with INCR, no update is lost", async ({ after }) => {
@@ -173,6 +173,6 @@ group("1f", "Where to count", () => {
     const clients = [await connect(port, after), await connect(port, after)]
     const all = clients.flatMap((client) => Array.from({ length: 200 }, () => client.command("INCR", "n")))
     await Promise.all(all)
-    same(await clients[0]?.command("GET", "n"), bulk("400"), "two clients, 200 INCR n each, all at once: GET n")
+    same(await clients[0]?.command("GET", "n"), bulk("400"), "two clients, 200 INCR n each, all concurrent: GET n")
   })
 })

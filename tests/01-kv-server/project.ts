@@ -31,7 +31,7 @@ export const project = subject<Project>({
 
 const decoded = z.object({ values: z.array(value), error: z.string().nullable() })
 
-/** Feeds chunks to a new decoder of the project under test, and joins the results. */
+/** Feeds chunks to a new decoder from the project under test and combines the results. */
 export function decode(
   chunks: readonly Uint8Array[],
   limits?: ConstructorParameters<Project["RespDecoder"]>[0],

@@ -2,12 +2,12 @@ import { once } from "node:events"
 import { createConnection, createServer, type AddressInfo, type Socket } from "node:net"
 import { awaiting, fail, type After } from "#suite"
 
-/** The suites' own sockets, here and in later projects. They use none of the code under test, and are closed when the check ends. */
+/** The suites' own sockets, also used in later projects. They use none of the code under test and are closed when the check ends. */
 
 export async function openSocket(after: After, port: number): Promise<Socket> {
   const socket = createConnection({ port, host: "127.0.0.1", noDelay: true })
   after(() => socket.destroy())
-  const refused = (error: unknown) => fail("broken", `the server does not accept a connection: ${String(error)}`)
+  const refused = (error: unknown) => fail("broken", `the server did not accept the connection: ${String(error)}`)
   await awaiting("the server to accept a connection", once(socket, "connect").catch(refused))
   return socket.on("error", () => undefined)
 }

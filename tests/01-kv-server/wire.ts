@@ -18,7 +18,7 @@ export async function connect(port: number, after: After): Promise<Client> {
   return client
 }
 
-/** The suite's own connection to a server, here and in project 10. It uses none of the code under test. */
+/** The suite's own connection to a server, also used in project 10. It uses none of the code under test. */
 export class Wire {
   readonly socket: Socket
   #asked = ""
@@ -46,7 +46,7 @@ export class Wire {
     this.socket.write(text, "latin1")
   }
 
-  /** Sends a command as clients do, as an array of bulk strings. @returns the next reply */
+  /** Sends a command the way clients do, as an array of bulk strings. @returns the next reply */
   async ask(...words: readonly string[]): Promise<string> {
     this.#asked = ` to ${words.join(" ").slice(0, 40)}`
     this.send(request(...words))
@@ -72,7 +72,7 @@ export class Wire {
     return all
   }
 
-  /** Resolves when the server has ended the connection, with whatever had arrived by then. */
+  /** Resolves with the data received so far once the server has ended the connection. */
   async untilEnd(): Promise<string> {
     while (!this.#ended) await awaiting("the server to end the connection", this.#more())
     return this.#received
@@ -87,7 +87,7 @@ export function request(...words: readonly string[]): string {
   return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`
 }
 
-/** Where the reply that starts at `from` ends; null if it is incomplete. */
+/** Returns the end of the reply starting at `from`, or null if it is incomplete. */
 export function replyEnd(text: string, from: number): number | null {
   const lineEnd = text.indexOf("\r\n", from)
   if (lineEnd === -1) return null
@@ -101,12 +101,12 @@ export function replyEnd(text: string, from: number): number | null {
   return end
 }
 
-/** The suite's own server, for the client under test: it passes what it receives to `onData`, and records it. */
+/** The suite's own server for the client under test. It records what it receives and passes it to `onData`. */
 export interface FakeServer {
   readonly port: number
   /** Everything it has received so far, on all connections. */
   readonly received: () => string
-  /** How many connections there have been. */
+  /** The number of connections so far. */
   readonly connections: () => number
   close(): Promise<void>
 }

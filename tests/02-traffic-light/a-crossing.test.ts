@@ -20,7 +20,7 @@ import {
 
 const stepState = (state: unknown, event: (typeof allEvents)[number]) => project.step(state, event).state
 
-group("2a", "The crossing by itself", () => {
+group("2a", "The basic cycle", () => {
   check("2a.1", [1], "the crossing starts with east-west green and north-south red", () => {
     shows([], ewGreen)
   })
@@ -42,7 +42,7 @@ group("2a", "The crossing by itself", () => {
     shows(ticks(99), nsYellow)
   })
 
-  check("2a.5", [2], "after 100 seconds, the cycle repeats, with the same times", () => {
+  check("2a.5", [2], "after 100 seconds, the cycle repeats with the same timing", () => {
     shows(ticks(100), ewGreen)
     shows(ticks(129), ewGreen)
     shows(ticks(130), ewYellow)
@@ -70,16 +70,16 @@ group("2a", "The crossing by itself", () => {
     }
   })
 
-  check("2a.8", [12], "`step` does not modify its arguments, and the same step gives the same state", () => {
+  check("2a.8", [12], "`step` does not modify its arguments, and the same step always gives the same state", () => {
     const before = play(ticks(12)).state
     const once = project.step(before, tick)
     same(once, project.step(before, tick), "12 ticks; then one more tick, computed twice")
-    same(project.lights(before), ewGreen, "12 ticks, one more tick: the lights of the state before that tick")
+    same(project.lights(before), ewGreen, "12 ticks, one more tick: the lights in the state before that tick")
   })
 })
 
 group("2b", "Buttons", () => {
-  check("2b.1", [6, 7], "a press ends the other direction's green at once if it has lasted 15 seconds", () => {
+  check("2b.1", [6, 7], "a press ends the other direction's green immediately if it has lasted 15 seconds", () => {
     shows([...ticks(15), press("NS")], ewYellow)
     shows([...ticks(22), press("NS")], ewYellow)
     shows([...ticks(29), press("NS")], ewYellow)
@@ -97,31 +97,31 @@ group("2b", "Buttons", () => {
     shows([...ticks(40), press("EW"), ...ticks(10)], nsYellow)
   })
 
-  check("2b.3", [8], "the 15 seconds are counted from when the light turned green, in every round", () => {
+  check("2b.3", [8], "the 15 seconds are counted from when the light turned green, in every cycle", () => {
     shows([...ticks(100 + 14), press("NS")], ewGreen)
     shows([...ticks(100 + 15), press("NS")], ewYellow)
     shows([...ticks(15), press("NS"), ...ticks(5 + 14), press("EW")], nsGreen)
     shows([...ticks(15), press("NS"), ...ticks(5 + 15), press("EW")], nsYellow)
   })
 
-  check("2b.4", [10], "a shortened green is followed by a full yellow", () => {
+  check("2b.4", [10], "a shortened green phase is followed by a full yellow phase", () => {
     shows([...ticks(20), press("NS"), ...ticks(4)], ewYellow)
     shows([...ticks(20), press("NS"), ...ticks(5)], nsGreen)
   })
 
-  check("2b.5", [9], "a press for a direction that is yellow counts for the next round", () => {
+  check("2b.5", [9], "a press for a direction showing yellow applies to the next cycle", () => {
     const pressed = [...ticks(97), press("NS")]
     shows([...pressed, ...ticks(3 + 14)], ewGreen)
     shows([...pressed, ...ticks(3 + 15)], ewYellow)
   })
 
-  check("2b.6", [9], "a press for a direction that is green has no effect", () => {
+  check("2b.6", [9], "a press for a direction showing green has no effect", () => {
     shows([...ticks(10), press("EW"), ...ticks(20)], ewYellow)
     shows([...ticks(10), press("EW"), ...ticks(35 - 10 + 59)], nsGreen)
     shows([...ticks(50), press("NS"), ...ticks(50 + 29)], ewGreen)
   })
 
-  check("2b.7", [9], "a press is served once: it is forgotten when its direction turns green", () => {
+  check("2b.7", [9], "a press is served once: it is cleared when its direction turns green", () => {
     const served = [...ticks(15), press("NS"), ...ticks(5 + 60 + 5)]
     shows([...served, ...ticks(29)], ewGreen)
     shows([...served, ...ticks(30)], ewYellow)
@@ -129,7 +129,7 @@ group("2b", "Buttons", () => {
     shows([...inYellow, ...ticks(29)], ewGreen)
   })
 
-  check("2b.8", [10], "a press never shortens a yellow, whichever button is pressed", () => {
+  check("2b.8", [10], "a press never shortens the yellow phase, whichever button is pressed", () => {
     for (const direction of ["NS", "EW"] as const) {
       shows([...ticks(31), press(direction), ...ticks(3)], ewYellow)
       shows([...ticks(31), press(direction), ...ticks(4)], nsGreen)
@@ -138,7 +138,7 @@ group("2b", "Buttons", () => {
     }
   })
 
-  check("2b.9", [10], "a press never lengthens anything; several presses count as one", () => {
+  check("2b.9", [10], "a press never extends a phase; several presses count as one", () => {
     shows([...ticks(5), press("NS"), press("NS"), press("NS"), ...ticks(10)], ewYellow)
     shows([...ticks(29), press("EW"), tick], ewYellow)
     shows([...ticks(15), press("NS"), press("NS"), press("EW"), ...ticks(5)], nsGreen)
@@ -162,7 +162,7 @@ group("2b", "Buttons", () => {
       const [got, expected] = [project.lights(theirs), modelLights(model)]
       if (got.NS === expected.NS && got.EW === expected.EW) return
       fail("broken", `expected ${formatLights(expected)}, got ${formatLights(got)}`, {
-        scenario: `${describe(events)} (found by a search of all states; no shorter sequence shows a difference)`,
+        scenario: `${describe(events)} (found by searching all states; no shorter sequence shows a difference)`,
         expected: formatLights(expected),
         got: formatLights(got),
       })
@@ -191,7 +191,7 @@ group("2b", "Buttons", () => {
         let shown = project.lights(theirs)
         for (const effect of effects) {
           shown = carryOut(shown, effect)
-          safe(shown, `${describe([...events, event])}: while the effects are carried out`)
+          safe(shown, `${describe([...events, event])}: while the effects are applied`)
         }
         agree(shown, state, [...events, event])
       }

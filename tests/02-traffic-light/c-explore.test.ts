@@ -4,7 +4,7 @@ import type { Exploration, Progress } from "../../projects/02-traffic-light/cont
 import { brokenLight, counter, distances, graph, jugs, locks } from "./machines.ts"
 import { allEvents, project, sameData } from "./project.ts"
 
-/** The state after these events, computed without the explorer. */
+/** The state after `events`, computed without the explorer. */
 function follow<S, E>(machine: Exploration<S, E>, events: readonly E[]): S {
   let state = machine.initial
   for (const event of events) state = machine.step(state, event).state
@@ -17,7 +17,7 @@ const anyGraph = fc
 const formatGraph = (edges: readonly (readonly number[])[]) =>
   `the graph ${edges.map((next, n) => `${n}→{${next.join(",")}}`).join(" ")}`
 
-/** How many states the explorer finds in a machine that steps from each of these values to the next. */
+/** How many states the explorer finds in a machine that steps from each of the given values to the next. */
 function distinct(...states: readonly unknown[]): number {
   const key = (state: unknown) => JSON.stringify(state)
   const step = (state: unknown) => {
@@ -34,17 +34,17 @@ group("2c", "The explorer", () => {
   check("2c.1", [13], "`explore` counts the states of a counter", () => {
     for (const n of [1, 2, 7, 100]) {
       const expected = { states: n, complete: true, violation: null }
-      same(project.explore(counter(n)), expected, `a counter of 0 to ${n - 1}`)
+      same(project.explore(counter(n)), expected, `a counter from 0 to ${n - 1}`)
     }
   })
 
-  check("2c.2", [13], "a state that can be reached in several ways counts once", () => {
+  check("2c.2", [13], "a state reachable in several ways is counted once", () => {
     same(project.explore(jugs).states, 16, "two jugs of 3 and 5 litres: distinct states")
     const diamond = graph([[1, 2], [3], [3], [0]])
     same(project.explore(diamond).states, 4, "a diamond: 0→1, 0→2, 1→3, 2→3, 3→0")
   })
 
-  check("2c.3", [13], "states are compared by their data: the order of properties does not matter", () => {
+  check("2c.3", [13], "states are compared by value: the order of properties does not matter", () => {
     const [one, two] = [
       { a: 1, b: { c: 2, d: [3] } },
       { b: { d: [3], c: 2 }, a: 1 },
@@ -54,7 +54,7 @@ group("2c", "The explorer", () => {
     same(distinct(1, "1", null, "null"), 4, '1, "1", null and "null" are four states')
   })
 
-  check("2c.19", [13], "nested data: the order of list items matters, the order of properties does not", () => {
+  check("2c.19", [13], "nested data: the order of list items matters, but the order of properties does not", () => {
     same(distinct([{ a: 1, b: 2 }], [{ b: 2, a: 1 }]), 1, "[{ a: 1, b: 2 }] and [{ b: 2, a: 1 }]")
     same(distinct({}, []), 2, "{} and []")
     same(distinct([1, [2]], [[1], 2]), 2, "[1, [2]] and [[1], 2]")
@@ -62,14 +62,14 @@ group("2c", "The explorer", () => {
     same(distinct(1, [1]), 2, "1 and [1]")
   })
 
-  check("2c.4", [15], "a violation has the invariant's name, a state, and events that lead to that state", () => {
+  check("2c.4", [15], "a violation includes the invariant's name, a state, and the events leading to it", () => {
     const { violation, complete } = project.explore(jugsWithInvariant)
     holds(violation !== null, "two jugs; invariant: never 4 litres in the large one", "a violation", "null")
     if (violation === null) return
     same(violation.invariant, "never 4 litres", "two jugs: the violated invariant's name")
     same(violation.state.large, 4, "two jugs: litres in the large jug, in the violation's state")
     same(follow(jugs, violation.events), violation.state, "two jugs: the state that the violation's events lead to")
-    same(complete, false, "two jugs: `complete`, after the search has ended at a violation")
+    same(complete, false, "two jugs: `complete`, after the search has stopped at a violation")
   })
 
   check("2c.5", [15], "a violation is reported with as few events as possible", () => {
@@ -85,14 +85,14 @@ group("2c", "The explorer", () => {
     sameData(violation, { invariant: "positive", events: [], state: 0 }, "a counter from 0; invariant: positive")
   })
 
-  check("2c.7", [15], "with several invariants, the violation names the one that failed", () => {
+  check("2c.7", [15], "with several invariants, the violation reports the one that failed", () => {
     const invariants = { small: (n: number) => n < 50, "not seven": (n: number) => n !== 7 }
     const { violation } = project.explore({ ...counter(20), invariants })
     same(violation?.invariant, "not seven", "a counter; small, not seven")
-    same(project.explore({ ...counter(5), invariants }).violation, null, "a counter of 0 to 4; small, not seven")
+    same(project.explore({ ...counter(5), invariants }).violation, null, "a counter from 0 to 4; small, not seven")
   })
 
-  check("2c.8", [17], "each deadlock is reported with events that lead to it", () => {
+  check("2c.8", [17], "each deadlock is reported with the events that lead to it", () => {
     const explored = project.explore(locks)
     const { deadlocks } = explored
     same(explored, { states: 6, violation: null }, "two processes, two locks in opposite order")
@@ -108,22 +108,22 @@ group("2c", "The explorer", () => {
     const copy = ({ n }: { readonly n: number }) => ({ state: { n }, effects: [] })
     const copies = { initial: { n: 1 }, events: () => ["turn"], step: copy }
     sameData(deadlocks(copies), [{ n: 1 }], "a machine that always returns a copy of the same state: deadlocks")
-    sameData(deadlocks({ ...counter(5), key: () => "x" }), [0], "a counter, all states with one key: deadlocks")
+    sameData(deadlocks({ ...counter(5), key: () => "x" }), [0], "a counter, one key for all states: deadlocks")
     sameData(deadlocks(counter(1)), [0], "a counter that only counts from 0 to 0: deadlocks")
-    sameData(deadlocks(counter(2)), [], "a counter of 0 and 1: deadlocks")
+    sameData(deadlocks(counter(2)), [], "a counter from 0 to 1: deadlocks")
   })
 
-  check("2c.10", [14], "maxStates ends the search, and `complete` is then false", () => {
+  check("2c.10", [14], "maxStates stops the search, leaving `complete` false", () => {
     const cut = { states: 10, complete: false, violation: null }
-    same(project.explore({ ...counter(1000), maxStates: 10 }), cut, "a counter of 1000, maxStates 10")
-    same(project.explore({ ...counter(1000), maxStates: 1 }).states, 1, "a counter of 1000, maxStates 1")
+    same(project.explore({ ...counter(1000), maxStates: 10 }), cut, "a 1000-state counter, maxStates 10")
+    same(project.explore({ ...counter(1000), maxStates: 1 }).states, 1, "a 1000-state counter, maxStates 1")
     const last = project.explore({ ...counter(1000), maxStates: 10, invariants: { "not 9": (n) => n !== 9 } })
-    same(last.violation?.state, 9, "a counter of 1000, maxStates 10, invariant: not 9 (the tenth state)")
+    same(last.violation?.state, 9, "a 1000-state counter, maxStates 10, invariant: not 9 (the tenth state)")
     const exact = { states: 10, complete: true }
-    same(project.explore({ ...counter(10), maxStates: 10 }), exact, "a counter of 10, maxStates 10")
+    same(project.explore({ ...counter(10), maxStates: 10 }), exact, "a 10-state counter, maxStates 10")
   })
 
-  check("2c.11", [14], "maxStates ends the search of a machine with infinitely many states", () => {
+  check("2c.11", [14], "maxStates stops the search of a machine with infinitely many states", () => {
     const machine: Exploration<number, number> = {
       initial: 0,
       events: () => [1, 2],
@@ -132,9 +132,9 @@ group("2c", "The explorer", () => {
     same(project.explore({ ...machine, maxStates: 500 }).states, 500, "infinitely many states, maxStates 500")
   })
 
-  check("2c.12", [18], "if there is a key function, states with the same key count as one", () => {
+  check("2c.12", [18], "with a key function, states with the same key count as one", () => {
     const machine = { ...counter(100), key: (state: number) => String(state % 10) }
-    same(project.explore(machine).states, 10, "a counter of 100, key: the last digit")
+    same(project.explore(machine).states, 10, "a 100-state counter, key: the last digit")
   })
 
   check("2c.13", [19], "progress is reported once for each distance, with the number of states found so far", () => {
@@ -145,9 +145,9 @@ group("2c", "The explorer", () => {
   })
 
   check("2c.14", [13], "`explore` can handle a chain of 20,000 states", () => {
-    same(project.explore(counter(20_000)).states, 20_000, "a counter of 20,000")
+    same(project.explore(counter(20_000)).states, 20_000, "a 20,000-state counter")
     const { violation } = project.explore({ ...counter(20_000), invariants: { early: (n) => n < 19_999 } })
-    same(violation?.events.length, 19_999, "a counter of 20,000; events to its last state")
+    same(violation?.events.length, 19_999, "a 20,000-state counter; events to its last state")
   })
 
   check("2c.15", [13, 15, 17], "in any graph, the states, shortest paths and deadlocks are correct", () => {
@@ -173,14 +173,14 @@ group("2c", "The explorer", () => {
     )
   })
 
-  check("2c.16", [15], "`explore` finds the mistake in a broken traffic light", () => {
+  check("2c.16", [15], "`explore` finds the bug in a broken traffic light", () => {
     const safe = ({ NS, EW }: { NS: string; EW: string }) => NS === "red" || EW === "red"
     const { violation } = project.explore({ ...brokenLight, invariants: { "one is red": safe } })
     const scenario = "a light that turns green while the other is yellow; invariant: one is red"
     sameData(violation?.events, ["tick", "tick"], scenario)
   })
 
-  check("2c.17", [3, 13, 17], "your explorer finds that your crossing is always safe and has no deadlock", () => {
+  check("2c.17", [3, 13, 17], "your explorer confirms that your crossing is always safe and has no deadlock", () => {
     const explored = project.explore({
       initial: project.initial,
       events: () => allEvents,

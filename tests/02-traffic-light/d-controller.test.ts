@@ -32,7 +32,7 @@ class FakeClock implements Clock {
   }
 }
 
-/** The lights' hardware. It records the datagrams that it receives. */
+/** The lights' hardware. It records the datagrams it receives. */
 class Hardware {
   readonly socket: Socket
   readonly datagrams: string[] = []
@@ -62,7 +62,7 @@ class Hardware {
 
   async until(shown: string): Promise<void> {
     while (this.shown !== shown) {
-      const what = `the datagrams that make the lights show ${shown}; they now show ${this.shown}`
+      const what = `the datagrams that make the lights show ${shown}; they currently show ${this.shown}`
       await awaiting(what, new Promise<void>((resolve) => (this.#wake = resolve)))
     }
   }
@@ -89,7 +89,7 @@ async function startFixture(after: After): Promise<Fixture> {
   return { clock, hardware, controller }
 }
 
-/** The datagrams without repetitions: sending the same colour again is allowed. */
+/** The datagrams with repeats removed, since sending the same colour again is allowed. */
 function changes(datagrams: readonly string[]): readonly string[] {
   const last = new Map<string, string>()
   return datagrams.filter((datagram) => {
@@ -101,12 +101,12 @@ function changes(datagrams: readonly string[]): readonly string[] {
 }
 
 group("2d", "The controller", () => {
-  check("2d.1", [21], "at the start, the controller sets both lights, the red one first", async ({ after }) => {
+  check("2d.1", [21], "on startup, the controller sets both lights, the red one first", async ({ after }) => {
     const { hardware } = await startFixture(after)
-    same(changes(hardware.datagrams), ["NS-R", "EW-G"], "the datagrams at the start")
+    same(changes(hardware.datagrams), ["NS-R", "EW-G"], "the datagrams on startup")
   })
 
-  check("2d.2", [22], "each second of the clock is a tick: after 30, east-west turns yellow", async ({ after }) => {
+  check("2d.2", [22], "the clock ticks every second: after 30 ticks, east-west turns yellow", async ({ after }) => {
     const { clock, hardware } = await startFixture(after)
     clock.seconds(30)
     await hardware.until("NS-R EW-Y")
@@ -115,7 +115,7 @@ group("2d", "The controller", () => {
     same(changes(hardware.datagrams), ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G"], "35 seconds: the datagrams")
   })
 
-  check("2d.3", [22], "a round of 100 seconds sends the right datagrams and no others", async ({ after }) => {
+  check("2d.3", [22], "a 100-second cycle sends the right datagrams and no others", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     for (const [seconds, shown] of [
       [30, "NS-R EW-Y"],
@@ -135,7 +135,7 @@ group("2d", "The controller", () => {
     )
   })
 
-  check("2d.4", [22], "a press is not a tick: after 14 seconds, it takes effect at 15 seconds", async ({ after }) => {
+  check("2d.4", [22], "a press is not a tick: one at 14 seconds takes effect at 15", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.seconds(14)
     hardware.send("NS-B", controller.port)
@@ -178,7 +178,7 @@ group("2d", "The controller", () => {
     }
     clock.seconds(9)
     await turns()
-    same(hardware.shown, "NS-R EW-G", "20 seconds, twelve bad datagrams, 9 seconds: the lights")
+    same(hardware.shown, "NS-R EW-G", "20 seconds, twelve invalid datagrams, 9 seconds: the lights")
     clock.seconds(1)
     await hardware.until("NS-R EW-Y")
   })
@@ -189,7 +189,7 @@ group("2d", "The controller", () => {
     for (let n = 1; n <= 5; n++) {
       clock.seconds(100)
       const count = 2 + n * round.length
-      await until(`the datagrams of ${n} rounds of 100 seconds`, () => changes(hardware.datagrams).length >= count)
+      await until(`the datagrams of ${n} cycles of 100 seconds`, () => changes(hardware.datagrams).length >= count)
     }
     await controller.close()
     const expected = ["NS-R", "EW-G", ...Array.from({ length: 5 }, () => round).flat()]
@@ -199,7 +199,7 @@ group("2d", "The controller", () => {
   check("2d.8", [25], "`close` stops the clock and frees the port; nothing is sent after that", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     await awaiting("`controller.close` to resolve", controller.close())
-    same(clock.running, 0, "timers of the clock that are still running after close")
+    same(clock.running, 0, "clock timers still running after close")
     const before = hardware.datagrams.length
     clock.seconds(100)
     hardware.send("NS-B", controller.port)
@@ -228,12 +228,12 @@ group("2d", "The controller", () => {
     same(hardware.datagrams.length, before, "500 ticks and 40 presses around close: datagrams sent after close")
   })
 
-  check("2d.10", [21], "startController rejects when its port is taken", async ({ after }) => {
+  check("2d.10", [21], "startController rejects when its port is in use", async ({ after }) => {
     const { clock, controller, hardware } = await startFixture(after)
     const target = { host: "127.0.0.1", port: hardware.socket.address().port }
     const second = project.startController({ clock, port: controller.port, hardware: target })
     await rejects(second, undefined, [], "a second controller on the same port")
-    same(clock.running, 1, "timers of the clock: only the first controller's")
+    same(clock.running, 1, "running clock timers (only the first controller's should remain)")
   })
 
   check("2d.9", [25], "two controllers in one process do not affect each other", async ({ after }) => {

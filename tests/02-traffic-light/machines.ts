@@ -4,7 +4,7 @@ import type { Exploration, Stepped } from "../../projects/02-traffic-light/contr
 
 const to = <S>(state: S): Stepped<S, never> => ({ state, effects: [] })
 
-/** Counts from 0 to `n - 1`, and then starts again. */
+/** Counts from 0 to `n - 1`, then wraps around. */
 export function counter(n: number): Exploration<number, "next"> {
   return { initial: 0, events: () => ["next"], step: (state) => to((state + 1) % n) }
 }
@@ -14,7 +14,7 @@ interface Jugs {
   readonly large: number
 }
 
-/** A jug of 3 litres and one of 5, a tap and a drain. */
+/** A 3-litre jug, a 5-litre jug, a tap and a drain. */
 export const jugs: Exploration<
   Jugs,
   "fill small" | "fill large" | "empty small" | "empty large" | "to small" | "to large"
@@ -72,7 +72,7 @@ export const locks: Exploration<Locks, "a" | "b"> = {
   },
 }
 
-/** A graph of numbered states: `edges[n]` are the states that events lead to from `n`. */
+/** A graph of numbered states: `edges[n]` lists the successors of state `n`. */
 export function graph(edges: readonly (readonly number[])[]): Exploration<number, number> {
   return { initial: 0, events: (state) => edges[state] ?? [], step: (_, event) => to(event) }
 }
@@ -91,7 +91,7 @@ interface Lights {
   readonly EW: string
 }
 
-/** A crossing with a mistake: east-west may turn green while north-south is still yellow. */
+/** A crossing with a bug: east-west may turn green while north-south is still yellow. */
 export const brokenLight: Exploration<Lights, "tick"> = {
   initial: { NS: "green", EW: "red" },
   events: () => ["tick"],

@@ -3,7 +3,7 @@ import type { CrossingEvent, Direction } from "../../projects/02-traffic-light/c
 import { allEvents, play, project, describe, formatLights, type Lights } from "./project.ts"
 
 /**
- * The suite's own crossing. Its state is the current second of the cycle, and the directions whose buttons were pressed. It shares
+ * The suite's own crossing. Its state is the current second of the cycle and the directions whose buttons were pressed. It shares
  * no code with any solution. `walk` compares it with the crossing under test in every reachable state.
  */
 export interface Model {
@@ -37,7 +37,7 @@ export function modelStep(model: Model, event: CrossingEvent): Model {
   return settle(pressed === "NS" ? { ...model, askedNS: true } : { ...model, askedEW: true })
 }
 
-/** If a green has lasted 15 s and the other direction's button was pressed, the green ends at once. */
+/** Ends a green phase immediately if it has lasted 15 s and the other direction's button was pressed. */
 function settle(model: Model): Model {
   if (model.askedNS && model.second >= 15 && model.second < 30) return { ...model, second: 30 }
   if (model.askedEW && model.second >= 50 && model.second < 95) return { ...model, second: 95 }
@@ -57,7 +57,7 @@ type Step = (state: unknown, event: CrossingEvent) => unknown
 /** More states than any sensible crossing has. A crossing with this many counts as infinite. */
 export const tooMany = 1000
 
-/** Visits all reachable pairs of states, breadth first, but at most `tooMany`. */
+/** Visits all reachable pairs of states, breadth first, stopping after `tooMany`. */
 export function walk(start: unknown, step: Step, visit: (pair: Pair) => void): void {
   const seen = new Set<string>()
   const queue: Pair[] = [{ theirs: start, model: modelStart, events: [] }]
@@ -74,7 +74,7 @@ export function walk(start: unknown, step: Step, visit: (pair: Pair) => void): v
   }
 }
 
-/** The number of states of the crossing under test. The search stops at `tooMany`. */
+/** Counts the states of the crossing under test. The search stops at `tooMany`. */
 export function countStates(start: unknown, step: Step): number {
   const seen = new Set([JSON.stringify(start)])
   const queue = [start]
@@ -91,7 +91,7 @@ export function countStates(start: unknown, step: Step): number {
   return seen.size
 }
 
-/** Checks the lights after these events. A failure reports the first moment at which they are wrong. */
+/** Checks the lights after `events`. A failure reports the first point at which they are wrong. */
 export function shows(events: readonly CrossingEvent[], expected: Lights): void {
   const got = project.lights(play(events).state)
   if (got.NS === expected.NS && got.EW === expected.EW) return
@@ -103,7 +103,7 @@ export function shows(events: readonly CrossingEvent[], expected: Lights): void 
   })
 }
 
-/** Where the lights first differ from those of the suite's own crossing: an early mistake may show only much later. */
+/** Finds where the lights first differ from the model's, since an early error may not show up until much later. */
 function firstWrong(events: readonly CrossingEvent[]) {
   let state = project.initial
   let model = modelStart

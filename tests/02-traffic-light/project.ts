@@ -48,10 +48,10 @@ export function describe(events: readonly CrossingEvent[]): string {
     else if (event?.type === "button") parts.push(`press ${event.direction}`)
     i += Math.max(1, n)
   }
-  return parts.length === 0 ? "nothing happened yet" : parts.join(", ")
+  return parts.length === 0 ? "no events yet" : parts.join(", ")
 }
 
-/** The state of the crossing after these events, and what the hardware shows after their effects. */
+/** The state of the crossing after `events`, and what the hardware shows after their effects. */
 export function play(events: readonly CrossingEvent[]): { readonly state: unknown; readonly shown: Lights } {
   let state = project.initial
   let shown: Lights = project.lights(state)
@@ -71,7 +71,7 @@ export function formatLights({ NS, EW }: Lights): string {
   return `NS ${NS}, EW ${EW}`
 }
 
-/** Checks that the hardware shows what `lights` returns for this state. */
+/** Checks that the hardware shows what `lights` returns for `state`. */
 export function agree(shown: Lights, state: unknown, events: readonly CrossingEvent[]): void {
   const scenario = `${describe(events)}: lights after the effects, compared with \`lights\``
   same(formatLights(shown), formatLights(project.lights(state)), scenario)

@@ -4,13 +4,13 @@ import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { servers } from "../raft/build.ts"
 import { fresh, project, refuses } from "./project.ts"
 
-/** A node with these lists of voters. */
+/** A node with the given voter lists. */
 function withVoters(voters: readonly ServerId[], oldVoters: readonly ServerId[], id = "n1"): RaftNode {
   const node = project.initialNode("n1", ["n1"])
   return { ...node, id, voters, oldVoters }
 }
 
-/** Whether these servers alone are a quorum. */
+/** Whether the servers in `yes` form a quorum. */
 const isQuorum = (node: RaftNode, ...yes: readonly ServerId[]): boolean =>
   project.isQuorum(node, (server) => yes.includes(server))
 
@@ -48,7 +48,7 @@ group("3a", "One server", () => {
     same(JSON.parse(JSON.stringify(node)), node, "a new node, stored as JSON and loaded")
   })
 
-  check("3a.4", [2], "initialNode refuses a server that is not among the voters, and a voter listed twice", () => {
+  check("3a.4", [2], "initialNode rejects duplicate voters and an id that is not among the voters", () => {
     const outside = 'initialNode("n9", ["n1", "n2", "n3"])'
     refuses(() => project.initialNode("n9", servers(3)), ["n9"], outside)
     const nobody = 'initialNode("n1", [])'
@@ -75,7 +75,7 @@ group("3a", "One server", () => {
     same(isQuorum(node, "n1", "n3"), true, "n1 and n3 agree")
   })
 
-  check("3a.7", [4], "while the membership changes, a majority of either list alone is not enough", () => {
+  check("3a.7", [4], "during a membership change, a majority of either list alone is not enough", () => {
     const node = withVoters(["n1", "n2", "n3"], ["n3", "n4", "n5"])
     const scenario = (yes: readonly ServerId[]) => `voters n1 n2 n3, oldVoters n3 n4 n5; ${yes.join(" and ")} agree`
     const cases: readonly (readonly [readonly ServerId[], boolean])[] = [
@@ -114,7 +114,7 @@ group("3a", "One server", () => {
     same(project.others(project.initialNode("n1", ["n1"])), [], "others for the only server")
   })
 
-  check("3a.10", [5], "while the membership changes, `others` includes both lists", () => {
+  check("3a.10", [5], "during a membership change, `others` includes both lists", () => {
     const node = withVoters(["n1", "n2", "n3"], ["n2", "n4", "n1"])
     same(project.others(node).toSorted(), ["n2", "n3", "n4"], "n1 with voters n1 n2 n3 and oldVoters n2 n4 n1")
     const leaving = withVoters(["n2", "n3"], ["n1", "n2"])

@@ -2,8 +2,8 @@ import { check, group, holds, same, show } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
 import { fresh, project, refuses } from "./project.ts"
 
-// The kernel is given, and the later projects rely on its rules. The features here work on a server of the project under
-// test, and handle two events: `go` and `stay`.
+// The kernel is given, and the later projects rely on its rules. The features here work on a server from the project under
+// test and handle two events: `go` and `stay`.
 
 type Go = { readonly type: "go"; readonly by: number } | { readonly type: "stay" }
 type Part = Feature<RaftNode, Go, string>
@@ -13,7 +13,7 @@ const stay = { type: "stay" } as const
 const idle = { go: () => undefined, stay: () => undefined }
 const atTerm = (where: string, { currentTerm }: RaftNode): string => `${where} in term ${currentTerm}`
 
-/** A feature whose parts each report the term that they saw, and increase it by one. */
+/** A feature whose parts each report the term they saw and increment it. */
 function reporting(name: string): Part {
   const report = (where: string) => (state: RaftNode) => ({
     set: { currentTerm: state.currentTerm + 1 },
@@ -41,7 +41,7 @@ const climb = (name: string, target: number): Part => ({
   },
 })
 
-/** A rule that applies committed entries, one at a time: it has work whenever `climb` has acted. */
+/** A rule that applies committed entries, one at a time: it has work whenever `climb` has fired. */
 const apply: Part = {
   name: "apply",
   handlers: idle,
@@ -74,7 +74,7 @@ group("3b", "The kernel", () => {
       handlers: { elsewhere: () => ({ effects: ["handled"] }) },
     }
     const step = project.compose<RaftNode, string, [{ readonly type: "elsewhere" }, Go]>(other, watcher)
-    same(step(node, { type: "elsewhere" }).effects, ["saw elsewhere", "handled"], "an event of another feature")
+    same(step(node, { type: "elsewhere" }).effects, ["saw elsewhere", "handled"], "another feature's event")
   })
 
   check("3b.3", [8], "when a guard stops an event, no later guard or handler sees it; the rules still run", () => {
@@ -95,10 +95,10 @@ group("3b", "The kernel", () => {
     const seen = ["a guard 1 in term 0", "a guard 2 in term 1", "refused"]
     same(late(node, go).effects, seen, "the second feature's guard stops the event: no handler sees it")
     const passed = late(node, stay).because.includes("a.first")
-    holds(passed, "another event, which the guard lets pass", "the other parts to act", "they do not")
+    holds(passed, "another event, which the guard lets through", "the other parts to act", "they do not")
   })
 
-  check("3b.4", [9], "each handler sees only its own type of event, in the order of the features", () => {
+  check("3b.4", [9], "each handler sees only its own event type, and handlers run in feature order", () => {
     const node = fresh()
     const adder = (name: string): Part => ({
       name,
@@ -117,19 +117,19 @@ group("3b", "The kernel", () => {
     same(went.state.currentTerm, 33, "each handler adds a digit to the term: both digits are there")
   })
 
-  check("3b.5", [10], "rules run in rounds, until a round in which none has anything to do", () => {
+  check("3b.5", [10], "rules run in rounds until none of them fires", () => {
     const node = fresh()
-    // `apply` comes first in each round, so it finds work only in the round after `climb` has acted.
+    // `apply` comes first in each round, so it finds work only in the round after `climb` has fired.
     const step = project.compose<RaftNode, string, [Go, Go]>(apply, climb("climb", 2))
     const expected = {
       state: { commitIndex: 2, lastApplied: 2, currentTerm: 0 },
       effects: ["climb 1", "apply 1", "climb 2", "apply 2"],
       because: ["climb.climb", "apply.next", "climb.climb", "apply.next"],
     }
-    same(step(node, stay), expected, "a rule that twice gives another rule something to do")
+    same(step(node, stay), expected, "a rule that triggers another rule twice")
   })
 
-  check("3b.6", [10], "after a step, no rule has work left: an event that nothing reacts to changes nothing", () => {
+  check("3b.6", [10], "after a step, no rule has work left, so an ignored event changes nothing", () => {
     const node = fresh()
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 3), apply)
     const { state } = step(node, stay)
@@ -138,7 +138,7 @@ group("3b", "The kernel", () => {
     same(again, { effects: [], because: [] }, "the same step again")
   })
 
-  check("3b.7", [11], "rules that never run out of work cause an error that names them", () => {
+  check("3b.7", [11], "rules that never stop firing cause an error that lists them", () => {
     const node = fresh()
     const flip: Part = {
       name: "flip",
@@ -146,10 +146,10 @@ group("3b", "The kernel", () => {
       rules: { flop: ({ currentTerm }) => ({ set: { currentTerm: 1 - currentTerm } }) },
     }
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 1), flip)
-    refuses(() => step(node, stay), ["flip.flop"], "a rule that always finds something to do")
+    refuses(() => step(node, stay), ["flip.flop"], "a rule that always fires")
   })
 
-  check("3b.8", [12], "`because` names the parts that acted, and no others", () => {
+  check("3b.8", [12], "`because` lists the parts that acted, and no others", () => {
     const node = fresh()
     const half: Part = {
       name: "half",
@@ -170,17 +170,17 @@ group("3b", "The kernel", () => {
     const step = project.compose<RaftNode, string, [Go, Go, Go]>(reporting("a"), climb("climb", 2), apply)
     const first = step(node, go)
     same(show(node), before, "the original state, after the step")
-    same(show(step(node, go)), show(first), "the same step once more")
+    same(show(step(node, go)), show(first), "the same step again")
     const other = project.compose<RaftNode, string, [Go, Go, Go]>(reporting("a"), climb("climb", 2), apply)
     same(show(other(node, go)), show(first), "the same features, composed again")
   })
 
-  check("3b.10", [13], "a field that no part sets keeps the same object", () => {
+  check("3b.10", [13], "a field that no part sets still refers to the same object", () => {
     const node = fresh()
     const step = project.compose<RaftNode, string, [Go]>(reporting("a"))
     const { state } = step(node, go)
     const isKept = state.log === node.log && state.voters === node.voters
-    holds(isKept, "a step that sets the term", "the same objects for log and voters", "other objects")
+    holds(isKept, "a step that sets the term", "the same objects for log and voters", "different objects")
   })
 
   check("3b.11", [7], "isMessage distinguishes messages from other events", () => {

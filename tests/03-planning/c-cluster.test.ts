@@ -13,19 +13,19 @@ const server = (n: number, more: object = {}): object => ({
 const without = (n: number, key: string): object =>
   Object.fromEntries(Object.entries(server(n)).filter(([name]) => name !== key))
 
-/** Checks that the file is refused. Each fault must have its own line in the error, with all of the fault's words in it. */
+/** Checks that the file is rejected. Each problem must have its own line in the error, containing all of that problem's words. */
 function refusesAll(json: unknown, faults: readonly (readonly string[])[], scenario: string): void {
   const lines = refuses(() => project.parseCluster(json), [], scenario).message.split("\n")
   const all = faults.map((words) => words.map((word) => show(word)).join(" and ")).join("; ")
   holds(
     hasLineForEach(faults, lines),
     scenario,
-    `an error with a separate line for each fault, naming ${all}`,
+    `an error with a separate line for each problem, mentioning ${all}`,
     show(lines),
   )
 }
 
-/** Whether each fault can have a line of its own. A line may contain the words of several faults, but counts for only one. */
+/** Whether each problem can be matched to its own line. A line may contain the words for several problems, but counts for only one. */
 function hasLineForEach(faults: readonly (readonly string[])[], lines: readonly string[]): boolean {
   const [words, ...others] = faults
   if (words === undefined) return true
@@ -43,10 +43,10 @@ group("3c", "The cluster's configuration", () => {
     const cluster = project.parseCluster([server(1), server(2)])
     same(cluster, expected, "parseCluster of n1 and n2")
     same(Object.keys(cluster).toSorted(), ["n1", "n2"], "parseCluster of n1 and n2: the ids")
-    same(Object.keys(project.parseCluster([server(1)])), ["n1"], "a cluster of one server")
+    same(Object.keys(project.parseCluster([server(1)])), ["n1"], "a single-server cluster")
   })
 
-  check("3c.2", [14], "hosts may be names, IPv4 or IPv6 addresses; ports are 1 to 65535", () => {
+  check("3c.2", [14], "hosts may be names, IPv4 or IPv6 addresses; ports range from 1 to 65535", () => {
     const addresses: readonly (readonly [string, string, number])[] = [
       ["localhost:1", "localhost", 1],
       ["raft-3.example.org:65535", "raft-3.example.org", 65_535],
@@ -62,11 +62,11 @@ group("3c", "The cluster's configuration", () => {
     }
   })
 
-  check("3c.3", [15, 16], "anything but a list of servers is refused", () => {
+  check("3c.3", [15, 16], "anything but a list of servers is rejected", () => {
     for (const json of [null, undefined, "n1", 7, true, {}, { n1: server(1) }]) {
       refuses(() => project.parseCluster(json), [], `parseCluster(${show(json)})`)
     }
-    refuses(() => project.parseCluster([]), [], "parseCluster([]), a cluster without servers")
+    refuses(() => project.parseCluster([]), [], "parseCluster([]), a cluster with no servers")
     for (const item of [null, "n1", 7, []]) {
       refusesAll([server(1), item], [["2"]], `parseCluster([n1, ${show(item)}])`)
     }
@@ -82,13 +82,13 @@ group("3c", "The cluster's configuration", () => {
     }
   })
 
-  check("3c.5", [16], "a missing address is refused; the error names the server and the key", () => {
+  check("3c.5", [16], "a missing address is rejected; the error mentions the server and the key", () => {
     for (const key of ["raft", "client"]) {
       refusesAll([server(1), without(2, key)], [["n2", key]], `n2 without ${key}`)
     }
   })
 
-  check("3c.6", [16], "an invalid address is refused; the error names the server and the key", () => {
+  check("3c.6", [16], "an invalid address is rejected; the error mentions the server and the key", () => {
     const bad = [
       "",
       "127.0.0.1",
@@ -120,7 +120,7 @@ group("3c", "The cluster's configuration", () => {
     }
   })
 
-  check("3c.7", [16], "a port below 1 or above 65535 is refused; the error names the server and the key", () => {
+  check("3c.7", [16], "a port below 1 or above 65535 is rejected; the error mentions the server and the key", () => {
     for (const key of ["raft", "client"]) {
       for (const port of ["0", "65536", "99999999999999999999"]) {
         const address = `127.0.0.1:${port}`
@@ -129,30 +129,30 @@ group("3c", "The cluster's configuration", () => {
     }
   })
 
-  check("3c.8", [16], "an unknown key is refused; the error names the server and the key", () => {
+  check("3c.8", [16], "an unknown key is rejected; the error mentions the server and the key", () => {
     refusesAll([server(1), server(2, { rafft: "127.0.0.1:7009" })], [["n2", "rafft"]], "n2 has a key rafft")
     refusesAll([server(1, { port: 7 }), server(2)], [["n1", "port"]], "n1 has a key port")
   })
 
-  check("3c.9", [17], "a duplicate id is refused; the error names it", () => {
+  check("3c.9", [17], "a duplicate id is rejected; the error mentions it", () => {
     const [first, second] = [server(1), server(2, { id: "n1" })]
     refusesAll([first, second], [["n1"]], "two servers named n1, with different addresses")
     refusesAll([first, server(3), second, server(4)], [["n1"]], "n1, n3, n1 and n4")
   })
 
-  check("3c.10", [17], "a duplicate address, for servers or clients, is refused; the error names it", () => {
+  check("3c.10", [17], "a duplicate raft or client address is rejected; the error mentions it", () => {
     const [raft, client, other] = ["127.0.0.1:7001", "127.0.0.1:8001", "[::1]:5"]
     refusesAll([server(1), server(2, { raft })], [[raft]], "n1 and n2 with the same raft address")
     refusesAll([server(1), server(2, { client })], [[client]], "n1 and n2 with the same client address")
     refusesAll([server(1), server(2, { client: raft })], [[raft]], "n2's client address is n1's raft address")
     refusesAll([server(1, { client: raft })], [[raft]], "n1's client address is its own raft address")
     const apart = [server(1, { raft: other }), server(2), server(3, { client: other })]
-    refusesAll(apart, [[other]], "[::1]:5 at n1 and n3")
+    refusesAll(apart, [[other]], "n1 and n3 both use [::1]:5")
     const near = [server(1), server(2, { raft: "127.0.0.2:7001", client: "127.0.0.1:17001" })]
     same(Object.keys(project.parseCluster(near)), ["n1", "n2"], "the same port on two hosts, and two ports on one host")
   })
 
-  check("3c.11", [15], "one error lists all faults in a file, each on its own line", () => {
+  check("3c.11", [15], "one error lists all problems in a file, each on its own line", () => {
     const json = [
       server(1, { raft: "127.0.0.1:0", colour: "red" }),
       without(2, "client"),
@@ -170,12 +170,12 @@ group("3c", "The cluster's configuration", () => {
       ["127.0.0.1:8001"],
       ["n1"],
     ]
-    refusesAll(json, faults, "five servers with eight faults, including a duplicate id and a duplicate client address")
+    refusesAll(json, faults, "five servers, eight problems, including a duplicate id and a duplicate client address")
   })
 
-  check("3c.12", [15], "faults in one server do not hide faults in another, or duplicate addresses", () => {
+  check("3c.12", [15], "problems in one server do not hide duplicate addresses or problems in another", () => {
     const faults = [["1"], ["n2", "raft"], ["3"]]
-    refusesAll([null, server(2, { raft: "x" }), 5], faults, "null, n2 with a bad raft address, 5")
+    refusesAll([null, server(2, { raft: "x" }), 5], faults, "null, n2 with an invalid raft address, 5")
     const json = [server(1), server(2, { client: "127.0.0.1:7001", raft: "x" })]
     const scenario = "n2's raft address is invalid, and its client address is n1's raft address"
     refusesAll(json, [["n2", "raft"], ["127.0.0.1:7001"]], scenario)
@@ -184,7 +184,7 @@ group("3c", "The cluster's configuration", () => {
   check("3c.13", [18], "`constructor` and `__proto__` are ids like any other", () => {
     for (const id of ["constructor", "toString", "__proto__"]) {
       const cluster = project.parseCluster([server(1), server(2, { id })])
-      same(Object.keys(cluster).toSorted(), ["n1", id].toSorted(), `the servers of a cluster of n1 and ${id}`)
+      same(Object.keys(cluster).toSorted(), ["n1", id].toSorted(), `the servers in a cluster of n1 and ${id}`)
     }
   })
 })

@@ -49,7 +49,7 @@ const anyPacket: fc.Arbitrary<Packet> = fc.oneof(
 /** A packet's JSON as another program would write it. */
 const written = (packet: object): Uint8Array => bytes(JSON.stringify({ v: 1, ...packet }))
 
-/** A copy of a packet with `value` at `path`; without that field if `value` is `undefined`. */
+/** A copy of a packet with `value` at `path`, or without that field if `value` is `undefined`. */
 function changed(packet: unknown, path: readonly string[], value: unknown): object {
   const copy = structuredClone(packet) as object
   let at = copy
@@ -60,12 +60,12 @@ function changed(packet: unknown, path: readonly string[], value: unknown): obje
   return copy
 }
 
-/** Checks that these bytes cannot be decoded, and that the error contains all of these words. */
+/** Checks that `encoded` cannot be decoded and that the error contains all of `words`. */
 function refusesBytes(encoded: Uint8Array, words: readonly string[], what: string): void {
   refuses(() => project.decodeMessage(encoded), words, `decode ${what}`)
 }
 
-/** Checks that a wrong value at `path` is refused, with an error that names the path. */
+/** Checks that an invalid value at `path` is rejected with an error that mentions the path. */
 function refusesAt(packet: Packet, path: string, value: unknown): void {
   const what = `${packet.type} with ${path} ${value === undefined ? "missing" : show(value)}`
   refusesBytes(written(changed(packet, path.split("."), value)), [path], what)
@@ -81,7 +81,7 @@ function pathsOf(value: object, before = ""): readonly string[] {
 }
 
 group("3d", "Packets as bytes", () => {
-  check("3d.1", [19], "an encoded packet is decoded to the same packet", () => {
+  check("3d.1", [19], "an encoded packet decodes to the same packet", () => {
     for (const packet of packets)
       same(project.decodeMessage(project.encodeMessage(packet)), packet, `${packet.type}, encoded and decoded`)
   })
@@ -108,22 +108,22 @@ group("3d", "Packets as bytes", () => {
   check("3d.4", [20], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', () => {
     for (const packet of packets) same(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
     const spaced = bytes(JSON.stringify({ ...packets[2], v: 1 }, null, 2))
-    same(project.decodeMessage(spaced), packets[2], "a RequestVote with white space, and with “v” at the end")
+    same(project.decodeMessage(spaced), packets[2], "a RequestVote with whitespace, and with “v” at the end")
   })
 
-  check("3d.5", [21], "a packet of another version is refused; the error names both versions", () => {
+  check("3d.5", [21], "a packet with a different version is rejected; the error mentions both versions", () => {
     for (const v of [0, 2, 17]) {
       refusesBytes(written({ ...packets[3], v }), ["version", String(v), "1"], `a packet whose v is ${v}`)
     }
-    const future = "a packet of version 2 and of a type that version 1 does not have"
+    const future = "a version 2 packet whose type does not exist in version 1"
     refusesBytes(written({ v: 2, type: "Unknown" }), ["version"], future)
     for (const v of ["1", null, true, [1], 1.5]) {
       refusesBytes(written({ ...packets[3], v }), ["version"], `a packet whose v is ${show(v)}`)
     }
-    refusesBytes(bytes(JSON.stringify(packets[3])), ["version"], "a packet without the field “v”")
+    refusesBytes(bytes(JSON.stringify(packets[3])), ["version"], "a packet without a “v” field")
   })
 
-  check("3d.6", [22], "a missing field is refused, and the error names it", () => {
+  check("3d.6", [22], "a missing field is rejected, and the error mentions it", () => {
     for (const packet of packets) {
       for (const path of pathsOf(packet)) {
         // A list with one entry fewer is still valid, and `conflict` is optional.
@@ -133,7 +133,7 @@ group("3d", "Packets as bytes", () => {
     }
   })
 
-  check("3d.7", [22], "a field of the wrong type is refused, and the error names it", () => {
+  check("3d.7", [22], "a field of the wrong type is rejected, and the error mentions it", () => {
     for (const packet of packets) {
       for (const path of pathsOf(packet)) {
         if (path.endsWith(".command")) continue
@@ -163,17 +163,17 @@ group("3d", "Packets as bytes", () => {
     }
     same(seen, 15, "how many numbers this check has tried (a check of the suite itself)")
     const huge = JSON.stringify({ v: 1, ...packets[2] }).replace('"term":4', '"term":1e999')
-    refusesBytes(bytes(huge), ["term"], "a RequestVote with the term 1e999")
+    refusesBytes(bytes(huge), ["term"], "a RequestVote with term 1e999")
   })
 
-  check("3d.9", [22], "an empty server id is refused", () => {
+  check("3d.9", [22], "an empty server id is rejected", () => {
     for (const packet of packets) {
       refusesAt(packet, "from", "")
       refusesAt(packet, "to", "")
     }
   })
 
-  check("3d.10", [22], "the error names a nested field by its path", () => {
+  check("3d.10", [22], "the error identifies a nested field by its path", () => {
     refusesAt(append, "entries.2.term", -3)
     refusesAt(append, "entries.1.command", undefined)
     refusesAt(append, "entries.0.term", "2")
@@ -183,27 +183,27 @@ group("3d", "Packets as bytes", () => {
     refusesAt({ ...append, entries }, "entries.37.term", 0.5)
   })
 
-  check("3d.11", [22], "a packet of an unknown type is refused", () => {
+  check("3d.11", [22], "a packet of an unknown type is rejected", () => {
     for (const type of ["Hello", "appendEntries", "", "toString", "__proto__", "constructor"]) {
       refusesBytes(written({ ...packets[2], type }), ["type"], `a packet of type ${show(type)}`)
     }
   })
 
-  check("3d.12", [23], "fields that are not in the contract are left out", () => {
+  check("3d.12", [23], "fields that are not in the contract are dropped", () => {
     for (const packet of packets) {
       const back = project.decodeMessage(written({ ...packet, colour: "red" }))
       const [got, expected] = [back, packet].map((each) => Object.keys(each).toSorted())
-      same(got, expected, `the fields of ${packet.type}, sent with a field “colour”`)
+      same(got, expected, `the fields of ${packet.type}, sent with a “colour” field`)
     }
     const entries = [{ term: 1, command: { colour: "red" }, colour: "red" }]
     const back = project.decodeMessage(written({ ...packets[0], entries }))
     const first = back.type === "AppendEntries" ? back.entries[0] : undefined
-    same(Object.keys(first ?? {}).toSorted(), ["command", "term"], "the fields of an entry sent with a field “colour”")
-    same(first?.command, { colour: "red" }, "an entry whose command has a field “colour”: the command is unchanged")
+    same(Object.keys(first ?? {}).toSorted(), ["command", "term"], "the fields of an entry sent with a “colour” field")
+    same(first?.command, { colour: "red" }, "an entry whose command has a “colour” field: the command is unchanged")
     const conflict = { term: 1, index: 4, colour: "red" }
     const refusal = project.decodeMessage(written({ ...packets[1], conflict }))
     const received = refusal.type === "AppendEntriesResponse" ? refusal.conflict : undefined
-    same(Object.keys(received ?? {}).toSorted(), ["index", "term"], "a conflict's fields, sent with a field “colour”")
+    same(Object.keys(received ?? {}).toSorted(), ["index", "term"], "a conflict's fields, sent with a “colour” field")
   })
 
   check("3d.13", [23], "fields inside `__proto__` are not fields of the packet", () => {
@@ -216,8 +216,8 @@ group("3d", "Packets as bytes", () => {
     const text = JSON.stringify({ v: 1, ...append, entries }).replace('"COMMAND"', command)
     const back = project.decodeMessage(bytes(text))
     const kept = back.type === "AppendEntries" ? JSON.stringify(back.entries[0]?.command) : ""
-    same(kept, command, "a command with a key __proto__, as JSON again")
-    same("admin" in {}, false, "a command with a key __proto__: whether every object now has its field `admin`")
+    same(kept, command, "a command with a __proto__ key, converted back to JSON")
+    same("admin" in {}, false, "a command with a __proto__ key: whether every object now has its `admin` field")
   })
 
   check("3d.14", [24], "bytes that are not UTF-8, not JSON or not an object cause an Error", () => {

@@ -20,7 +20,7 @@ import {
   type Node,
 } from "./wire.ts"
 
-/** Fails unless this server still accepts messages on a new connection. */
+/** Fails unless `node` still accepts messages on a new connection. */
 async function requireServing(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {
   const before = node.got.length
   const sender = await RawSender.open(after, portOf(cluster, "n1"))
@@ -29,7 +29,7 @@ async function requireServing(after: After, cluster: Cluster, node: Node, scenar
   same(node.got.at(-1), "n2:still there?", `${scenario}; then a message on a new connection`)
 }
 
-/** Starts n1 of a cluster of two. The suite plays n2: `receiver` gets what n1 sends, and `sender` sends to n1. */
+/** Starts n1 in a two-server cluster. The suite plays n2: `receiver` receives what n1 sends, and `sender` sends to n1. */
 async function startWithPeer(after: After, options?: Partial<NetOptions<Letter>>) {
   const cluster = await clusterOf("n1", "n2")
   const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
@@ -37,13 +37,13 @@ async function startWithPeer(after: After, options?: Partial<NetOptions<Letter>>
   return { cluster, one, receiver, sender: await RawSender.open(after, portOf(cluster, "n1")) }
 }
 
-/** Waits for a log line that contains these words. */
+/** Waits for a log line that contains `words`. */
 async function logged(node: Node, words: readonly string[], scenario: string): Promise<void> {
-  const what = `a log line with ${words.join(" and ")} in it: ${scenario}`
+  const what = `a log line containing ${words.join(" and ")}: ${scenario}`
   await until(what, () => node.log.some((line) => words.every((word) => line.includes(word))))
 }
 
-/** Waits longer than the 1 to 4 ms after which a server redials. */
+/** Waits longer than a server's redial delay of 1 to 4 ms. */
 const afterRedialDelay = () => new Promise((resolve) => setTimeout(resolve, 12))
 
 const numbered = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => String(i))
@@ -82,7 +82,7 @@ group("3e", "The network between servers", () => {
     }
   })
 
-  check("3e.3", [25], "each message reaches its receiver, in the order sent", async ({ after }) => {
+  check("3e.3", [25], "each message reaches its recipient, in the order sent", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2", "n3")
     const [one, two, three] = [
       await startNode(after, cluster, "n1"),
@@ -122,7 +122,7 @@ group("3e", "The network between servers", () => {
     one.send("n2", "hello yourself")
     await turns()
     await receiver.receives(1)
-    same(receiver.payloads, ["n1>n2:hello yourself"], "n1 answers n2: what arrives at n2's own address")
+    same(receiver.payloads, ["n1>n2:hello yourself"], "n1 replies to n2: what arrives at n2's own address")
     same(sender.answer, "", "what is written to the connection on which n2's message arrived")
   })
 
@@ -149,30 +149,30 @@ group("3e", "The network between servers", () => {
     same(one.got.at(-1), "n2:the last one", `${scenario}; then the other half`)
   })
 
-  check("3e.8", [28], "announcing a frame that is too long ends the connection at once", async ({ after }) => {
+  check("3e.8", [28], "the header of an oversized frame ends the connection immediately", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after, { maxFrame: 100 })
     for (const length of [101, 2 ** 31, 2 ** 32 - 1]) {
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
       sender.send(letter("n2", "n1", "before"), headOf(length))
-      const scenario = `maxFrame 100; 4 bytes announce a frame of ${length} bytes`
+      const scenario = `maxFrame 100; a header declares a frame of ${length} bytes`
       await sender.untilCutOff(scenario)
       await logged(one, [String(length)], scenario)
     }
-    same(one.got, ["n2:before", "n2:before", "n2:before"], "what arrived before the bad frames")
+    same(one.got, ["n2:before", "n2:before", "n2:before"], "what arrived before the oversized frames")
     const sender = await RawSender.open(after, portOf(cluster, "n1"))
     const just = "x".repeat(100 - "n2>n1:".length)
     sender.send(letter("n2", "n1", just))
     await until("a frame of exactly maxFrame bytes to arrive", () => one.got.at(-1) === `n2:${just}`)
   })
 
-  check("3e.9", [28], "without maxFrame, 8 MiB is the limit", async ({ after }) => {
+  check("3e.9", [28], "maxFrame defaults to 8 MiB", async ({ after }) => {
     const { cluster, sender } = await startWithPeer(after)
     sender.send(headOf(8 * 1024 * 1024))
     await turns()
-    same(sender.ended, false, "4 bytes announce a frame of 8 MiB: whether the connection has ended")
+    same(sender.ended, false, "a header declares a frame of 8 MiB: whether the connection has ended")
     const other = await RawSender.open(after, portOf(cluster, "n1"))
     other.send(headOf(8 * 1024 * 1024 + 1))
-    await other.untilCutOff("4 bytes announce a frame of 8 MiB plus one byte")
+    await other.untilCutOff("a header declares a frame of 8 MiB plus one byte")
   })
 
   check("3e.10", [28], "a message too long to send is dropped; the next one is sent", async ({ after }) => {
@@ -186,7 +186,7 @@ group("3e", "The network between servers", () => {
     await logged(one, ["n2"], "a message too long to send")
   })
 
-  check("3e.11", [29], "a payload that the codec refuses ends its connection", async ({ after }) => {
+  check("3e.11", [29], "a payload that the codec rejects ends its connection", async ({ after }) => {
     const { cluster, one, sender: good } = await startWithPeer(after)
     const bad = await RawSender.open(after, portOf(cluster, "n1"))
     good.send(letter("n2", "n1", "1"))
@@ -200,7 +200,7 @@ group("3e", "The network between servers", () => {
     await requireServing(after, cluster, one, "garbage arrived on another connection")
   })
 
-  check("3e.12", [29], "a message with the wrong receiver or sender ends its connection", async ({ after }) => {
+  check("3e.12", [29], "a message with the wrong recipient or sender ends its connection", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after)
     const misaddressed: readonly (readonly [string, string, string])[] = [
       ["n2", "n3", "n3"],
@@ -213,17 +213,17 @@ group("3e", "The network between servers", () => {
       const before = one.log.length
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
       sender.send(letter(from, to, "psst"), letter("n2", "n1", "behind it"))
-      const scenario = `in a cluster of n1 and n2, n1 gets a message from ${from} to ${to}`
+      const scenario = `in a cluster of n1 and n2, n1 receives a message from ${from} to ${to}`
       await sender.untilCutOff(scenario)
-      await until(`a log line that names ${word}: ${scenario}`, () =>
+      await until(`a log line that mentions ${word}: ${scenario}`, () =>
         one.log.slice(before).some((line) => line.includes(word)),
       )
     }
     same(one.got, [], "what arrived")
-    await requireServing(after, cluster, one, "connections with invalid senders and receivers were cut off")
+    await requireServing(after, cluster, one, "connections with invalid senders and recipients were cut off")
   })
 
-  check("3e.13", [30], "`send` does not throw when the receiver is unknown or the server itself", async ({ after }) => {
+  check("3e.13", [30], "`send` does not throw if the recipient is unknown or the server itself", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
@@ -232,7 +232,7 @@ group("3e", "The network between servers", () => {
       one.send(receiverId, "anyone?")
       const newLines = one.log.slice(before)
       const isNamed = newLines.some((line) => line.includes(receiverId))
-      holds(isNamed, `send to ${show(receiverId)}`, "a log line that names it", show(newLines))
+      holds(isNamed, `send to ${show(receiverId)}`, "a log line that mentions it", show(newLines))
     }
     one.send("n2", "you")
     await arrives(two, ["n1:you"], "a message to n2 after that")
@@ -247,7 +247,7 @@ group("3e", "The network between servers", () => {
     const { one, receiver } = await startWithPeer(after, { codec: { ...codec, encode } })
     for (const text of ["a", "bad", "b"]) one.send("n2", text)
     await receiver.receives(2)
-    same(receiver.payloads, ["n1>n2:a", "n1>n2:b"], "three messages, of which the codec refuses the second")
+    same(receiver.payloads, ["n1>n2:a", "n1>n2:b"], "three messages; the codec throws on the second")
     await logged(one, ["cannot encode this"], "the codec threw “cannot encode this”")
     same(status(one, "n2")?.dropped, 1, "peers(): how many messages to n2 were dropped")
   })
@@ -258,7 +258,7 @@ group("3e", "The network between servers", () => {
     for (const text of numbered(5)) one.send("n2", text)
     const scenario = "maxQueue 3; five messages to n2, which is down"
     same(status(one, "n2"), { connected: false, queued: 3, dropped: 2 }, `${scenario}: peers()`)
-    same(status(one, "n3"), { queued: 0, dropped: 0 }, `${scenario}: peers() about n3`)
+    same(status(one, "n3"), { queued: 0, dropped: 0 }, `${scenario}: peers() for n3`)
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
     await receiver.receives(3)
     same(receiver.payloads, ["n1>n2:2", "n1>n2:3", "n1>n2:4"], `${scenario}; then n2 starts`)
@@ -268,7 +268,7 @@ group("3e", "The network between servers", () => {
     same(status(one, "n2"), { queued: 0, dropped: 2 }, `${scenario}; then n2 starts: peers()`)
   })
 
-  check("3e.16", [31], "without maxQueue, up to 1,000 messages are queued", async ({ after }) => {
+  check("3e.16", [31], "by default, up to 1,000 messages are queued", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     for (const text of numbered(1003)) one.send("n2", text)
@@ -278,7 +278,7 @@ group("3e", "The network between servers", () => {
     same(
       [receiver.payloads[0], receiver.payloads.at(-1)],
       ["n1>n2:3", "n1>n2:1002"],
-      "the first and the last message that n2 gets",
+      "the first and last messages that n2 receives",
     )
   })
 
@@ -323,7 +323,7 @@ group("3e", "The network between servers", () => {
     }
   })
 
-  check("3e.19", [33], "a server waits before it redials a peer that is down or was lost", async ({ after }) => {
+  check("3e.19", [33], "a server waits before redialling a peer that is down or was lost", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"), (socket) => socket.destroy())
     const one = await startNode(after, cluster, "n1", { backoff: { first: 60_000, max: 60_000 } })
@@ -341,14 +341,14 @@ group("3e", "The network between servers", () => {
     same(got, [1, false], "backoff of 60 s; n2 is down: attempts so far, and whether it is connected")
   })
 
-  check("3e.20", [33], "the waiting time does not grow beyond backoff.max", async ({ after }) => {
+  check("3e.20", [33], "the redial delay does not grow beyond backoff.max", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const tries = countDials(after, portOf(cluster, "n2"))
     await startNode(after, cluster, "n1", { backoff: { first: 1, max: 2 } })
     await until("20 attempts to reach a peer that is down; backoff 1 to 2 ms", () => tries.count >= 20)
   })
 
-  check("3e.21", [34], "a peer that closes its connection counts as lost; the log names it", async ({ after }) => {
+  check("3e.21", [34], "a peer that closes its connection counts as lost, and this is logged", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { backoff: { first: 60_000, max: 60_000 } })
     await connected(one, "n2")
     await logged(one, ["n2"], "n1 found n2")
@@ -356,7 +356,7 @@ group("3e", "The network between servers", () => {
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
     for (const socket of receiver.sockets) socket.end()
     await connected(one, "n2", false)
-    await until("a log line that names n2: n2 ended the connection", () =>
+    await until("a log line that mentions n2: n2 ended the connection", () =>
       one.log.slice(before).some((line) => line.includes("n2")),
     )
     one.send("n2", "later")
@@ -384,7 +384,7 @@ group("3e", "The network between servers", () => {
     await turns()
     one.send("n2", "hello")
     await receiver.receives(1)
-    const scenario = "n2 writes a frame to the connection that n1 made: what n1 got, and connections so far"
+    const scenario = "n2 writes a frame to the connection that n1 opened: what n1 received, and connections so far"
     same([one.got, receiver.sockets.length], [[], 1], scenario)
     for (const socket of receiver.sockets) socket.end()
     await connected(one, "n2", false)
@@ -395,7 +395,7 @@ group("3e", "The network between servers", () => {
     const three = await startNode(after, cluster, "n3")
     const idle = { connected: false, queued: 0, dropped: 0 }
     const expected = ["n1", "n10", "n2"].map((id) => ({ id, address: cluster[id]?.raft, ...idle }))
-    same(three.net.peers(), expected, "peers() of n3, in a cluster of n3, n10, n1 and n2, where only n3 is running")
+    same(three.net.peers(), expected, "peers() on n3, in a cluster of n3, n10, n1 and n2, where only n3 is running")
   })
 
   check("3e.25", [35], "an error in onMessage is logged, and the connection stays open", async ({ after }) => {
@@ -415,12 +415,12 @@ group("3e", "The network between servers", () => {
     await logged(one, ["cannot count to two"], "onMessage threw “cannot count to two”")
   })
 
-  check("3e.26", [36], "startRaftNet rejects a taken address or an unknown id, and names it", async ({ after }) => {
+  check("3e.26", [36], "startRaftNet's error mentions the address in use or the unknown id", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const port = portOf(cluster, "n1")
     await listen(after, port)
     const start = (id: string) => project.startRaftNet<Letter>({ cluster, id, codec, onMessage: () => undefined })
-    await rejects(start("n1"), undefined, ["127.0.0.1", String(port)], "n1's raft address is taken")
+    await rejects(start("n1"), undefined, ["127.0.0.1", String(port)], "n1's raft address is in use")
     for (const id of ["n9", "constructor"])
       await rejects(start(id), undefined, [id], `${id} is not in the cluster of n1 and n2`)
   })
@@ -433,7 +433,7 @@ group("3e", "The network between servers", () => {
     await connected(one, "n2")
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
     const lost = Promise.all(receiver.sockets.map((socket) => once(socket.resume(), "close")))
-    await awaiting("`net.close` to resolve, with connections in and out, and n3 down", one.net.close())
+    await awaiting("`net.close` to resolve, with inbound and outbound connections, and n3 down", one.net.close())
     await sender.untilCutOff("the net was closed")
     await awaiting("the connection to n2 to end: the net was closed", lost)
     await awaiting("the second `net.close` to resolve", one.net.close())
@@ -460,10 +460,10 @@ group("3e", "The network between servers", () => {
       [0, 1],
       "attempts to reach n3 after close, and connections to n2 in total",
     )
-    same(receiver.payloads, [], "what n2 receives of the messages sent after close")
+    same(receiver.payloads, [], "messages sent after close that reach n2")
   })
 
-  check("3e.29", [37], "after `close`, onMessage gets no message, even if one has arrived", async ({ after }) => {
+  check("3e.29", [37], "after `close`, onMessage is not called, even for buffered messages", async ({ after }) => {
     const got: string[] = []
     const made: { close?: () => Promise<void> } = {}
     const { one, sender } = await startWithPeer(after, {
@@ -479,7 +479,7 @@ group("3e", "The network between servers", () => {
     same(got, ["0", "1"], "five messages at once; onMessage closes the net on the second")
   })
 
-  check("3e.30", [47], "a peer that never answers gets a new connection", async ({ after }) => {
+  check("3e.30", [47], "a peer that never replies gets a new connection", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await until("the third connection to n2, which has twice been silent for 20 ms", () => {
       one.send("n2", `to connection ${receiver.sockets.length}`)
@@ -488,7 +488,7 @@ group("3e", "The network between servers", () => {
     await until("a message on the third connection", () => receiver.payloads.includes("n1>n2:to connection 3"))
   })
 
-  check("3e.31", [47], "a peer that answers keeps its connection", async ({ after }) => {
+  check("3e.31", [47], "a peer that replies keeps its connection", async ({ after }) => {
     const silence = 200
     const { one, receiver, sender } = await startWithPeer(after, { silence })
     await connected(one, "n2")
@@ -499,11 +499,11 @@ group("3e", "The network between servers", () => {
       one.send("n2", String(i))
       sender.send(letter("n2", "n1", String(i)))
       await receiver.receives(i)
-      await until(`answer ${i} from n2`, () => one.got.length >= i)
+      await until(`reply ${i} from n2`, () => one.got.length >= i)
       late = performance.now() - sent > silence / 4
       if (late || wasLate) [start, connections] = [performance.now(), receiver.sockets.length]
     }
-    const scenario = `silence ${silence}; n2 answers each message at once: new connections`
+    const scenario = `silence ${silence}; n2 replies to each message immediately: new connections`
     same(receiver.sockets.length - connections, 0, scenario)
   })
 

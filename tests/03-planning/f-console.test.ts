@@ -25,7 +25,7 @@ interface Console extends NetCommands {
   ask(line: string): Promise<string>
 }
 
-/** n1's console, on a net that only records what is sent; `onSend` may answer at once. */
+/** n1's console, on a net that only records what is sent; `onSend` may reply immediately. */
 function fakeConsole(
   { peers = [peer("n2"), peer("n3")], patience = 10_000 }: { peers?: readonly PeerStatus[]; patience?: number } = {},
   onSend?: (ping: Ping) => void,
@@ -61,7 +61,7 @@ function requireSilent(answer: string, server: string, scenario: string): void {
   holds(answer.startsWith(`${server} does not answer`), scenario, `“${server} does not answer …”`, show(answer))
 }
 
-/** The Ping that was sent last. */
+/** The most recently sent Ping. */
 async function lastPing(console: Console, count: number, scenario: string): Promise<Ping> {
   await turns()
   const last = console.sent.at(-1)
@@ -87,20 +87,20 @@ const echo: ConsoleCommands = {
 }
 
 async function answers(line: string, commands: ConsoleCommands = echo): Promise<string> {
-  return awaiting(`the answer to “${line}”`, project.runLine(commands, line))
+  return awaiting(`the response to “${line}”`, project.runLine(commands, line))
 }
 
 function mentions(answer: string, words: readonly string[], scenario: string): void {
   holds(
     words.every((word) => answer.includes(word)),
     scenario,
-    `an answer with ${words.join(", ")} in it`,
+    `a response containing ${words.join(", ")}`,
     show(answer),
   )
 }
 
 group("3f", "The console", () => {
-  check("3f.1", [38], "`ping` sends a Ping, and reports how long the Pong took", async () => {
+  check("3f.1", [38], "`ping` sends a Ping and reports how long the Pong took", async () => {
     const console = fakeConsole()
     const answer = console.ask("ping n2")
     const ping = await lastPing(console, 1, "“ping n2” typed at n1")
@@ -116,7 +116,7 @@ group("3f", "The console", () => {
     requireAlive(await console.ask("ping n3"), "n3", "a net so fast that onPing is called by send")
   })
 
-  check("3f.3", [38], "two pings at once each get their own answer", async () => {
+  check("3f.3", [38], "two concurrent pings each get their own response", async () => {
     const console = fakeConsole()
     let first = ""
     const one = console.ask("ping n2").then((answer) => (first = answer))
@@ -124,15 +124,15 @@ group("3f", "The console", () => {
     await lastPing(console, 2, "“ping n2” and “ping n3” at once")
     const [toN2, toN3] = console.sent
     if (!toN2 || !toN3) return
-    holds(toN2.nonce !== toN3.nonce, "two pings at once", "two different nonces", `${toN2.nonce} twice`)
+    holds(toN2.nonce !== toN3.nonce, "two concurrent pings", "two different nonces", `${toN2.nonce} twice`)
     console.onPing(pong(toN3))
     requireAlive(await two, "n3", "n3's Pong arrives first")
-    same(first, "", "n3's Pong has arrived: the answer to “ping n2” so far")
+    same(first, "", "n3's Pong has arrived: the response to “ping n2” so far")
     console.onPing(pong(toN2))
     requireAlive(await one, "n2", "n2's Pong arrives second")
   })
 
-  check("3f.4", [38], "two pings to one server at once each get an answer", async () => {
+  check("3f.4", [38], "two concurrent pings to one server each get a response", async () => {
     const console = fakeConsole()
     const both = [console.ask("ping n2"), console.ask("ping n2")]
     await lastPing(console, 2, "“ping n2” twice at once")
@@ -140,13 +140,13 @@ group("3f", "The console", () => {
     for (const answer of both) requireAlive(await answer, "n2", "“ping n2” twice at once, and both Pongs")
   })
 
-  check("3f.5", [39], "`ping` reports that a server does not answer", async () => {
+  check("3f.5", [39], "`ping` reports a server that does not respond", async () => {
     const console = fakeConsole({ patience: 5 })
     requireSilent(await console.ask("ping n2"), "n2", "“ping n2” without a Pong; patience 5 ms")
     requireSilent(await console.ask("ping n3"), "n3", "then “ping n3”, without a Pong")
   })
 
-  check("3f.6", [39], "`ping` ignores a Pong with another nonce or from another server", async () => {
+  check("3f.6", [39], "`ping` ignores a Pong with the wrong nonce or from the wrong server", async () => {
     const wrong = fakeConsole({ patience: 250 })
     const answer = wrong.ask("ping n2")
     const ping = await lastPing(wrong, 1, "“ping n2”")
@@ -160,7 +160,7 @@ group("3f", "The console", () => {
     )
   })
 
-  check("3f.7", [39], "a late Pong does not answer a later ping; a repeated one is harmless", async () => {
+  check("3f.7", [39], "a late Pong does not count for a later ping; a duplicate is harmless", async () => {
     const console = fakeConsole({ patience: 150 })
     requireSilent(await console.ask("ping n2"), "n2", "a first “ping n2” without a Pong")
     const late = await lastPing(console, 1, "a first “ping n2”")
@@ -177,7 +177,7 @@ group("3f", "The console", () => {
     console.onPing(pong(late))
   })
 
-  check("3f.8", [40], "an unknown server is not pinged; the answer lists the known ones", async () => {
+  check("3f.8", [40], "an unknown server is not pinged; the response lists the known ones", async () => {
     const console = fakeConsole()
     for (const line of ["ping", "ping n9", "ping constructor", "ping N2"]) {
       mentions(await console.ask(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
@@ -187,7 +187,7 @@ group("3f", "The console", () => {
     same(console.sent, [], "what these commands sent")
   })
 
-  check("3f.9", [41], "a Ping is answered by a Pong with the same nonce", async () => {
+  check("3f.9", [41], "the reply to a Ping is a Pong with the same nonce", async () => {
     const console = fakeConsole()
     console.onPing({ type: "Ping", from: "n3", to: "n1", nonce: 4711 })
     await turns()
@@ -198,7 +198,7 @@ group("3f", "The console", () => {
     )
   })
 
-  check("3f.10", [41], "a Ping that arrives while `ping` waits is not its answer", async () => {
+  check("3f.10", [41], "a Ping that arrives while `ping` is waiting does not count as the reply", async () => {
     const console = fakeConsole({ patience: 150 })
     const answer = console.ask("ping n2")
     const ping = await lastPing(console, 1, "“ping n2”")
@@ -214,34 +214,34 @@ group("3f", "The console", () => {
     ]
     const answer = await fakeConsole({ peers }).ask("peers")
     const lines = answer.split("\n")
-    same(lines.length, 3, `the number of lines in the answer to “peers”, with three peers: ${show(answer)}`)
-    mentions(lines[0] ?? "", ["n2", "127.0.0.1:7002", "connected"], "the line of n2, which is connected")
+    same(lines.length, 3, `the number of lines in the response to “peers”, with three peers: ${show(answer)}`)
+    mentions(lines[0] ?? "", ["n2", "127.0.0.1:7002", "connected"], "the line for n2, which is connected")
     holds(
       !(lines[0] ?? "").includes("not connected"),
-      "the line of n2, which is connected",
+      "the line for n2, which is connected",
       "connected",
       "not connected",
     )
     mentions(
       lines[1] ?? "",
       ["n3", "127.0.0.1:7003", "not connected", "17", "4"],
-      "the line of n3: not connected, 17 messages queued, 4 dropped",
+      "the line for n3: not connected, 17 messages queued, 4 dropped",
     )
-    mentions(lines[2] ?? "", ["n4", "[::1]:9"], "the line of n4, whose host is ::1")
+    mentions(lines[2] ?? "", ["n4", "[::1]:9"], "the line for n4, whose host is ::1")
   })
 
-  check("3f.12", [43], "a line's first word is the command, the others are its arguments", async () => {
+  check("3f.12", [43], "a line's first word is the command, and the rest are its arguments", async () => {
     same(await answers("echo a b"), "a|b", "“echo a b”")
     same(await answers("  echo\t a   b  "), "a|b", "the same with more spaces and a tab")
     same(await answers("echo"), "", "“echo” alone")
     same(await answers("later"), "now", "a command that returns a Promise")
   })
 
-  check("3f.13", [43], "the answer to an empty line is empty", async () => {
+  check("3f.13", [43], "an empty line produces an empty response", async () => {
     for (const line of ["", "   ", "\t"]) same(await answers(line), "", `the line ${show(line)}`)
   })
 
-  check("3f.14", [44], "the answer to an unknown command names it, and lists the known commands", async () => {
+  check("3f.14", [44], "the response to an unknown command mentions it and lists the known commands", async () => {
     for (const name of ["frobnicate", "constructor", "__proto__", "toString", "ECHO"]) {
       mentions(await answers(`${name} x`), [name, "echo", "later", "help"], `the line “${name} x”`)
     }
@@ -254,10 +254,10 @@ group("3f", "The console", () => {
       holds(line !== undefined, "“help”", `a line with “${usage}” and “${help}”`, show(lines))
     }
     mentions(await answers("help"), ["help"], "“help” itself is a command")
-    mentions(await fakeConsole().ask("help"), ["ping <server>", "peers"], "“help” with the commands of netCommands")
+    mentions(await fakeConsole().ask("help"), ["ping <server>", "peers"], "“help” with the commands from netCommands")
   })
 
-  check("3f.16", [46], "when a command fails, the answer is the error's message", async () => {
+  check("3f.16", [46], "when a command fails, the response is the error message", async () => {
     for (const [line, message] of [
       ["fail", "the disk is full"],
       ["reject", "the disk is still full"],
@@ -277,7 +277,7 @@ group("3f", "The console", () => {
   })
 })
 
-/** A server of the project under test, with its net, codec and commands. */
+/** Starts a server from the project under test, with its net, codec and commands. */
 async function startConsole(id: string, after: After, cluster: Cluster): Promise<NetCommands> {
   const made: { console?: NetCommands } = {}
   const net = await project.startRaftNet<Packet>({

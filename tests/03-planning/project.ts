@@ -34,7 +34,7 @@ export const project = subject<Project>({
   },
 })
 
-/** A new server `n1` among `n1`, `n2`, `n3`, made by the project under test. */
+/** A new server `n1` in a cluster of `n1`, `n2` and `n3`, created by the project under test. */
 export const fresh = (): RaftNode => project.initialNode("n1", servers(3))
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
@@ -61,7 +61,7 @@ const answer = { type: "AppendEntriesResponse", from: "n2", to: "n1", term: 3 } 
 export const success: Packet = { ...answer, success: true, matchIndex: 9 }
 export const refusal: Packet = { ...answer, success: false, matchIndex: 0, conflict: { term: 1, index: 4 } }
 
-/** One packet of each kind, with every field that it can have. */
+/** One packet of each kind, with all of its possible fields. */
 export const packets: readonly Packet[] = [
   append,
   refusal,
@@ -71,7 +71,7 @@ export const packets: readonly Packet[] = [
   { type: "Pong", from: "n2", to: "n1", nonce: 17 },
 ]
 
-/** Checks that `call` throws an error with all of these words in its message. The spec does not prescribe the error's class. */
+/** Checks that `call` throws an error whose message contains all of `mentions`. The spec does not prescribe an error class. */
 export function refuses(call: () => unknown, mentions: readonly string[], scenario: string): Error {
   return refusesWith(call, "Error", mentions, scenario)
 }

@@ -1,6 +1,6 @@
 /**
- * This file is never run. `npm test` compiles it with everything else, and each line that must not compile is marked. So it
- * is the compiler that finds an event without a handler, for example, and no check has to look for one.
+ * This file is never run. `npm test` compiles it with everything else, and each line that must not compile is marked. The
+ * compiler therefore catches bugs such as an event without a handler, so no check has to look for them.
  */
 import type { Feature, Project, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 

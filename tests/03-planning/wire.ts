@@ -39,7 +39,7 @@ export const letter = (from: ServerId, to: ServerId, text: string): Buffer => fr
 
 // ---- Addresses. --------------------------------------------------------------------------------------------------------
 
-/** A cluster of these servers, on free ports of this machine. */
+/** A cluster of the given servers, on free local ports. */
 export async function clusterOf(...ids: readonly ServerId[]): Promise<Cluster> {
   const freeAddress = async () => ({ host: "127.0.0.1", port: await freePort() })
   const members: [ServerId, Cluster[string]][] = []
@@ -75,7 +75,7 @@ export async function startNode(
     onMessage: ({ from, text }) => got.push(`${from}:${text}`),
     log: (line) => log.push(line),
     backoff: { first: 1, max: 4 },
-    silence: 3_600_000, // in most checks the other side never answers, and a busy machine may be slow
+    silence: 3_600_000, // in most checks the other side never replies, and a busy machine may be slow
     ...options,
   })
   const net = wrapInstance("net", started)

@@ -10,7 +10,7 @@ group("4a", "Reading a log", () => {
     same(project.emptyLog, emptyLog, "emptyLog")
   })
 
-  check("4a.2", [1], "lastIndex and lastTerm are those of the last entry; indexes start at 1", () => {
+  check("4a.2", [1], "lastIndex and lastTerm refer to the last entry; indexes start at 1", () => {
     same(project.lastIndex(logOf(1)), 1, "lastIndex of a log with one entry")
     same(project.lastIndex(logOf(1, 1, 2)), 3, "lastIndex of a log with terms 1 1 2")
     same(project.lastTerm(logOf(1, 1, 2)), 2, "lastTerm of a log with terms 1 1 2")
@@ -29,7 +29,7 @@ group("4a", "Reading a log", () => {
     }
   })
 
-  check("4a.5", [2], "termAt returns the base's term at the base's index: in a complete log, 0 at index 0", () => {
+  check("4a.5", [2], "termAt returns the base's term at the base's index (0 at index 0 in a complete log)", () => {
     same(project.termAt(emptyLog, 0), 0, "termAt index 0 of the empty log")
     same(project.termAt(logOf(3, 3), 0), 0, "termAt index 0 of a log with terms 3 3")
     same(project.termAt(compacted(3, 2, 4), 3), 2, "termAt index 3 of a log with base (3, 2)")
@@ -55,14 +55,14 @@ group("4a", "Reading a log", () => {
     same(project.entriesFrom(compacted(3, 2, 2, 4), 4), entries(4, [2, 4]), "entriesFrom index 4, base (3, 2)")
   })
 
-  check("4a.8", [3], "entriesFrom returns at most `max` entries, beginning at the index", () => {
+  check("4a.8", [3], "entriesFrom returns at most `max` entries, starting at the index", () => {
     const log = logOf(1, 1, 2, 3)
     same(project.entriesFrom(log, 2, 2), entries(2, [1, 2]), "entriesFrom index 2, max 2, terms 1 1 2 3")
     same(project.entriesFrom(log, 2, 99), entries(2, [1, 2, 3]), "entriesFrom index 2, max 99, terms 1 1 2 3")
     same(project.entriesFrom(log, 2, 0), [], "entriesFrom index 2, max 0, terms 1 1 2 3")
   })
 
-  check("4a.9", [6], "entriesFrom refuses an index outside the log", () => {
+  check("4a.9", [6], "entriesFrom rejects an index outside the log", () => {
     const outside = [
       { log: logOf(1, 1), index: 0 },
       { log: logOf(1, 1), index: 4 },
@@ -77,7 +77,7 @@ group("4a", "Reading a log", () => {
     }
   })
 
-  check("4a.10", [6], "an index or a count that is not a natural number causes a RangeError that names it", () => {
+  check("4a.10", [6], "an index or a count that is not a natural number causes a RangeError that mentions it", () => {
     const log = logOf(1, 1)
     for (const bad of unnatural) {
       refuses(() => project.termAt(log, bad), "RangeError", ["index"], `termAt index ${bad}`)
@@ -97,7 +97,7 @@ group("4b", "A leader appends a command", () => {
     same(after.base, { index: 0, term: 0 }, "the base after appendNewCommand on the empty log")
   })
 
-  check("4b.2", [4], "each command becomes one new entry at the end; the other entries stay", () => {
+  check("4b.2", [4], "each command becomes one new entry at the end; the other entries are kept", () => {
     const before = compacted(3, 2, 2, 4)
     const after = project.appendNewCommand(before, 6, "go")
     same(after.base, before.base, "the base after appendNewCommand")
@@ -107,10 +107,10 @@ group("4b", "A leader appends a command", () => {
       `appendNewCommand with term 6 on a log with ${formatLog(before)}`,
     )
     const again = project.appendNewCommand(after, 6, "go")
-    same(again.entries.length, 4, "the same command once more: the number of entries")
+    same(again.entries.length, 4, "the same command again: the number of entries")
   })
 
-  check("4b.3", [4], "a command may be any JSON, even null or false", () => {
+  check("4b.3", [4], "a command may be any JSON value, even null or false", () => {
     for (const command of [null, false, 0, "", [], { a: [1, null] }]) {
       const { entries: after } = project.appendNewCommand(logOf(1), 1, command)
       same(after.at(-1), { term: 1, command }, "appendNewCommand")
@@ -119,7 +119,7 @@ group("4b", "A leader appends a command", () => {
     same(project.termAt(first, 1), 0, "appendNewCommand with term 0 on the empty log, then termAt index 1")
   })
 
-  check("4b.4", [5], "terms never go down in a log: an older term is refused", () => {
+  check("4b.4", [5], "terms never decrease in a log, so an older term is rejected", () => {
     const scenario = "appendNewCommand with term 2 on a log with terms 1 3"
     refuses(() => project.appendNewCommand(logOf(1, 3), 2, "go"), "RangeError", ["term"], scenario)
     const onBase = "appendNewCommand with term 1 on a log with base (3, 2) and no entries"
@@ -131,7 +131,7 @@ group("4b", "A leader appends a command", () => {
     )
   })
 
-  check("4b.5", [6], "a term that is not a natural number causes a RangeError that names it", () => {
+  check("4b.5", [6], "a term that is not a natural number causes a RangeError that mentions it", () => {
     for (const bad of unnatural) {
       const scenario = `appendNewCommand with term ${bad}`
       refuses(() => project.appendNewCommand(emptyLog, bad, "go"), "RangeError", ["term"], scenario)

@@ -16,14 +16,14 @@ import {
 } from "./logs.ts"
 import { figure7 } from "../raft/two-logs.ts"
 
-group("4c", "A follower refuses what does not fit", () => {
+group("4c", "A follower refuses messages that do not fit", () => {
   check("4c.1", [9], "with prevIndex 0 and prevTerm 0, a message always fits", () => {
     accepts(logOf(), 0, 0, [1], logOf(1))
     accepts(logOf(), 0, 0, [1, 1, 2], logOf(1, 1, 2))
     accepts(logOf(1), 0, 0, [1, 1], logOf(1, 1))
   })
 
-  check("4c.2", [7], "no holes: the entry before the new ones must be in the log", () => {
+  check("4c.2", [7], "no gaps: the entry before the new ones must be in the log", () => {
     declines(logOf(), 1, 1, [1])
     declines(logOf(1, 1), 3, 1, [1])
     declines(logOf(1, 1), 10, 1, [2, 2])
@@ -57,12 +57,12 @@ group("4c", "A follower refuses what does not fit", () => {
     accepts(logOf(), 0, 0, [], logOf())
   })
 
-  check("4c.7", [11], "without entries, the log does not change: what follows prevIndex stays", () => {
+  check("4c.7", [11], "without entries, the log does not change, even after prevIndex", () => {
     accepts(logOf(1, 1, 2, 3), 2, 1, [], logOf(1, 1, 2, 3))
     accepts(logOf(1, 1, 2, 3), 0, 0, [], logOf(1, 1, 2, 3))
   })
 
-  check("4c.8", [6], "an index or a term that is not a natural number causes a RangeError that names it", () => {
+  check("4c.8", [6], "an index or a term that is not a natural number causes a RangeError that mentions it", () => {
     const log = logOf(1, 1)
     for (const bad of unnatural) {
       const text = String(bad)
@@ -82,7 +82,7 @@ group("4c", "A follower refuses what does not fit", () => {
   })
 })
 
-group("4d", "A follower accepts what fits", () => {
+group("4d", "A follower accepts messages that fit", () => {
   check("4d.1", [12], "new entries are appended right after prevIndex", () => {
     accepts(logOf(1), 1, 1, [1], logOf(1, 1))
     accepts(logOf(1, 1), 2, 1, [2, 3, 3], logOf(1, 1, 2, 3, 3))
@@ -95,13 +95,13 @@ group("4d", "A follower accepts what fits", () => {
     accepts(logOf(1, 3, 3, 3), 1, 1, [2, 2], logOf(1, 2, 2))
   })
 
-  check("4d.3", [14], "entries that the log already has stay, and so do all that follow them", () => {
+  check("4d.3", [14], "entries already in the log are kept, along with all that follow them", () => {
     accepts(logOf(1, 1, 2, 3), 0, 0, [1, 1], logOf(1, 1, 2, 3))
     accepts(logOf(1, 1, 2, 3), 1, 1, [1, 2], logOf(1, 1, 2, 3))
     accepts(logOf(1, 1, 2, 3), 3, 2, [3], logOf(1, 1, 2, 3))
   })
 
-  check("4d.4", [12, 14], "if the log has some of the entries already, only the missing ones are added", () => {
+  check("4d.4", [12, 14], "if the log already has some of the entries, only the missing ones are added", () => {
     accepts(logOf(1, 1), 0, 0, [1, 1, 2], logOf(1, 1, 2))
     accepts(logOf(1, 1, 2), 1, 1, [1, 2, 2, 2], logOf(1, 1, 2, 2, 2))
   })
@@ -119,11 +119,11 @@ group("4d", "A follower accepts what fits", () => {
     const received = delivered.map(
       ([prevIndex, prevTerm, terms]) => `(prevIndex ${prevIndex}, prevTerm ${prevTerm}, terms ${terms.join(" ")})`,
     )
-    const scenario = `a log with ${formatLog(before)} gets the leader's last three messages again, the latest first`
+    const scenario = `a log with ${formatLog(before)} receives the leader's last three messages again, newest first`
     sameLog(log, before, `${scenario}: ${received.join(", then ")}`)
   })
 
-  check("4d.6", [15], "the same message twice has the same effect as once", () => {
+  check("4d.6", [15], "receiving a message twice has the same effect as receiving it once", () => {
     for (const before of [logOf(1), logOf(1, 2, 2), logOf(1, 1, 1, 1)]) {
       const once = append(before, 1, 1, [1, 3]).log
       const twice = append(once, 1, 1, [1, 3])
@@ -136,8 +136,8 @@ group("4d", "A follower accepts what fits", () => {
   check("4d.7", [16, 18], "same index and term, same entry: commands are not compared", () => {
     const mine = { base: { index: 0, term: 0 }, entries: [{ term: 1, command: { a: 1, b: [2] } }] }
     const result = project.appendEntries(mine, 0, 0, [{ term: 1, command: { a: 2 } }])
-    same(result.success, true, "an entry with the same index and term as one in the log, but another command")
-    sameObject(result.log, mine, "the log has that entry already, so nothing changed: `result.log`")
+    same(result.success, true, "an entry with the same index and term as one in the log, but a different command")
+    sameObject(result.log, mine, "the log already has that entry, so nothing changed: `result.log`")
   })
 
   check("4d.8", [16], "same index, different term: a different entry, even with the same command", () => {
@@ -150,7 +150,7 @@ group("4d", "A follower accepts what fits", () => {
     }
     for (const command of ["x", { put: ["x"] }]) {
       const result = project.appendEntries(mine, 0, 0, [{ term: 2, command }])
-      same(result.log.entries, [{ term: 2, command }], "a log with terms 1 1 gets an entry of term 2 for index 1")
+      same(result.log.entries, [{ term: 2, command }], "a log with terms 1 1 receives a term 2 entry for index 1")
     }
   })
 
@@ -165,12 +165,12 @@ group("4d", "A follower accepts what fits", () => {
     }
   })
 
-  check("4d.10", [18], "no function modifies the log that it is given", () => {
+  check("4d.10", [18], "no function modifies the log passed to it", () => {
     const log = logOf(1, 1, 2, 2)
     append(log, 2, 1, [5, 5])
     project.appendNewCommand(log, 7, "go")
     project.entriesFrom(log, 1)
-    sameLog(log, logOf(1, 1, 2, 2), "a log after appendEntries and appendNewCommand made new ones from it")
+    sameLog(log, logOf(1, 1, 2, 2), "a log after appendEntries and appendNewCommand created new ones from it")
   })
 })
 
@@ -189,7 +189,7 @@ group("4e", "The paper's figures", () => {
     })
   }
 
-  check("4e.7", [13, 14], "Figure 7: the new leader's first entry of term 8, after index 10", () => {
+  check("4e.7", [13, 14], "Figure 7: the new leader's first entry in term 8, after index 10", () => {
     declines(logOf(...followers.a), 10, 6, [8])
     declines(logOf(...followers.b), 10, 6, [8])
     accepts(logOf(...followers.c), 10, 6, [8], logOf(...leader, 8))
@@ -198,7 +198,7 @@ group("4e", "The paper's figures", () => {
     declines(logOf(...followers.f), 10, 6, [8])
   })
 
-  check("4e.8", [7, 8, 13], "Figure 7: going back one entry at a time makes every follower's log match", () => {
+  check("4e.8", [7, 8, 13], "Figure 7: backing up one entry at a time makes every follower's log match", () => {
     for (const [name, terms] of Object.entries(followers)) {
       let log = logOf(...terms)
       for (let prev = leader.length; prev >= 0; prev--) {
@@ -218,7 +218,7 @@ group("4e", "The paper's figures", () => {
   })
 })
 
-group("4f", "A log whose beginning is gone", () => {
+group("4f", "A compacted log", () => {
   check("4f.1", [17], "a message that starts at the base must have the base's term", () => {
     accepts(compacted(3, 2), 3, 2, [2, 4], compacted(3, 2, 2, 4))
     declines(compacted(3, 2), 3, 1, [2])
@@ -232,7 +232,7 @@ group("4f", "A log whose beginning is gone", () => {
     accepts(compacted(3, 2, 4, 4), 2, 2, [2, 5], compacted(3, 2, 5))
   })
 
-  check("4f.3", [17], "an entry for the base's own index with another term is refused", () => {
+  check("4f.3", [17], "an entry at the base's index with a different term is refused", () => {
     declines(compacted(3, 2, 2), 2, 2, [3, 3])
     declines(compacted(3, 2, 2), 1, 1, [1, 1])
     declines(compacted(3, 2), 0, 0, [1, 1, 1, 2])

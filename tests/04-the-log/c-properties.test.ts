@@ -4,7 +4,7 @@ import { moved, places } from "../raft/places.ts"
 import { merge, termLists } from "../raft/two-logs.ts"
 import { compacted, entries, formatCall, formatLog, logOf, quick, sameLog, sameObject, unnatural } from "./logs.ts"
 
-/** All logs of up to four entries, with terms from 1 to 3, and with any number of entries already removed from the beginning. */
+/** All logs of up to four entries, with terms from 1 to 3, and with any number of entries already removed from the front. */
 const logs = termLists(4, 1, 3).flatMap((terms) =>
   [0, ...terms].map((_, gone) => compacted(gone, terms[gone - 1] ?? 0, ...terms.slice(gone))),
 )
@@ -36,7 +36,7 @@ function kindOf({ log, prevIndex, prevTerm, sent }: Case): Kind {
   return areEqual(after.slice(0, log.entries.length), log.entries) ? "appended" : "replaced"
 }
 
-/** Compares `appendEntries` with project 4's rules, written as plainly as possible. */
+/** Compares `appendEntries` with the simplest possible implementation of project 4's rules. */
 function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
   const merged = merge(before, prevIndex, prevTerm, sent)
   const after = merged ?? before.entries
@@ -50,7 +50,7 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
   sameObject(log, before, scenario)
 }
 
-/** The same log and message, with each entry several times. */
+/** The same log and message, with each entry repeated `times` times. */
 function stretched({ log, prevIndex, prevTerm, sent }: Case, times: number): Case {
   const longer = (some: readonly Entry[]) => some.flatMap((entry) => Array<Entry>(times).fill(entry))
   const base = { ...log.base, index: log.base.index * times }
@@ -59,10 +59,10 @@ function stretched({ log, prevIndex, prevTerm, sent }: Case, times: number): Cas
 
 function areEqual(some: readonly Entry[], others: readonly Entry[]): boolean {
   const isSame = (a: Entry, b?: Entry) => a === b || (a.term === b?.term && a.command === b.command)
-  return some.length === others.length && others.every((entry, i) => isSame(entry, some[i])) // `some` may come from the student's code, and have an `every` of its own
+  return some.length === others.length && others.every((entry, i) => isSame(entry, some[i])) // `some` may come from the student's code and override `every`
 }
 
-/** Calls `body` on a nearly full stack, where passing every entry as an argument fails with 10,000 entries, not only with 120,000. */
+/** Calls `body` on a nearly full stack, where passing every entry as an argument fails at 10,000 entries rather than 120,000. */
 function onFullStack(body: () => void): void {
   const fits = (count: number): boolean => {
     try {
@@ -86,30 +86,30 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.2", [12], "after a success, the new entries are in the log, right after prevIndex", tryMessages("appended"))
 
-  check("4g.3", [17, 18], "a message that begins below the base is checked at the base", tryMessages("across the base"))
+  check("4g.3", [17, 18], "a message that starts below the base is checked at the base", tryMessages("across the base"))
 
   check("4g.4", [13], "a conflicting entry is removed, along with all that follow it", tryMessages("replaced"))
 
   check("4g.5", [9, 11, 14, 15, 18], "without a conflict, no entry is removed", tryMessages("unchanged"))
 
-  check("4g.6", [16], "Log Matching: an index and a term identify an entry, whatever its command", () => {
+  check("4g.6", [16], "Log Matching: an index and a term identify an entry, regardless of its command", () => {
     for (const { log, prevIndex, prevTerm, sent } of casesOf("unchanged")) {
       const copies = sent.map(({ term }, i) => ({ term, command: i === 0 ? "another" : i }))
       sameObject(
         quick.appendEntries(log, prevIndex, prevTerm, copies).log,
         log,
-        `${formatCall(log, prevIndex, prevTerm, sent)}, with other commands`,
+        `${formatCall(log, prevIndex, prevTerm, sent)}, with different commands`,
       )
     }
   })
 
-  check("4g.7", [6, 8, 12, 13, 14, 17], "messages are handled in the same way when indexes and terms are large", () => {
+  check("4g.7", [6, 8, 12, 13, 14, 17], "messages are handled the same way when indexes and terms are large", () => {
     for (const [i, place] of places.entries())
       for (const each of cases.filter((_, number) => number % 20 === i))
         requireMerged(moved(stretched(each, i + 1), place))
   })
 
-  check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are right for every small log, and for large numbers", () => {
+  check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are correct for all small logs and for large numbers", () => {
     for (const place of places) {
       for (const log of logs.map((small) => moved(small, place))) {
         const { base, entries } = log
@@ -142,7 +142,7 @@ group("4g", "Properties of every log and every message", () => {
     }
   })
 
-  check("4g.9", [6], "one wrong term at any position in a message causes a RangeError", () => {
+  check("4g.9", [6], "one invalid term at any position in a message causes a RangeError", () => {
     const terms = Array<number>(300).fill(2)
     for (const wrong of unnatural)
       for (const at of [0, 1, 2, 150, 298, 299])
@@ -155,7 +155,7 @@ group("4g", "Properties of every log and every message", () => {
         ] as const) {
           const call = () =>
             quick.appendEntries(log, prevIndex, prevTerm, entries(prevIndex + 1, terms.with(at, wrong)))
-          const scenario = `prevIndex ${prevIndex}, 300 entries, of which number ${at + 1} has the term ${wrong}`
+          const scenario = `prevIndex ${prevIndex}, 300 entries; entry number ${at + 1} has term ${wrong}`
           refuses(call, "RangeError", ["entries"], scenario)
         }
   })
@@ -172,7 +172,7 @@ group("4g", "Properties of every log and every message", () => {
     const { log } = quick.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
     same(log.entries.length, 150_002, `${scenario}, and two more from the leader: the number of entries`)
     const late = quick.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
-    same(late.log.entries.length, 150_000, `${scenario}, and the first 12,000 once more: the number of entries`)
+    same(late.log.entries.length, 150_000, `${scenario}, and the first 12,000 again: the number of entries`)
     const cut = quick.appendEntries(long, 10, 1, entries(11, [2]))
     same(cut.log.entries.length, 11, `${scenario}, and a conflict at index 11: the number of entries`)
 

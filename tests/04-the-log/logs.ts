@@ -35,7 +35,7 @@ const frozen = subject<Project>({
   },
 })
 
-/** Calls each function again with unfrozen copies of its arguments, and checks that it does not change them. */
+/** Calls each function again with unfrozen copies of its arguments and checks that it does not change them. */
 export const project: Project = intercept(frozen, (call, args, name) => {
   const answer = call(...args)
   const copies = structuredClone(args)
@@ -54,16 +54,16 @@ export function formatLog({ base, entries }: Log): string {
 /** A call to `appendEntries`, as text. */
 export function formatCall(before: Log, prevIndex: Index, prevTerm: Term, sent: readonly Entry[]): string {
   const what =
-    sent.length === 0 ? "no entries" : `entries of ${formatLog({ base: { index: 0, term: 0 }, entries: sent })}`
+    sent.length === 0 ? "no entries" : `entries with ${formatLog({ base: { index: 0, term: 0 }, entries: sent })}`
   return `a log with ${formatLog(before)}; appendEntries with prevIndex ${prevIndex}, prevTerm ${prevTerm} and ${what}`
 }
 
-/** Calls `appendEntries` with entries of these terms, right after `prevIndex`. */
+/** Calls `appendEntries` with one entry for each of `terms`, right after `prevIndex`. */
 export function append(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[]): AppendResult {
   return project.appendEntries(before, prevIndex, prevTerm, entries(prevIndex + 1, terms))
 }
 
-/** Checks that the call succeeds and leaves exactly `after`. */
+/** Checks that the call succeeds and returns exactly `after`. */
 export function accepts(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[], after: Log): void {
   const scenario = formatCall(before, prevIndex, prevTerm, entries(prevIndex + 1, terms))
   const result = append(before, prevIndex, prevTerm, terms)
@@ -71,7 +71,7 @@ export function accepts(before: Log, prevIndex: Index, prevTerm: Term, terms: re
   sameLog(result.log, after, scenario)
 }
 
-/** Checks that the call is refused and leaves the log as it was. */
+/** Checks that the call is refused and leaves the log unchanged. */
 export function declines(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[]): void {
   const scenario = formatCall(before, prevIndex, prevTerm, entries(prevIndex + 1, terms))
   const result = append(before, prevIndex, prevTerm, terms)
@@ -97,15 +97,15 @@ export function sameLog(got: Log, expected: Log, scenario: string): void {
   })
 }
 
-/** Checks that the call returns the same log object that it was given. */
+/** Checks that the call returns the same log object it was given. */
 export function unchanged(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[]): void {
   const { log } = append(before, prevIndex, prevTerm, terms)
   sameObject(log, before, formatCall(before, prevIndex, prevTerm, entries(prevIndex + 1, terms)))
 }
 
-/** Checks that a log is the same object as `given`. A failure says whether it is an equal copy or another log. */
+/** Checks that a log is the same object as `given`. A failure says whether it is an equal copy or a different log. */
 export function sameObject(got: Log, given: Log, scenario: string): void {
   if (got === given) return
   const isCopy = show(got) === show(given)
-  holds(false, scenario, "the object that was given", isCopy ? "a copy of it" : formatLog(got))
+  holds(false, scenario, "the object that was passed in", isCopy ? "a copy of it" : formatLog(got))
 }

@@ -1,25 +1,25 @@
 import { group } from "#suite"
 import { rows } from "./project.ts"
 
-group("5a", "Leading by decree", () => {
+group("5a", "An appointed leader", () => {
   rows(`
     5a.1 [1] \`lead\` makes the server the leader of its current term
       log 1 2 | lead | leader, leader n1, currentTerm 5, servers 3
 
-    5a.2 [1] each nextIndex starts after the leader's last entry, each matchIndex at 0
+    5a.2 [1] each nextIndex starts just after the leader's last entry, and each matchIndex at 0
       id n2, servers 5                | lead | afresh
       id n2, servers 5, log 1 1 2     | lead | afresh
       id n2, servers 5, log (4/2) 2 3 | lead | afresh
       log (4294967293/2) 2 3 3 4 4    | lead | afresh
 
-    5a.3 [1] \`lead\` resets nextIndex and matchIndex from an earlier leadership
+    5a.3 [1] \`lead\` resets nextIndex and matchIndex left over from when the server last led
       log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8         | lead | afresh
       leader, log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8 | lead | afresh
 
     5a.4 [2] \`lead\` sends an AppendEntries to every other server
       id n3, servers 4, log 1 1 | lead | AppendEntries to n1 n2 n4
 
-    5a.5 [1 5] \`lead\` includes the servers of oldVoters
+    5a.5 [1 5] \`lead\` includes the servers in oldVoters
       voters n1 n2, oldVoters n1 n3 n4 | lead | afresh, AppendEntries to n2 n3 n4
   `)
 })
@@ -35,11 +35,11 @@ group("5b", "Commands", () => {
     5b.3 [3] if the log has a base, indexes continue from there
       leader, log (7/3) 3 | propose | accepted 9/5
 
-    5b.4 [4] a follower refuses a command, and names the leader if it knows one
+    5b.4 [4] a follower refuses a command and reports the leader if it knows one
       log 1, leader n2   | propose | log 1, refused n2
       log 1, leader null | propose | log 1, refused null
 
-    5b.5 [4] a candidate refuses a command, too
+    5b.5 [4] a candidate also refuses a command
       candidate | propose | log none, refused null
   `)
 })
@@ -55,20 +55,20 @@ group("5c", "What a leader sends", () => {
       leader n2, nextIndex n2=1 n3=1, matchIndex n2=0 n3=0 | heartbeatTimeout | unchanged, effects none
       candidate                                            | heartbeatTimeout | unchanged, effects none
 
-    5c.3 [5] an AppendEntries agrees with the leader's log, term and commitIndex
+    5c.3 [5] an AppendEntries is consistent with the leader's log, term and commitIndex
       leader, log 1 1 2 5 5, commitIndex 2, nextIndex n2=3 n3=6 | heartbeatTimeout | honest
       leader, log 1 1, nextIndex n2=1                           | heartbeatTimeout | honest
 
     5c.4 [5] an AppendEntries is correct even if the log's first entries are gone
       leader, log (3/2) 5 5, commitIndex 3, nextIndex n2=4 n3=5 | answered heartbeat | honest, entry 4 to n2
 
-    5c.5 [8] a follower gets the entries from its nextIndex on
+    5c.5 [8] a follower receives the entries starting at its nextIndex
       leader, log 1 1 2, nextIndex n2=2 n3=1 | answered heartbeat | entry 2 to n2, entry 1 to n3
 
-    5c.6 [8] a new command is sent to a follower at the latest when it answers the next heartbeat
+    5c.6 [8] a new command is sent by the time the follower has replied to the next heartbeat
       leader, log 1, matchIndex n2=1 n3=1 | propose then answered heartbeat | entry 2 to n2 n3
 
-    5c.7 [9] if the entries that a follower needs are gone, the leader returns needSnapshot
+    5c.7 [9] if the entries a follower needs are gone, the leader returns needSnapshot
       leader, log (5/3) 4, nextIndex n2=3 n3=7, matchIndex n2=2 n3=6 | heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
   `)
 })

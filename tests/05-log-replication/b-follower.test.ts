@@ -4,37 +4,37 @@ import { quick, rows } from "./project.ts"
 
 group("5d", "What a follower does", () => {
   rows(`
-    5d.1 [10] a follower appends entries that fit, and answers with success
+    5d.1 [10] a follower appends entries that fit and replies with success
       log 1 1 | AppendEntries, prevLog 2/1, entries 5 5 | log 1 1 5 5, success
 
     5d.2 [10] a conflicting entry is removed, along with all entries that follow it
       log 1 1 2 2 2 | AppendEntries, prevLog 2/1, entries 3 | log 1 1 3
 
-    5d.3 [10] a follower refuses a message that does not fit, and keeps its log
+    5d.3 [10] a follower refuses a message that does not fit, leaving its log unchanged
       log 1 1   | AppendEntries, prevLog 3/1, entries 5 | log 1 1, success false
       log 1 1 2 | AppendEntries, prevLog 3/3, entries 5 | log 1 1 2, success false
       log none  | AppendEntries, prevLog 2/1            | log none, success false
 
-    5d.4 [10] a heartbeat is checked like any other message, and removes nothing
+    5d.4 [10] a heartbeat is checked like any other message and removes nothing
       log 1 1 2 2 | AppendEntries, prevLog 2/1 | log 1 1 2 2, success
       log 1 1 2 2 | AppendEntries, prevLog 3/3 | success false
 
-    5d.5 [11] matchIndex in the answer is the index of the last entry in the message
+    5d.5 [11] matchIndex in the reply is the index of the last entry in the message
       log 1 1 | AppendEntries, prevLog 2/1, entries 5 5 | success 4
       log 1 1 | AppendEntries, prevLog 2/1              | success 2
 
-    5d.6 [11] matchIndex is not the end of the log: the rest may come from another leader
+    5d.6 [11] matchIndex is not the end of the log, because the rest may come from another leader
       log 1 1 2 2 2 | AppendEntries, prevLog 1/1, entries 1 | success 2
       log 1 1 2 2 2 | AppendEntries, prevLog 1/1            | success 1
 
-    5d.7 [11] matchIndex is the same if the follower had the entries already
+    5d.7 [11] matchIndex is the same if the follower already had the entries
       log 1 1 5 | AppendEntries, prevLog 1/1, entries 1 5 5 | success 4
       log 1 1 5 | AppendEntries, entries 1 1                | success 2
 
     5d.8 [11] a refusal has matchIndex 0
       log 1 1 2 | AppendEntries, prevLog 3/3, entries 5 | success false 0
 
-    5d.14 [10 12] a follower accepts entries even from a leader that it does not know: its list of voters may be out of date
+    5d.14 [10 12] a follower accepts entries even from an unknown leader, because its voter list may be out of date
       log 1 1 | AppendEntries, from n4, prevLog 2/1, entries 5 | log 1 1 5, success 3, leader n4
 
     5d.15 [11] matchIndex covers only the message's entries, even if more are committed
@@ -53,18 +53,18 @@ group("5d", "What a follower does", () => {
       log 1 1 2, votedFor n2, commitIndex 1 | AppendEntries, prevLog 2/1, entries 3 | unchanged but log leader
   `)
 
-  check("5d.13", [10, 11], "for any two logs, a follower acknowledges only what the leader has", () => {
+  check("5d.13", [10, 11], "for any two logs, a follower acknowledges only entries that the leader has", () => {
     tryAnyStep(quick, 5400, 300, "AppendEntries")
   })
 })
 
 group("5f", "Messages to ignore", () => {
   rows(`
-    5f.1 [18] a server that does not lead ignores answers
+    5f.1 [18] a server that is not the leader ignores replies
       log 1 2                                            | success 1, from n3     | unchanged, effects none
       log 1 2, nextIndex n2=3 n3=3, matchIndex n2=0 n3=0 | success false, from n3 | unchanged, effects none
 
-    5f.2 [18 19] a leader ignores an answer from a server that it does not know
+    5f.2 [18 19] a leader ignores a reply from an unknown server
       leader, log 1 5, matchIndex n2=2 n3=2 | success 2, from n9 or success false, from n9 or success 2, from constructor | unchanged, effects none
       leader, log 1 5, matchIndex n2=2 n3=2 | success 2, from n9 then heartbeatTimeout     | AppendEntries to n2 n3
   `)

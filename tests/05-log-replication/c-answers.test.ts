@@ -2,15 +2,15 @@ import { check, group, holds } from "#suite"
 import { accepted, leader, logOf, sentOf } from "../raft/build.ts"
 import { project, rows } from "./project.ts"
 
-group("5e", "What a leader learns from answers", () => {
+group("5e", "What a leader learns from replies", () => {
   rows(`
-    5e.1 [14] after a success, the follower's matchIndex is the one in the answer
+    5e.1 [14] after a success, the follower's matchIndex is set to the value in the reply
       leader, log 1 1 2 5 5                                  | success 5 | matchIndex n2=5, nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=4                  | success 3 | matchIndex n2=3, nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=2 | success 5 | matchIndex n2=5, nextIndex above matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=3                 | success 4 | matchIndex n2=4, nextIndex above matchIndex
 
-    5e.2 [14] matchIndex comes from the answer, not from the leader's log
+    5e.2 [14] matchIndex comes from the reply, not from the leader's log
       leader, log 1 1 2 5 5                 | success 2 | matchIndex n2=2
       leader, log 1 1 2 5 5, nextIndex n2=3 | success 2 | matchIndex n2=2
 
@@ -27,17 +27,17 @@ group("5e", "What a leader learns from answers", () => {
       leader, log 1 1 2 5 5, matchIndex n2=2 | success false 5 | matchIndex n2=2
       leader, log 1 1 2 5 5, matchIndex n2=5 | success false   | matchIndex n2=5
 
-    5e.6 [17] nextIndex never goes below matchIndex + 1
+    5e.6 [17] nextIndex never drops below matchIndex + 1
       leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=3 | success false                       | nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=5, matchIndex n2=3 | success false then again then again | nextIndex above matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=5                 | success false                       | unchanged, effects none
 
-    5e.7 [17] nextIndex never goes below 1
+    5e.7 [17] nextIndex never drops below 1
       leader                                | success false                                  | nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=1 | success false                                  | nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=3 | success false then again then again then again | nextIndex above matchIndex
 
-    5e.8 [14 16] an answer changes nextIndex and matchIndex only for its sender
+    5e.8 [14 16] a reply changes nextIndex and matchIndex only for its sender
       leader, servers 4, log 1 2 3, nextIndex n2=3 | success 2     | nextIndex n3=4 n4=4, matchIndex n3=0 n4=0
       leader, servers 4, log 1 2 3, nextIndex n2=3 | success false | nextIndex n3=4 n4=4, matchIndex n3=0 n4=0
 
@@ -60,7 +60,7 @@ group("5e", "What a leader learns from answers", () => {
       leader, log (5/3) 4 4, nextIndex n2=6, matchIndex n3=7 | success false then heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
       leader, log (5/3) 4 4, nextIndex n2=6, matchIndex n3=7 | success false then propose then heartbeatTimeout | AppendEntries to n3
 
-    5e.12 [7 8] every server with a nextIndex gets the log, even a non-voting one
+    5e.12 [7 8] every server with a nextIndex receives the log, even a non-voting one
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | heartbeatTimeout              | AppendEntries to n2 n3 n9
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | success 2, from n9            | matchIndex n9=2
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=2 | propose then answered heartbeat | entry 3 to n9

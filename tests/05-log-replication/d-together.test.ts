@@ -9,7 +9,7 @@ import { led, project, quick } from "./project.ts"
 
 const { leader: leads, ...followers } = figure7
 
-/** The leader and the followers of Figure 6, in term 3. */
+/** The leader and the followers in Figure 6, in term 3. */
 const figure6: readonly (readonly number[])[] = [
   [1, 1, 1, 2, 3, 3, 3, 3],
   [1, 1, 1, 2, 3],
@@ -24,7 +24,7 @@ function clusterOf(logs: readonly (readonly number[])[], currentTerm: number): C
   return led(nodes)
 }
 
-/** Logs that a leader and a follower of the same cluster may have. */
+/** Logs that a leader and a follower in the same cluster could have. */
 function randomLogs(seed: number): readonly (readonly number[])[] {
   return fc.sample(logPairs, { seed, numRuns: 1 }).flatMap(({ theirs, mine }) => [theirs, mine])
 }
@@ -49,7 +49,7 @@ group("5g", "Together", () => {
       cluster.propose("n1", "set y 2")
       makeLogsEqual(cluster)
       for (const node of cluster.nodes) {
-        const scenario = `three commands in a cluster of ${n}: the log of ${node.id}`
+        const scenario = `three commands in a cluster of ${n}: ${node.id}'s log`
         same(commands(node), ["set x 1", "set y 2", "one more"], scenario)
       }
     }
@@ -65,26 +65,26 @@ group("5g", "Together", () => {
       for (const command of all) cluster.propose("n1", command)
       makeLogsEqual(cluster)
       for (const node of cluster.nodes)
-        same(commands(node), [...all, "one more"], `unusual commands, each of them twice: the log of ${node.id}`)
+        same(commands(node), [...all, "one more"], `unusual commands, each sent twice: ${node.id}'s log`)
     },
   )
 
-  check("5g.2", [21], "the followers of Figure 6 get the leader's log", () => {
+  check("5g.2", [21], "the followers in Figure 6 receive the leader's log", () => {
     makeLogsEqual(clusterOf(figure6, 3))
   })
 
   for (const [i, [name, log]] of Object.entries(followers).entries()) {
-    check(`5g.${3 + i}`, [21], `follower (${name}) of Figure 7 gets the leader's log`, () => {
+    check(`5g.${3 + i}`, [21], `follower (${name}) in Figure 7 receives the leader's log`, () => {
       const cluster = clusterOf([leads, log], 8)
       makeLogsEqual(cluster)
       const wanted = [...leads, 8]
       const entries = cluster.node("n2").log.entries.filter(({ command }) => command !== null)
       const got = entries.map(({ term }) => term)
-      same(got, wanted, `follower (${name}) of Figure 7, after one more command in term 8: its terms`)
+      same(got, wanted, `follower (${name}) in Figure 7, after one more command in term 8: its terms`)
     })
   }
 
-  check("5g.9", [21], "all followers of Figure 7 get the leader's log, while clients send more commands", () => {
+  check("5g.9", [21], "all followers in Figure 7 receive the leader's log while clients send more commands", () => {
     const cluster = clusterOf(Object.values(figure7), 8)
     for (let command = 0; command < 5; command++) {
       cluster.propose("n1", `command ${command}`)
@@ -99,7 +99,7 @@ group("5g", "Together", () => {
     makeLogsEqual(clusterOf([long, long.slice(0, 340)], 9))
   })
 
-  check("5g.18", [14], "entries that do not fit into one message are sent in the next one", () => {
+  check("5g.18", [14], "entries that do not fit in one message are sent in the next one", () => {
     const [voters, log] = [servers(2), logOf(...Array.from({ length: 1_500 }, () => 1))]
     const cluster = new Cluster(project, [
       leader("n1", { voters, log, nextIndex: { n2: 1 }, matchIndex: { n2: 0 } }),
@@ -117,7 +117,7 @@ group("5g", "Together", () => {
     same(refusals, 0, "n1 has 1,500 entries, n2 none; nextIndex is 1, and every message arrives, in order: refusals")
   })
 
-  check("5g.17", [3, 21], "300 commands, one after the other, reach every server", () => {
+  check("5g.17", [3, 21], "300 consecutive commands reach every server", () => {
     const cluster = clusterOf([[], [], []], 1)
     for (let i = 1; i <= 300; i++) {
       cluster.propose("n1", `set x ${i}`)
@@ -148,7 +148,7 @@ group("5g", "Together", () => {
     makeLogsEqual(cluster)
   })
 
-  check("5g.12", [15, 17, 21], "old answers that arrive late do no harm", () => {
+  check("5g.12", [15, 17, 21], "old replies that arrive late do no harm", () => {
     const cluster = clusterOf([leads, followers.a, followers.b, followers.c], 8)
     const late = []
     for (let round = 0; round < 40; round++) {
@@ -160,17 +160,17 @@ group("5g", "Together", () => {
     makeLogsEqual(cluster)
     for (const message of late) if (message.to === "n1") cluster.handle("n1", message)
     const { nextIndex, matchIndex, log } = cluster.node("n1")
-    const scenario = `three followers of Figure 7 have the leader's log, then every old answer arrives again`
+    const scenario = `three Figure 7 followers have the leader's log, then every old reply arrives again`
     for (const id of ["n2", "n3", "n4"]) {
       const [next = 0, match = 0] = [nextIndex[id], matchIndex[id]]
       const isRight = next > match && match <= endOf(log)
-      const expected = `nextIndex of ${id} above its matchIndex`
+      const expected = `${id}'s nextIndex above its matchIndex`
       holds(isRight, `${scenario}\n${cluster.story(4)}`, expected, show({ nextIndex: next, matchIndex: match }))
     }
     makeLogsEqual(cluster)
   })
 
-  check("5g.13", [20, 21], "100 pairs of logs become equal over a faulty network", { timeFactor: 5 }, () => {
+  check("5g.13", [20, 21], "100 pairs of logs converge over a faulty network", { timeFactor: 5 }, () => {
     forSeeds(5000, 100, (seed) => {
       const random = new Random(seed)
       const [mine = [], theirs = []] = randomLogs(seed)
@@ -180,7 +180,7 @@ group("5g", "Together", () => {
     })
   })
 
-  check("5g.14", [20, 21], "five logs become equal over a faulty network, despite crashes", { timeFactor: 5 }, () => {
+  check("5g.14", [20, 21], "five logs converge over a faulty network, despite crashes", { timeFactor: 5 }, () => {
     forSeeds(5000, 60, (seed) => {
       const random = new Random(seed)
       const [mine = [], theirs = []] = randomLogs(seed)
@@ -205,7 +205,7 @@ group("5g", "Together", () => {
     for (let moves = 0; moves < 30 && cluster.inFlight.length > 0; moves++) {
       const message = cluster.inFlight[0]
       if (!message || message.type === "RequestVote" || message.type === "RequestVoteResponse") {
-        fail("broken", "a message that has nothing to do with replication")
+        fail("broken", "a message unrelated to replication")
       }
       const node = cluster.node(message.to)
       const again = JSON.parse(JSON.stringify(node)) as typeof node

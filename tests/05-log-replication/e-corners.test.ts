@@ -31,13 +31,13 @@ group("5h", "Corner cases", () => {
       const entry = { term: 2, command }
       same(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
       const answers = proposed.effects.filter(({ type }) => type === "accepted")
-      same(answers, [{ type: "accepted", index: 2, term: 2 }], `${formatStep(node, event)}\nthe answer`)
+      same(answers, [{ type: "accepted", index: 2, term: 2 }], `${formatStep(node, event)}\nthe reply`)
       const sentEntries = sentOf(
         [proposed, afterHeartbeat, answered].flatMap(({ effects }) => effects),
         "AppendEntries",
         "n2",
       ).flatMap(({ entries }) => entries)
-      same(sentEntries[0], entry, `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry that n2 gets`)
+      same(sentEntries[0], entry, `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry n2 receives`)
     }
   })
 
@@ -47,12 +47,12 @@ group("5h", "Corner cases", () => {
       log 1, votedFor n3            | propose | unchanged, refused null
       candidate                     | propose | unchanged, refused null
 
-    5h.5 [15 20] an event changes only those fields of a leader that the rules mention
+    5h.5 [15 20] an event changes only the leader's fields that the rules mention
       ${activeLeader}, matchIndex n2=1 | propose                           | unchanged but log nextIndex matchIndex, matchIndex n2=1
       ${activeLeader}, matchIndex n2=1 | heartbeatTimeout or success false | unchanged but nextIndex
       ${activeLeader}, matchIndex n3=3 | success 2                         | unchanged but nextIndex matchIndex, matchIndex n3=3
 
-    5h.6 [7] a server that no longer leads sends no AppendEntries
+    5h.6 [7] a former leader sends no AppendEntries
       ${formerLeader}                            | AppendEntries, prevLog 3/2    | AppendEntries to none
       ${formerLeader} or candidate, ${formerLeader} | heartbeatTimeout then propose | AppendEntries to none
       ${formerLeader} or candidate, ${formerLeader} | success 3 or success false    | unchanged, effects none
@@ -63,12 +63,12 @@ group("5h", "Corner cases", () => {
     5h.8 [5] leaderCommit is commitIndex, even if the follower lacks that entry
       leader, log 1 1 2 5 5, commitIndex 4, nextIndex n2=2, matchIndex n2=1 n3=5 | heartbeatTimeout | honest
 
-    5h.9 [9] needSnapshot is repeated at every heartbeat; the follower gets no AppendEntries
+    5h.9 [9] needSnapshot is repeated at every heartbeat; the follower receives no AppendEntries
       leader, log (5/3) 5, nextIndex n2=3                  | heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
       leader, log (5/3) 5, nextIndex n2=3, matchIndex n2=2 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
       leader, log (5/3) 5, nextIndex n2=5, matchIndex n2=4 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
 
-    5h.10 [10 11] the answer goes to the sender and follows project 4's rules, even below the base and commitIndex
+    5h.10 [10 11] the reply goes to the sender and follows project 4's rules, even below the base and commitIndex
       log 1 1, leader n3, commitIndex 1 | AppendEntries, prevLog 2/1, entries 5       | success 3
       log 1 1, leader n3, commitIndex 1 | AppendEntries, entries 1 1 5                | success 3
       log 1 1, leader n3, commitIndex 1 | AppendEntries, prevLog 3/3, entries 5       | success false 0
@@ -80,11 +80,11 @@ group("5h", "Corner cases", () => {
     5h.11 [12] a heartbeat also makes its sender the known leader
       log 1 or log 1, leader n3 | AppendEntries, prevLog 1/1 or AppendEntries, prevLog 2/1 | leader n2
 
-    5h.12 [13] a leader does not acknowledge an AppendEntries of its own term
+    5h.12 [13] a leader does not acknowledge an AppendEntries from its own term
       leader, log 1 5 | AppendEntries, prevLog 1/1, entries 4 5 | unchanged, at most a refusal
   `)
 
-  check("5h.13", [16], "nextIndex may go back below the leader's commitIndex", () => {
+  check("5h.13", [16], "nextIndex may drop below the leader's commitIndex", () => {
     const log = logOf(1, 1, 2, 3, 3)
     const leading = leader("n1", { currentTerm: 3, log, commitIndex: 4, lastApplied: 4, matchIndex: { n3: 5 } })
     const followers = [server("n2", { currentTerm: 3 }), server("n3", { currentTerm: 3, log })]
@@ -95,13 +95,13 @@ group("5h", "Corner cases", () => {
     const node = leader("n1", { currentTerm: 5, log: logOf(...Array<number>(10_000).fill(5)) })
     const { state, effects } = project.step(node, { type: "propose", command: "one more" })
     const answers = effects.filter(({ type }) => type === "accepted" || type === "refused")
-    const scenario = "no follower has any of the leader's 10,000 entries; it gets a command"
-    same(answers, [{ type: "accepted", index: 10_001, term: 5 }], `${scenario}: the answer`)
+    const scenario = "no follower has any of the leader's 10,000 entries; it receives a command"
+    same(answers, [{ type: "accepted", index: 10_001, term: 5 }], `${scenario}: the reply`)
     same(state.log.entries.length, 10_001, `${scenario}: the number of entries`)
   })
 
   rows(`
-    5h.15 [11] 100 entries are all acknowledged; a refusal has matchIndex 0, whatever is committed
+    5h.15 [11] all 100 entries are acknowledged; a refusal has matchIndex 0, regardless of what is committed
       log 1 1 2, commitIndex 2 | AppendEntries, prevLog 3/3, entries 5     | success false 0
       log none                 | AppendEntries, entries${" 1".repeat(100)} | success 100
   `)
@@ -109,7 +109,7 @@ group("5h", "Corner cases", () => {
   check(
     "5h.14",
     [3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18],
-    "in any state, a server handles any event as Figure 2 says",
+    "in any state, a server handles any event as Figure 2 specifies",
     () => {
       tryAnyStep(quick, 5800, 600)
     },

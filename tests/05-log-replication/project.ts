@@ -11,7 +11,7 @@ export const project = subject<Project>({ exports, returns: { lead: change, step
 
 export const rows = rowsOn(project)
 
-/** Like `project`, but without checking the shape of every answer, for the many steps of random schedules. */
+/** Like `project`, but without checking the shape of every result, for the many steps of random schedules. */
 export const quick = subject<Project>({ exports })
 
 /** A cluster in which the suite has made n1 the leader. */

@@ -5,17 +5,17 @@ const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"
 
 group("6a", "The leader commits", () => {
   rows(`
-    6a.1 [1] of three servers, the leader and one follower are a majority
+    6a.1 [1] with three servers, the leader and one follower are a majority
       leader, log 1 2 5 5 5 | success 4          | commitIndex 4
       leader, log 1 2 5 5 5 | success 5, from n3 | commitIndex 5
       leader, log 1 2 5 5 5 | success 4, from n3 | commitIndex 4
 
-    6a.2 [1] of five servers, the leader and two followers are a majority
+    6a.2 [1] with five servers, the leader and two followers are a majority
       leader, servers 5, log 1 2 5 5 5                       | success 4          | commitIndex 0
       leader, servers 5, log 1 2 5 5 5, matchIndex n2=4      | success 4, from n5 | commitIndex 4
       leader, servers 5, log 1 2 5 5 5, matchIndex n2=5 n3=5 | success 1, from n4 | commitIndex 5
 
-    6a.3 [1] half of four servers is not a majority
+    6a.3 [1] two out of four servers is not a majority
       leader, servers 4, log 1 2 5 5 5                  | success 5          | commitIndex 0
       leader, servers 4, log 1 2 5 5 5, matchIndex n2=5 | success 5, from n3 | commitIndex 5
       leader, servers 4, log 1 2 5 5 5, matchIndex n4=4 | success 4          | commitIndex 4
@@ -26,7 +26,7 @@ group("6a", "The leader commits", () => {
       leader, servers 7, log 1 2 5 5 5, matchIndex n2=4 n3=4 | success 4, from n5 | commitIndex 4
       leader, servers 7, log 1 2 5 5 5, matchIndex n2=4      | success 4, from n5 | commitIndex 0
 
-    6a.18 [1 4] half of six servers, or of eight, is not a majority
+    6a.18 [1 4] three out of six servers, or four out of eight, is not a majority
       leader, servers 6, log 1 2 5 5 5, matchIndex n2=4           | success 4, from n3 | commitIndex 0
       leader, servers 6, log 1 2 5 5 5, matchIndex n2=4 n3=4      | success 4, from n4 | commitIndex 4
       leader, servers 8, log 1 2 5 5 5, matchIndex n2=4 n3=4      | success 4, from n4 | commitIndex 0
@@ -37,13 +37,13 @@ group("6a", "The leader commits", () => {
       leader, servers 5, log 1 2 5 5 5, matchIndex n3=3      | success 5 | commitIndex 3
       leader, servers 5, log 1 2 5 5 5, matchIndex n3=5 n4=3 | success 4 | commitIndex 4
 
-    6a.6 [1] a leader without other servers commits a command at once
+    6a.6 [1] a leader with no peers commits a command immediately
       leader, servers 1 | propose | commitIndex 1 | propose | commitIndex 2
 
-    6a.19 [1 4] with a single voter, a command is committed at once, even if the leader also sends to a non-voting server
+    6a.19 [1 4] with a single voter, a command is committed immediately, even if the leader also sends to a non-voting server
       leader, servers 1, nextIndex n2=1, matchIndex n2=0 | propose | commitIndex 1 | propose | commitIndex 2
 
-    6a.7 [1] with other servers, a proposal by itself commits nothing
+    6a.7 [1] if the leader has peers, a proposal alone commits nothing
       leader, log 1 2 5 5 5                                      | propose | commitIndex 0
       leader, log 1 2 5 5 5, commitIndex 5, matchIndex n2=5 n3=5 | propose | commitIndex 5
 
@@ -52,17 +52,17 @@ group("6a", "The leader commits", () => {
       leader, servers 5, log 1 2 5, matchIndex n2=2 n3=2 n4=2    | success 2, from n5 | commitIndex 0
       leader, servers 5, log 1 2, matchIndex n2=1 n3=2 n4=2 n5=2 | success 2          | commitIndex 0
 
-    6a.9 [2] an older entry is not committed in small clusters, either
+    6a.9 [2] an entry from an older term is not committed in small clusters either
       leader, log 1 2 2          | success 3        | commitIndex 0
       leader, servers 2, log 2   | success 1        | commitIndex 0
       leader, servers 1, log 1 4 | heartbeatTimeout | commitIndex 0
 
-    6a.10 [3] when an entry of the leader's term is committed, so are all entries before it
+    6a.10 [3] when an entry from the leader's term is committed, so are all entries before it
       leader, servers 5, log 1 2 5, matchIndex n2=2 n3=2 | success 3, from n4 | commitIndex 0
       leader, servers 5, log 1 2 5, matchIndex n2=3 n3=2 | success 3, from n3 | commitIndex 3
       leader, servers 1, log 1 4                         | propose            | commitIndex 3
 
-    6a.11 [2 3] no entry before the leader's own entries is committed by counting copies
+    6a.11 [2 3] no entry before the leader's own entries is committed by counting replicas
       leader, log 1 2 2 5 5 | success 3 | commitIndex 0
       leader, log 1 2 2 5 5 | success 4 | commitIndex 4
 
@@ -70,23 +70,23 @@ group("6a", "The leader commits", () => {
       leader, log (6/2) 5 5, commitIndex 6, matchIndex n2=6 n3=6 | success 7 | commitIndex 7
       leader, log (6/2) 5 5, commitIndex 6, matchIndex n2=6 n3=6 | success 6 | commitIndex 6
 
-    6a.13 [4] while the membership changes, a majority of each list is needed
+    6a.13 [4] during a membership change, a majority of each list is needed
       leader, ${joint}, log 5                       | success 1, from n4 | commitIndex 0
       leader, ${joint}, log 5, matchIndex n4=1 n5=1 | success 1, from n9 | commitIndex 0
       leader, ${joint}, log 5, matchIndex n4=1      | success 1          | commitIndex 1
       leader, ${joint}, log 5 5 5 5, matchIndex n2=3 n4=4 n5=1 | success 1, from n3 | commitIndex 3
       leader, ${joint}, log 5 5 5 5, matchIndex n2=4 n3=1 n4=3 | success 1, from n5 | commitIndex 3
 
-    6a.14 [4] a server without a vote does not count, not even the leader
+    6a.14 [4] a non-voting server does not count, even if it is the leader
       leader, log 5, nextIndex n9=2, matchIndex n9=0 | success 1, from n9 | commitIndex 0
       leader, voters n2 n3, log 5                    | success 1          | commitIndex 0
       leader, voters n2 n3, log 5, matchIndex n2=1   | success 1, from n3 | commitIndex 1
 
-    6a.15 [7] late and repeated answers do not move commitIndex back
+    6a.15 [7] late and duplicate replies do not move commitIndex back
       leader, log 1 2 5 5 5, commitIndex 4, matchIndex n2=4 | success 2 | commitIndex 4
       leader, log 1 2 5 5 5, commitIndex 4, matchIndex n2=4 | success 1, from n3 or success 3, from n3 or success false, from n3 | commitIndex 4
 
-    6a.16 [1] a server that does not lead commits nothing by counting copies
+    6a.16 [1] a server that is not the leader commits nothing by counting replicas
       log 1 2 5 5 5, leader n2, nextIndex n2=6 n3=1, matchIndex n2=5 n3=0 | success 5, from n3 | commitIndex 0
 
     6a.17 [1] indexes are compared as numbers: 10 comes after 9

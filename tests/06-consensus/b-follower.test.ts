@@ -10,7 +10,7 @@ group("6b", "The follower commits", () => {
       log 1 5  | AppendEntries, prevLog 2/5, entries 5, leaderCommit 3 | commitIndex 3
       log 1 5  | AppendEntries, prevLog 2/5, leaderCommit 1            | commitIndex 1
 
-    6b.2 [5] a heartbeat can commit entries, too
+    6b.2 [5] a heartbeat can also commit entries
       log 1 5   | AppendEntries, prevLog 2/5, leaderCommit 2 | commitIndex 2
       log 1 5 5 | AppendEntries, prevLog 3/5, leaderCommit 3 | commitIndex 3
 
@@ -18,7 +18,7 @@ group("6b", "The follower commits", () => {
       log none | AppendEntries, entries 5 5, leaderCommit 4            | commitIndex 2
       log 1    | AppendEntries, prevLog 1/1, entries 5, leaderCommit 4 | commitIndex 2
 
-    6b.4 [5] later entries in the follower's log are not committed: they may come from another leader
+    6b.4 [5] later entries in the follower's log are not committed, because they may come from another leader
       log 1 1 2 2 2 | AppendEntries, prevLog 1/1, entries 1, leaderCommit 5 | commitIndex 2
       log 1 1 2 2   | AppendEntries, prevLog 2/1, leaderCommit 4            | commitIndex 2
       log 1 1 2     | AppendEntries, prevLog 1/1, leaderCommit 3            | commitIndex 1
@@ -27,7 +27,7 @@ group("6b", "The follower commits", () => {
       log none | AppendEntries, entries 5 5 5, leaderCommit 0            | commitIndex 0
       log 1 1  | AppendEntries, prevLog 2/1, entries 5 5, leaderCommit 1 | commitIndex 1
 
-    6b.6 [6] a message that is refused commits nothing
+    6b.6 [6] a refused message commits nothing
       log 1 1   | AppendEntries, prevLog 3/2, entries 5, leaderCommit 4 | commitIndex 0
       log 1 1 2 | AppendEntries, prevLog 3/3, entries 5, leaderCommit 3 | commitIndex 0
       log none  | AppendEntries, prevLog 2/1, leaderCommit 2            | commitIndex 0
@@ -38,7 +38,7 @@ group("6b", "The follower commits", () => {
       log 1 5 5, commitIndex 3 | AppendEntries, leaderCommit 0                         | commitIndex 3
       log 1 5 5, commitIndex 3 | AppendEntries, entries 1, leaderCommit 3              | commitIndex 3
 
-    6b.8 [5 6] commitIndex is correct in a log whose beginning is gone
+    6b.8 [5 6] commitIndex is correct in a log whose first entries are gone
       log (4/2) 5, commitIndex 4 | AppendEntries, prevLog 5/5, entries 5, leaderCommit 6 | commitIndex 6
       log (4/2) 5, commitIndex 4 | AppendEntries, prevLog 4/2, leaderCommit 6            | commitIndex 4
       log (4/2) 5, commitIndex 4 | AppendEntries, prevLog 1/1, entries 2, leaderCommit 6 | commitIndex 4
@@ -69,20 +69,20 @@ group("6c", "Applying", () => {
     6c.2 [8] when commitIndex jumps, no entry after lastApplied is skipped
       log 1 1 5 5 5, commitIndex 2 | AppendEntries, prevLog 5/5, leaderCommit 5 | apply 3/5 4/5 5/5
 
-    6c.3 [8] no entry is applied twice: the same message again applies nothing
+    6c.3 [8] no entry is applied twice: a duplicate message applies nothing
       log none | AppendEntries, entries 1 5 5, leaderCommit 2 then again | apply 1/1 2/5
 
     6c.4 [9] an apply effect contains the index and the entry
       log none | AppendEntries, entries 1 5, leaderCommit 2 | apply 1/1 2/5
 
-    6c.5 [9] an entry that is not committed is not applied
+    6c.5 [9] an uncommitted entry is not applied
       log none | AppendEntries, entries 1 5 5, leaderCommit 1 | apply 1/1
       leader   | propose                                      | apply none
 
-    6c.6 [8 9] the leader applies entries, too; the accepted effect comes before the apply effects
+    6c.6 [8 9] the leader also applies entries; the accepted effect comes before the apply effects
       leader, servers 1, log 5 | propose | effects accepted apply apply
 
-    6c.7 [10] after a restart, a server applies from the beginning: its state machine is empty
+    6c.7 [10] after a restart, a server applies its log from the start, because its state machine is empty
       log 1 5 5 | AppendEntries, prevLog 3/5, entries 5, leaderCommit 4 | apply 1/1 2/5 3/5 4/5
       log 1 5 5 | AppendEntries, prevLog 3/5, leaderCommit 2            | apply 1/1 2/5
 

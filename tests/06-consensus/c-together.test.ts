@@ -4,7 +4,7 @@ import { Cluster } from "../raft/stepped-cluster.ts"
 import { formatSizes, makeLeader, runForLong, runSchedule, runSchedules } from "../raft/schedule.ts"
 import { quick } from "./project.ts"
 
-/** A new cluster that n1 leads. */
+/** A new cluster led by n1. */
 function led(n: number): Cluster {
   const voters = servers(n)
   const followers = voters.slice(1).map((id) => server(id, { voters, currentTerm: 1 }))
@@ -20,7 +20,7 @@ function figure8(): Cluster {
   return new Cluster(quick, nodes, "decree")
 }
 
-/** Lets only these servers exchange messages, for four heartbeats of the leader. */
+/** Lets only the given servers exchange messages, for four of the leader's heartbeats. */
 function among(cluster: Cluster, leaderId: string, ...ids: readonly string[]): void {
   cluster.cut(...ids)
   cluster.beat(leaderId, 4)
@@ -34,7 +34,7 @@ function allHave(cluster: Cluster, index: number, what: string): void {
   same(got, expected, `${what}\n${cluster.format()}\ncommitIndex and lastApplied of all servers`)
 }
 
-/** Figure 8 (b): n1 led in term 2, and sent an entry only to n2; n5 leads in term 3, with an entry that no other server has. */
+/** Figure 8 (b): n1 led in term 2 and sent an entry only to n2; n5 leads in term 3, with an entry that no other server has. */
 function figure8b(): Cluster {
   const cluster = figure8()
   makeLeader(cluster, "n1", ["n1", "n2", "n3"])
@@ -62,7 +62,7 @@ group("6d", "Together", () => {
     )
   }
 
-  check("6d.14", [1, 11], "300 commands, one after the other, are applied everywhere", () => {
+  check("6d.14", [1, 11], "300 consecutive commands are applied everywhere", () => {
     const cluster = led(3)
     for (let i = 1; i <= 300; i++) {
       cluster.propose("n1", `set x ${i}`)
@@ -72,48 +72,48 @@ group("6d", "Together", () => {
     allHave(cluster, 300, "300 commands to n1, all messages delivered after each, then heartbeats")
   })
 
-  check("6d.7", [1, 11], "a leader commits with a majority of the servers, and not without one", () => {
+  check("6d.7", [1, 11], "a leader commits with a majority of the servers, but not without one", () => {
     const cluster = led(5)
     cluster.cut("n4", "n5")
     cluster.propose("n1", "with three of five")
     cluster.settleOrFail()
     for (let round = 0; round < 4; round++) cluster.heartbeat("n1")
     cluster.settleOrFail()
-    same(cluster.node("n1").commitIndex, 1, `n4 and n5 cut off, a command\n${cluster.format()}\ncommitIndex of n1`)
+    same(cluster.node("n1").commitIndex, 1, `n4 and n5 cut off, a command\n${cluster.format()}\nn1's commitIndex`)
     cluster.cut("n1", "n2")
     cluster.propose("n1", "with two of five")
     cluster.beat("n1", 4)
     same(
       cluster.node("n1").commitIndex,
       1,
-      `n1 reaches only n2, another command\n${cluster.format()}\ncommitIndex of n1`,
+      `n1 can reach only n2, another command\n${cluster.format()}\nn1's commitIndex`,
     )
     cluster.cut()
     cluster.beat("n1")
     allHave(cluster, 2, "the network heals")
   })
 
-  check("6d.8", [2, 11], "Figure 8: an older entry on a majority is not committed, and is overwritten", () => {
+  check("6d.8", [2, 11], "Figure 8: an older entry on a majority is not committed and gets overwritten", () => {
     const cluster = figure8b()
-    makeLeader(cluster, "n1", ["n1", "n2", "n3"]) // (c) n1 leads in term 4, and sends n3 the entry of term 2
+    makeLeader(cluster, "n1", ["n1", "n2", "n3"]) // (c) n1 leads in term 4 and sends n3 the term 2 entry
     cluster.loseAll()
     among(cluster, "n1", "n1", "n2", "n3")
-    same(endOf(cluster.node("n3").log), 2, `Figure 8 (c)\n${cluster.format()}\nthe last index of n3, which n1 reaches`)
-    const scenario = "Figure 8 (c): entry 2, of term 2, is on n1, n2 and n3, and n1 leads in term 4"
-    same(cluster.node("n1").commitIndex, 1, `${scenario}\n${cluster.format()}\ncommitIndex of n1`)
+    same(endOf(cluster.node("n3").log), 2, `Figure 8 (c)\n${cluster.format()}\nn3's last index (n1 can reach n3)`)
+    const scenario = "Figure 8 (c): entry 2, from term 2, is on n1, n2 and n3, and n1 leads in term 4"
+    same(cluster.node("n1").commitIndex, 1, `${scenario}\n${cluster.format()}\nn1's commitIndex`)
     makeLeader(cluster, "n5", ["n2", "n3", "n4", "n5"]) // (d) n5 leads in term 5 and overwrites that entry everywhere
     cluster.propose("n5", "of term 5")
     cluster.beat("n5", 6)
     allHave(cluster, endOf(cluster.node("n5").log), "Figure 8 (d), then heartbeats from n5")
   })
 
-  check("6d.9", [3, 11], "Figure 8 (e): an older entry is committed along with one of the leader's own term", () => {
+  check("6d.9", [3, 11], "Figure 8 (e): an older entry is committed along with one from the current term", () => {
     const cluster = figure8b()
     makeLeader(cluster, "n1", ["n1", "n2", "n3"])
-    cluster.propose("n1", "of term 4") // (e) n1 also sends an entry of its own term
+    cluster.propose("n1", "of term 4") // (e) n1 also sends an entry from its own term
     among(cluster, "n1", "n1", "n2", "n3")
     const { log, commitIndex, lastApplied } = cluster.node("n1")
-    const scenario = `Figure 8 (e)\n${cluster.format()}\ncommitIndex and lastApplied of n1`
+    const scenario = `Figure 8 (e)\n${cluster.format()}\nn1's commitIndex and lastApplied`
     same([commitIndex, lastApplied], [endOf(log), endOf(log)], scenario)
   })
 
@@ -123,14 +123,14 @@ group("6d", "Together", () => {
     })
   })
 
-  check("6d.15", [7, 11], "a server that was cut off for 2,000 terms gets and commits all commands", () => {
+  check("6d.15", [7, 11], "a server cut off for 2,000 terms receives and commits all commands", () => {
     const cluster = runForLong(quick, "decree")
     cluster.beat("n1", 2)
     allHave(cluster, endOf(cluster.node("n1").log), "n3 was cut off for 2,000 commands, then heartbeats from n1")
   })
 
   for (const [i, sizes] of ([[3], [5, 7, 9], [4, 6, 8]] as const).entries()) {
-    const title = `random schedules in clusters of ${formatSizes(sizes)}, with leaders by decree: Figure 3 holds, and everything is committed in the end`
+    const title = `random schedules in clusters of ${formatSizes(sizes)}, with leaders by decree: Figure 3 holds, and everything is eventually committed`
     check(`6d.${10 + i}`, [7, 11], title, { timeFactor: 5 }, () => {
       runSchedules(quick, sizes, 50, 200, "decree")
     })

@@ -6,14 +6,14 @@ import { project } from "./project.ts"
 import { places } from "../raft/places.ts"
 import { accept, apply, machine, serveRow, serving, waitingFor } from "./service.ts"
 
-/** The result when this proposal waits for entry 1, and these commands are applied. */
+/** The result when `proposal` is waiting for entry 1 and `commands` are applied. */
 function served<M, R>(machine: StateMachine<M, R>, proposal: unknown, ...commands: readonly Json[]) {
   const { service } = project.serve(machine, project.startService(machine), [accept(1)], proposal)
   const effects = commands.map((command, i) => apply(i + 1, command))
   return project.serve(machine, service, effects)
 }
 
-/** Checks that `serve` throws an error if it gets this effect, but no proposal. */
+/** Checks that `serve` throws if it is given `effect` but no proposal. */
 function needsProposal(effect: Effect, what: string): void {
   const serve = () => project.serve(machine, waitingFor("none"), [effect])
   refuses(serve, "Error", ["proposal"], `serve with ${what} among the effects, and no proposal`)
@@ -31,35 +31,35 @@ group("6e", "The application", () => {
     6e.3 [13] when its entry is applied, a proposal is answered with the result
       p 1/1 | apply 1/1 | applied p 1
 
-    6e.4 [13] a proposal may be accepted and applied in one step, as in a cluster of one server
+    6e.4 [13] a proposal may be accepted and applied in one step, as in a single-server cluster
       none | p: accepted 1/1, apply 1/1 | applied p 1
 
-    6e.5 [13] each waiting proposal is answered once, for its own entry, in the order of the log
+    6e.5 [13] each waiting proposal is answered once, for its own entry, in log order
       a 1/1, b 2/1, c 3/1 | apply 1/1 2/1     | applied a 1, applied b 2, waiting c
       a 1/1, b 2/1, c 3/1 | apply 1/1 2/1 3/1 | applied a 1, applied b 2, applied c 3
   `)
 
-  check("6e.6", [14], "the machine gets every command, in order, even if no proposal is waiting", () => {
+  check("6e.6", [14], "the machine receives every command, in order, even if no proposal is waiting", () => {
     const served = project.serve(machine, waitingFor("none"), [apply(1, "A"), apply(2, "B"), apply(3, "C")])
     const expected = { service: { machine: ["A", "B", "C"] }, answers: [] }
     same(served, expected, "three entries are applied, and no proposal is waiting")
   })
 
-  check("6e.7", [14], "the machine does not get the command null", () => {
+  check("6e.7", [14], "a null command is not passed to the machine", () => {
     const served = project.serve(machine, waitingFor("p 2/3"), [apply(1, null, 3), apply(2, "A", 3)])
     const expected = { service: { machine: ["A"] }, answers: [{ type: "applied", proposal: "p", result: 1 }] }
     same(served, expected, "entries with commands null and A")
   })
 
   serving(`
-    6e.8 [15] a proposal is overwritten if an entry of another term is applied at its index
+    6e.8 [15] a proposal is overwritten if an entry from a different term is applied at its index
       p 2/1 | apply 1/1 2/2 | overwritten p
 
     6e.9 [15] a proposal is overwritten if an entry from a later term is applied at an earlier index
       p 5/1 | apply 2/2 | overwritten p
       q 6/1 | apply 2/2 | overwritten q
 
-    6e.16 [13 15] the answers to one apply effect are in the order of their indexes, whatever their types
+    6e.16 [13 15] the answers to one apply effect are in index order, regardless of type
       b 6/5, c 5/7        | apply 5/7 | applied c 1, overwritten b
 
     6e.10 [15] a proposal keeps waiting if an entry from an earlier or the same term is applied at an earlier index
@@ -79,7 +79,7 @@ group("6e", "The application", () => {
   })
 
   serving(`
-    6e.12 [16] a refused proposal is answered with the known leader, and does not wait
+    6e.12 [16] a refused proposal is answered with the known leader and does not wait
       none | p: refused n3   | refused p n3
       none | p: refused null | refused p null
   `)
@@ -88,7 +88,7 @@ group("6e", "The application", () => {
     const before = waitingFor("p 1/1")
     const effects = [{ type: "resetElectionTimer" }, { type: "needSnapshot", to: "n2" }] as const
     const { service, answers } = project.serve(machine, before, effects)
-    same([service, answers], [before, []], "effects that have nothing to do with the application")
+    same([service, answers], [before, []], "effects unrelated to the application")
   })
 
   check("6e.14", [17], "an accepted or refused effect without a proposal causes an error", () => {
@@ -123,7 +123,7 @@ group("6g", "Corner cases of the service", () => {
     6g.3 [13 15 16] a refusal does not answer other proposals
       p 1/1, q 2/1 | r: refused n2 | refused r n2, waiting p q
 
-    6g.4 [15] a proposal is overwritten by an entry from an earlier term, too
+    6g.4 [15] a proposal can also be overwritten by an entry from an earlier term
       new 5/4 | apply 5/1 | overwritten new
   `)
 
@@ -131,11 +131,11 @@ group("6g", "Corner cases of the service", () => {
     const { service, answers } = project.serve(machine, waitingFor("a 2/1, b 3/1, c 4000/1"), [apply(2, null, 2)])
     const got = answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted()
     const expected = ["overwritten a", "overwritten b", "overwritten c"]
-    same(got, expected, "three proposals of term 1 are waiting; a null of term 2 is applied at index 2: the answers")
+    same(got, expected, "three term 1 proposals are waiting; a null from term 2 is applied at index 2: the answers")
     same(service, { machine: [], waiting: [] }, "the service afterwards")
   })
 
-  check("6g.6", [13, 14], "commands, states and results may have any value; only the command null is special", () => {
+  check("6g.6", [13, 14], "commands, states and results may have any value; only a null command is special", () => {
     const echo: StateMachine<Json, Json> = { initial: 7, apply: (_, command) => ({ state: command, result: command }) }
     for (const command of [0, "", false, { set: [1] }, ["a"]]) {
       const answers = [{ type: "applied", proposal: "p", result: command }]
@@ -148,14 +148,14 @@ group("6g", "Corner cases of the service", () => {
   })
 
   serving(`
-    6g.7 [13] answers of all types are in the order of their indexes, not in the order of the proposals
+    6g.7 [13] answers of all types are in index order, not in proposal order
       old 2/1, new 3/4, last 4/4 | apply 2/4 3/4 4/4          | overwritten old, applied new 2, applied last 3
       b 2/1, a 1/1               | apply 1/1 2/1              | applied a 1, applied b 2
       a 1/1, b 5/1               | r: apply 1/1, refused null | applied a 1, refused r null, waiting b
   `)
 
   check("6g.8", [12], "two services do not affect each other", () => {
-    same(project.startService({ ...machine, initial: ["C"] }).machine, ["C"], "startService of another machine")
+    same(project.startService({ ...machine, initial: ["C"] }).machine, ["C"], "startService with another machine")
     const a = waitingFor("a 1/1")
     const b = waitingFor("none")
     const done = project.serve(machine, a, [apply(1, "A")])
@@ -163,14 +163,14 @@ group("6g", "Corner cases of the service", () => {
     same(project.serve(machine, a, [apply(1, "A")]), done, "the same call again")
   })
 
-  check("6g.9", [14], "the machine gets every command once", () => {
+  check("6g.9", [14], "the machine receives every command exactly once", () => {
     const seen: Json[] = []
     const apply = (state: number, command: Json) => ({ state: seen.push(command), result: state })
     served({ initial: 0, apply }, "p", "A", "B")
-    same(seen, ["A", "B"], "the commands that the machine gets")
+    same(seen, ["A", "B"], "the commands that the machine receives")
   })
 
-  check("6g.10", [17], "an accepted effect without a proposal causes an error, whatever its index", () => {
+  check("6g.10", [17], "an accepted effect without a proposal causes an error, regardless of its index", () => {
     needsProposal(accept(9), "accepted at 9")
   })
 

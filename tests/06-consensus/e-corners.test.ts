@@ -12,13 +12,13 @@ const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"
 
 group("6f", "Corner cases of commitment", () => {
   rows(`
-    6f.1 [4] while the membership changes, neither list alone is enough
+    6f.1 [4] during a membership change, neither list alone is enough
       leader, ${joint}, log 5, matchIndex n3=1              | success 1          | commitIndex 0
       leader, ${joint}, log 5, matchIndex n2=1 n3=1         | success 1, from n5 | commitIndex 1
       leader, ${joint}, log 2, matchIndex n2=1 n3=1 n4=1    | success 1, from n5 | commitIndex 0
       leader, log (4/1) 2 2, commitIndex 4, matchIndex n2=6 | success 6, from n3 | commitIndex 4
 
-    6f.2 [5] a message that begins before the log's base can commit its entries
+    6f.2 [5] a message that starts before the log's base can commit its entries
       log (4/2) 5, commitIndex 4 | AppendEntries, prevLog 2/1, entries 2 2 5 5, leaderCommit 6 | commitIndex 6, apply 5/5 6/5
   `)
 
@@ -35,7 +35,7 @@ group("6f", "Corner cases of commitment", () => {
       same(
         [state.commitIndex, state.lastApplied, applied.length, isInOrder],
         [count, count, count, true],
-        `a heartbeat that commits ${count} entries: commitIndex, lastApplied, how many are applied, and whether in order`,
+        `a heartbeat that commits ${count} entries: commitIndex, lastApplied, how many are applied, and whether they are in order`,
       )
     })
   }
@@ -51,7 +51,7 @@ group("6f", "Corner cases of commitment", () => {
     )
   })
 
-  check("6f.7", [1, 2, 3, 4, 5, 6, 7, 8, 9], "in any state, a server commits and applies what Figure 2 says", () => {
+  check("6f.7", [1, 2, 3, 4, 5, 6, 7, 8, 9], "in any state, a server commits and applies as Figure 2 specifies", () => {
     tryAnyStep(quick, 6800, 600)
   })
 

@@ -25,5 +25,5 @@ export const project = subject<Project>({
 export const rows = rowsOn(project)
 export const row = rowOn(project)
 
-/** Like `project`, but without checking the shape of every answer, for the many steps of random schedules. */
+/** Like `project`, but without checking the shape of every result, for the many steps of random schedules. */
 export const quick = subject<Project>({ exports })

@@ -19,7 +19,7 @@ export const apply = (index: number, command: Json, term = 1): Effect => ({
   entry: { term, command },
 })
 
-/** A service in which these proposals are waiting. In `a 1/1, b 2/1`, `a` waits for the entry with index 1 and term 1. */
+/** A service in which the given proposals are waiting. In `a 1/1, b 2/1`, `a` waits for the entry with index 1 and term 1. */
 export function waitingFor(text: string): Service<readonly Json[], string> {
   let service = project.startService<readonly Json[], number, string>(machine)
   for (const [proposal, [entry]] of phrasesOf(text))
@@ -28,7 +28,7 @@ export function waitingFor(text: string): Service<readonly Json[], string> {
 }
 
 /**
- * Checks of `serve` as rows: waiting proposals | the effects, perhaps after a proposal | all answers, and what is still waiting.
+ * Checks of `serve` as rows: waiting proposals | the effects, optionally after a proposal | all answers, and what is still waiting.
  *
  *     a 1/1, b 2/1 | apply 1/1     | applied a 1, waiting b
  *     a 1/1        | p: refused n2 | refused p n2, waiting a
@@ -41,7 +41,7 @@ export const serveRow = reader(([before = "", now = "", then = ""]) => {
   )
   const waiting = service.waiting.map(({ proposal }) => proposal).toSorted()
   const got = [...formatted, ...(waiting.length > 0 ? [`waiting ${waiting.join(" ")}`] : [])]
-  const scenario = `waiting proposals, with index/term: ${before}\nserve gets ${now}\nthe answers, and what is still waiting`
+  const scenario = `waiting proposals, with index/term: ${before}\nserve receives ${now}\nthe answers, and what is still waiting`
   same(got, then === "none" ? [] : then.split(", "), scenario)
 })
 

@@ -30,14 +30,14 @@ group("7a", "Terms", () => {
     7a.1 [1] a message from a newer term makes any server a follower in that term
       ${anyRole} | ${newer} | follower, currentTerm 8
 
-    7a.2 [1] an answer from a newer term makes any server a follower, too
+    7a.2 [1] a reply from a newer term also makes any server a follower
       ${anyRole} | success false, term 6, from n3     | follower, currentTerm 6, votesGranted none
       ${anyRole} | voteGranted false, term 6, from n3 | follower, currentTerm 6
 
-    7a.3 [1] in a newer term, a server has no vote yet and knows no leader
+    7a.3 [1] in a newer term, a server has not voted yet and has no known leader
       ${anyRole} | voteGranted false, term 7 or success false, term 7 | votedFor null, leader null
 
-    7a.4 [2] an answer from a newer term updates the term, and has no other effect
+    7a.4 [2] a reply from a newer term updates the term and has no other effect
       candidate       | voteGranted, term 8 | effects none
       leader, log 5 5 | success 2, term 8   | follower, commitIndex 0
 
@@ -47,7 +47,7 @@ group("7a", "Terms", () => {
     7a.6 [3] a request from an older term gets at most a refusal, in the server's own term
       ${anyRole} | ${oldRequests} | at most a refusal
 
-    7a.7 [4] an answer from an older term changes nothing
+    7a.7 [4] a reply from an older term changes nothing
       candidate | voteGranted, term 4 or voteGranted, term 3 | unchanged, effects none
       leader, log 1 5 5 | success 3, term 4 or success false, term 4 or success false, term 1 | unchanged, effects none
 
@@ -55,18 +55,18 @@ group("7a", "Terms", () => {
       ${anyRole} | ${older} | currentTerm 5
       ${anyRole} | ${newer} | currentTerm 8
 
-    7a.9 [5] within a term, no event takes a vote back or gives it to another server
+    7a.9 [5] within a term, no event withdraws a vote or gives it to another server
       log 1 2 3, votedFor n3    | ${older} or ${current} or heartbeatTimeout or propose | votedFor n3
       ${candidate} or ${leading} | ${older} or ${current}                                | votedFor n1
 
-    7a.10 [2] a message from a newer term is handled in the same step: its entries are in the log
+    7a.10 [2] a message from a newer term is handled in the same step, so its entries are appended
       ${anyRole} | AppendEntries, term 6, prevLog 3/3, entries 6 | log 1 2 3 6
   `)
 })
 
 group("7e", "Losing", () => {
   rows(`
-    7e.6 [1 2] a request from a newer term is answered in the same step, in the new term
+    7e.6 [1 2] a request from a newer term gets a reply in the same step, in the new term
       ${anyRole} | RequestVote, term 6, lastLog 3/3              | follower, currentTerm 6, votedFor n2, voteGranted
       ${anyRole} | AppendEntries, term 6, prevLog 3/3, entries 6 | follower, currentTerm 6, leader n2, log 1 2 3 6, success 4
   `)
@@ -85,7 +85,7 @@ group("7f", "The election timer", () => {
     7f.3 [21] starting an election resets the timer
       ${followers} or ${candidate} | electionTimeout | resetElectionTimer
 
-    7f.4 [22] refusing a vote does not reset the timer, so that a better candidate can stand
+    7f.4 [22] refusing a vote does not reset the timer, so that a better candidate can start an election
       ${anyRole} | RequestVote, term 6, lastLog 1/1 or RequestVote, term 6, lastLog 3/2 | resetElectionTimer false
       ${anyRole} | RequestVote, term 4, lastLog 9/4 | resetElectionTimer false
       log 1 2 3, votedFor n3 or ${candidate} or ${leading} | RequestVote, lastLog 3/3 | resetElectionTimer false
@@ -93,7 +93,7 @@ group("7f", "The election timer", () => {
     7f.5 [22] a message from an older term does not reset the timer
       ${anyRole} | ${older} | resetElectionTimer false
 
-    7f.6 [22] answers of any term, heartbeatTimeout and propose do not reset the timer
+    7f.6 [22] replies from any term, heartbeatTimeout and propose do not reset the timer
       ${anyRole} | ${answers} or voteGranted false, term 8 or success false, term 8 | resetElectionTimer false
       ${anyRole} | heartbeatTimeout or propose                                      | resetElectionTimer false
   `)

@@ -15,7 +15,7 @@ group("7b", "Voting", () => {
       votedFor n1         | RequestVote or RequestVote, lastLog 9/5 | voteGranted false, votedFor n1
       candidate or leader | RequestVote or RequestVote, lastLog 9/5 | voteGranted false, votedFor n1
 
-    7b.3 [6 8] the same candidate gets the vote again: the first answer may have been lost
+    7b.3 [6 8] the same candidate gets the vote again, because the first reply may have been lost
       votedFor n2 | RequestVote | voteGranted, votedFor n2
       follower    | RequestVote | voteGranted | again                | voteGranted, votedFor n2
       follower    | RequestVote | voteGranted | RequestVote, from n3 | voteGranted false, votedFor n2
@@ -74,7 +74,7 @@ group("7b", "Voting", () => {
   `)
 
   rows(`
-    7b.13 [6] a candidate that the server does not know gets its vote, too: the server's list of voters may be out of date (section 6)
+    7b.13 [6] an unknown candidate also gets the vote, because the server's voter list may be out of date (section 6)
       follower         | RequestVote, from n4 | voteGranted, votedFor n4
       voters n2 n3     | RequestVote          | voteGranted, votedFor n2
       voters n2 n3 n4  | RequestVote, term 6, from n5 | voteGranted, votedFor n5
@@ -89,32 +89,32 @@ group("7b", "Voting", () => {
   })
 })
 
-group("7c", "Standing for election", () => {
+group("7c", "Starting an election", () => {
   rows(`
-    7c.1 [10] a follower that times out becomes a candidate in the next term, and votes for itself
+    7c.1 [10] a follower that times out becomes a candidate in the next term and votes for itself
       currentTerm 0          | electionTimeout | candidate, currentTerm 1, votedFor n1, leader null, votesGranted n1
       votedFor n3, leader n3 | electionTimeout | candidate, currentTerm 6, votedFor n1, leader null, votesGranted n1
 
-    7c.2 [10] a candidate that times out stands again, without its old votes
+    7c.2 [10] a candidate that times out starts a new election and discards its old votes
       candidate, servers 5, votesGranted n1 n2 | electionTimeout | candidate, currentTerm 6, votedFor n1, votesGranted n1
 
-    7c.3 [11] a candidate asks every other server, and sends the index and term of its last entry
+    7c.3 [11] a candidate asks every other server for a vote, sending the index and term of its last entry
       id n2                         | electionTimeout | RequestVote to n1 n3, honest
       id n2, servers 5, log 1 3 3   | electionTimeout | RequestVote to n1 n3 n4 n5, honest
       id n2, servers 4, log (7/2)   | electionTimeout | RequestVote to n1 n3 n4, honest
       id n2, servers 2, log (7/2) 4 | electionTimeout | RequestVote to n1, honest
 
-    7c.4 [11] while the membership changes, the servers of both lists are asked
+    7c.4 [11] during a membership change, the servers in both lists are asked
       voters n1 n4, oldVoters n1 n2 n3 | electionTimeout | RequestVote to n2 n3 n4
 
-    7c.5 [12] an electionTimeout does not change a leader
+    7c.5 [12] an electionTimeout has no effect on a leader
       leader, log 1 5 | electionTimeout | unchanged, effects none
 
     7c.6 [13] \`campaign\` does what an electionTimeout does
       votedFor n3, leader n3 | campaign or electionTimeout | candidate, currentTerm 6, votedFor n1, leader null, votesGranted n1
       servers 5, log 1 3 3   | campaign or electionTimeout | log 1 3 3, RequestVote to n2 n3 n4 n5
 
-    7c.7 [10] standing for election does not change the log or commitIndex
+    7c.7 [10] starting an election does not change the log or commitIndex
       log 1 3 3, commitIndex 2 | electionTimeout | log 1 3 3, commitIndex 2, lastApplied 2
   `)
 })
@@ -136,7 +136,7 @@ group("7d", "Winning", () => {
       candidate, servers 7, votesGranted n1 n2     | voteGranted, from n3 | candidate
       candidate, servers 8, votesGranted n1 n2 n3  | voteGranted, from n4 | candidate
 
-    7d.3 [14] a vote counts once, however often it arrives
+    7d.3 [14] a vote counts once, no matter how often it arrives
       candidate, servers 5, votesGranted n1 n2 | voteGranted                                | candidate
       candidate, servers 5                     | voteGranted, from n3 then again then again | candidate
 
@@ -144,7 +144,7 @@ group("7d", "Winning", () => {
       candidate                                | voteGranted false          | candidate, votedFor n1
       candidate, servers 5, votesGranted n1 n2 | voteGranted false, from n3 | candidate
 
-    7d.5 [14] a candidate does not count votes from unknown servers or itself
+    7d.5 [14] a candidate does not count votes from unknown servers or from itself
       candidate                                | voteGranted, from n9 | candidate
       candidate, servers 5, votesGranted n1 n2 | voteGranted, from n9 | candidate
       candidate                                | voteGranted, from n1 | candidate
@@ -157,23 +157,23 @@ group("7d", "Winning", () => {
       candidate, servers 5, votesGranted n1 n2 | electionTimeout then voteGranted, from n3 | candidate, currentTerm 6
       candidate, servers 5, votesGranted n1 n2 | electionTimeout then voteGranted, from n3, term 5 | votesGranted n1, candidate, currentTerm 6
 
-    7d.8 [15] while the membership changes, a majority of each list is needed
+    7d.8 [15] during a membership change, a majority of each list is needed
       candidate, ${joint}                     | voteGranted, from n4 | candidate
       candidate, ${joint}                     | voteGranted          | candidate
       candidate, ${joint}, votesGranted n1 n4 | voteGranted          | leader
       candidate, ${joint}, votesGranted n1 n4 | voteGranted, from n5 | candidate
 
-    7d.9 [16] a new leader sends an AppendEntries to every other server at once
+    7d.9 [16] a new leader sends an AppendEntries to every other server immediately
       candidate, log 1 2                                | voteGranted | AppendEntries to n2 n3, honest
       candidate, servers 5, log 1 2, votesGranted n1 n4 | voteGranted | AppendEntries to n2 n3 n4 n5, honest
 
-    7d.10 [16] a new leader has nextIndex after its last entry, and matchIndex 0
+    7d.10 [16] a new leader sets nextIndex to just after its last entry, and matchIndex to 0
       candidate, log 1 2, nextIndex n2=1 n3=7, matchIndex n2=2 n3=6 | voteGranted | afresh
 
     7d.11 [17] the only server in a cluster becomes the leader as soon as it times out
       servers 1, log 1, currentTerm 3 | electionTimeout | leader, leader n1, currentTerm 4, votedFor n1 | propose | all committed
 
-    7d.12 [18] a new leader does not commit older entries by counting copies
+    7d.12 [18] a new leader does not commit older entries by counting replicas
       candidate, log 1 2 | voteGranted then success 2 then success 2, from n3 | commitIndex 0
       candidate, log 1 2 | voteGranted then propose then success 3            | commitIndex 3
   `)

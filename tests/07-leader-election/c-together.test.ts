@@ -12,10 +12,10 @@ function fresh(n: number): Cluster {
   )
 }
 
-/** Checks that all servers know this leader, and have committed these commands and nothing else. */
+/** Checks that all servers follow `leader` and have committed the `expected` commands and nothing else. */
 function allFollow(cluster: Cluster, leader: string, expected: readonly string[], what: string): void {
   for (const node of cluster.nodes) {
-    const scenario = `${what}\n${cluster.format()}\nleader, commands and commitIndex of ${node.id}`
+    const scenario = `${what}\n${cluster.format()}\n${node.id}'s leader, commands and commitIndex`
     same([node.leader, commands(node), node.commitIndex], [leader, expected, endOf(node.log)], scenario)
   }
 }
@@ -49,12 +49,12 @@ group("7g", "Together", () => {
     }
     for (const node of cluster.nodes) {
       const got = [commands(node).length, endOf(node.log) - node.commitIndex]
-      const what = `commands of ${node.id}, and entries not committed`
+      const what = `the number of commands and of uncommitted entries on ${node.id}`
       same(got, [240, 0], `60 leaders, 4 commands each\n${cluster.format()}\n${what}`)
     }
   })
 
-  check("7g.7", [6, 10, 24], "a split vote elects no leader; the next term decides", () => {
+  check("7g.7", [6, 10, 24], "a split vote elects no leader; one is elected in the next term", () => {
     const cluster = fresh(4)
     cluster.timeout("n1")
     cluster.timeout("n2")
@@ -70,12 +70,12 @@ group("7g", "Together", () => {
     same(
       cluster.leader(),
       undefined,
-      `n1 and n2 stand for election in the same term, and get two votes each\n${cluster.format()}\nwho leads`,
+      `n1 and n2 become candidates in the same term and get two votes each\n${cluster.format()}\nthe leader`,
     )
     elect(cluster, "n2")
   })
 
-  check("7g.8", [1, 4, 23], "a leader that was cut off reconnects, and loses its uncommitted entries", () => {
+  check("7g.8", [1, 4, 23], "a leader that was cut off reconnects and loses its uncommitted entries", () => {
     const cluster = fresh(3)
     elect(cluster, "n1")
     cluster.propose("n1", "kept")
@@ -86,7 +86,7 @@ group("7g", "Together", () => {
     elect(cluster, "n2")
     cluster.propose("n2", "instead")
     cluster.beat("n2", 3)
-    same(commands(cluster.node("n1")), ["kept", "lost"], `n1 cut off\n${cluster.format()}\nthe commands of n1`)
+    same(commands(cluster.node("n1")), ["kept", "lost"], `n1 cut off\n${cluster.format()}\nn1's commands`)
     cluster.cut()
     cluster.beat("n1", 1)
     cluster.beat("n2", 8)
@@ -104,12 +104,12 @@ group("7g", "Together", () => {
     cluster.cut()
     cluster.timeout("n3")
     cluster.settleOrFail()
-    const scenario = `n3 stands for election without the committed entry\n${cluster.story()}`
-    holds(cluster.node("n3").role !== "leader", scenario, "n3 does not lead", cluster.format())
-    same(cluster.leader(), undefined, `n3 stands for election in a newer term\n${cluster.format()}\nwho leads`)
+    const scenario = `n3 starts an election without the committed entry\n${cluster.story()}`
+    holds(cluster.node("n3").role !== "leader", scenario, "n3 not to be the leader", cluster.format())
+    same(cluster.leader(), undefined, `n3 starts an election in a newer term\n${cluster.format()}\nthe leader`)
     elect(cluster, "n2")
     cluster.beat("n2", 4)
-    same(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nthe commands of n3`)
+    same(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nn3's commands`)
   })
 
   check("7g.10", [6, 23], "a server that crashes after voting does not vote again", () => {
@@ -120,9 +120,9 @@ group("7g", "Together", () => {
     cluster.restart("n2")
     cluster.timeout("n3")
     cluster.settleOrFail()
-    const scenario = "n2 votes for n1 and crashes, and n3 stands for election in the same term"
-    same(cluster.node("n2").votedFor, "n1", `${scenario}\n${cluster.format()}\nvotedFor of n2`)
-    holds(cluster.node("n3").role !== "leader", cluster.story(), "n3 does not lead", cluster.format())
+    const scenario = "n2 votes for n1 and crashes, and n3 starts an election in the same term"
+    same(cluster.node("n2").votedFor, "n1", `${scenario}\n${cluster.format()}\nn2's votedFor`)
+    holds(cluster.node("n3").role !== "leader", cluster.story(), "n3 not to be the leader", cluster.format())
   })
 
   check("7g.11", [18, 23], "Figure 8, with elections: no entry that can be lost is committed", () => {
@@ -130,17 +130,17 @@ group("7g", "Together", () => {
     elect(cluster, "n1")
     cluster.propose("n1", "entry 1")
     cluster.beat("n1", 3)
-    cluster.cut("n1", "n2") // (a) an entry that only n2 gets
+    cluster.cut("n1", "n2") // (a) an entry that only n2 receives
     cluster.propose("n1", "of n1")
     cluster.beat("n1", 2)
-    cluster.cut("n3", "n4", "n5") // (b) n3 and n4 elect n5, and no other server gets n5's entry
+    cluster.cut("n3", "n4", "n5") // (b) n3 and n4 elect n5, and no other server receives n5's entry
     cluster.restart("n1")
     cluster.timeout("n5")
     cluster.deliverWhere(isVote)
     cluster.propose("n5", "of n5")
     cluster.loseAll()
     cluster.restart("n5")
-    cluster.cut("n1", "n2", "n3") // (c) n1 leads again, and sends n3 the old entry
+    cluster.cut("n1", "n2", "n3") // (c) n1 leads again and sends n3 the old entry
     cluster.timeout("n1")
     cluster.settleOrFail()
     elect(cluster, "n1", 3) // n1 may need several tries, because its term may be behind
@@ -162,7 +162,7 @@ group("7g", "Together", () => {
     holds(cluster.history.committed > before, scenario, "the last command committed", cluster.format())
   })
 
-  check("7g.12", [24], "a follower whose log conflicts gets the log of the leader that it elected", () => {
+  check("7g.12", [24], "a follower with a conflicting log receives the log of the leader it elected", () => {
     const voters = servers(3)
     const cluster = new Cluster(quick, [
       server("n1", { voters, currentTerm: 6, log: logOf(1, 1, 1, 5) }),
@@ -182,7 +182,7 @@ group("7g", "Together", () => {
     })
   })
 
-  check("7g.21", [5, 23, 24], "a server that was cut off for 2,000 terms gets and commits all commands", () => {
+  check("7g.21", [5, 23, 24], "a server cut off for 2,000 terms receives and commits all commands", () => {
     const cluster = runForLong(quick, "project")
     cluster.beat("n1", 2)
     allHaveCommitted(cluster)

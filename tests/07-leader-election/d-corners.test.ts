@@ -6,21 +6,21 @@ import { serverOf } from "../raft/notation.ts"
 import { formatNode } from "../raft/format.ts"
 import { handledWithElection, project, quick, row, rows } from "./project.ts"
 
-/** A follower that voted for n2, and follows it. The messages come from n2, too. */
+/** A follower that voted for n2 and follows it. The messages also come from n2. */
 const follower = "log 1 2 3, votedFor n2, leader n2"
 const anyRole = `${follower} or candidate, log 1 2 3 or leader, log 1 2 3`
 
 group("7h", "Corner cases", () => {
   rows(`
-    7h.1 [21] every message from a known leader resets the timer, too
+    7h.1 [21] every message from a known leader also resets the timer
       ${follower} | AppendEntries, prevLog 3/3 or AppendEntries, prevLog 3/3, entries 5 | resetElectionTimer
       ${follower} | AppendEntries, prevLog 9/3                                          | resetElectionTimer
 
-    7h.2 [3 22] a request from an older term changes nothing, even if its sender is the leader now
+    7h.2 [3 22] a request from an older term changes nothing, even if its sender is now the leader
       ${follower} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | unchanged, at most a refusal
       ${follower} | AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3          | unchanged, at most a refusal
 
-    7h.3 [3 4] an older request gets at most a refusal of the same type; an older answer has no effects
+    7h.3 [3 4] a stale request gets at most a refusal of the same type; a stale reply has no effects
       ${anyRole} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | at most a refusal
       ${anyRole} | voteGranted, term 4 or success false, term 4 or success 3, term 4      | effects none
 
@@ -30,7 +30,7 @@ group("7h", "Corner cases", () => {
       leader | voteGranted, from n3 or electionTimeout or success 3, term 8 | resetElectionTimer false
       ${follower} | voteGranted, term 8 | resetElectionTimer false
 
-    7h.5 [13 11] \`campaign\` resets the timer, and asks all other servers in a cluster of seven
+    7h.5 [13 11] \`campaign\` resets the timer and asks all other servers in a cluster of seven
       servers 7, log 1 2 3 | campaign | currentTerm 6, resetElectionTimer, RequestVote to n2 n3 n4 n5 n6 n7, honest
 
     7h.6 [1 6] a vote does not make the candidate the known leader
@@ -40,7 +40,7 @@ group("7h", "Corner cases", () => {
     7h.7 [9] refusing a vote changes nothing in a candidate or a leader, not even its votes
       candidate, servers 5, votesGranted n1 n4 or leader, log 1 2 3 | RequestVote, lastLog 9/5 or RequestVote, lastLog 1/1 | unchanged
 
-    7h.8 [1] an AppendEntries from a newer term clears the vote of the old term
+    7h.8 [1] an AppendEntries from a newer term clears the vote from the old term
       log 1 2 3, votedFor n3 or candidate or leader | AppendEntries, term 8 | currentTerm 8 | RequestVote, lastLog 9/8 | voteGranted
 
     7h.9 [2 14 19] a vote that does not count is not stored
@@ -72,7 +72,7 @@ group("7h", "Corner cases", () => {
   check(
     "7h.15",
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 14, 15, 16, 17, 18, 19, 20, 21, 22],
-    "in any state, a server handles any event as Figure 2 says",
+    "in any state, a server handles any event as Figure 2 specifies",
     () => {
       tryAnyStep(quick, 7800, 1000)
     },
@@ -82,7 +82,7 @@ group("7h", "Corner cases", () => {
     const node = serverOf(follower)
     for (const type of ["TimeoutNow", "InstallSnapshot", "InstallSnapshotResponse"]) {
       const unknown = { type, from: "n3", to: "n1", term: 4 }
-      const scenario = `${formatNode(node)}\nit gets a message of type ${type} and term 4`
+      const scenario = `${formatNode(node)}\nit receives a message of type ${type} and term 4`
       const { state, effects } = project.step(node, unknown as unknown as Message)
       same([state, effects], [node, []], `${scenario}\nthe state and the effects`)
       const handled = handledWithElection(node, unknown)
@@ -97,7 +97,7 @@ group("7h", "Corner cases", () => {
     same(
       project.step(node, unknown as unknown as Message).state,
       { currentTerm: 8, role: "follower", votedFor: null, leader: null },
-      `${formatNode(node)}\nit gets an InstallSnapshot of term 8\nthe state afterwards`,
+      `${formatNode(node)}\nit receives an InstallSnapshot from term 8\nthe state afterwards`,
     )
   })
 })

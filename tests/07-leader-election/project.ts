@@ -14,10 +14,10 @@ export const project = subject<Project>({ exports, returns: { campaign: change, 
 export const rows = rowsOn(project)
 export const row = rowOn(project)
 
-/** Like `project`, but without checking the shape of every answer, for the many steps of random schedules. */
+/** Like `project`, but without checking the shape of every result, for the many steps of random schedules. */
 export const quick = subject<Project>({ exports })
 
-/** Lets a server time out and delivers all messages, up to `tries` times. Fails if the server does not lead after that. */
+/** Lets a server time out and delivers all messages, up to `tries` times. Fails if the server is still not the leader. */
 export function elect(cluster: Cluster, id: string, tries = 1): void {
   for (let round = 0; round < tries && cluster.node(id).role !== "leader"; round++) {
     cluster.timeout(id)
@@ -26,7 +26,7 @@ export function elect(cluster: Cluster, id: string, tries = 1): void {
   holds(
     cluster.node(id).role === "leader",
     `${id} times out, and all messages arrive\n${cluster.story()}`,
-    `${id} leads`,
+    `${id} to be the leader`,
     cluster.format(),
   )
 }

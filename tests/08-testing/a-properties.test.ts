@@ -50,7 +50,7 @@ group("8a", "Properties", () => {
       " | n1 leader 8 log 1 4 commitIndex 2 lastApplied 2 | led 7=n2 8=n1, committed 1/7 4/8, applied 1 4
   `)
 
-  check("8a.7", [9], "`properties` begins with the five of Figure 3 and three others: names, kinds and scopes", () => {
+  check("8a.7", [9], "the first eight `properties` have the right names, kinds and scopes", () => {
     const descriptions = project.properties.map(({ name, kind, of }, i) =>
       i < 5 ? `${name}: ${kind}, of a ${of}` : `${name}: ${kind}`,
     )
@@ -73,19 +73,19 @@ group("8a", "Properties", () => {
   })
 
   momentRows("Election Safety")(`
-    8a.8 [3] Election Safety: broken by a second leader of a term
+    8a.8 [3] Election Safety: broken by a second leader in the same term
       n1 leader 7, n2 candidate 7 | n2 leader | led 3=n3 7=n1 | broken: n1 leads, and n2 is elected in the same term
-      n1 7, n2 candidate 7 | n2 leader | " | broken: n1 led, and has since crashed
-      n1 8, n2 candidate 7 | n2 leader | " | broken: n1 led, and has since seen a later term
+      n1 7, n2 candidate 7 | n2 leader | " | broken: n1 was the leader and has since crashed
+      n1 8, n2 candidate 7 | n2 leader | " | broken: n1 was the leader and has since seen a later term
       n1 6, n2 leader 7 | n1 leader 7 | led 7=n2 | broken: n2 leads, and n1 is elected in the same term
       n1 leader 5, n2 leader 7 | n1 leader 7 | led 5=n1 7=n2
         | broken: the leader of an older term adopts the newer term and keeps leading
       n1 leader 7, n2 candidate 8 | n2 leader | led 7=n1 | holds: n1 led an older term
 
-    8a.9 [3 10] Election Safety holds with leaders of different terms
+    8a.9 [3 10] Election Safety holds with leaders in different terms
       n1 leader 7, n2 candidate 8 | n2 leader      | led 7=n1 | holds: n1 led an older term
       n1 leader 7                 | n2 candidate 7 | led 7=n1 | holds: n2 is only a candidate
-      n1 leader 7                 | n2 7           | led 7=n1 | holds: n2 follows
+      n1 leader 7                 | n2 7           | led 7=n1 | holds: n2 is a follower
       n1 leader 7                 | n1 log 7       | led 7=n1 | holds: the leader accepts a command
       n1 candidate 8              | n1 leader      | led 7=n1 | holds: n1 is elected again
       n1 candidate 7              | n1 leader      |          | holds: there was no leader before
@@ -106,16 +106,16 @@ group("8a", "Properties", () => {
       n1 leader 7 log (1/2) 7 7 | n1 log (1/2) 7   |  | broken: its log is compacted, and the last entry is gone
       n1 leader 7 log 2 7 7     | n1 log 2 7 7 7   |  | holds: it appends
 
-    8a.11 [4 10] Leader Append-Only holds when a leader appends or compacts, and for servers that do not lead
+    8a.11 [4 10] Leader Append-Only holds when a leader appends or compacts, and for servers that are not leaders
       n1 leader 7 log 2 7 7 | n1 log 2 7 7 7 |  | holds: a leader appends
       " | n1 log 2 7 7 reread |  | holds: the entries are equal, in a new list
       " | n1 log (2/7) 7 |  | holds: a leader compacts its log
       " | n1 log (3/7) |  | holds: a leader compacts all of it
       n1 7 log 2 7 7 | n1 log 2 |  | holds: a follower loses entries
       n1 candidate 7 log 2 7 7 | n1 leader 7 log 2 | 
-        | holds: it loses entries as it is elected (strange, but it did not lead before)
+        | holds: it loses entries as it is elected (strange, but it was not the leader before)
       n1 leader 7 log 2 7 7 | n1 follower 8 log 2 |  | holds: a leader is deposed and loses entries in the same step
-      " | n1 leader 8 log 2 |  | holds: the leader of term 7 becomes the leader of term 8 (a new leadership)
+      " | n1 leader 8 log 2 |  | holds: the leader of term 7 becomes the leader of term 8 (a new term as leader)
       n1 leader 7 log spelled 2 7 | n1 log spelled 2 7 reread |  | holds: equal commands with their properties in a different order
       n1 leader 7 log 2 7 7 | n1 log 2 7 |  | broken: a leader loses an entry
   `)
@@ -125,7 +125,7 @@ group("8a", "Properties", () => {
       7'          | 7            | broken: the first entry's command differs
       2 7'        | 2 7          | broken: the last entry's command differs
       2 7' 7      | 2 7 8        | broken: an entry's command differs, and so do later entries
-      2 7 8 8     | 2 7'         | broken: the last entry of one log differs from that of the other, which is longer
+      2 7 8 8     | 2 7'         | broken: the shorter log's last entry differs from the longer log's entry at that index
       spelled 2 7 | spelled 2' 7 | broken: the first entry's command differs, and commands are objects
       2 7'        | 2 8          | holds: the last entries have different terms
 
@@ -136,28 +136,28 @@ group("8a", "Properties", () => {
       1' 2 7    | 1 2 7      | broken: entry 3 matches, entry 1 has a different command
       (2/1) 2 7 | 1 1 3 7    | broken: entry 4 matches, entry 3 differs; one log is compacted
       (1/1) 1 7 | (2/1) 7' 7 | broken: both logs are compacted; entry 3 has the same term, but a different command
-      1 2 6     | 1 3 7      | holds: no entry after the different ones matches
+      1 2 6     | 1 3 7      | holds: no entry after the differing ones matches
 
     8a.14 [5 10] Log Matching holds when terms differ, and compares only entries that both logs have
       1 2 7       | 1 2 7              | holds: the logs are the same
       1 2 7       | 1 2 7 reread       | holds: the logs are equal, in different lists
       1 2         | 1 2 7 7            | holds: one log is longer
-      1 2 2       | 1 3 3              | holds: uncommitted entries of two leaders
-      1 2 2 2     | 1 3                | holds: uncommitted entries of two leaders, and one log is shorter
+      1 2 2       | 1 3 3              | holds: uncommitted entries from two leaders
+      1 2 2 2     | 1 3                | holds: uncommitted entries from two leaders, and one log is shorter
       empty       | 4 4                | holds: one log is empty
       2           | 3                  | holds: the logs have nothing in common
       spelled 2 7 | spelled 2 7 reread | holds: equal commands with their properties in a different order
       (2/2) 7     | 1 2 7              | holds: one log is compacted
       (3/7)       | 1 2 7 7            | holds: one log is compacted to its end
-      (4/7) 7     | 1 2                | holds: one log begins after the other's end
+      (4/7) 7     | 1 2                | holds: one log starts after the other ends
       (1/1) 2 7   | (2/2) 7            | holds: both logs are compacted
       1 2 7       | 1 3 7              | broken: entry 3 matches, entry 2 differs
   `)
 
   momentRows("Log Matching")(`
-    8a.26 [5] Log Matching: broken when a server gets entries that match, after an old entry that does not
+    8a.26 [5] Log Matching: broken when a server receives entries that match, after an old entry that does not
       n1 9 log 1 2, n3 9 log 1 3 6 7 | n1 log 1 2 6 7 |  | broken: entries 3 and 4 match, entry 2 differs
-      " | n1 log 1 3 6 7 |  | holds: the old entry is replaced, too
+      " | n1 log 1 3 6 7 |  | holds: the old entry is also replaced
   `)
 
   momentRows("Leader Completeness")(`
@@ -165,7 +165,7 @@ group("8a", "Properties", () => {
       n3 candidate 9 log 1 2 | n3 leader | led 7=n1, committed 1/1 2/7 7/7
         | broken: a leader is elected without the last committed entry
       n3 candidate 8 log 1 2 | n3 leader | " | broken: the leader of the very next term lacks the last committed entry
-      n3 candidate 8 log 1 | n3 leader | " | broken: it lacks an entry of term 2 that was committed in term 7
+      n3 candidate 8 log 1 | n3 leader | " | broken: it lacks a term 2 entry that was committed in term 7
       n3 candidate 9 | n3 leader | " | broken: its log is empty
       n3 candidate 9 log 1 2 6 | n3 leader | " | broken: it has a different entry at index 3
       n3 candidate 9 log 1 2 8 8 | n3 leader | " | broken: it has a different entry at index 3, and a longer log
@@ -177,14 +177,14 @@ group("8a", "Properties", () => {
     8a.16 [6] Leader Completeness: broken when a leader loses a committed entry, or a slow server commits one that the leader lacks
       n3 leader 9 log 1 7 9 | n3 log 1 8 9 | led 7=n1 9=n3, committed 1/1 7/7 | broken: a leader's committed entry is replaced
       n1 leader 7 log 1 7 commitIndex 1, n3 leader 9 log 1 8 | n1 commitIndex 2 | led 7=n1 9=n3, committed 1/1
-        | broken: the leader of term 7, which does not know of the new one, commits an entry that the leader of term 9 lacks
+        | broken: the term 7 leader, unaware of the new one, commits an entry that the term 9 leader lacks
       n2 7 log 1 7 commitIndex 1, n3 leader 9 log 1 8 | n2 commitIndex 2 | "
-        | broken: a follower of term 7 is the first to learn that the entry is committed
-      n2 7 log 1 7 commitIndex 1, n3 leader 9 log 1 7 | n2 commitIndex 2 | " | holds: the leader of term 9 has the entry
+        | broken: a follower in term 7 is the first to learn that the entry is committed
+      n2 7 log 1 7 commitIndex 1, n3 leader 9 log 1 7 | n2 commitIndex 2 | " | holds: the term 9 leader has the entry
 
     8a.25 [6] Leader Completeness: broken when a leader that lacks a committed entry keeps leading in a later term
       n3 leader 3 log 1 | n3 9 | led 3=n3, committed 1/1 2/7
-        | broken: the leader of term 3, whose log lacks entry 2, hears of term 9 and does not step down
+        | broken: the term 3 leader, whose log lacks entry 2, learns of term 9 and does not step down
       n3 leader 3 log 1 2 | n3 9 | " | holds: its log has both entries
 
     8a.17 [6 10] Leader Completeness holds for followers, and for leaders of the same or earlier terms
@@ -193,11 +193,11 @@ group("8a", "Properties", () => {
       n3 candidate 9 log 1 2 7 reread | n3 leader | " | holds: it has equal entries, in a different list
       n3 candidate 9 log (2/2) 7 | n3 leader | " | holds: its log is compacted
       n3 candidate 9 log (3/7) | n3 leader | " | holds: its log is compacted to its end
-      n3 candidate 7 log 1 | n3 leader | " | holds: a leader of term 7 itself; the entry was not committed in an earlier term
+      n3 candidate 7 log 1 | n3 leader | " | holds: it leads term 7 itself, so the entry was not committed in an earlier term
       n1 7 log 1 2 7 commitIndex 2, n3 leader 5 log 1 2 | n1 commitIndex 3 | led 5=n3 7=n1, committed 1/1 2/7
-        | holds: the leader of term 5 lacks the entry, but it led before the commit
+        | holds: the term 5 leader lacks the entry, but it led before the commit
       n3 leader 5 log 1 2 | n3 log 1 2 5 | led 5=n3 7=n1, committed 1/1 2/7 7/7
-        | holds: entry 2 of term 2 was committed in term 7; the leader of term 5 need not have it
+        | holds: entry 2, from term 2, was committed in term 7; the term 5 leader need not have it
       n1 | n3 candidate 9 log 1 | " | holds: a candidate lacks committed entries
       n1 | n3 9 | " | holds: a follower lacks committed entries
       n3 candidate 9 log spelled 1 2 reread | n3 leader | spelled 1 2
@@ -207,7 +207,7 @@ group("8a", "Properties", () => {
 
   momentRows("State Machine Safety")(`
     8a.18 [7] State Machine Safety: broken when a different entry is applied at an index
-      n2 9 log 1 2 8 commitIndex 3 lastApplied 2 | n2 lastApplied 3 | applied 1 2 7 | broken: an entry of a different term at index 3
+      n2 9 log 1 2 8 commitIndex 3 lastApplied 2 | n2 lastApplied 3 | applied 1 2 7 | broken: an entry from a different term at index 3
       n2 9 log 1 2 7' commitIndex 3 lastApplied 2 | " | " | broken: a different command at index 3
       n2 9 log 1 3 3 commitIndex 2 | n2 lastApplied 2 | " | broken: a different entry at index 2, applied with the first one
       n2 9 log 1' 2 7 commitIndex 3 | n2 lastApplied 3 | " | broken: the first entry differs, the others are the same
@@ -216,7 +216,7 @@ group("8a", "Properties", () => {
       n2 9 log 1 2 7 commitIndex 3 lastApplied 3 | n2 log 1 2 9 9 | " | broken: an entry that was applied is replaced in the log
       n2 9 log 1 2 7 commitIndex 3 lastApplied 2 | n2 lastApplied 3 | " | holds: the same entry
 
-    8a.19 [7 10] State Machine Safety ignores entries that are not applied
+    8a.19 [7 10] State Machine Safety ignores entries that have not been applied
       n2 9 log 1 2 7 commitIndex 3 lastApplied 2 | n2 lastApplied 3 | applied 1 2 7 | holds: the same entry
       n2 9 log 1 2 7 reread commitIndex 3 lastApplied 2 | " | " | holds: equal entries in a different list
       n2 9 log 1 2 7 7 commitIndex 4 lastApplied 3 | n2 lastApplied 4 | " | holds: a new entry at index 4
@@ -228,11 +228,11 @@ group("8a", "Properties", () => {
       n2 9 log (3/7) 7 commitIndex 4 lastApplied 3 | n2 lastApplied 4 | " | holds: its log is compacted, and the entry is new
       n2 9 log spelled 1 2 reread commitIndex 2 | n2 lastApplied 2 | spelled 1 2
         | holds: equal commands with their properties in a different order
-      n2 9 log 1 2 8 commitIndex 3 lastApplied 2 | n2 lastApplied 3 | applied 1 2 7 | broken: an entry of a different term
+      n2 9 log 1 2 8 commitIndex 3 lastApplied 2 | n2 lastApplied 3 | applied 1 2 7 | broken: an entry from a different term
   `)
 
   momentRows()(`
-    8a.20 [8] the sentence about a broken property names the servers, terms and indexes
+    8a.20 [8] the sentence describing a broken property mentions the servers, terms and indexes
       Election Safety | n1 leader 47, n2 candidate 47 | n2 leader | led 47=n1 | names n1 n2 47
       Leader Append-Only | n2 leader 47 log 41 41 41 41 41 | n2 log 41 41 41 41 |  | names n2 47 5
       Log Matching | n1 47 log 41 41 41 45 | n3 47 log 41 41 41 45' |  | names n1 n3 4 45
@@ -242,7 +242,7 @@ group("8a", "Properties", () => {
       State Machine Safety | n3 47 log 41 41 41 46 commitIndex 4 lastApplied 3 | n3 lastApplied 4 | applied 41 41 41 45
         | names n3 4 46
 
-    8a.21 [9] the three \`sometimes\` properties are true in the right moments, and in no others
+    8a.21 [9] the three \`sometimes\` properties are true at the right moments and at no others
       a leader is elected                | n2 candidate 7                    | n2 leader        |                       | happens
       "                                  | n1                                | n2 candidate 7   |                       | does not
       an entry is committed              | n2 leader 7 log 7 7               | n2 commitIndex 1 | led 7=n2              | happens
@@ -296,7 +296,7 @@ group("8a", "Properties", () => {
     })
   })
 
-  check("8a.24", [3, 4, 5, 6, 7, 10], "random schedules: each violation is reported at once", { timeFactor: 6 }, () => {
+  check("8a.24", [3, 4, 5, 6, 7, 10], "random schedules: violations are found immediately", { timeFactor: 6 }, () => {
     const mine = figure3.map(({ name }) => always(name))
     forSeeds(8003, 3, (seed) => {
       for (const { id, raft } of buggyRafts) {

@@ -27,11 +27,11 @@ export function acts(raft: Raft, world: World, action: Action): Acted {
 }
 
 /**
- * Single actions as rows: what is in flight | an action | who gets what | what is in flight afterwards.
+ * Single actions as rows: what is in flight | an action | who receives what | what is in flight afterwards.
  *
  *     m1 m3 | deliver m1 | n2 m1 | m3
  *
- * Messages have the short names of `actions.ts`. The servers count their events, and send `answers` after each event.
+ * Messages use the short names from `actions.ts`. The servers count their events and send `answers` after each event.
  */
 export const actRows = (answers = "none") =>
   checksOf(
@@ -49,8 +49,8 @@ export const actRows = (answers = "none") =>
         const { world: reached, moment } = acts(raft, world, taken)
         const [id = "", ...what] = event.split(" ")
         const given = "message" in taken ? taken.message : eventOf(what.join(" "))
-        same(got, id === "nobody" ? [] : [[id, given]], `${scenario}: which server got what`)
-        same(moment?.after.id ?? "nobody", id, `${scenario}: the server of the moment`)
+        same(got, id === "nobody" ? [] : [[id, given]], `${scenario}: which server received what`)
+        same(moment?.after.id ?? "nobody", id, `${scenario}: the moment's server`)
         const nodes = world.nodes.map((node) => (node.id === id ? { ...node, commitIndex: 1 } : node))
         same(reached.nodes, nodes, `${scenario}, to servers that count their events: the servers afterwards`)
         const [list = "", free] = after.split(", ")

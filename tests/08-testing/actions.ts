@@ -30,7 +30,7 @@ export function messageOf(text: string): Message {
 export const messagesOf = (text: string): readonly Message[] =>
   text === "none" ? [] : text.split(" ").map((name) => messageOf(name))
 
-/** `timeout n1, propose n1 x, deliver RequestVote n1>n2 1`: each begins with its `type`. */
+/** `timeout n1, propose n1 x, deliver RequestVote n1>n2 1`: each starts with its `type`. */
 export function actionsOf(text: string): readonly Action[] {
   return text.split(", ").map((each) => {
     const [type = "", ...words] = each.trim().split(" ")

@@ -27,7 +27,7 @@ group("8b", "The cluster", () => {
     same(terms, [17, 17], "a protocol whose initialNode returns term 17: the servers' terms")
   })
 
-  check("8b.2", [12], "`begin` refuses an impossible number of servers", () => {
+  check("8b.2", [12], "`begin` rejects an invalid number of servers", () => {
     for (const n of [0, -3, 1.5, Number.NaN]) {
       refuses(() => project.begin(correct, n), "RangeError", [String(n)], `begin, ${n} servers`)
     }
@@ -92,17 +92,17 @@ group("8b", "The cluster", () => {
   })
 
   actRows()(`
-    8b.8 [15] \`deliver\` removes the message and gives it to its receiver
+    8b.8 [15] \`deliver\` removes the message and passes it to its recipient
       m1 m2 m3 | deliver m1 | n2 m1 | m2 m3
       m1 m2 m3 | deliver m2 | n3 m2 | m1 m3
       m1 m2 m3 | deliver m3 | n1 m3 | m1 m2
 
-    8b.9 [15] \`duplicate\` gives the message to its receiver and keeps it in flight
+    8b.9 [15] \`duplicate\` passes the message to its recipient and keeps it in flight
       m1 m2 m3 | duplicate m1 | n2 m1 | m1 m2 m3, in any order
       m1 m2 m3 | duplicate m2 | n3 m2 | m1 m2 m3, in any order
       m1 m2 m3 | duplicate m3 | n1 m3 | m1 m2 m3, in any order
 
-    8b.10 [15] \`drop\` removes the message, and no server gets it
+    8b.10 [15] \`drop\` removes the message, and no server receives it
       m1 m2 m3 | drop m1 | nobody | m2 m3
       m1 m2 m3 | drop m2 | nobody | m1 m3
       m1 m2 m3 | drop m3 | nobody | m1 m2
@@ -151,7 +151,7 @@ group("8b", "The cluster", () => {
     same(moment?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the moment's history`)
     same(after, expected?.world, `${scenario}: the world`)
     const effects = acts(correct, worldOf("none"), { type: "timeout", server: "n2" }).moment?.effects ?? []
-    const label = "a timeout of n2 in a new cluster: the effects of the moment"
+    const label = "n2 times out in a new cluster: the moment's effects"
     const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
     holds(hasReset, label, "all of them, including resetElectionTimer", show(effects))
   })
@@ -181,7 +181,7 @@ group("8b", "The cluster", () => {
     }
   })
 
-  check("8b.16", [18], "`act` throws what `step` throws", () => {
+  check("8b.16", [18], "`act` propagates errors thrown by `step`", () => {
     const failing = toy((_, { type }) => {
       throw new RangeError(`no ${type} today`)
     })
@@ -193,7 +193,7 @@ group("8b", "The cluster", () => {
     }
   })
 
-  check("8b.17", [19], "`replay` takes the actions in order, and skips impossible ones", () => {
+  check("8b.17", [19], "`replay` takes the actions in order and skips impossible ones", () => {
     const schedule = scheduleOf(
       2,
       "propose n1 a, propose n7 b, propose n2 c, deliver RequestVote n1>n2 1, propose n1 d, crash n2",
@@ -228,7 +228,7 @@ group("8b", "The cluster", () => {
   check("8b.19", [19], "a step that throws counts as a violation", () => {
     const schedule = scheduleOf(1, "timeout n1, heartbeat n1, timeout n1, heartbeat n1, timeout n1, heartbeat n1")
     const { violation, schedule: taken } = project.replay(brokenClocks, schedule, [])
-    const scenario = `a step that throws "the clock is broken" at a timeout after two heartbeats\n${formatSchedule(schedule)}`
+    const scenario = `a step that throws "the clock is broken" on a timeout after two heartbeats\n${formatSchedule(schedule)}`
     same(violation?.property, "step throws", `${scenario}\nreplay: the violated property`)
     const what = violation?.what ?? ""
     holds(what.includes("the clock is broken"), `${scenario}\nreplay: \`what\``, "the clock is broken", what)
@@ -243,7 +243,7 @@ group("8b", "The cluster", () => {
     const scenario = `a Raft in which every candidate gets a vote\n${formatSchedule(schedule)}\nreplay`
     holds(violation !== null, `${scenario}: the violation`, "a violation, because a term has two leaders", "null")
     const explicit = project.replay(voteTwice, schedule, project.properties)
-    same([violation, taken], [explicit.violation, explicit.schedule], `${scenario}, without and with \`properties\``)
+    same([violation, taken], [explicit.violation, explicit.schedule], `${scenario}, with and without \`properties\``)
     const second = project.replay(voteTwice, schedule, project.properties.slice(0, 1))
     const label = `${scenario}, Election Safety only: the violated property, the number of actions taken`
     same([second.violation?.property, second.schedule.actions.length], ["Election Safety", 6], label)

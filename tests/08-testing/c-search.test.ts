@@ -39,7 +39,7 @@ const quick = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-tw
 /** Broken after a few dozen actions in nearly every schedule. */
 const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
 
-/** Broken once entries have been committed in two terms: a search must show that it gets that far. */
+/** Broken once entries have been committed in two terms. A search must show that it gets that far. */
 const oneCommitTerm = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
   committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
 )
@@ -58,7 +58,7 @@ interface Finding {
 
 /**
  * A search that must find a violation. The suite's own replay checks the schedule: every action is possible, and the
- * last one causes the violation. The properties are the suite's: with the student's, anything could count as a violation.
+ * last one causes the violation. It uses the suite's properties; with the student's, anything could count as a violation.
  */
 function finds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
   const searched = project.search(options)
@@ -81,13 +81,13 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     )
     const searches = [...all, { what: "a correct Raft", options: { raft: correct, servers: 3, seed: 9, schedules: 4 } }]
     const first = searches.map(({ what, options }) => ({ what, options, searched: project.search(options) }))
-    await reloadProject() // so that the project cannot remember its first answers
+    await reloadProject() // so that the project cannot remember its first results
     for (const { what, options, searched } of first.reverse())
       same(project.search(options), searched, `${what}\n${formatOptions(options)}, and again after other searches`)
   })
 
   check("8c.2", [20, 22], "different seeds give different schedules", () => {
-    /** What happens in the second half of each schedule, as text: schedules must differ in more than their first command. */
+    /** What happens in the second half of each schedule, as text. Schedules must differ in more than their first command. */
     const secondHalves = (seed: number, schedules: number): readonly string[] => {
       const each: string[][] = [[]]
       const raft = watched(correct, ({ type }, { id }) => each.at(-1)?.push(`${type} ${id}`))
@@ -107,7 +107,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   check(
     "8c.3",
     [20],
-    "a search that begins with `found.seed` finds the same violation in its first schedule",
+    "a search starting from `found.seed` finds the same violation in its first schedule",
     async () => {
       for (const { what, raft, servers } of few) {
         for (const seed of [1, 4000]) {
@@ -121,7 +121,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
           same(first, found, `${scenario}\none schedule, with found.seed`)
           if (schedules === 1) continue
           same(again({ schedules: schedules - 1 }), null, `${scenario}\nthe first search, with one schedule fewer`)
-          same(again({ seed: seed + 1 }), found, `${scenario}\na search that begins one seed later`)
+          same(again({ seed: seed + 1 }), found, `${scenario}\na search starting one seed later`)
         }
       }
     },
@@ -133,21 +133,21 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     same(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
   }
 
-  check("8c.4", [21], "the schedule that was found can be replayed, and ends with the violation", () => {
+  check("8c.4", [21], "the schedule found can be replayed and ends with the violation", () => {
     for (const { what, raft, servers } of frequent) {
       const { found, scenario } = finds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
       requireReplayable(raft, found, scenario)
     }
   })
 
-  check("8c.5", [21], "a schedule can be written to a file, read again, and replayed", () => {
+  check("8c.5", [21], "a schedule can be written to a file, read back, and replayed", () => {
     for (const { what, raft, servers } of quick) {
       const { found, scenario } = finds(what, { raft, servers, seed: 31, schedules: 5000, properties: figure3 })
-      requireReplayable(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nwritten to a file, and read`)
+      requireReplayable(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nsaved to a file and read back`)
     }
   })
 
-  /** Checks that each of these things happens on each of `n` servers, when the suite itself replays the schedules found. */
+  /** Checks that each of `things` happens on each of `n` servers when the suite itself replays the schedules found. */
   const requireOnEveryServer = (n: number, things: string, nameOf: (action: Action) => string): void => {
     const missing = new Set(things.split(" ").flatMap((thing) => servers(n).map((id) => `${thing} ${id}`)))
     for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
@@ -156,7 +156,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       if (!again?.violation) continue
       for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${concerned(action)}`)
     }
-    const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft, which end when a server has made progress`
+    const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft, each ending when a server has made progress`
     same([...missing], [], `${scenario}: what never happens`)
   }
 
@@ -193,7 +193,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   check("8c.9", [23], "a search tries at most `schedules` schedules of at most `actions` actions", () => {
     for (const [what, raft] of [
       ["a correct Raft", correct],
-      ["servers that count their timeouts, and send nothing", clocks],
+      ["servers that count their timeouts and send nothing", clocks],
     ] as const) {
       for (const limit of limits) {
         let moments = 0
@@ -213,16 +213,16 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  check("8c.10", [23], "`onProgress` is called after every schedule, with the numbers so far", () => {
+  check("8c.10", [23], "`onProgress` is called after every schedule, with the totals so far", () => {
     const options = { raft: correct, servers: 3, seed: 7, schedules: 12, actions: 30 }
     for (const { what, ...search } of [{ what: "a correct Raft", ...options }, ...quick.map(searchFor)]) {
       const { searched, progress, lengths } = searchWithProgress(search)
       const { schedules, actions, found } = searched
       const scenario = `${what}\n${formatOptions(search)}`
       const counts = Array.from({ length: schedules }, (_, i) => ({ schedules: i + 1 }))
-      same(progress, counts, `${scenario}: \`schedules\` in the calls of onProgress`)
+      same(progress, counts, `${scenario}: \`schedules\` in the calls to onProgress`)
       same(progress.at(-1)?.actions, actions, `${scenario}: \`actions\` in the last call, and in the result`)
-      if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions of the last schedule`)
+      if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
     // A search that ends at the last moment of a schedule shows how many actions the schedule has, including lost messages.
     for (let seed = 1; seed <= 9; seed++) {
@@ -304,11 +304,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
         "starts an election in term 3",
         (node: RaftNode, type: string) => node.currentTerm === 2 && type === "electionTimeout",
       ],
-      [
-        "gets a proposal while it leads",
-        (node: RaftNode, type: string) => node.role === "leader" && type === "propose",
-      ],
-      ["gets an answer to its entries", (_: RaftNode, type: string) => type === "AppendEntriesResponse"],
+      ["receives a proposal as leader", (node: RaftNode, type: string) => node.role === "leader" && type === "propose"],
+      ["receives a reply to its entries", (_: RaftNode, type: string) => type === "AppendEntriesResponse"],
     ] as const) {
       const raft = watched(correct, (event, node) => {
         if (is(node, event.type)) throw new RangeError(`unexpected event, ${node.id}`)
@@ -317,7 +314,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       const { found, scenario } = finds(`a Raft whose step throws when a server ${what}`, options)
       same(found.violation.property, "step throws", `${scenario}\nthe violated property`)
       const said = found.violation.what
-      holds(said.includes("unexpected event"), `${scenario}\nwhat`, 'the error\'s message, "unexpected event"', said)
+      holds(said.includes("unexpected event"), `${scenario}\nwhat`, 'the error message, "unexpected event"', said)
     }
   })
 
@@ -335,7 +332,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
 const searchFor = ({ what, raft }: (typeof planted)[number]) => ({ what, raft, servers: 3, seed: 60, schedules: 5000 })
 
-/** Runs a search, and records what it reports to onProgress. */
+/** Runs a search and records what it reports to onProgress. */
 function searchWithProgress(options: SearchOptions) {
   const progress: SearchProgress[] = []
   const onProgress = ({ schedules, actions }: SearchProgress) => progress.push({ schedules, actions })

@@ -17,7 +17,7 @@ const figure8 = await withBug("commit-old-term")
 
 const planted = await withBugs("vote-twice log-gap rep-match-guess count-refusals elected-commits vote-length-only")
 
-/** The sentence about the violation contains the counts of all servers, so it changes when actions are removed. */
+/** The violation's sentence contains the counts of all servers, so it changes when actions are removed. */
 const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
   const counts = nodes.map(({ commitIndex }) => commitIndex)
   return Math.max(...counts) >= 3 ? `the servers have counted ${counts.join(", ")}` : null
@@ -69,7 +69,7 @@ function proposals(commands: readonly Json[]): Schedule {
 }
 
 group("8d", "Shrink", () => {
-  check("8d.1", [27, 28], "actions that have nothing to do with the violation are removed", () => {
+  check("8d.1", [27, 28], "actions unrelated to the violation are removed", () => {
     const idle =
       "heartbeat n2, propose n1 x, heartbeat n1, propose n1 x, heartbeat n1, heartbeat n2, timeout n2, heartbeat n1"
     shrinksTo("heartbeat n1, heartbeat n1, heartbeat n1", counters(9), scheduleOf(2, idle), [atMostTwo])
@@ -85,14 +85,14 @@ group("8d", "Shrink", () => {
     shrinksTo(`${twice}, heartbeat n1`, counters(9), schedule, [atMostTwo])
   })
 
-  check("8d.3", [28], "a schedule in which every action is needed stays as it is", () => {
+  check("8d.3", [28], "a schedule in which every action is needed is left unchanged", () => {
     const all = "heartbeat n2, heartbeat n2, heartbeat n2"
     shrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
     const one = noServer("no heartbeat at all", ({ commitIndex }) => commitIndex >= 1)
     shrinksTo("heartbeat n1", counters(9), scheduleOf(1, "heartbeat n1"), [one])
   })
 
-  check("8d.4", [28], "actions are removed even if others must be removed first, whatever their order", () => {
+  check("8d.4", [28], "actions are removed even if others must be removed first, in any order", () => {
     const n = 12
     /** 1 can always be removed, 2 after 1, and so on. */
     const chain = puzzle((logged) =>
@@ -101,7 +101,7 @@ group("8d", "Shrink", () => {
     const up = Array.from({ length: n }, (_, i) => i + 1)
     const scattered = up.map((_, i) => (i % 2 === 0 ? n - i / 2 : (i + 1) / 2))
     for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
-      const what = `servers that log commands; command k can be left out once all lower ones are: ${commands.join(", ")}`
+      const what = `servers that log commands; command k can be omitted once all lower ones are: ${commands.join(", ")}`
       const small = shrinks(commandLoggers, proposals(commands), [chain], what)
       same(small.actions.length, 1, `${what}\nthe number of remaining actions`)
     }
@@ -146,7 +146,7 @@ group("8d", "Shrink", () => {
     shrinksTo("heartbeat n1, heartbeat n1, timeout n1", brokenClocks, scheduleOf(2, beats), figure3)
   })
 
-  check("8d.8", [27, 28], "a duplicate that is needed is kept", () => {
+  check("8d.8", [27, 28], "a necessary duplicate is kept", () => {
     const asked = toy(({ id, currentTerm, commitIndex }, { type }) => {
       if (type === "electionTimeout" && currentTerm === 0)
         return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
@@ -163,7 +163,7 @@ group("8d", "Shrink", () => {
     same(small.actions.length, 4, "a message that arrives three times: the number of remaining actions")
   })
 
-  check("8d.9", [29], "a schedule that breaks no property is refused", () => {
+  check("8d.9", [29], "a schedule that breaks no property is rejected", () => {
     const fine = scheduleOf(3, "heartbeat n1, timeout n2")
     refuses(() => project.shrink(correct, fine), "Error", [], `a correct Raft\n${formatSchedule(fine)}\nshrink`)
     refuses(() => project.shrink(correct, { servers: 3, actions: [] }), "Error", [], "an empty schedule: shrink")
@@ -172,7 +172,7 @@ group("8d", "Shrink", () => {
     refuses(() => project.shrink(counters(9), two, [atMostTwo]), "Error", [], scenario)
   })
 
-  check("8d.10", [27, 28], "long schedules: each action left is needed", { expensive: true, timeFactor: 10 }, () => {
+  check("8d.10", [27, 28], "long schedules: only needed actions remain", { expensive: true, timeFactor: 10 }, () => {
     for (const { id, raft } of planted) shrinks(raft, violating(raft), figure3, `planted: ${id}, a random schedule`)
   })
 
@@ -191,7 +191,7 @@ group("8d", "Shrink", () => {
     holds(got <= most, "Figure 8, shrunk twice", `at most ${most} actions`, String(got))
   })
 
-  check("8d.12", [27, 28], "`shrink` checks `properties` by default, and leaves the given schedule unchanged", () => {
+  check("8d.12", [27, 28], "`shrink` checks `properties` by default and leaves the given schedule unchanged", () => {
     const [first] = planted
     if (!first) return
     const schedule = violating(first.raft, 2)

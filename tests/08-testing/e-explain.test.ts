@@ -27,7 +27,7 @@ function sectionsOf(text: string, count: number, scenario: string): Sections {
   for (let number = 1; number <= count; number++) {
     const from = places.at(-1) ?? -1
     const at = lines.findIndex((line, i) => i > from && startsWith(line, number))
-    const expected = `a line that begins with "${number}."`
+    const expected = `a line starting with "${number}."`
     holds(at !== -1, `${scenario}\nexplain:\n${text}`, expected, "none in the right place")
     places.push(at)
   }
@@ -44,7 +44,7 @@ function startsWith(line: string, number: number): boolean {
 }
 
 /**
- * Explains a schedule and checks rules 30 to 32. Every action of `schedule` must be possible.
+ * Explains a schedule and checks rules 30 to 32. Every action in `schedule` must be possible.
  * @returns the explanation before its first action
  */
 function explains(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): string {
@@ -56,21 +56,21 @@ function explains(raft: Raft, schedule: Schedule, properties: readonly Property[
   const head = before.join("\n")
   holds(head.trim() !== "", label, "lines before the first action that say what is broken, or that nothing is", "none")
   if (violation) {
-    holds(head.includes(violation.property), label, `"${violation.property}" at the beginning`, head)
+    holds(head.includes(violation.property), label, `"${violation.property}" at the start`, head)
     if (violation.property !== "step throws")
-      holds(head.includes(violation.what), label, `"${violation.what}" at the beginning`, head)
+      holds(head.includes(violation.what), label, `"${violation.what}" at the start`, head)
   } else {
     const named = properties.filter(({ name }) => head.includes(name)).map(({ name }) => name)
-    same(named, [], `${label}\nnothing is broken; properties named at the beginning`)
+    same(named, [], `${label}\nnothing is broken; properties mentioned at the start`)
   }
   for (const [i, action] of taken.actions.entries()) {
     const line = actions[i] ?? ""
-    holds(isIn(concerned(action), line), label, `${concerned(action)} in the line of action ${i + 1}`, line)
+    holds(isIn(concerned(action), line), label, `${concerned(action)} on the line for action ${i + 1}`, line)
   }
   const kinds = taken.actions.map(({ type }) => (type === "duplicate" ? "deliver" : type))
   const said = actions.map((line) => line.replace(/\bn?\d+/g, ""))
   const isSaid = said.every((text, i) => kinds[said.indexOf(text)] === kinds[i])
-  holds(isSaid, label, "what happens, in the line of each action", "the same for different kinds of actions")
+  holds(isSaid, label, "each action's line to say what happens", "the same text for different kinds of actions")
   const more = after.find((line) => startsWith(line, taken.actions.length + 1))
   same(more ?? null, null, `${label}\na line with the next number`)
   for (const node of world.nodes) hasRow(node, after, label)
@@ -85,7 +85,7 @@ function hasRow({ id, log, role }: RaftNode, lines: readonly string[], label: st
   const own = lines
     .map((line) => line.trim())
     .filter((row) => row.startsWith(id) && !/^[\w-]/.test(row.slice(id.length)))
-  const rows = own.filter((row) => roles.some((each) => row.includes(each))).slice(-1) // the last table shows the end
+  const rows = own.filter((row) => roles.some((each) => row.includes(each))).slice(-1) // the last table shows the final state
   const fits = rows.some((row) => {
     const end = row.lastIndexOf(role)
     if (end === -1 || roles.some((other) => other !== role && row.includes(other))) return false
@@ -95,7 +95,7 @@ function hasRow({ id, log, role }: RaftNode, lines: readonly string[], label: st
     for (const number of numbers) if (number === terms[at]) at++
     return at === terms.length
   })
-  const expected = `a line after the last action that begins with ${id}, has the terms ${terms.join(" ") || "(none)"}, and then ${role}`
+  const expected = `a line after the last action that starts with ${id}, has the terms ${terms.join(" ") || "(none)"}, and then ${role}`
   holds(fits, label, expected, lines.filter((line) => line.includes(id)).join("\n") || "no line with its name")
 }
 
@@ -109,7 +109,7 @@ group("8e", "Explain", () => {
     explains(correct, scheduleOf(3, `${elect}, ${more}`), figure3, "a correct Raft")
   })
 
-  check("8e.2", [30], "an explanation begins with the broken property's name and sentence", () => {
+  check("8e.2", [30], "an explanation starts with the broken property's name and sentence", () => {
     explains(voteTwice, both, figure3, "planted: vote-twice")
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const beats = "heartbeat n1, heartbeat n2, heartbeat n2"
@@ -119,15 +119,15 @@ group("8e", "Explain", () => {
       return undefined
     })
     const thrown = scheduleOf(2, `${beats}, propose n2 x`)
-    const head = explains(failing, thrown, figure3, "a step that throws at a proposal")
+    const head = explains(failing, thrown, figure3, "a step that throws on a proposal")
     const scenario = `a step that throws "no proposals today"\n${formatSchedule(thrown)}\nexplain`
-    holds(head.includes("no proposals today"), scenario, "the error's message at the beginning", head)
+    holds(head.includes("no proposals today"), scenario, "the error message at the start", head)
   })
 
   check("8e.3", [30, 31], "`explain` checks `properties` by default", () => {
     const text = project.explain(voteTwice, both)
     const scenario = `planted: vote-twice\n${formatSchedule(both)}\nexplain`
-    same(text, project.explain(voteTwice, both, project.properties), `${scenario}, without and with \`properties\``)
+    same(text, project.explain(voteTwice, both, project.properties), `${scenario}, with and without \`properties\``)
     explains(voteTwice, both, project.properties, "planted: vote-twice")
   })
 
@@ -139,7 +139,7 @@ group("8e", "Explain", () => {
     explains(correct, scheduleOf(3, "timeout n1"), figure3, "a correct Raft, a single action")
   })
 
-  check("8e.5", [32], "the tables show the terms of the logs at the end", () => {
+  check("8e.5", [32], "the tables show the terms in the final logs", () => {
     const timeouts = (server: string, n: number) => `${`timeout ${server}, `.repeat(n)}propose ${server} x`
     const logging = toy((node, event) => {
       if (event.type === "electionTimeout") return { set: { currentTerm: node.currentTerm + 1, role: "candidate" } }
@@ -149,12 +149,12 @@ group("8e", "Explain", () => {
     })
     const first = `${timeouts("n1", 31)}, propose n1 x, ${timeouts("n1", 4)}`
     const schedule = scheduleOf(3, `${first}, ${timeouts("n2", 33)}, heartbeat n1`)
-    explains(logging, schedule, [], "servers that log every command, and count timeouts as terms")
+    explains(logging, schedule, [], "servers that log every command and count timeouts as terms")
   })
 
   check("8e.6", [30, 31, 32], "`explain` works for random schedules", () => {
     for (const raft of [logGap, voteTwice]) explains(raft, violating(raft), figure3, "a planted bug, a random schedule")
     const actions = Array.from(walk(correct, 5, 3, 120), ({ action }) => action)
-    explains(correct, { servers: 5, actions }, figure3, "a correct Raft of five servers, a random schedule")
+    explains(correct, { servers: 5, actions }, figure3, "a correct Raft with five servers, a random schedule")
   })
 })

@@ -14,12 +14,12 @@ import { formatSchedule } from "./format.ts"
  *     clocks  | servers 2, terms 3            | states 16, depth 6
  *     rings 4 | servers 1 2, check never-back | actions 4
  *
- * - The protocol is one of `protocols.ts`, with its number if it has one.
- * - Options have the contract's names. Bounds that are not given are 0. `check` comes last, with properties from `laws.ts`, or `default`.
+ * - The protocol comes from `protocols.ts`, with its number if it has one.
+ * - Options use the contract's names. Omitted bounds are 0. `check` comes last, with properties from `laws.ts`, or `default`.
  *   With several values, as in `servers 1 2` or `symmetry true false`, there is one search for each.
  * - `actions 4`: the search finds a violation after four actions; `actions any`: after any number of them. Otherwise the search must
- *   find nothing, and be complete unless the row says `complete false`. What a row does not mention is not checked.
- * - A crash that changes nothing may or may not count as a move. So rows with crashes mention only numbers that do not depend on that.
+ *   find nothing, and be complete unless the row says `complete false`. Anything a row does not mention is not checked.
+ * - A crash that changes nothing may or may not count as a move, so rows with crashes mention only numbers that do not depend on that.
  */
 export const exhaustRow = reader(([protocol = "", text = "", result = ""]) => {
   const [name = "", ...numbers] = protocol.split(" ")
@@ -92,7 +92,7 @@ function checkFound(options: ExhaustOptions, got: Exhausted, length: number | nu
     wrong?.property,
     `${proof}\nthe broken property, and the one that is broken when the suite replays the schedule`,
   )
-  // The sentence may contain more than the error's message.
+  // The sentence may contain more than the error message.
   const sentence = violation.property === "step throws" ? wrong?.what.replace(/^\w+: /, "") : wrong?.what
   holds(violation.what.includes(sentence ?? ""), `${proof}\nwhat is wrong`, sentence ?? "", violation.what)
   same(again.schedule.actions.length, schedule.actions.length, `${proof}\nreplayed by the suite: actions taken`)

@@ -7,14 +7,14 @@ import { protocolOf } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
   exhaustRows(`
-    8f.1 [33] all states of servers that only count their timeouts are found, up to the last term
+    8f.1 [33] for servers that only count their timeouts, all states are found, up to the last term
       clocks | servers 1, terms 0, symmetry false | states 1, depth 0
       clocks | servers 1, terms 5, symmetry false | states 6, depth 5
       clocks | servers 2, terms 1, symmetry false | states 4, depth 2
       clocks | servers 2, terms 3, symmetry false | states 16, depth 6
       clocks | servers 3, terms 4, symmetry false | states 125, depth 12
 
-    8f.2 [33] proposals stop at \`entries\`, and always have the same command
+    8f.2 [33] proposals stop at \`entries\` and always use the same command
       commandLoggers | servers 1, entries 0, symmetry false | states 1, depth 0
       commandLoggers | servers 1, entries 4, symmetry false | states 5, depth 4
       commandLoggers | servers 2, entries 3, symmetry false | states 16, depth 6
@@ -29,14 +29,14 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
   exhaustRows(
     `
-    8f.4 [33 34] messages are delivered, lost or duplicated; a message that is sent twice is in flight once
+    8f.4 [33 34] messages are delivered, lost or duplicated; a message sent twice is in flight only once
       callers  | servers 2, terms 1, messages 1, symmetry false | states 21, depth 4
       callers  | servers 2, terms 2, messages 2, symmetry false | states 137, depth 8
       relays 3 | servers 2, messages 2, symmetry false          | states 22, depth 6
       relays 3 | servers 3, messages 2, symmetry false          | states 46, depth 6
       pollers  | servers 2, messages 3, symmetry false          | states 96, depth 6
 
-    8f.5 [33] moves that would put too many different messages in flight are not made
+    8f.5 [33] moves that would put too many different messages in flight are skipped
       callers    | servers 3, terms 2, messages 1                 | states 1, depth 0
       callers    | servers 2, terms 3, messages 0                 | states 1, depth 0
       callers    | servers 3, terms 1, messages 2, symmetry false | states 1025, depth 9
@@ -44,7 +44,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       pingPong 4 | servers 2, messages 2, symmetry false          | states 210, depth 10
       pingPong 4 | servers 2, messages 3, symmetry false          | states 941, depth 11
 
-    8f.6 [33 34] servers crash at most \`crashes\` times in all; the number left is part of the state
+    8f.6 [33 34] servers crash at most \`crashes\` times in total; the number remaining is part of the state
       counters 3 | servers 2, crashes 1, symmetry false                        | states 32
       counters 3 | servers 2, crashes 2, symmetry false                        | states 48
       callers    | servers 2, terms 2, messages 2, crashes 1, symmetry false   | depth 9
@@ -110,16 +110,16 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       jumpers | servers 1 2 3, terms 1, symmetry true false, check never-1 | actions 1
       jumpers | servers 2, terms 1, check never-9 never-8                  | actions 4
 
-    8f.14 [33 35 36] the same violation is found with and without symmetry, and can be replayed
+    8f.14 [33 35 36] the same violation is found with and without symmetry and can be replayed
       vote-twice       | servers 3, terms 1, messages 3, symmetry true false, check figure-3            | actions 9
       vote-twice       | servers 3, terms 1, messages 3, check default                                  | actions any
       count-refusals   | servers 3, terms 2, entries 1, messages 2, symmetry true false, check figure-3 | actions 10
       commit-self-only | servers 3, terms 2, entries 1, messages 2, symmetry true false, check figure-3 | actions 13
 
-    8f.15 [36] the violation's sentence names the same servers as its schedule
+    8f.15 [36] the violation's sentence mentions the same servers as its schedule
       callers | servers 3, terms 1, messages 4, symmetry true false, check votes-below-2 | actions 4
 
-    8f.16 [37] a step that breaks a property is found even if it leads to a state that was found before
+    8f.16 [37] a step that breaks a property is found even if it leads to a state already visited
       rings 4   | servers 1 2, symmetry true false, check never-back | actions 4
       resetters | servers 2, terms 1, check no-reset-at-2            | actions 3
 
@@ -139,7 +139,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       pingPong 5 | servers 2, messages 4, mode rounds, symmetry false                | states 3, depth 1
       pingPong 5 | servers 2, messages 4, mode rounds, symmetry false, check never-5 | actions 6
 
-    8f.20 [38] rounds: proposals, crashes and events that send nothing are moves, too
+    8f.20 [38] rounds: proposals, crashes and events that send nothing are also moves
       clocks         | servers 2, terms 3, messages 2, mode rounds, symmetry false                     | states 16, depth 6
       commandLoggers | servers 2, entries 3, messages 2, mode rounds, symmetry false                   | states 16, depth 6
       counters 4     | servers 2, messages 2, mode rounds, symmetry false                              | states 25, depth 8
@@ -178,7 +178,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   })
 
   exhaustRows(`
-    8f.24 [40] the search stops at \`maxStates\` states, and is not complete
+    8f.24 [40] the search stops at \`maxStates\` states and is not complete
       clocks              | servers 3, terms 4, symmetry false, maxStates 1       | states 1, depth 0, complete false
       clocks              | servers 3, terms 4, symmetry false, maxStates 2 4     | depth 1, complete false
       clocks              | servers 3, terms 4, symmetry false, maxStates 4       | states 4, complete false
@@ -206,7 +206,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       const { depth } = project.exhaust({ ...options, onProgress })
       const expected = levels.map((states, i) => ({ states, depth: i }))
       const scenario = `${what}\n${formatSearch(options)}`
-      same(progress, expected, `${scenario}\nthe calls of onProgress`)
+      same(progress, expected, `${scenario}\nthe calls to onProgress`)
       same(depth, levels.length - 1, `${scenario}\ndepth`)
     }
   })

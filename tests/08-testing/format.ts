@@ -5,7 +5,7 @@ import { formatMessage, formatNode } from "../raft/format.ts"
 
 /** Formats moments and schedules for failure messages. */
 
-/** The same text for the same data, whatever the order of its properties. */
+/** Returns the same text for equal data, regardless of property order. */
 export const textOf = (value: unknown): string => JSON.stringify(normal(value, new Map()))
 
 export function formatMoment({ before, after, nodes, history }: Moment): string {

@@ -5,17 +5,17 @@ import { alarm, falseAlarm, ours, own, rightOnes, score, inCatalogue, type Alarm
 /** Checks that none of the student's checks throws on a correct Raft. */
 function passes(wrong: Alarm | null, what: string): void {
   if (wrong?.hung) fail("hung", `your check "${wrong.check}" did not finish on ${what}`)
-  if (wrong) holds(false, what, "that each of your checks passes", `"${wrong.check}" throws: ${wrong.message}`)
+  if (wrong) holds(false, what, "all of your checks to pass", `"${wrong.check}" throws: ${wrong.message}`)
 }
 
-/** The result on our correct Raft: a check that throws there says nothing about other Rafts. */
+/** The result on our correct Raft. A check that throws there says nothing about other Rafts. */
 const resultOnOurs = perProject(() => ({ alarm: alarm({ raft: ours }) }))
 
 async function requireSound(): Promise<void> {
   passes(await resultOnOurs().alarm, "our Raft, without a planted bug")
 }
 
-/** The first bug of the catalogue that makes a check throw. Checks that never throw pass on every Raft, and prove nothing. */
+/** The first bug in the catalogue that makes a check throw. Checks that never throw pass on every Raft and prove nothing. */
 const firstFound = perProject(() => ({ bug: findOne() }))
 
 async function findOne(): Promise<MutantRaft> {
@@ -23,7 +23,7 @@ async function findOne(): Promise<MutantRaft> {
   return fail("broken", "none of your checks finds a bug from the catalogue")
 }
 
-/** The computing time, in milliseconds, for each check here that runs the student's checks on many Rafts. */
+/** The compute time budget, in milliseconds, for each check here that runs the student's checks on many Rafts. */
 const budget = 24_000
 
 const numbers = [4, 5, 6, 7] as const
@@ -45,8 +45,8 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
         const end = computed() + budget
         for (const variant of variants) {
           const { what, why } = variant
-          const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(that is allowed: ${why})`
-          const expected = "that your checks take at most a second on each Raft"
+          const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(this is allowed: ${why})`
+          const expected = "your checks to take at most a second on each Raft"
           holds(computed() < end, scenario, expected, "no time left for this one")
           passes(await falseAlarm(variant), scenario)
         }
@@ -60,7 +60,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
     check(
       `8g.${6 + i}`,
       [42],
-      `your checks find the catalogue's ${bugs.length} bugs of project ${stage}`,
+      `your checks find the ${bugs.length} project ${stage} bugs in the catalogue`,
       { points: 2 },
       async () => {
         const end = computed() + budget
@@ -69,7 +69,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
         for (const bug of bugs) if (computed() > end || (await alarm(bug)) === null) missed.push(bug)
         holds(
           missed.length === 0,
-          `our Raft with each of the catalogue's bugs of project ${stage}, one at a time`,
+          `our Raft with each project ${stage} bug in the catalogue, one at a time`,
           "for each bug, a check that throws",
           `none for ${missed.map(({ id, what }) => `${id} (${what})`).join("; ")}`,
         )
@@ -98,7 +98,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
     )
   }
   for (const [i, { id, raft }] of own.entries()) {
-    check(`8g.${13 + i}`, [43], `your checks find ${id}, a bug that your instructor planted`, async () => {
+    check(`8g.${13 + i}`, [43], `your checks find ${id}, a bug planted by your instructor`, async () => {
       await requireSound()
       holds(
         (await alarm({ raft })) !== null,

@@ -33,7 +33,7 @@ export function stateProperty(name: string, broken: Always["broken"]): Always {
   return { kind: "always", name, of: "state", broken }
 }
 
-/** A property that always holds, and passes every moment to `see`. */
+/** A property that always holds and passes every moment to `see`. */
 export function observer(see: (moment: Moment) => void): Always {
   return stateProperty("an observer", (moment) => {
     see(moment)
@@ -58,7 +58,7 @@ function noStep(name: string, is: (moment: Moment) => boolean): Property {
   return { kind: "always", name, of: "step", broken }
 }
 
-/** The properties with this name: one, or the five of `figure-3`. */
+/** The properties with the given name: a single one, or five for `figure-3`. */
 export function lawsOf(name: string): readonly Property[] {
   if (name === "figure-3") return figure3
   const make = laws[name.replace(/\d+$/, "n")] ?? laws[name] ?? unreadable(name, Object.keys(laws).join(", "))

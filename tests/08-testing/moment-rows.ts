@@ -16,9 +16,9 @@ import { formatMoment } from "./format.ts"
  *     n1 leader 7, n2 candidate 7 | n2 leader | led 7=n1 | broken: n1 leads, and n2 is elected in the same term
  *
  * `n2 leader 7 log 2 7 commitIndex 1` leads term 7. Servers that are not listed are new. The second cell has only what
- * changes. In a log, `(4/2) 3` begins after index 4 of term 2; `7'` has a different command from `7`; `reread` means equal
- * entries in new objects; `spelled 2 7` has objects as commands. In the history, `committed 2/7` is an entry of term 2
- * that was committed in term 7. Without `property`, each row begins with a property's name.
+ * changes. In a log, `(4/2) 3` starts after index 4, term 2; `7'` has a different command from `7`; `reread` means equal
+ * entries in new objects; `spelled 2 7` has objects as commands. In the history, `committed 2/7` is a term 2 entry
+ * that was committed in term 7. Without `property`, each row starts with a property's name.
  */
 export const momentRows = (property?: string) =>
   checksOf(
@@ -73,7 +73,7 @@ export function judges(property: string, moment: Moment, how: string, what: stri
   holds(
     isRight,
     scenario,
-    verb === "names" ? `a sentence that names ${words.join(", ")}` : verb,
+    verb === "names" ? `a sentence that mentions ${words.join(", ")}` : verb,
     answer ?? "null: it holds",
   )
 }

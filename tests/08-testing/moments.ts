@@ -2,10 +2,10 @@ import type { Entry, Json, Log, RaftNode, Term } from "../../projects/03-plannin
 import type { History, Moment } from "../../projects/08-testing/contract.ts"
 import { figure3, remember } from "../raft/reference.ts"
 
-/** Makes moments without any of the student's code. */
+/** Creates moments without any of the student's code. */
 
 /**
- * The moment in which one server of a cluster becomes `after`. No property was broken before, so it makes no difference
+ * The moment in which one server in a cluster becomes `after`. No property was broken before, so it makes no difference
  * whether a property looks at the whole cluster or only at what has changed.
  */
 export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: History): Moment {
@@ -18,7 +18,7 @@ export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: H
   return { before, after, effects: [], nodes: now, history: remember(history, after) }
 }
 
-/** A log in which the entry at this position has a different command, but the same term. */
+/** A log in which the entry at `place` has a different command but the same term. */
 export function otherCommand(log: Log, place: number): Log {
   const entry = log.entries[place]
   if (!entry) throw new Error(`no entry at position ${place}`)

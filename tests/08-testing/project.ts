@@ -78,7 +78,7 @@ export function revocable<T>(part: T, to = exported()): T {
     return function (this: unknown, ...args: unknown[]): unknown {
       return exported() === to
         ? Reflect.apply(part, this, args)
-        : fail("broken", "it has kept one of the suite's functions")
+        : fail("broken", "it kept one of the suite's functions")
     } as T
   if (typeof part !== "object" || part === null) return part
   if (Array.isArray(part))
@@ -92,7 +92,7 @@ export const project: Project = intercept(unwrapped, (call, args) =>
   call(...(settings().untrusted ? args.map((arg) => revocable(arg)) : args)),
 )
 
-/** The student's `always` property with this name. */
+/** The student's `always` property with the given name. */
 export function always(name: string): Always {
   const property = project.properties.find((each) => each.name === name)
   if (property?.kind === "always") return property
@@ -112,7 +112,7 @@ export function says(name: string, moment: Moment): string | null {
   return fail("shape", `\`broken\` of "${name}" returned ${JSON.stringify(answer)}; expected null or a sentence`)
 }
 
-/** Whether a text contains this word or number, and not only as part of a longer one. */
+/** Whether `text` contains `word` as a whole word or number, not just as part of a longer one. */
 export function isIn(word: string, text: string): boolean {
   return /^\d+$/.test(word)
     ? new RegExp(`(?<!\\d)${word}(?!\\d)`).test(text)

@@ -7,7 +7,7 @@ import { beat } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy.ts"
 
 /**
- * Our own Raft, and versions of it with a planted bug, or with another choice that the spec allows. They contain none of the
+ * Our own Raft, and versions of it with a planted bug or a different design that the spec allows. They contain none of the
  * student's code. Every step tells the watchdog that the check is still running: a check that takes millions of steps is
  * slow, not stuck.
  */
@@ -16,10 +16,10 @@ const mutants = raftMutants()
 
 export const correct: RaftUnderTest = watched(await linkRaft(reference), beat)
 
-/** Our Raft with each of these planted bugs of projects 4 to 7. */
+/** Our Raft with each of the given planted bugs from projects 4 to 7. */
 export const withBugs = (ids: string) => Promise.all(ids.split(/\s+/).map((id) => mutantOf("bugs", id)))
 
-/** Our Raft with each of these variants. */
+/** Our Raft with each of the given variants. */
 export const withVariants = (ids: string) => Promise.all(ids.split(/\s+/).map((id) => mutantOf("variants", id)))
 
 export const withBug = async (id: string): Promise<RaftUnderTest> => (await mutantOf("bugs", id)).raft

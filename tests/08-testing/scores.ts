@@ -20,7 +20,7 @@ export interface MutantRaft {
   readonly stage: number
   readonly id: string
   readonly what: string
-  /** Linked when it is first needed, because there are hundreds of them. */
+  /** Linked on first use, because there are hundreds of them. */
   readonly raft: () => Promise<RaftUnderTest>
 }
 
@@ -36,13 +36,13 @@ export const rightOnes: readonly (MutantRaft & { readonly why: string })[] = mut
 )
 
 /**
- * Rafts that each combine several variants. A check that passes on one of them most likely passes on each of its variants, too.
+ * Rafts that each combine several variants. A check that passes on one of them most likely also passes on each of its variants.
  * Trying these first takes a third of the time.
  */
 const mixed = mixtures().map((mixture) => ({ ...mixture, raft: once(() => linkMixture(mixture)) }))
 const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
 
-/** The first of the student's checks that throws on this correct Raft. */
+/** The first of the student's checks that throws on the given correct Raft. */
 export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
   const mixture = mixed.find(({ choices }) => choices.includes(`${mutant.stage}/${mutant.id}`))
   if (mixture) {
@@ -102,7 +102,7 @@ export interface Alarm {
   readonly hung: boolean
 }
 
-/** The time limit for all checks on one Raft, in milliseconds. The spec allows a second of computing time, but a machine may be busy. */
+/** The time limit for all checks on one Raft, in milliseconds. The spec allows a second of compute time, but a machine may be busy. */
 const timeLimit = 2_000
 
 /** Runs the student's checks on a Raft until one throws or does not finish. They cannot remember the Rafts they ran on before. */
@@ -145,7 +145,7 @@ function allChecks(): typeof project.checks {
 
 // ---- How many of the bugs outside the catalogue are caught. ------------------------------------------------------------
 
-/** A sample of 100 bugs gives about the same score as all of them, in half the time. They are shuffled, so that every project is represented. */
+/** A sample of 100 bugs gives about the same score as all of them, in half the time. Shuffling ensures that every project is covered. */
 const sample = others.toSorted((a, b) => hashOf(a) - hashOf(b)).slice(0, 100)
 const caught = perProject(() => new Map<MutantRaft, boolean>())
 
@@ -165,7 +165,7 @@ export interface Score {
 
 /**
  * Tries the student's checks on one bug after another, until `enough` are caught, all are tried, or the time is up.
- * Each bug is tried only once; the result is remembered.
+ * Each bug is tried only once; the result is cached.
  */
 export async function score(enough: number, milliseconds: number): Promise<Score> {
   const end = computed() + milliseconds

@@ -5,8 +5,8 @@ import { toy, type Reaction } from "../raft/toy.ts"
 import { Random } from "../../workshop/lib/random.ts"
 
 /**
- * Tiny protocols with the interface of a Raft; `protocols.ts` says what each of them does. The number of their states, and the
- * distances to them, can be computed by hand. Their counters are in fields of RaftNode.
+ * Tiny protocols with the interface of a Raft; `protocols.ts` says what each one does. Their state counts and the
+ * distances between states can be computed by hand. Their counters are stored in RaftNode fields.
  */
 
 function peers({ id, voters }: RaftNode): readonly ServerId[] {
@@ -23,7 +23,7 @@ export function counters(n: number): Raft {
   )
 }
 
-/** Servers that count heartbeats, and throw at a timeout after two of them. */
+/** Servers that count heartbeats and throw on a timeout after two of them. */
 export const brokenClocks = toy(({ commitIndex }, { type }) => {
   if (type === "electionTimeout" && commitIndex === 2) throw new RangeError("the clock is broken")
   return type === "heartbeatTimeout" ? { set: { commitIndex: commitIndex + 1 } } : undefined
@@ -134,7 +134,7 @@ export const voteAnnouncers = toy((node, event) => {
   }
 })
 
-/** How a server of a random protocol reacts to an event in one state. */
+/** How a server in a random protocol reacts to an event in one state. */
 interface Row {
   readonly state: number
   readonly term: boolean
@@ -146,7 +146,7 @@ interface Row {
 
 const kinds = ["electionTimeout", "heartbeatTimeout", "propose", "yes", "no"] as const
 
-/** A random protocol, made from a seed. It does not depend on the servers' names. */
+/** A random protocol, generated from a seed. It does not depend on the servers' names. */
 export function randomProtocol(seed: number): Raft {
   const random = new Random(seed)
   const states = 2 + random.below(2)

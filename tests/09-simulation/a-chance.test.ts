@@ -7,7 +7,7 @@ import { distributionOf } from "./runs.ts"
 
 const firstOf = (random: Random, n = 4): readonly number[] => many(n, () => random.next())
 
-/** A few results of every method of a stream. */
+/** A few results from each of a stream's methods. */
 function allOf(random: Random): readonly unknown[] {
   return many(10, () => [random.next(), random.below(1000), random.chance(0.5), random.pick("abcdef".split(""))])
 }
@@ -17,7 +17,7 @@ function samplesOf(distribution: Distribution, n: number, seed = 5): readonly nu
   return many(n, () => project.sample(distribution, random))
 }
 
-/** Fails if any two of these streams share two consecutive numbers. */
+/** Fails if any two of the given streams share two consecutive numbers. */
 function unrelated(streams: Readonly<Record<string, Random>>, scenario: string): void {
   const seen = new Map<string, string>()
   for (const [name, random] of Object.entries(streams)) {
@@ -55,14 +55,14 @@ const sampleRows = checksOf(
   }),
 )
 
-group("9a", "Chance", () => {
+group("9a", "Randomness", () => {
   check("9a.1", [1], "the same seed gives the same stream", () => {
     for (const seed of [0, 1, 42, 2 ** 31, 2 ** 32, 2 ** 53 - 1]) {
       const [one, other] = [randomOf(seed), randomOf(seed)]
-      same(allOf(one), allOf(other), `two streams of seed ${seed}, one after the other`)
+      same(allOf(one), allOf(other), `two streams with seed ${seed}, one after the other`)
       const [a, b] = [randomOf(seed), randomOf(seed)]
       many(20, (i) => {
-        same(a.next(), b.next(), `two streams of seed ${seed}, drawn from alternately: number ${i + 1}`)
+        same(a.next(), b.next(), `two streams with seed ${seed}, used alternately: number ${i + 1}`)
       })
     }
   })
@@ -80,7 +80,7 @@ group("9a", "Chance", () => {
     }
   })
 
-  check("9a.3", [1], "a seed that is not a natural number is refused", () => {
+  check("9a.3", [1], "a seed that is not a natural number is rejected", () => {
     for (const seed of [-1, 0.5, 1e-9, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53]) {
       refusesNaming(() => project.createRandom(seed), ["seed"], `createRandom(${seed})`)
     }
@@ -90,14 +90,14 @@ group("9a", "Chance", () => {
     const random = randomOf(2026)
     const numbers = many(20_000, () => random.next())
     const outside = numbers.find((number) => !(number >= 0 && number < 1))
-    holds(outside === undefined, "20,000 numbers of seed 2026", "at least 0, below 1", String(outside))
+    holds(outside === undefined, "20,000 numbers from seed 2026", "at least 0, below 1", String(outside))
     const tenths = numbers.map((number) => Math.floor(number * 10))
-    evenly(tenths, 10, "`next`, 20,000 times", (i) => `numbers that begin with 0.${i}`)
+    evenly(tenths, 10, "`next`, 20,000 times", (i) => `numbers starting with 0.${i}`)
     const fine = numbers.map((number) => Math.floor(number * 5_000) % 5)
     evenly(fine, 5, "`next`, 20,000 times: ⌊5000 · number⌋ modulo 5", (i) => String(i))
     const pairs = many(10_000, (i) => 4 * ((tenths[2 * i] ?? 0) % 4) + ((tenths[2 * i + 1] ?? 0) % 4))
     const wanted = count(pairs, (pair) => pair === 0)
-    likely(wanted, 10_000, 0.09, "`next` twice: both begin with one of 0.0, 0.4, 0.8")
+    likely(wanted, 10_000, 0.09, "`next` twice: both start with 0.0, 0.4 or 0.8")
   })
 
   check("9a.5", [2], "the first numbers of many streams are evenly distributed", () => {
@@ -135,7 +135,7 @@ group("9a", "Chance", () => {
     }
   })
 
-  check("9a.9", [3], "`below` refuses everything but 1, 2, 3, …; `pick` refuses an empty list", () => {
+  check("9a.9", [3], "`below` accepts only 1, 2, 3, …; `pick` rejects an empty list", () => {
     const random = randomOf(1)
     for (const n of [0, -1, 1.5, 0.5, Number.NaN, Number.POSITIVE_INFINITY]) {
       refusesNaming(() => random.below(n), ["n"], `below(${n})`)
@@ -159,7 +159,7 @@ group("9a", "Chance", () => {
     same(later, nested, 'seed 3, fork("network").fork("n1>n2"), after 40 draws from fork("network")')
   })
 
-  check("9a.11", [4], "drawing from a fork changes no other stream", () => {
+  check("9a.11", [4], "drawing from a fork does not affect other streams", () => {
     const root = randomOf(4)
     const before = firstOf(root)
     const [a, b] = [root.fork("a"), root.fork("b")]
@@ -168,11 +168,11 @@ group("9a", "Chance", () => {
       a.next()
       return b.next()
     })
-    same(ofB, firstOf(randomOf(4).fork("b"), 20), 'seed 4: fork("b"), while fork("a") is drawn from')
+    same(ofB, firstOf(randomOf(4).fork("b"), 20), 'seed 4: fork("b"), while drawing from fork("a")')
     const unused = firstOf(randomOf(4).fork("a"))
-    same(firstOf(twin), unused, 'seed 4: a second fork("a"), made before drawing from the first')
+    same(firstOf(twin), unused, 'seed 4: a second fork("a"), created before drawing from the first')
     const alone = firstOf(randomOf(4), 8)
-    same([...before, ...firstOf(root)], alone, "seed 4: its own numbers, with forks made and drawn from in between")
+    same([...before, ...firstOf(root)], alone, "seed 4: its own numbers, with forks created and used in between")
   })
 
   check("9a.12", [4], "a fork depends on its parent's seed and name, and on its own name", () => {
@@ -227,7 +227,7 @@ group("9a", "Chance", () => {
       const samples = samplesOf({ kind: "uniform", from, to }, 5_000)
       uniform(samples, from, to, scenario)
       const hasFractions = samples.some((ms) => !Number.isInteger(ms))
-      holds(hasFractions, scenario, "fractions, too", "whole numbers only")
+      holds(hasFractions, scenario, "some fractional values", "whole numbers only")
     }
     same(samplesOf({ kind: "uniform", from: 7, to: 7 }, 3), [7, 7, 7], "uniform, 7 to 7 ms, three samples")
   })
@@ -236,15 +236,15 @@ group("9a", "Chance", () => {
     for (const distribution of ["0-9", "0=0 0.5=10 1=100"].map(distributionOf)) {
       const scenario = `${distribution.kind}, 20 samples`
       const expected = samplesOf(distribution, 20)
-      same(samplesOf(distribution, 20), expected, `${scenario} of the same stream, again`)
+      same(samplesOf(distribution, 20), expected, `${scenario} from the same stream, again`)
       const other = samplesOf(distribution, 20, 6)
-      holds(show(other) !== show(expected), `${scenario} of another stream`, "different samples", "the same")
+      holds(show(other) !== show(expected), `${scenario} from another stream`, "different samples", "the same")
       holds(new Set(expected).size > 10, scenario, "different samples", show(expected))
     }
   })
 
   sampleRows(`
-    9a.17 [6] quantiles: each point says what fraction of the samples is at most its time; linear in between
+    9a.17 [6] quantiles: each point gives the fraction of samples at or below its time, with linear interpolation
       0=1 0.5=3 0.9=10 1=110 | 1-110 1, 1-2 0.25, 1-3 0.5, 1-4.75 0.6, 1-6.5 0.7, 1-10 0.9, 1-60 0.95, 1-85 0.975
       0=10 1=20              | 10-20 1, 10-12 0.2, 12-14 0.2, 14-16 0.2, 16-18 0.2, 18-20 0.2
 
@@ -254,7 +254,7 @@ group("9a", "Chance", () => {
       0=1 0=4 1=6 1=9           | 4-6 1
   `)
 
-  check("9a.19", [7], "an invalid distribution is refused", () => {
+  check("9a.19", [7], "an invalid distribution is rejected", () => {
     const random = randomOf(1)
     const [nan, infinite] = [Number.NaN, Number.POSITIVE_INFINITY]
     const refused = (distribution: Distribution, ...words: readonly string[]): void => {

@@ -5,7 +5,7 @@ import { createClock } from "../raft/reference.ts"
 import { checksOf, reader } from "../raft/rows.ts"
 import { clockOf, project } from "./project.ts"
 
-/** The numbers from 0 to n - 1, shuffled in the same way each time. */
+/** The numbers from 0 to n - 1, always shuffled the same way. */
 function shuffled(n: number): readonly number[] {
   const all = Array.from({ length: n }, (_, i) => i)
   let state = 12_345
@@ -22,8 +22,8 @@ function shuffled(n: number): readonly number[] {
  *
  *     a 5, b 1, a does cancel c, c 7, run 10 | b@1 a@5
  *
- * `a 5` schedules the callback a for 5 ms. `a does …` says what it does when called. `refused at 5` and `refused run 5`: the
- * clock throws a RangeError.
+ * `a 5` schedules callback a at 5 ms. `a does …` says what it does when called. `refused at 5` and `refused run 5` mean
+ * that the clock throws a RangeError.
  */
 const clockRow = reader((cells) => {
   const clock = clockOf()
@@ -39,7 +39,7 @@ const clockRow = reader((cells) => {
 })
 const clockRows = checksOf(clockRow)
 
-/** Returns a function that carries out the actions of a cell and returns the callbacks called. */
+/** Returns a function that executes a cell's actions and returns the callbacks called. */
 function playOn(clock: VirtualClock): (cell: string) => readonly string[] {
   const cancels = new Map<string, () => void>()
   const tasks = new Map<string, readonly string[]>()
@@ -57,7 +57,7 @@ function playOn(clock: VirtualClock): (cell: string) => readonly string[] {
       const before = clock.now
       const wrong = `${what === "run" ? "run" : "refused-callback"} ${more.join(" ")}`
       refuses(() => perform(wrong), "RangeError", [], `at ${before} ms: ${what}(${more.join(" ")})`)
-      same(clock.now, before, `after ${what}(${more.join(" ")}) was refused: now`)
+      same(clock.now, before, `after ${what}(${more.join(" ")}) was rejected: now`)
     } else cancels.set(name, clock.at(Number(what), callback))
   }
   return (cell) => {
@@ -69,11 +69,11 @@ function playOn(clock: VirtualClock): (cell: string) => readonly string[] {
 
 group("9b", "Time", () => {
   clockRows(`
-    9b.1 [8 9] the clock starts at 0, and calls callbacks in the order of their times
+    9b.1 [8 9] the clock starts at 0 and calls callbacks in time order
       a 5, b 1, c 3, d 0, e 4, f 2 | none | run 10 | d@0 b@1 f@2 c@3 e@4 a@5
   `)
 
-  check("9b.2", [8], "callbacks for the same time are called in the order in which they were scheduled", () => {
+  check("9b.2", [8], "callbacks for the same time are called in the order they were scheduled", () => {
     forAll(fc.array(fc.nat({ max: 6 }), { maxLength: 40 }), (times) => {
       const order = times.map((time, i) => ({ time, i })).sort((a, b) => a.time - b.time || a.i - b.i)
       const asked = times.map((time, i) => `c${i} ${time}`)
@@ -103,7 +103,7 @@ group("9b", "Time", () => {
   })
 
   clockRows(`
-    9b.5 [9] within a callback, \`now\` is exactly the time that it was scheduled for
+    9b.5 [9] within a callback, \`now\` is exactly the time it was scheduled for
       a 0.30000000000000004, b 0.3333333333333333, c 1e-9, d 1000000.1428571428, run 2000000
         | c@1e-9 a@0.30000000000000004 b@0.3333333333333333 d@1000000.1428571428
 
@@ -115,7 +115,7 @@ group("9b", "Time", () => {
       a 35, a does b 38, b does c 41, run 40 | a@35 b@38 | run 50 | c@41
   `)
 
-  check("9b.8", [10], "`run` throws what a callback throws, and the other callbacks stay scheduled", () => {
+  check("9b.8", [10], "`run` rethrows a callback's error, and the other callbacks stay scheduled", () => {
     const clock = project.createClock()
     const called: string[] = []
     const notes = (name: string) => () => called.push(`${name}@${clock.now}`)
@@ -133,13 +133,13 @@ group("9b", "Time", () => {
     } catch (caught) {
       thrown = caught
     }
-    const scenario = "callbacks a for 3, b for 5 (which throws), c for 5 and d for 9, run(20)"
+    const scenario = "callbacks a at 3, b at 5 (throws), c at 5 and d at 9, run(20)"
     holds(thrown === error, `${scenario}: the error`, "the error that was thrown", show(thrown))
     same([clock.now, ...called], [5, "a@3", "b@5"], `${scenario}: now, and what was called`)
     clock.at(7, notes("e"))
     clock.run(20)
     const all = [20, "a@3", "b@5", "c@5", "e@7", "d@9"]
-    same([clock.now, ...called], all, `${scenario}, then e for 7 and run(20) again: now, and what was called`)
+    same([clock.now, ...called], all, `${scenario}, then e at 7 and run(20) again: now, and what was called`)
   })
 
   clockRows(`
@@ -155,18 +155,18 @@ group("9b", "Time", () => {
   `)
 
   clockRows(`
-    9b.12 [12] a time in the past and NaN are refused, and nothing changes
+    9b.12 [12] past times and NaN are rejected, and nothing changes
       refused at -1, a 15, b 20, run 10 | none
         | refused at 9, refused at 9.999, refused at -1, refused at NaN, refused at -Infinity | none
         | refused run 9, refused run 9.999, refused run -1, refused run NaN, refused run -Infinity | none
         | c 16, c does refused at 15.5, run 30 | a@15 c@16 b@20
   `)
 
-  check("9b.13", [13], "a hundred thousand callbacks take little time", () => {
+  check("9b.13", [13], "100,000 callbacks run quickly", () => {
     const n = 100_000
     for (const [label, order] of [
-      ["in any order", shuffled(n)],
-      ["the last one first", shuffled(n).map((_, i) => n - 1 - i)],
+      ["in random order", shuffled(n)],
+      ["in reverse order", shuffled(n).map((_, i) => n - 1 - i)],
     ] as const) {
       const clock = clockOf()
       let [last, calls, wrong] = [-1, 0, 0]
@@ -186,7 +186,7 @@ group("9b", "Time", () => {
     }
   })
 
-  check("9b.14", [13], "a hundred thousand callbacks that are cancelled or schedule others take little time", () => {
+  check("9b.14", [13], "100,000 callbacks that are cancelled or schedule others run quickly", () => {
     const n = 100_000
     const clock = project.createClock()
     let [calls, wrong] = [0, 0]

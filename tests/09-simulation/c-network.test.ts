@@ -7,7 +7,7 @@ import { count, evenly, likely, many, requireFrequencies, uniform, refusesNaming
 import { networkOf, project, randomOf } from "./project.ts"
 import { always, between, distributionOf } from "./runs.ts"
 
-/** Messages are fast or slow, each half of the time. Their arrival times show which they are. */
+/** Messages are equally likely to be fast or slow. The arrival time shows which. */
 const [fast, slow] = [10, 100]
 const fastOrSlow = distributionOf(`0=${fast} 0.5=${fast} 0.5=${slow} 1=${slow}`)
 
@@ -81,7 +81,7 @@ function linkOf([name = "", value = "", ...more]: readonly string[]): Partial<Li
 }
 
 group("9c", "The network", () => {
-  check("9c.1", [14], "a message arrives after the latency of its link", () => {
+  check("9c.1", [14], "a message arrives after its link's latency", () => {
     const plain = network()
     for (const now of [0, 3, 3, 10.5, 1e6])
       same(plain.send("n1", "n2", now), [now + 5], `latency 5 ms, sent at ${now}: arrives`)
@@ -98,7 +98,7 @@ group("9c", "The network", () => {
   })
 
   arrivalRows(`
-    9c.3 [15] messages are lost with the probability \`loss\`
+    9c.3 [15] messages are lost with probability \`loss\`
       loss 0    | lost 0
       loss 1    | lost 1
       loss 0.02 | lost 0.02
@@ -113,7 +113,7 @@ group("9c", "The network", () => {
   })
 
   arrivalRows(`
-    9c.5 [16] messages arrive twice with the probability \`duplicate\`, and never more often
+    9c.5 [16] messages arrive twice with probability \`duplicate\`, and never more than twice
       duplicate 0    | once 1
       duplicate 1    | twice 1
       duplicate 0.05 | once 0.95, twice 0.05
@@ -160,17 +160,17 @@ group("9c", "The network", () => {
     }
   })
 
-  check("9c.10", [17], "with `reorder` 1, every message arrives exactly after its latency", () => {
+  check("9c.10", [17], "with `reorder` 1, every message arrives after exactly its latency", () => {
     const free = network({ latency: fastOrSlow, reorder: 1, duplicate: 0.5 })
     const took = many(2_000, (i) => free.send("n1", "n2", 7 * i).map((time) => time - 7 * i)).flat()
     requireFrequencies(
       took.map(rounded),
       { [fast]: 0.5, [slow]: 0.5 },
-      "latency 10 or 100 ms, reorder 1: arrivals after this many ms",
+      "latency 10 or 100 ms, reorder 1: arrivals by delay in ms",
     )
   })
 
-  check("9c.11", [17], "a free arrival is not delayed, and delays no other", () => {
+  check("9c.11", [17], "a free arrival is not delayed and does not delay others", () => {
     // The second message is delayed only if it is fast, the first is slow, and `reorder` exempts neither from arriving in order.
     for (const reorder of [0.25, 0.8]) {
       const some = network({ latency: fastOrSlow, reorder })
@@ -197,7 +197,7 @@ group("9c", "The network", () => {
     sendRow("loss 1, duplicate 1, n1>n2 loss 0 duplicate 0 | n1>n2 5, n2>n1 lost")
     const free = network({ latency: fastOrSlow, links: { "n1>n2": { reorder: 1 } } })
     const took = many(1_000, (i) => (free.send("n1", "n2", i)[0] ?? 0) - i)
-    const scenario = "latency 10 or 100 ms, reorder 0, but links n1>n2: reorder 1; arrivals after this many ms"
+    const scenario = "latency 10 or 100 ms, reorder 0, but links n1>n2: reorder 1; arrivals by delay in ms"
     requireFrequencies(took.map(rounded), { [fast]: 0.5, [slow]: 0.5 }, scenario)
   })
 
@@ -215,7 +215,7 @@ group("9c", "The network", () => {
     same(got, expected, "a hundred messages from n1 to n2, while others are sent elsewhere: when they arrive")
     const other = many(100, (i) => alone.send("n2", "n1", i))
     const isOther = show(other) !== show(expected)
-    holds(isOther, "a hundred messages from n2 to n1", "arrival times that differ from those from n1 to n2", "the same")
+    holds(isOther, "a hundred messages from n2 to n1", "arrival times that differ from the n1 to n2 link's", "the same")
   })
 
   check("9c.15", [18], "all random numbers come from the given stream", () => {
@@ -225,7 +225,7 @@ group("9c", "The network", () => {
       return many(60, (i) => some.send("n1", "n2", i))
     }
     same(of(2), of(2), "sixty messages, twice with the same stream: when they arrive")
-    holds(show(of(2)) !== show(of(3)), "sixty messages, with another stream", "different times", "the same")
+    holds(show(of(2)) !== show(of(3)), "sixty messages, with a different stream", "different times", "the same")
   })
 
   sendRows(`
@@ -235,7 +235,7 @@ group("9c", "The network", () => {
       none | cut a n1+n2>n3+n4, undo a, n1>n3 5, n1>n4 5, n2>n3 5, n2>n4 5, n3>n1 5
   `)
 
-  check("9c.17", [19], "cuts add up, and undoing a cut twice is the same as undoing it once", () => {
+  check("9c.17", [19], "cuts accumulate, and undoing a cut twice is the same as undoing it once", () => {
     const twice = "cut a n1>n2, cut b n1>n2+n3, undo a, n1>n2 cut, undo a, n1>n2 cut, undo b, n1>n2 5"
     sendRow(`none | ${twice}, cut c n1>n2, undo a, undo b, n1>n2 cut, undo c, n1>n2 5`)
     const server = fc.constantFrom("n1", "n2", "n3")
@@ -254,7 +254,7 @@ group("9c", "The network", () => {
     })
   })
 
-  check("9c.18", [20], "impossible options are refused when the network is created", () => {
+  check("9c.18", [20], "invalid options are rejected when the network is created", () => {
     const random = randomOf(1)
     const fine = { latency: always(5), loss: 0, duplicate: 0, reorder: 0 }
     const wrong: Partial<Link>[] = [

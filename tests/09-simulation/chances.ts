@@ -1,19 +1,19 @@
 import { holds, refuses } from "#suite"
 
 /**
- * How far from the mean a number may be, in standard deviations. A correct project with a decent generator exceeds this
+ * The maximum distance from the mean, in standard deviations. A correct project with a decent generator exceeds this
  * once in 10^11 runs. The seeds are fixed, so a project that passes once always passes.
  */
 const maxDeviation = 7
 
-/** Fails unless `got` out of `n` is about what this probability predicts. */
+/** Fails unless `got` out of `n` is close to what `probability` predicts. */
 export function likely(got: number, n: number, probability: number, scenario: string): void {
   const expected = n * probability
   const tolerance = maxDeviation * Math.sqrt(expected * (1 - probability)) + 1e-9
   near(got, expected, tolerance, `${scenario}: how many of ${n}`)
 }
 
-/** Fails unless these numbers are spread evenly from `from` to `to`: each eighth of the range has about the same number. */
+/** Fails unless `numbers` are spread evenly between `from` and `to`, with about the same count in each eighth of the range. */
 export function uniform(numbers: readonly number[], from: number, to: number, scenario: string): void {
   const odd = numbers.find((number) => !(number >= from - 1e-6 && number <= to + 1e-6))
   holds(odd === undefined, scenario, `${from} to ${to}`, String(odd))
@@ -22,7 +22,7 @@ export function uniform(numbers: readonly number[], from: number, to: number, sc
   evenly(inside, 8, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
 }
 
-/** Fails unless these are the only values, and each occurs about as often as expected. */
+/** Fails unless every value is a key of `parts`, and each occurs about as often as expected. */
 export function requireFrequencies(
   values: readonly number[],
   parts: Readonly<Record<number, number>>,
@@ -36,7 +36,7 @@ export function requireFrequencies(
   }
 }
 
-/** Fails unless about as many events happened as expected. They must be independent of each other. */
+/** Fails unless the number of events is close to `expected`. The events must be independent. */
 export function about(got: number, expected: number, scenario: string): void {
   near(got, expected, maxDeviation * Math.sqrt(expected) + 1, scenario)
 }
@@ -52,7 +52,7 @@ function near(got: number, expected: number, tolerance: number, scenario: string
   )
 }
 
-/** Fails unless these numbers are below `n`, and equally likely. `describe` says what a number means. */
+/** Fails unless `numbers` are all below `n` and evenly distributed. `describe` says what a number means. */
 export function evenly(
   numbers: readonly number[],
   n: number,
@@ -73,16 +73,16 @@ export function evenly(
   })
 }
 
-/** Fails unless there are many times, in milliseconds, all from `from` to `to`, and nearly all different. */
+/** Fails unless `times` (in milliseconds) has many values, all between `from` and `to` and nearly all different. */
 export function varied(times: readonly number[], from: number, to: number, scenario: string): void {
   const odd = times.find((time) => !(time > from - 0.001 && time < to + 0.001))
   holds(odd === undefined, scenario, `${from} to ${to} ms`, String(odd))
   const { size } = new Set(times.map((time) => time.toFixed(6)))
-  const got = `${size} different times out of ${times.length}`
-  holds(size > 20 && size > 0.9 * times.length, scenario, "many times, nearly all different", got)
+  const got = `${size} different values out of ${times.length}`
+  holds(size > 20 && size > 0.9 * times.length, scenario, "many values, nearly all different", got)
 }
 
-/** The results of this many calls. */
+/** Calls `draw` `n` times and returns the results. */
 export function many<T>(n: number, draw: (i: number) => T): readonly T[] {
   return Array.from({ length: n }, (_, i) => draw(i))
 }
@@ -91,10 +91,10 @@ export function count<T>(all: readonly T[], is: (one: T) => boolean): number {
   return all.reduce((sum, one) => sum + (is(one) ? 1 : 0), 0)
 }
 
-/** Fails unless `call` throws a RangeError whose message contains one of these words, as a whole word. */
+/** Fails unless `call` throws a RangeError whose message contains one of `words` as a whole word. */
 export function refusesNaming(call: () => unknown, words: readonly string[], scenario: string): void {
   const { message } = refuses(call, "RangeError", [], scenario)
   const named = words.some((word) => new RegExp(`(?<![a-z])${word}(?![a-z])`, "i").test(message))
-  const expected = `a RangeError naming ${words.map((word) => `"${word}"`).join(" or ")}`
+  const expected = `a RangeError that mentions ${words.map((word) => `"${word}"`).join(" or ")}`
   holds(named, scenario, expected, `RangeError: ${message}`)
 }

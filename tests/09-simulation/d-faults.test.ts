@@ -28,7 +28,7 @@ function only<K extends Kind>(faults: readonly Fault[], kind: K): readonly Of<K>
 
 /** Fails unless each list has 1 to `most` different servers from `of`, and every server is in at least one list. */
 function chosen(lists: readonly (readonly string[])[], of: readonly string[], most: number, what: string): void {
-  const scenario = `many faults on the servers ${of.join(", ")}: ${what}`
+  const scenario = `many faults on servers ${of.join(", ")}: ${what}`
   const isFine = (list: readonly string[]) =>
     list.length > 0 && list.every((server) => of.includes(server)) && new Set(list).size <= most
   const odd = lists.find((list) => !isFine(list))
@@ -38,16 +38,16 @@ function chosen(lists: readonly (readonly string[])[], of: readonly string[], mo
 }
 
 group("9d", "Faults", () => {
-  check("9d.1", [21], "every fault is within the plan, and faults are in the order in which they begin", () => {
+  check("9d.1", [21], "every fault is within the plan, and faults are sorted by start time", () => {
     for (const lasting of [always(3_000), between(0, 20_000), always(1e6)]) {
       for (let seed = 0; seed < 8; seed++) {
         const faults = project.scheduleFaults({ ...busy, lasting }, five, randomOf(seed))
         const scenario = `faults from 10000 until 70000, lasting ${show(lasting)}, seed ${seed}`
         const wrong = faults.find(({ at, for: time }) => !(at >= 10_000 && time >= 0 && at + time <= 70_000 + 1e-6))
-        holds(wrong === undefined, scenario, "that all of it is between `from` and `until`", show(wrong))
+        holds(wrong === undefined, scenario, "every fault entirely between `from` and `until`", show(wrong))
         const times = faults.map(({ at }) => at)
         const inOrder = times.toSorted((a, b) => a - b)
-        same(times, inOrder, `${scenario}: when they begin, in order`)
+        same(times, inOrder, `${scenario}: their start times, in order`)
         holds(faults.length > 10, scenario, "about 60 faults", String(faults.length))
       }
     }
@@ -63,10 +63,10 @@ group("9d", "Faults", () => {
       holds(isRight, scenario, `to last for ${expected} ms`, `${fault.for} ms`)
     }
     const whole = new Set(exact.filter(({ for: time }) => time === 3_000).map(({ kind }) => kind))
-    same(whole.size, kinds.length, "lasting 3000 ms: how many kinds of faults last that long")
+    same(whole.size, kinds.length, "lasting 3000 ms: how many fault kinds last that long")
     const random = faultsOf({ ...busy, lasting: between(2_000, 4_000) }, 40).filter(({ at }) => at < until - 4_000)
     const lengths = random.map(({ for: time }) => time)
-    uniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, long before the end of the plan")
+    uniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, well before the end of the plan")
     const long = faultsOf({ ...busy, lasting: always(1e6) }, 3)
     const early = long.find(({ at, for: time }) => Math.abs(at + time - until) > 1e-6)
     holds(early === undefined, "lasting longer than the plan, until 70000", "all end at 70000", show(early))
@@ -90,25 +90,25 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.4", [22], "faults may begin at any time within the plan", () => {
+  check("9d.4", [22], "faults can start at any time within the plan", () => {
     const faults = faultsOf({ ...busy, lasting: always(30_000) }, 60) // even faults that last 30 s
     for (const kind of kinds) {
       const begins = only(faults, kind).map(({ at }) => at)
-      uniform(begins, 10_000, 70_000, `from 10000 until 70000: when faults of kind ${kind} begin`)
+      uniform(begins, 10_000, 70_000, `from 10000 until 70000: when faults of kind ${kind} start`)
     }
   })
 
   check("9d.5", [22], "a kind of fault that is not in the plan does not occur", () => {
     for (const kind of kinds) {
       const faults = faultsOf({ ...busy, perMinute: { [kind]: 20 } }, 3)
-      same([...new Set(faults.map((fault) => fault.kind))], [kind], `perMinute { ${kind}: 20 }: kinds of faults`)
+      same([...new Set(faults.map((fault) => fault.kind))], [kind], `perMinute { ${kind}: 20 }: fault kinds`)
     }
     same(faultsOf({ ...busy, perMinute: {} }, 5), [], "perMinute {}: faults")
     same(faultsOf({ ...busy, perMinute: each(0) }, 5), [], "perMinute 0 of each: faults")
     same(faultsOf({ ...busy, until: 10_000 }, 5), [], "from 10000 until 10000: faults")
   })
 
-  check("9d.6", [23], "only the given servers have faults, and any of them may", () => {
+  check("9d.6", [23], "faults affect only the given servers, and can affect any of them", () => {
     const servers = ["alpha", "beta", "gamma"]
     const faults = faultsOf(busy, 20, servers)
     for (const kind of ["pause", "crash", "slowDisk", "drift"] as const) {
@@ -117,7 +117,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.7", [23], "a partition has servers inside and outside; which ones, and how many, varies", () => {
+  check("9d.7", [23], "a partition has servers inside and outside, and the groups vary in members and size", () => {
     for (const servers of [["n1", "n2"], five]) {
       const insides = only(faultsOf(busy, 20, servers), "partition").map(({ inside }) => inside)
       const outsides = insides.map((inside) => servers.filter((server) => !inside.includes(server)))
@@ -126,13 +126,13 @@ group("9d", "Faults", () => {
       if (servers.length === 2) continue
       const sizes = new Set(insides.map((inside) => new Set(inside).size))
       const scenario = "many partitions of five servers"
-      holds(sizes.size > 1, `${scenario}: how many are inside`, "more than one number", show([...sizes]))
+      holds(sizes.size > 1, `${scenario}: how many are inside`, "more than one size", show([...sizes]))
       const groups = new Set(insides.map((inside) => inside.toSorted().join(" ")))
       holds(groups.size > servers.length, scenario, "many different groups", show([...groups]))
     }
   })
 
-  check("9d.8", [23], "`from` and `to` of a one-way cut are not empty, and have no server in common", () => {
+  check("9d.8", [23], "`from` and `to` of a one-way cut are non-empty and have no server in common", () => {
     for (const servers of [["n1", "n2"], five]) {
       const own = only(faultsOf(busy, 20, servers), "oneWay")
       for (const side of ["from", "to"] as const) {
@@ -155,34 +155,34 @@ group("9d", "Faults", () => {
     holds(wrong === undefined, "`rate` of a drift", "above 0 and not 1", show(wrong))
   })
 
-  check("9d.10", [24], "a single server has no partitions and no one-way cuts, but has all other faults", () => {
+  check("9d.10", [24], "a single server has no partitions or one-way cuts, but has all other faults", () => {
     const faults = faultsOf(busy, 6, ["n1"])
     const found = [...new Set(faults.map(({ kind }) => kind))].sort()
-    same(found, ["crash", "drift", "pause", "slowDisk"], "faults of a single server, 10 a minute of each kind: kinds")
+    same(found, ["crash", "drift", "pause", "slowDisk"], "faults on a single server, 10 a minute of each kind: kinds")
     const two = faultsOf(busy, 6, ["n1", "n2"])
     same(
       new Set(two.map(({ kind }) => kind)).size,
       kinds.length,
-      "faults of two servers, 10 a minute of each kind: number of kinds",
+      "faults on two servers, 10 a minute of each kind: number of kinds",
     )
   })
 
   check("9d.11", [25], "the same stream gives the same faults", () => {
     const plan = { ...busy, lasting: between(100, 5_000) }
     const of = (seed: number) => project.scheduleFaults(plan, five, randomOf(seed))
-    for (const seed of [1, 2, 3]) same(of(seed), of(seed), `faults with a stream of seed ${seed}, twice`)
+    for (const seed of [1, 2, 3]) same(of(seed), of(seed), `faults from a stream with seed ${seed}, twice`)
     const all = new Set(many(10, (seed) => show(of(seed))))
-    same(all.size, 10, "faults with streams of ten seeds: how many different lists")
+    same(all.size, 10, "faults from ten different seeds: how many different lists")
     const fork = () => randomOf(1).fork("faults")
     same(
       project.scheduleFaults(plan, five, fork()),
       project.scheduleFaults(plan, five, fork()),
-      'faults with a stream of seed 1, fork("faults"), twice',
+      'faults from a stream with seed 1, fork("faults"), twice',
     )
     holds(count(of(1), ({ kind }) => kind === "crash") > 0, "10 crashes a minute, for a minute", "crashes", "none")
   })
 
-  check("9d.12", [25], "an invalid plan is refused", () => {
+  check("9d.12", [25], "an invalid plan is rejected", () => {
     const random = randomOf(1)
     const refused = (wrong: Partial<FaultPlan>, ...words: readonly string[]): void => {
       refusesNaming(

@@ -13,7 +13,7 @@ import { counter, note, recording, saving, stepsOf, toy, type Seen } from "./toy
 const beats = "heartbeatTimeout"
 
 group("9e", "The run", () => {
-  check("9e.1", [26], "the servers are n1, n2, …, and begin with the state from `initialNode`", () => {
+  check("9e.1", [26], "the servers are n1, n2, …, and start with the state from `initialNode`", () => {
     const asked = new Map<string, readonly string[]>()
     const seen: Seen[] = []
     const first = { leader: "n3", nextIndex: { marker: 13 } }
@@ -25,10 +25,10 @@ group("9e", "The run", () => {
     const all = ["n1", "n2", "n3", "n4"]
     const calls = [...asked].toSorted(([a], [b]) => a.localeCompare(b))
     const expected = all.map((id) => [id, all])
-    same(calls, expected, "four servers: the calls of `initialNode`, each with the names of all of them")
+    same(calls, expected, "four servers: the calls to `initialNode`, each with all four names")
     const given = seen.map(({ before }) => before).toSorted((a, b) => a.id.localeCompare(b.id))
     const begun = all.map((id) => server(id, { voters: all, ...first }))
-    same(given, begun, "four servers: the states that the first `step` of each is given")
+    same(given, begun, "four servers: the state passed to each server's first `step`")
   })
 
   check("9e.2", [26], "`node` may choose a Raft for each server", () => {
@@ -40,12 +40,12 @@ group("9e", "The run", () => {
     run({ node, timers: { heartbeat: 600 } })
     const expected = ["n1", "n2", "n3"].map((id) => [id, id, `L-${id}`])
     const scenario =
-      "`node` is a function: the server that it chose a Raft for, the server that runs this Raft, and its first `leader`"
+      "`node` is a function: the server each Raft was chosen for, the server that actually runs it, and its initial `leader`"
     same(seen.toSorted(), expected, scenario)
   })
 
   runRows(`
-    9e.3 [28] every server, whatever its role, gets heartbeats at a steady rate
+    9e.3 [28] every server, regardless of role, receives heartbeats at a steady rate
       changing | heartbeat 50, duration 1040
         | n1 heartbeatTimeout 50 100 .. 1000, n2 heartbeatTimeout 50 100 .. 1000, n3 heartbeatTimeout 50 100 .. 1000
       saving | heartbeat 100, disk 30, duration 950 | n2 heartbeatTimeout 130 230 .. 930
@@ -54,7 +54,7 @@ group("9e", "The run", () => {
       busy   | heartbeat 70, election 150 | n1 electionTimeout 150 300 .. 900
       gossip | heartbeat 70, election 150 | n2 electionTimeout 150 300 .. 900
 
-    9e.5 [29] \`resetElectionTimer\` restarts the election timer, and no other timer
+    9e.5 [29] \`resetElectionTimer\` restarts only the election timer
       resetting-2nd | heartbeat 70, election 100
         | n1 electionTimeout 100 240 380 520 660 800 940, n1 heartbeatTimeout 70 140 .. 980
       renewing  | heartbeat 70, election 100 | n1 heartbeatTimeout 70 140 .. 980
@@ -67,7 +67,7 @@ group("9e", "The run", () => {
     const gaps = ["n1", "n2", "n3"].map((id) => differences([0, ...times(result, id)]))
     const scenario = "election timer uniform from 100 to 200 ms, for a minute"
     for (const each of gaps) {
-      varied(each, 100, 200, `${scenario}: between two timeouts`)
+      varied(each, 100, 200, `${scenario}: time between timeouts`)
       const mean = each.reduce((sum, gap) => sum + gap, 0) / each.length
       holds(mean > 140 && mean < 160, scenario, "150 ms on average", String(mean))
     }
@@ -87,12 +87,12 @@ group("9e", "The run", () => {
       after,
       400,
       1_000,
-      "election timer uniform from 400 to 1,200 ms, reset every 1,000 ms: from a reset to the timeout",
+      "election timer uniform from 400 to 1,200 ms, reset every 1,000 ms: time from reset to timeout",
     )
   })
 
   runRows(`
-    9e.8 [30] a timer restarts when its event is handled, so at most one of its events waits
+    9e.8 [30] a timer restarts when its event is handled, so at most one of its events is queued
       counter | heartbeat 100, election 80, pause n1 150-650, duration 870
         | n1 heartbeatTimeout 100 650 750 850, n1 electionTimeout 80 650 730 810
       saving | heartbeat 100, disk 250, duration 1300 | n1 heartbeatTimeout 350 600 850 1100
@@ -112,12 +112,12 @@ group("9e", "The run", () => {
     const result = run({ node, duration: 199, timers: { heartbeat: 100 }, network })
     const scenario = "n1 sends note 1 to n2, note 2 to n3 and note 1 to n2 again at 100; latency 5 ms, to n3 40 ms"
     const [one, two] = notes
-    same(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who gets what`)
+    same(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
     const arrived = ["n2", "n3"].map((id) => times(result, id, "RequestVoteResponse"))
-    same(arrived, [[105, 105], [140]], `${scenario}: when n2 and n3 get something`)
+    same(arrived, [[105, 105], [140]], `${scenario}: when n2 and n3 receive messages`)
   })
 
-  check("9e.11", [27], "`step` gets the state from the last step, and events in the order of their arrival", () => {
+  check("9e.11", [27], "`step` receives the previous step's state, and events in arrival order", () => {
     const seen: Seen[] = []
     const node = toy((self, event) => {
       if (event.type === beats && self.id !== "n2") return { send: [1, 2, 3].map((n) => note(self.id, "n2", n)) }
@@ -133,10 +133,10 @@ group("9e", "The run", () => {
     same(order, ["n1 1", "n1 2", "n1 3", "n3 1", "n3 2", "n3 3"], `${scenario}: their order`)
     const [, ...given] = own.map(({ before }) => before)
     const left = own.slice(0, -1).map(({ after }) => after)
-    same(given, left, `${scenario}: \`step\` gets the state that the last step left`)
+    same(given, left, `${scenario}: \`step\` receives the previous step's state`)
   })
 
-  check("9e.12", [32], "only a step that changed the term, the vote or the log takes time to be saved", () => {
+  check("9e.12", [32], "only a step that changed the term, the vote or the log takes time to save", () => {
     const changes: readonly (readonly [string, number, (node: RaftNode) => Partial<RaftNode>])[] = [
       ["nothing but a counter", 0, () => ({})],
       ["the term", 40, (node) => ({ currentTerm: node.currentTerm + 1 })],
@@ -163,7 +163,7 @@ group("9e", "The run", () => {
     }
   })
 
-  check("9e.13", [32], "a server has its old state until a step is saved; each save takes a new sample", () => {
+  check("9e.13", [32], "a server keeps its old state until a step is saved; each save takes a new sample", () => {
     const terms: string[] = []
     const properties = [
       observer(({ after, nodes }) =>
@@ -172,21 +172,21 @@ group("9e", "The run", () => {
     ]
     const [, node] = protocolOf("saving-sender")
     run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(50), duration: 170, properties })
-    const scenario = "at 100 n1 begins a step that increments its term and is saved at 150, and n2 has a heartbeat, too"
+    const scenario = "at 100 n1 starts a step that increments its term and is saved at 150, and n2 also has a heartbeat"
     same(
       terms,
       ["n2: 0 0", "n1: 1 0", "n2: 1 0"],
-      `${scenario}: whose steps a property sees, each with the terms of both servers`,
+      `${scenario}: whose steps a property sees, each with both servers' terms`,
     )
 
     const disk = between(10, 30)
     const saves = run({ node: saving(beats), servers: 1, timers: { heartbeat: 100 }, disk, duration: 20_050 })
     const took = times(saves, "n1").map((time, i) => time - 100 * (i + 1))
-    varied(took, 10, 30, "heartbeats that have to be saved, on a disk that takes from 10 to 30 ms: how long each takes")
+    varied(took, 10, 30, "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes")
   })
 
   runRows(`
-    9e.14 [27 28] a server that is not busy handles an event at once
+    9e.14 [27 28] an idle server handles an event immediately
       sender | heartbeat 100, latency 100, duration 950
         | n2 RequestVoteResponse 200 300 .. 900, n3 RequestVoteResponse 200 300 .. 900, n2 heartbeatTimeout 100 200 .. 900
   `)

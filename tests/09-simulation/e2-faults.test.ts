@@ -11,7 +11,7 @@ const notes = "RequestVoteResponse"
 
 group("9e", "The run", () => {
   runRows(`
-    9e.15 [30 33] a server does nothing while it is down, and starts both timers when it restarts
+    9e.15 [30 33] a server does nothing while it is down and starts both timers when it restarts
       counter | heartbeat 100, election 130, crash n1 250-550, duration 890
         | n1 heartbeatTimeout 100 200 650 750 850, n1 electionTimeout 130 680 810, n2 heartbeatTimeout 100 200 .. 800
   `)
@@ -37,17 +37,17 @@ group("9e", "The run", () => {
     run({ node, servers: 1, duration: 500, timers, faults: [crash("n1", 250, 50)] })
     const log = { base: { index: 0, term: 0 }, entries: [1, 2].map((term) => ({ term, command: "x" })) }
     const persistent = { voters: ["n1"], currentTerm: 2, votedFor: "n2", log, nextIndex: { marker: 13 } }
-    const scenario = "n1 changes all of its state at 100 and 200, and crashes at 250: what its next step is given"
+    const scenario = "n1 changes all of its state at 100 and 200, and crashes at 250: the state passed to its next step"
     const got = seen[2]?.before ?? server("n1")
     same(got, server("n1", persistent), scenario)
     same(
       [stepsOf(got), Object.keys(got.matchIndex).length],
       [0, 0],
-      `${scenario}: the number of steps it has counted, and of servers in matchIndex`,
+      `${scenario}: its step count, and the number of servers in matchIndex`,
     )
   })
 
-  check("9e.17", [32, 33], "a crash loses the step that is being saved, its messages, and the queue", () => {
+  check("9e.17", [32, 33], "a crash loses the step being saved, its messages, and the queue", () => {
     const seen: Seen[] = []
     const node = toy((self, { type }) => {
       if (self.id === "n1") return { send: type === beats ? [note("n1", "n2", stepsOf(self))] : [] }
@@ -59,28 +59,28 @@ group("9e", "The run", () => {
     const faults = [crash("n2", 340, 30)]
     const timers = { heartbeat: 100 }
     const scenario =
-      "notes from n1 reach n2 at 105, 205, …; n2 needs 250 ms to save each, then tells n3; n2 is down from 340 to 370"
+      "notes from n1 reach n2 at 105, 205, …; n2 takes 250 ms to save each, then tells n3; n2 is down from 340 to 370"
     const result = run({ node: recording(node, seen), timers, disk: always(250), faults, duration: 900 })
     // The first save would end at 355, but the server crashes. The next one lasts from 405 to 655.
-    same(times(result, "n2", notes), [655], `${scenario}: when n2 has saved one`)
-    same(times(result, "n3", notes), [660], `${scenario}: when n3 hears of one`)
+    same(times(result, "n2", notes), [655], `${scenario}: when n2 finishes saving one`)
+    same(times(result, "n3", notes), [660], `${scenario}: when n3 hears about one`)
     const own = seen.filter(({ before, event }) => before.id === "n2" && event.type === notes)
     const numbers = own.flatMap(({ event }) => ("from" in event ? [event.term] : []))
-    same(numbers, [0, 3, 4], `${scenario}: which notes it handles, counted from 0`)
+    same(numbers, [0, 3, 4], `${scenario}: which notes it handles, counting from 0`)
     same(own[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
     same(own[1]?.before.currentTerm, 0, `${scenario}: its term after the crash; the term that was being saved is 1`)
     same(own.length, 3, `${scenario}: n2's steps for notes (at 105, at 405, and at 655 for the note from 505)`)
   })
 
   runRows(`
-    9e.18 [31 33] a server that is down misses messages; those that it sent before still arrive
+    9e.18 [31 33] a server that is down misses messages; those it sent earlier still arrive
       sender | heartbeat 100, latency 30, crash n2 220-340, duration 580
         | n2 RequestVoteResponse 130 430 530, missed 230=down 330=down
       sender | heartbeat 100, latency 30, crash n1 210-225, duration 400 | n2 RequestVoteResponse 130 230 355
       sender | heartbeat 100, latency 30, crash n2 210-220, duration 290 | n2 RequestVoteResponse 130 230
   `)
 
-  check("9e.19", [34], "events that arrive during a pause wait, and are handled in order afterwards", () => {
+  check("9e.19", [34], "events that arrive during a pause are queued and handled in order afterwards", () => {
     const seen: Seen[] = []
     const node = toy(({ id }, { type }) =>
       id === "n2" || type !== beats ? undefined : { send: [1, 2].map((n) => note(id, "n2", n)) },
@@ -100,22 +100,22 @@ group("9e", "The run", () => {
       before.id === "n2" && "from" in event ? [`${event.from}: ${event.term}`] : [],
     )
     const round = ["n1: 1", "n1: 2", "n3: 1", "n3: 2"]
-    same(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: in which order`)
+    same(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: their order`)
     same(linesOf(result.events, "missed"), [], `${scenario}: which messages are missed`)
-    same(times(result, "n1", beats), [100, 200, 300, 400], `${scenario}: heartbeats of n1`)
+    same(times(result, "n1", beats), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
   })
 
   runRows(`
-    9e.20 [34] a save that would finish during a pause finishes at the end of the pause
+    9e.20 [34] a save that would finish during a pause finishes when the pause ends
       saving-sender | servers 2, heartbeat 100, disk 50, pause n1 120-300, duration 310
         | n1 heartbeatTimeout 300, n2 RequestVoteResponse 305
       saving-sender | servers 2, heartbeat 100, disk 50, pause n1 149-151, duration 160
         | n1 heartbeatTimeout 151, n2 RequestVoteResponse 156
 
-    9e.21 [34] after a pause, each waiting event is handled when the previous one is saved
+    9e.21 [34] after a pause, each queued event is handled once the previous one is saved
       sender-to-saver | heartbeat 50, disk 30, pause n2 150-350, duration 460 | n2 RequestVoteResponse 85 135 380 410 440
 
-    9e.22 [35 38] each save that begins while the disk is slow takes \`extra\` longer
+    9e.22 [35 38] each save that starts while the disk is slow takes \`extra\` longer
       saving | heartbeat 200, disk 10, slowDisk n1 100 300-605, duration 1150
         | n1 steps 210 510 710 810 1010, n2 steps 210 410 .. 1010
       saving  | heartbeat 200, slowDisk n1 30 300-800.5, slowDisk n1 60 500-750, duration 1150 | n1 steps 200 430 690 830 1000
@@ -135,7 +135,7 @@ group("9e", "The run", () => {
         | silentAt 205, silentAt 305 n1>n2 n1>n4 n2>n1 n2>n3 n3>n2 n3>n4 n4>n1 n4>n3
       " | " | silentAt 405 n1>n2 n1>n4 n2>n1 n2>n3 n3>n2 n3>n4 n4>n1 n4>n3, silentAt 505
 
-    9e.25 [37 38] a one-way cut leaves the other direction open, and cuts add up
+    9e.25 [37 38] a one-way cut leaves the other direction open, and cuts accumulate
       gossip | servers 4, heartbeat 100, oneWay n1>n2+n4 250-550, partition n1 350-450, duration 690
         | silentAt 305 n1>n2 n1>n4, silentAt 405 n1>n2 n1>n3 n1>n4 n2>n1 n3>n1 n4>n1, silentAt 505 n1>n2 n1>n4, silentAt 605
 
@@ -162,7 +162,7 @@ group("9e", "The run", () => {
         | n1 heartbeatTimeout 430, n2 RequestVoteResponse 435
   `)
 
-  check("9e.28", [39], "faults that are given as a list happen exactly as listed", () => {
+  check("9e.28", [39], "faults given as a list happen exactly as listed", () => {
     const faults = [pause("n2", 300, 100), crash("n1", 100, 350), crash("n3", 120, 800)]
     const { events } = run({ node: counter, faults })
     const label = linesOf(events, "fault").map(({ at, begins, fault }) => [at, begins, fault])
@@ -175,11 +175,7 @@ group("9e", "The run", () => {
       [450, false, first],
       [920, false, third],
     ]
-    same(
-      label,
-      expected,
-      "a crash of n1 at 100 for 350, of n3 at 120 for 800, a pause of n2 at 300 for 100: faults in the trace",
-    )
+    same(label, expected, "n1 crashes at 100 for 350, n3 at 120 for 800, n2 pauses at 300 for 100: faults in the trace")
   })
 
   check("9e.29", [39], "a plan's faults depend only on the seed, the servers and the plan", () => {
@@ -189,11 +185,11 @@ group("9e", "The run", () => {
     const drawn = (result: Run) => linesOf(result.events, "fault").filter(({ begins }) => begins)
     const some = drawn(run(options))
     const scenario = "20 faults of each kind a minute, from 2,000 to 20,000 ms: "
-    holds(some.length > 10 && some.length < 80, `${scenario}how many begin`, "about 36", String(some.length))
+    holds(some.length > 10 && some.length < 80, `${scenario}how many start`, "about 36", String(some.length))
     same(new Set(some.map(({ fault }) => fault.kind)).size, 6, `${scenario}how many kinds there are (seed 1)`)
     for (const { at, fault } of some) {
       const isWithin = fault.at === at && at >= 2_000 && at + fault.for <= 20_000.001
-      holds(isWithin, `${scenario}when one begins`, "at its time, and within the plan", `at ${at}: ${show(fault)}`)
+      holds(isWithin, `${scenario}when one starts`, "on schedule, within the plan", `at ${at}: ${show(fault)}`)
     }
     const other = run({
       ...options,
@@ -205,6 +201,6 @@ group("9e", "The run", () => {
     })
     same(drawn(other), some, `${scenario}a different protocol, timers, network, disk and clients, but the same faults`)
     const seed2 = drawn(run({ ...options, seed: 2 }))
-    holds(show(seed2) !== show(some), `${scenario}another seed`, "different faults", "the same")
+    holds(show(seed2) !== show(some), `${scenario}a different seed`, "different faults", "the same")
   })
 })

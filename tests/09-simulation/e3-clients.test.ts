@@ -11,14 +11,14 @@ const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 
 group("9e", "The run", () => {
   runRows(`
-    9e.30 [40 41] a client thinks, asks, and waits for the answer before its next request
+    9e.30 [40 41] a client thinks, sends a request, and waits for the reply before sending the next
       instant | servers 1, until 800 | n1 propose 55 115 .. 775, invoked 50 110 .. 770, returned 60 120 .. 780
 
     9e.31 [40 43] a client also thinks after giving up, and sends nothing after \`until\`
       silent | servers 1, patience 90, until 700 | invoked 50 190 .. 610, answered 0, gaveUp 5
   `)
 
-  check("9e.32", [40], "clients are c1, c2, …; keys are equally likely, the mix is weighted, values are new", () => {
+  check("9e.32", [40], "clients are c1, c2, …; keys are equally likely, the mix is weighted, values are unique", () => {
     const workload = { clients: 4, keys: 3, mix: { read: 5, write: 3, cas: 2 }, think: between(5, 15), until: 5_000 }
     const { history } = run({
       node: instantApplier,
@@ -56,10 +56,10 @@ group("9e", "The run", () => {
     requireShares("key", ({ key }) => key, { k1: 1 / 3, k2: 1 / 3, k3: 1 / 3 })
     requireShares("type", ({ type }) => type, { read: 0.5, write: 0.3, cas: 0.2 })
     const values = history.flatMap((operation) => (operation.type === "read" ? [] : [operation.value]))
-    same(new Set(values).size, values.length, `${scenario}: the number of different values that are written`)
+    same(new Set(values).size, values.length, `${scenario}: the number of distinct values written`)
   })
 
-  check("9e.33", [41], "results come from the state machine, no request or answer is lost, no command is null", () => {
+  check("9e.33", [41], "results come from the state machine, no request or reply is lost, no command is null", () => {
     const seen: Seen[] = []
     const workload = { clients: 3, keys: 2, mix: { read: 1, write: 1, cas: 1 }, think: between(5, 50), until: 4_500 }
     const network = { latency: always(0), loss: 1, duplicate: 1, reorder: 1 }
@@ -71,10 +71,10 @@ group("9e", "The run", () => {
       duration: 5_000,
     })
     const scenario =
-      "three clients of a server that carries out each command at once; the network between servers loses everything"
+      "three clients of a server that applies each command immediately; the network between servers loses everything"
     same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     const commands = seen.flatMap(({ event }) => (event.type === "propose" ? [event.command] : []))
-    same(commands.length, history.length, `${scenario}: commands that are proposed`)
+    same(commands.length, history.length, `${scenario}: proposed commands`)
     same(commands.includes(null), false, `${scenario}: whether a command is null`)
     const values = new Map<string, string>()
     for (const operation of history) {
@@ -88,11 +88,11 @@ group("9e", "The run", () => {
   })
 
   runRows(`
-    9e.34 [41] a request is answered when its entry is applied, and not before
+    9e.34 [41] a request gets its reply when its entry is applied, and not before
       late | servers 1, clients 1, heartbeat 200 | invoked 50 255 455 655 855, returned 205 405 605 805 never
   `)
 
-  check("9e.35", [42], "a client that is refused asks the leader that the refusal names", () => {
+  check("9e.35", [42], "a refused client retries with the leader named in the refusal", () => {
     for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]) {
       const asked: string[] = []
       const node = toy((self, event) => {
@@ -101,7 +101,7 @@ group("9e", "The run", () => {
         return self.id === "n3" ? applied(self, event) : { effects: [refused("n3")] }
       })
       const { history, statistics } = run({ seed, node, workload: { ...one, until: 2_000 }, duration: 5_000 })
-      const scenario = `n1 and n2 refuse and name n3, which carries out everything; one client (seed ${seed})`
+      const scenario = `n1 and n2 refuse and redirect to n3, which applies everything; one client (seed ${seed})`
       holds(history.length > 10, scenario, "many requests", String(history.length))
       same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
       const order = `${scenario}, asked in this order: ${asked.slice(0, 12).join(", ")}`
@@ -111,7 +111,7 @@ group("9e", "The run", () => {
     }
   })
 
-  check("9e.36", [42], "a client that is refused asks any server if the refusal names no leader", () => {
+  check("9e.36", [42], "a refused client tries any server if the refusal names no leader", () => {
     const refusing = toy((self, event) => {
       if (event.type !== "propose") return undefined
       return self.id === "n3" ? applied(self, event) : { effects: [refused(null)] }
@@ -123,13 +123,13 @@ group("9e", "The run", () => {
     ]) {
       const workload = { ...one, patience: 20_000, until: 20_000 }
       const { history, statistics } = run({ seed, ...options, workload, duration: 50_000 })
-      const scenario = `n1 and n2 ${what}, n3 carries out everything; patience 20,000 ms, seed ${seed}`
+      const scenario = `n1 and n2 ${what}, n3 applies everything; patience 20,000 ms, seed ${seed}`
       holds(history.length > 5, scenario, "many requests", String(history.length))
       same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     }
   })
 
-  const title = "an overwritten request is sent again; time advances even if two servers name each other as the leader"
+  const title = "an overwritten request is retried; time advances even if two servers redirect to each other"
   check("9e.37", [42], title, () => {
     let count = 0
     const node = toy((self, event) => {
@@ -141,14 +141,14 @@ group("9e", "The run", () => {
       return { save: true, set, effects: [accepted, { type: "apply", index, entry }] }
     })
     const { history, statistics } = run({ node, servers: 1, workload: { ...one, until: 3_000 }, duration: 5_000 })
-    const scenario = "every second proposal is accepted, and overwritten at once; the others are carried out"
+    const scenario = "every other proposal is accepted and immediately overwritten; the rest are applied"
     same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     const twice = `twice as many as the ${history.length} requests`
     holds(count === 2 * history.length && count > 0, `${scenario}: proposals`, twice, String(count))
     runRow("redirecting | servers 2, clients 1, latency 0 | ends 1000")
   })
 
-  check("9e.38", [43, 44], "a client that gave up ignores a late answer, and does not ask again", () => {
+  check("9e.38", [43, 44], "a client that gave up ignores a late reply and does not retry", () => {
     runRow(
       "instant | servers 1, patience 30, latency 40 | n1 propose 90 170 .. 970, invoked 50 130 .. 930, answered 0, learned none",
     )
@@ -158,10 +158,10 @@ group("9e", "The run", () => {
     const near = run({ node, servers: 1, workload, duration: 30_000 })
     const asked = times(near, "n1", "propose")
     const late = asked.filter((at) => near.history.every(({ invoked }) => at < invoked || at > invoked + 306))
-    same(late, [], `${what}; messages take 5 ms, patience is 300 ms, thinking 2,000 ms: asked after giving up`)
+    same(late, [], `${what}; messages take 5 ms, patience is 300 ms, thinking 2,000 ms: requests sent after giving up`)
   })
 
-  check("9e.39", [33], "a crash loses the state machine, and the clients that are waiting for an answer", () => {
+  check("9e.39", [33], "a crash loses the state machine and forgets the clients waiting for a reply", () => {
     // The proposal at 105 is in the log. After the crash, the server does not know that a client is waiting for it.
     runRow(
       "late | servers 1, think 100, patience 600, heartbeat 200, crash n1 150-170, duration 690 | invoked 100, returned never",
@@ -172,7 +172,7 @@ group("9e", "The run", () => {
     const { history } = run({ node: instantApplier, servers: 1, workload, duration: 10_000, faults })
     let value: string | null = null
     const label =
-      "a server that applies only what is new, and crashes at 2,960, 5,000 and 7,000: its state machine starts empty"
+      "a server that applies only new entries and crashes at 2,960, 5,000 and 7,000: its state machine starts empty"
     for (const operation of history) {
       if (operation.returned === null) continue
       while (operation.returned > (crashes[0] ?? Infinity)) {
@@ -190,13 +190,13 @@ group("9e", "The run", () => {
       instant | servers 1, clients 1, pause n1 100-300, duration 320           | returned 60 305
   `)
 
-  const ordered = "the history has every request once, in the order in which they were sent, with the client's times"
+  const ordered = "the history lists every request once, in the order sent, with the times seen by the client"
   check("9e.41", [44], ordered, () => {
     const workload = { clients: 5, keys: 2, think: between(5, 60), patience: 40, until: 2_000 }
     const node = toy((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applied(self, event)))
     const network = { latency: between(1, 30) }
     const { history, events } = run({ node, servers: 1, workload, network, duration: 2_010 })
-    const scenario = "five clients of a server that answers three out of four requests; some answers are late"
+    const scenario = "five clients of a server that replies to three out of four requests; some replies are late"
     const asked = linesOf(events, "invoke").map(({ at, client, key, what }) => [at, client, key, what])
     const requests = history.map(({ invoked, client, key, type }) => [invoked, client, key, type])
     same(requests, asked, `${scenario}: the history, and the trace's \`invoke\` lines`)
@@ -206,9 +206,9 @@ group("9e", "The run", () => {
       .flatMap(({ client, returned }) => (returned === null ? [] : [{ client, returned }]))
       .toSorted((a, b) => a.returned - b.returned)
       .map(({ client, returned }) => `${client} at ${returned}`)
-    same(got, answers, `${scenario}: what was answered, and the trace's \`return\` lines`)
+    same(got, answers, `${scenario}: the replies, and the trace's \`return\` lines`)
     const [given, many] = [returns.length - answers.length, answers.length]
-    const both = "that some requests are given up, and many are answered"
+    const both = "some abandoned requests, and many replies"
     holds(given > 3 && many > 20, scenario, both, `${given} and ${many}`)
     runRow("silent | servers 1, clients 1, duration 620 | invoked 50 600, returned never never, answered 0, gaveUp 1")
   })

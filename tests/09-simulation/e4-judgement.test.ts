@@ -11,7 +11,7 @@ import { counter, reset, note, stepsOf, toy } from "./toys.ts"
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
 
 group("9e", "The run", () => {
-  check("9e.42", [45], "the first property that is broken ends the run, at once", () => {
+  check("9e.42", [45], "the first violated property ends the run immediately", () => {
     const third = ({ after }: Moment) => (after.id === "n2" && stepsOf(after) === 3 ? `broken at ${after.id}` : null)
     const fine: readonly Property[] = [
       { kind: "sometimes", name: "never", of: "state", happens: () => false },
@@ -22,7 +22,7 @@ group("9e", "The run", () => {
       ...options,
       properties: [...fine, stateProperty("first", third), stateProperty("second", third)],
     })
-    const scenario = "two properties are broken by the third heartbeat (100 ms) of n2"
+    const scenario = "two properties are violated by n2's third heartbeat (100 ms)"
     same(violation, { property: "first", what: "broken at n2", at: 300 }, `${scenario}: violation`)
     same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
     const { violation: none } = run({ ...options, properties: fine })
@@ -65,7 +65,7 @@ group("9e", "The run", () => {
     same(violation, expected, "at a heartbeatTimeout, `step` returns an effect and the same state: violation")
   })
 
-  check("9e.44", [45], "crashes are also checked; the default properties are those of project 8", () => {
+  check("9e.44", [45], "crashes are also checked; project 8's properties are the default", () => {
     const stale = stateProperty("keeps its role", ({ before, after }) =>
       before.role === "leader" && after.role !== "leader" ? "it no longer leads" : null,
     )
@@ -73,7 +73,7 @@ group("9e", "The run", () => {
     const options = { node, servers: 1, timers: { heartbeat: 100 } }
     const { violation } = run({ ...options, properties: [stale], faults: [crash("n1", 250, 100)] })
     const expected = { property: "keeps its role", what: "it no longer leads", at: 250 }
-    same(violation, expected, "a leader crashes at 250, which breaks a property: violation")
+    same(violation, expected, "a leader crashes at 250, which violates a property: violation")
 
     const both = toy((self) => ({ set: { ...leads(self), currentTerm: 1 } }))
     const judged = project.simulate({
@@ -104,13 +104,13 @@ group("9e", "The run", () => {
       type === "heartbeatTimeout" ? { effects: [{ type: "accepted", index: 1, term: 1 }] } : undefined,
     )
     const accepted = run({ node: accepting, timers: { heartbeat: 100 } })
-    const label = "a heartbeat (at 100) is answered with `accepted`, although nothing was proposed: violation"
+    const label = "a heartbeat (at 100) produces `accepted` even though nothing was proposed: violation"
     same([accepted.violation?.property, accepted.violation?.at], ["step throws", 100], label)
     const said = accepted.violation?.what ?? ""
-    holds(said.includes("proposal"), label, "the message of `serve`, which mentions a proposal", said)
+    holds(said.includes("proposal"), label, "the error message from `serve`, which mentions a proposal", said)
   })
 
-  check("9e.46", [47], "if there is no leader in time after the last fault, the run ends (Recovery)", () => {
+  check("9e.46", [47], "if no leader emerges in time after the last fault, the run ends (Recovery)", () => {
     runRow("counter | heartbeat 100, recovery 500, duration 3000 | violation 500 Recovery")
     const faults = "crash n1 100-1600, crash n2 300-500"
     runRow(`counter | heartbeat 100, recovery 500, ${faults}, duration 3000 | violation 2100 Recovery`)
@@ -121,14 +121,14 @@ group("9e", "The run", () => {
   })
 
   runRows(`
-    9e.47 [47] one leader at any time after the end of the last fault is enough
+    9e.47 [47] it is enough to have a leader at some point after the last fault ends
       leading-at-13   | servers 1, heartbeat 100, recovery 500, pause n1 850-860, pause n1 950-960, duration 3000 | violation none
       leading-from-16 | servers 1, heartbeat 100, recovery 500, pause n1 950-960, duration 3000                   | violation 1460 Recovery
       leading         | servers 1, heartbeat 100, recovery 500, duration 3000                                     | violation none
       leading         | servers 1, heartbeat 100, recovery 500, pause n1 950-960, duration 3000                   | violation none
       leading-once    | servers 1, heartbeat 100, recovery 500, crash n1 950-960, duration 3000                   | violation 1460 Recovery
 
-    9e.48 [48] a client that has given up too often in a row ends the run (Every client is answered)
+    9e.48 [48] a client that gives up too many times in a row ends the run (Every client is answered)
       silent | servers 1, heartbeat 500, think 100, patience 1000, recovery 5000, duration 40000
         | violation 11000 Every client is answered
       silent | servers 1, heartbeat 500, think 100, patience 1000, recovery 5000, pause n1 100-1500, duration 40000
@@ -139,7 +139,7 @@ group("9e", "The run", () => {
   `)
 
   runRows(`
-    9e.49 [48] an answer in between resets the count, and each client is counted separately
+    9e.49 [48] a reply in between resets the count, and each client is counted separately
       answering-5th | servers 1, heartbeat 500, think 100, patience 1000, recovery 5000, duration 60000 | violation none, answered 13
       silent | servers 1, heartbeat 500, clients 4, think 100, patience 1000, recovery 5000, duration 10000 | violation none
       ignoring-c1 | servers 1, heartbeat 500, clients 3, writes, think 100, patience 1000, recovery 5000, duration 40000
@@ -148,10 +148,10 @@ group("9e", "The run", () => {
   `)
 
   runRows(`
-    9e.50 [49] a storm of messages ends the run (Messages die down)
+    9e.50 [49] a message storm ends the run (Messages die down)
       doubling | servers 2, heartbeat 100, duration 195 | violation 170 Messages die down
 
-    9e.51 [49] endless messages that take no time end the run, too; fewer messages do not
+    9e.51 [49] an endless exchange with zero latency also ends the run; fewer messages do not
       endless      | servers 2, heartbeat 100, latency 0, duration 195                | violation 100 Messages die down
       sending-3000 | servers 2, heartbeat 100, latency 250, duration 390              | violation none
       sending-3000 | servers 2, heartbeat 100, latency 350, duration 490              | violation 400 Messages die down
@@ -159,7 +159,7 @@ group("9e", "The run", () => {
       sending-3000 | servers 2, heartbeat 100, latency 350, loss 1, duration 690      | violation none
   `)
 
-  check("9e.52", [50], "invalid options are refused before the run begins", () => {
+  check("9e.52", [50], "invalid options are rejected before the run starts", () => {
     const backwards = between(5, 1)
     const zero = always(0)
     const plan = { from: 0, until: 100, perMinute: { crash: 1 }, lasting: always(5) }
@@ -201,7 +201,7 @@ group("9e", "The run", () => {
       let lines = 0
       const all = { seed: 1, servers: 3, duration: 100, node: counter, onTrace: () => lines++, ...options }
       refuses(() => project.simulate(all), "RangeError", [path], `three servers, and ${show(options)}`)
-      same(lines, 0, `three servers, and ${show(options)}: lines of the trace`)
+      same(lines, 0, `three servers, and ${show(options)}: trace lines`)
     }
     const odd = { seed: 2 ** 53 - 1, servers: 1, duration: 0, disk: between(0, 0), faults: [] }
     same(run({ node: counter, ...odd }).violation, null, `valid options: ${show(odd)}`)

@@ -28,24 +28,24 @@ group("9f", "The trace", () => {
   check("9f.1", [51], "each line is a JSON object; `begin` is first, `end` is last; time never goes backwards", () => {
     const { lines, events } = run(eventful)
     const { seed, servers, duration } = { seed: 3, servers: ["n1", "n2", "n3"], duration: 3_000 }
-    same(events[0], { at: 0, type: "begin", version: 1, seed, servers, duration }, "the first line of a run of 3 s")
-    same([events.at(-1)?.type, events.at(-1)?.at], ["end", 3_000], "the last line of a run of 3 s")
+    same(events[0], { at: 0, type: "begin", version: 1, seed, servers, duration }, "the first line of a 3 s run")
+    same([events.at(-1)?.type, events.at(-1)?.at], ["end", 3_000], "the last line of a 3 s run")
     same(
       lines.filter((line) => line.includes("\n")),
       [],
-      "lines with a line feed in them",
+      "lines containing a line feed",
     )
     same(events.filter(({ type }) => type === "begin" || type === "end").length, 2, "`begin` and `end` lines")
     const back = events.findIndex(({ at }, i) => at < (events[i - 1]?.at ?? 0))
     same(back, -1, `where time goes backwards: ${lines[back] ?? "nowhere"}`)
-    holds(events.length > 100, "a run of 3 s with heartbeats every 60 ms", "many lines", String(events.length))
+    holds(events.length > 100, "a 3 s run with heartbeats every 60 ms", "many lines", String(events.length))
   })
 
-  check("9f.2", [52], "the hash covers all lines, and is the same without `onTrace`", () => {
+  check("9f.2", [52], "the hash covers all lines and is the same without `onTrace`", () => {
     const { lines, hash } = run(eventful)
     const hasher = createHash("sha256")
     for (const line of lines) hasher.update(`${line}\n`)
-    same(hash, hasher.digest("hex"), "hash, and the SHA-256 of all lines, each with a line feed")
+    same(hash, hasher.digest("hex"), "hash, and the SHA-256 of all lines, each followed by a line feed")
     const { hash: silent } = project.simulate({
       ...eventful,
       timers: { election: always(1e9), heartbeat: 60 },
@@ -84,7 +84,7 @@ group("9f", "The trace", () => {
         `${scenario}, what it sent`,
       )
     }
-    // A step that only sends a message, and changes nothing, also has a line.
+    // A step that only sends a message and changes nothing also has a line.
     const state = {
       ...counter,
       step: (self: Seen["before"]) => ({
@@ -101,14 +101,14 @@ group("9f", "The trace", () => {
     )
   })
 
-  check("9f.4", [54], "each message has a number, and each arrival has a step's line or a `missed` line", () => {
+  check("9f.4", [54], "each message has a number, and each arrival has a `step` line or a `missed` line", () => {
     const { events } = run(eventful)
     const steps = linesOf(events, "step")
     const sent = steps.flatMap((step) => step.sent.map((each) => ({ ...each, at: step.at })))
     const [ids, numbers] = [sent.map(({ id }) => id), sent.map((_, i) => i + 1)]
-    same(ids, numbers, "`id` of all messages, in the order of the lines")
+    same(ids, numbers, "the `id` of each message, in trace order")
     const never = sent.find(({ at, arrives }) => arrives.some((time) => time < at + 0.999 || time > at + 60))
-    holds(never === undefined, "latency 1 to 30 ms", "that all arrive 1 to 60 ms after they were sent", show(never))
+    holds(never === undefined, "latency 1 to 30 ms", "all arrivals 1 to 60 ms after sending", show(never))
     const fraction = (times: number) => sent.filter(({ arrives }) => arrives.length === times).length / sent.length
     const [none, two] = [fraction(0), fraction(2)]
     const scenario = "loss 0.2, duplicate 0.2, a partition for a sixth of the time"
@@ -119,10 +119,10 @@ group("9f", "The trace", () => {
     const missed = linesOf(events, "missed")
     /** The number of lines about a message's arrival. */
     const linesAbout = (id: number) => [...steps, ...missed].filter(({ message }) => message === id).length
-    // A message that waited in a queue when its server crashed has no line; here, that happens only on n2.
+    // A message still queued when its server crashed has no line; here, that happens only on n2.
     const others = sent.filter(({ message }) => message.to !== "n2")
     const silent = others.filter(({ id, arrives }) => linesAbout(id) < arrives.filter((time) => time < 2_950).length)
-    same(silent, [], "messages that arrived at n1 or n3, and have neither a step's line nor a `missed` line")
+    same(silent, [], "messages that arrived at n1 or n3 but have neither a `step` line nor a `missed` line")
     holds(missed.length > 3, "a crash and a partition", "some `missed` lines", String(missed.length))
   })
 
@@ -146,12 +146,12 @@ group("9f", "The trace", () => {
       { at: 100, type: "violation", property: "failing", what: "always broken" },
       { at: 100, type: "end", statistics: broken.statistics },
     ]
-    same(broken.events.slice(-2), last, "a property that is broken at 100: the last two lines")
+    same(broken.events.slice(-2), last, "a property violated at 100: the last two lines")
   })
 
-  check("9f.6", [56], "the numbers of steps and messages agree with the trace", () => {
+  check("9f.6", [56], "the step and message counts match the trace", () => {
     const { statistics, events } = run(eventful)
-    same(linesOf(events, "end")[0]?.statistics, statistics, "statistics, and those of the `end` line")
+    same(linesOf(events, "end")[0]?.statistics, statistics, "statistics, and those in the `end` line")
     const steps = linesOf(events, "step")
     const sent = steps.flatMap((step) => step.sent)
     const arrivals = sent.flatMap(({ arrives }) => arrives).filter((time) => time <= 3_000).length
@@ -168,7 +168,7 @@ group("9f", "The trace", () => {
   })
 
   runRows(`
-    9f.7 [56] \`elections\` and \`unavailable\` agree with the times without a leader
+    9f.7 [56] \`elections\` and \`unavailable\` match the periods without a leader
       leading-by-4 | heartbeat 100, duration 1050                                     | elections 100 400, unavailable 500
       leading-by-4 | heartbeat 100, pause n1 210-230, duration 1050                   | elections 100 20 400, unavailable 520
       leading-by-4 | heartbeat 100, partition n1 210-260, duration 1050               | elections 100 50 400, unavailable 550
@@ -179,7 +179,7 @@ group("9f", "The trace", () => {
       leading-by-4 | heartbeat 100, crash n1 210-270, duration 1050                   | elections 100 160, unavailable 540
   `)
 
-  check("9f.8", [56], "an entry that several servers commit is counted once", () => {
+  check("9f.8", [56], "an entry committed by several servers is counted once", () => {
     const { statistics, history } = project.simulate({ seed: 1, servers: 3, duration: 5_000, node: raft })
     const { commits, messages, messagesPerCommit, operations } = statistics
     const scenario = `a correct Raft, three servers and clients, 5 s: ${show(statistics)}`

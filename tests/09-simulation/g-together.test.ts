@@ -43,7 +43,7 @@ function passes(what: string, options: SimulateOptions): Simulated {
     const { key, explanation } = verdict
     return fail("broken", `the history of ${key} is not linearizable`, {
       scenario: `${what}; ${describeOptions(options)}`,
-      expected: `that the history of ${key} is linearizable`,
+      expected: `a linearizable history for ${key}`,
       got: explanation,
     })
   }
@@ -61,7 +61,7 @@ group("9g", "Together", () => {
     holds(show(bare(1)) !== show(bare(2)), "seeds 1 and 2, only timers: step times", "different times", "the same")
   })
 
-  check("9g.2", [57], "a simulation uses only its own clock, and only random numbers from its seed", ({ after }) => {
+  check("9g.2", [57], "a simulation uses only its own clock and its seeded random numbers", ({ after }) => {
     const options = withFaults(4, raft, 5_000)
     const { hash } = project.simulate(options)
     const { random } = Math
@@ -94,11 +94,11 @@ group("9g", "Together", () => {
       workload: { clients: 1, think: between(2_000, 4_000) },
     }
     const { violation, statistics } = project.simulate(options)
-    same(violation, null, "ten minutes of three servers, one client that thinks for 2 to 4 s (seed 1): violation")
+    same(violation, null, "three servers for ten minutes, one client that thinks for 2 to 4 s (seed 1): violation")
     holds(
       statistics.operations.answered > 100,
       "ten minutes, one client",
-      "about 200 answers",
+      "about 200 replies",
       String(statistics.operations.answered),
     )
   })
@@ -107,7 +107,7 @@ group("9g", "Together", () => {
     check(
       `9g.${4 + i}`,
       [58],
-      `a correct Raft passes, whatever the faults (${i === 0 ? what : `variant ${i}`})`,
+      `a correct Raft passes under any faults (${i === 0 ? what : `variant ${i}`})`,
       { timeFactor: 5 },
       () => {
         forSeeds(1, 3, (seed) => {
@@ -115,7 +115,7 @@ group("9g", "Together", () => {
           holds(
             statistics.operations.answered > 10,
             `${what}, seed ${seed}`,
-            "many answers",
+            "many replies",
             show(statistics.operations),
           )
         })

@@ -6,7 +6,7 @@ import { natural } from "../raft/shapes.ts"
 const name = z.string()
 const millis = z.number().nonnegative()
 
-/** An object with these methods. */
+/** An object with the given methods. */
 function methods(...names: readonly string[]): z.ZodType {
   return z.any().superRefine((value: unknown, context) => {
     const missing = names.find((each) => typeof property(value, each) !== "function")
@@ -86,7 +86,7 @@ export const project = subject<Project>({
   },
 })
 
-/** The student's stream. Its errors name the method, and so do those of its forks. */
+/** The student's stream. Errors from it and its forks include the method name. */
 export function randomOf(seed: number): Random {
   return named("random", project.createRandom(seed))
 }

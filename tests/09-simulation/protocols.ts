@@ -9,7 +9,7 @@ const roles = ["follower", "candidate", "leader"] as const
 const leading = { role: "leader", leader: "n1" } as const
 const following = { role: "follower", leader: null } as const
 
-/** Protocols by the names used in rows, each with a description for failure messages. */
+/** Protocols, keyed by the names used in rows, each with a description for failure messages. */
 type Protocols = Readonly<Record<string, readonly [what: string, node: SimulateOptions["node"]]>>
 
 const protocols: Protocols = {
@@ -30,7 +30,7 @@ const protocols: Protocols = {
   resetting: ["servers that reset their election timers at every heartbeat", resetting(beat)],
   renewing: ["servers that reset their election timers at every election timeout", resetting("electionTimeout")],
   "resetting-2nd": [
-    "servers that reset their election timers at every second heartbeat",
+    "servers that reset their election timers at every other heartbeat",
     toy(({ votesGranted }, { type }) => {
       if (type !== beat) return undefined
       const isSecond = votesGranted.length === 1
@@ -43,28 +43,28 @@ const protocols: Protocols = {
   ],
   sender: ["n1 sends a message to n2 and n3 at every heartbeat", sender("n2", "n3")],
   "saving-sender": [
-    "n1 saves something at every heartbeat, and then sends a message to n2",
+    "n1 saves something at every heartbeat and then sends a message to n2",
     toy(({ id }, { type }) => {
       return id === "n1" && type === beat ? { save: true, send: [note("n1", "n2", 1)] } : undefined
     }),
   ],
   "sender-to-saver": [
-    "n1 sends a message to n2 at every heartbeat, and n2 saves what it gets",
+    "n1 sends a message to n2 at every heartbeat, and n2 saves what it receives",
     (id) => (id === "n1" ? sender("n2") : saving(notes)),
   ],
 
-  instant: ["servers that carry out each proposal at once", instantApplier],
+  instant: ["servers that apply each proposal immediately", instantApplier],
   silent: ["servers that lead and accept every proposal, but never apply any", silent],
   "answering-5th": [
-    "a leader that carries out every fifth proposal, and ignores the others",
+    "a leader that applies every fifth proposal and ignores the others",
     toy((node, event) => {
       const asked = (node.matchIndex.asked ?? 0) + (event.type === "propose" ? 1 : 0)
       const due = asked % 5 === 0 ? applied(node, event) : undefined
       return { ...due, set: { ...due?.set, ...leading, matchIndex: { asked } } }
     }),
   ],
-  "ignoring-c1": ["a leader that carries out all proposals except those of client c1", ignoring("c1")],
-  "ignoring-c3": ["a leader that carries out all proposals except those of client c3", ignoring("c3")],
+  "ignoring-c1": ["a leader that applies all proposals except those from client c1", ignoring("c1")],
+  "ignoring-c3": ["a leader that applies all proposals except those from client c3", ignoring("c3")],
   late: [
     "servers that apply entries only at their heartbeats",
     toy((node, event) => {
@@ -78,21 +78,21 @@ const protocols: Protocols = {
     }),
   ],
   redirecting: [
-    "two servers that refuse every proposal, and name each other as the leader",
+    "two servers that refuse every proposal and redirect to each other",
     toy(({ id }, { type }) => {
       return type === "propose" ? { effects: [{ type: "refused", leader: id === "n1" ? "n2" : "n1" }] } : undefined
     }),
   ],
   refusing: [
-    "servers that refuse every proposal, and name no leader",
+    "servers that refuse every proposal and name no leader",
     toy((_, { type }) => (type === "propose" ? { effects: [{ type: "refused", leader: null }] } : undefined)),
   ],
 
-  leading: ["servers that lead from their first event on", toy(() => ({ set: leading }))],
+  leading: ["servers that lead from their first event onwards", toy(() => ({ set: leading }))],
   "leading-at-13": ["servers that lead only at their 13th event", leadingAt((step) => step === 12)],
-  "leading-from-16": ["servers that lead from their 16th event on", leadingAt((step) => step >= 15)],
+  "leading-from-16": ["servers that lead from their 16th event onwards", leadingAt((step) => step >= 15)],
   "leading-once": [
-    "servers that lead from their first event on, but not again after a crash",
+    "servers that lead from their first event onwards, but not again after a crash",
     toy(({ currentTerm }) => ({ set: currentTerm === 0 ? { ...leading, currentTerm: 1 } : {} })),
   ],
   "leading-by-4": [
@@ -103,8 +103,8 @@ const protocols: Protocols = {
     }),
   ],
 
-  doubling: ["n1 sends a message to n2 at every heartbeat; each message is answered with two", answering(2)],
-  endless: ["n1 sends a message to n2 at every heartbeat; each message is answered with one", answering(1)],
+  doubling: ["n1 sends a message to n2 at every heartbeat; each message gets two replies", answering(2)],
+  endless: ["n1 sends a message to n2 at every heartbeat; each message gets one reply", answering(1)],
   "sending-3000": [
     "n1 sends 3,000 messages to n2 at every heartbeat",
     toy(({ id }, { type }) => {

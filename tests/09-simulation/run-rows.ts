@@ -11,9 +11,9 @@ import { always, distributionOf, linesOf, run, times, type Run } from "./runs.ts
  *     counter | heartbeat 100, crash n1 250-550, duration 790 | n1 heartbeatTimeout 100 200 650 750, n2 steps 100 200 .. 700
  *
  * - Protocols are in `protocols.ts`. Times are in milliseconds; `5-9` is any time in between; `100 200 .. 700` continues in equal steps.
- * - Options have the contract's names. By default, three servers run for a second, latency is 5, and nothing else happens.
+ * - Options are named as in the contract. By default, three servers run for a second, latency is 5, and nothing else happens.
  *   `clients`, `think`, `patience` and `until` configure clients; by default, there is one, which thinks for 50 ms.
- * - The last value of a fault is its time: from 300 to 600, `slowDisk n1 100 300-600` makes n1's saves take 100 longer, and
+ * - A fault's last value is its time span: from 300 to 600, `slowDisk n1 100 300-600` makes n1's saves take 100 ms longer, and
  *   `drift n1 2 300-600` makes its timers twice as fast.
  * - The result: when a server handled events of one kind (`n1 propose 60`) or of any kind (`n1 steps`), and the phrases in `claims`.
  */
@@ -25,7 +25,7 @@ export const runRow = reader(([name = "", options = "", expected = ""]) => {
     const [event = "", ...at] = values
     const got = claim ? claim(result, values) : times(result, phrase, event === "steps" ? undefined : eventOf(event))
     const exact = got.map((each) => (typeof each === "number" ? Number(each.toFixed(6)) : each))
-    const label = claim ? phrase : `${phrase}: when it has handled ${event}`
+    const label = claim ? phrase : `${phrase}: when it handled ${event}`
     same(exact, filled(claim ? values : at), `${what}\n${options}\n${label}`)
   }
 })
@@ -36,7 +36,7 @@ const events = ["heartbeatTimeout", "electionTimeout", "propose", "RequestVoteRe
 const eventOf = (name: string) =>
   events.find((each) => each === name) ?? unreadable(name, `steps, ${events.join(", ")}`)
 
-/** Converts numbers, and fills gaps: `100 200 .. 500` is 100, 200, 300, 400, 500. */
+/** Parses numbers and fills gaps: `100 200 .. 500` is 100, 200, 300, 400, 500. */
 function filled(values: readonly string[]): readonly unknown[] {
   const dots = values.indexOf("..")
   if (dots === -1) return values.map((value) => (/^\d/.test(value) && !value.includes("=") ? Number(value) : value))
@@ -48,20 +48,20 @@ function filled(values: readonly string[]): readonly unknown[] {
   return filled([...values.slice(0, dots), ...between.map(String), ...values.slice(dots + 1)])
 }
 
-/** What else a row can expect of a simulation. */
+/** Other claims a row can make about a simulation. */
 const claims: Readonly<Record<string, (result: Run, values: readonly string[]) => readonly unknown[]>> = {
   missed: ({ events }) => linesOf(events, "missed").map(({ at, why }) => `${at}=${why}`),
   violation: ({ violation }) => (violation ? [violation.at, ...violation.property.split(" ")] : []),
   ends: ({ events }) => [events.at(-1)?.at],
   invoked: ({ history }) => history.map(({ invoked }) => invoked),
   returned: ({ history }) => history.map(({ returned }) => returned ?? "never"),
-  /** The results of `cas` that clients received. */
+  /** The `cas` results that clients received. */
   learned: ({ history }) => history.flatMap((each) => (each.type === "cas" && each.done !== null ? [each.done] : [])),
   answered: ({ statistics }) => [statistics.operations.answered],
   gaveUp: ({ statistics }) => [statistics.operations.gaveUp],
   elections: ({ statistics }) => statistics.elections,
   unavailable: ({ statistics }) => [statistics.unavailable],
-  /** The directions in which nothing arrived at this time. */
+  /** The directions in which nothing arrived at the given time. */
   silentAt: (result, [at = ""]) => [Number(at), ...silent(result, Number(at))],
 }
 

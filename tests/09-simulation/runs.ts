@@ -11,7 +11,7 @@ import type {
 import { natural } from "../raft/shapes.ts"
 import { project } from "./project.ts"
 
-/** A simulation, and the lines of its trace. */
+/** A simulation and its trace lines. */
 export interface Run extends Simulated {
   readonly lines: readonly string[]
   readonly events: readonly TraceEvent[]
@@ -50,7 +50,7 @@ function parseDistribution(text: string): Distribution {
 export const never = 1e9
 
 /**
- * A simulation without timers, clients or properties, except for those in the options. Every message takes 5 ms.
+ * Runs a simulation with no timers, clients or properties other than those in `options`. Every message takes 5 ms.
  */
 export function run(options: Partial<SimulateOptions> & Pick<SimulateOptions, "node">): Run {
   const lines: string[] = []
@@ -76,7 +76,7 @@ export function run(options: Partial<SimulateOptions> & Pick<SimulateOptions, "n
   }
 }
 
-/** The times of one server's steps, optionally only of those for one kind of event. */
+/** The times of one server's steps, optionally filtered by event type. */
 export function times({ events }: Run, server: string, event?: RaftEvent["type"]): readonly number[] {
   return linesOf(events, "step")
     .filter((step) => step.server === server && (event === undefined || step.event === event))
@@ -105,7 +105,7 @@ export const pause = (server: string, at: number, time: number): Fault => ({
   for: time,
 })
 
-// ---- The trace's lines. -----------------------------------------------------------------------------------------------
+// ---- Trace lines. -----------------------------------------------------------------------------------------------------
 
 const at = z.number()
 const name = z.string()
@@ -160,7 +160,7 @@ function isTraceEvent(json: unknown): json is TraceEvent {
   return shape.safeParse(json).success
 }
 
-/** A line of the trace, parsed. */
+/** Parses a trace line. */
 export function read(line: string): TraceEvent {
   const json = parsed(line)
   if (isTraceEvent(json)) return json

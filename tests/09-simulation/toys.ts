@@ -4,11 +4,11 @@ import { endOf, vote } from "../raft/build.ts"
 import * as base from "../raft/toy.ts"
 
 /**
- * Tiny protocols. What they do, and when, can be computed by hand. They count their steps in `nextIndex` (which is volatile), so
- * that every step changes something, and has a line in the trace.
+ * Tiny protocols whose behaviour and timing can be worked out by hand. They count their steps in `nextIndex` (which is volatile), so
+ * that every step changes something and gets a line in the trace.
  */
 
-/** With `save`, something persistent changes too: the term goes up. */
+/** With `save`, the step also changes persistent state by incrementing the term. */
 export type Reaction = base.Reaction & { readonly save?: boolean }
 
 export function toy(react: (node: RaftNode, event: RaftEvent) => Reaction | undefined): Raft {
@@ -29,7 +29,7 @@ export const counter = toy(() => undefined)
 
 export const reset: Effect = { type: "resetElectionTimer" }
 
-/** Changes something persistent on each event of this type. */
+/** Changes persistent state on every event of the given type. */
 export function saving(on: RaftEvent["type"]): Raft {
   return toy((_, { type }) => ({ save: type === on }))
 }
@@ -39,7 +39,7 @@ export function note(from: string, to: string, n: number): Message {
   return vote(from, to, n)
 }
 
-/** On every heartbeat, n1 sends a message to these servers. The others only receive. */
+/** On every heartbeat, n1 sends a message to the given servers. The others only receive. */
 export function sender(...to: readonly string[]): Raft {
   return toy((node, { type }) =>
     node.id === "n1" && type === "heartbeatTimeout"
@@ -55,7 +55,7 @@ export const gossip = toy((node, { type }) =>
     : undefined,
 )
 
-/** What a single server does with a command: it appends and applies it at once. */
+/** Handles a command as a single server would, by appending and applying it immediately. */
 export function applied(node: RaftNode, event: RaftEvent): Reaction | undefined {
   if (event.type !== "propose") return undefined
   const index = endOf(node.log) + 1
@@ -69,10 +69,10 @@ export function applied(node: RaftNode, event: RaftEvent): Reaction | undefined 
   }
 }
 
-/** Carries out every proposal at once. */
+/** Applies every proposal immediately. */
 export const instantApplier = toy(applied)
 
-/** Leads from its first event on, and accepts every proposal, but never applies any. */
+/** Becomes leader on its first event and accepts every proposal, but never applies any. */
 export const silent = toy((node, event) => {
   const set = { role: "leader", leader: node.id } as const
   if (event.type !== "propose") return { set }
@@ -86,7 +86,7 @@ export interface Seen {
   readonly after: RaftNode
 }
 
-/** The same Raft, but it adds each of its steps to `seen`. */
+/** Wraps `raft` to record each of its steps in `seen`. */
 export function recording(raft: Raft, seen: Seen[]): Raft {
   return base.watched(raft, (event, before, after) => seen.push({ before, event, after }))
 }

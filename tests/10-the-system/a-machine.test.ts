@@ -12,11 +12,11 @@ function inSession(): Machine {
   return machine
 }
 
-/** Fails unless the reply is an error that begins with this word, and the store has not changed. */
+/** Fails unless the reply is an error starting with `word`, and the store has not changed. */
 function refuses(machine: Machine, request: Json | Request, word: string, scenario: string): void {
   const { store } = machine.state
   const reply = machine.do(request)
-  holds(isError(reply, word), scenario, `an error reply that begins with ${word}`, show(reply))
+  holds(isError(reply, word), scenario, `an error reply starting with ${word}`, show(reply))
   same(machine.state.store, store, `${scenario}\nthe store afterwards`)
 }
 
@@ -28,7 +28,7 @@ const rows = machineRows(() => {
 
 group("10a", "The machine", () => {
   rows(`
-    10a.1 [1] a plain command goes to project 1's \`apply\`, every time
+    10a.1 [1] a plain command is always passed to project 1's \`apply\`
       SET k v = OK | GET k = "v" | get k = "v" | INCR n = 1 | INCR n = 2 | DEL k n = 2 | NOPE = ERR
   `)
 
@@ -42,7 +42,7 @@ group("10a", "The machine", () => {
     same(Object.keys(machine.state.sessions).toSorted(), ["1", "2", "3"], "three sessions were opened: their names")
   })
 
-  check("10a.3", [3], "in a session, a command with a new number is carried out", () => {
+  check("10a.3", [3], "in a session, a command with a new number is executed", () => {
     const machine = inSession()
     machine.answers(once("1", 1, "SET k v"), ok, "session 1, number 1: SET k v")
     machine.answers(once("1", 2, "GET k"), bulk("v"), "then number 2: GET k")
@@ -52,16 +52,16 @@ group("10a", "The machine", () => {
   })
 
   rows(`
-    10a.4 [4] a repeated number gets the same answer, and its command does not run again
+    10a.4 [4] a repeated number gets the same reply, and its command does not run again
       open | 1.1 INCR n = 1 | INCR n = 2 | 1.1 INCR n = 1 | 1.1 INCR n = 1 | GET n = "2"
 
-    10a.5 [4] an error is remembered like any other answer
+    10a.5 [4] an error is remembered like any other reply
       open | SET k abc | 1.1 INCR k = ERR value is not an integer | SET k 1 | 1.1 INCR k = ERR value is not an integer | GET k = "1"
 
-    10a.6 [4] a null is remembered like any other answer
+    10a.6 [4] a null is remembered like any other reply
       open | 1.1 GET k = null | SET k v | 1.1 GET k = null
 
-    10a.7 [5] a smaller number is refused, because its answer has been forgotten
+    10a.7 [5] a lower number is rejected because its reply has been forgotten
       open | 1.1 INCR n | 1.5 INCR n | 1.1 INCR n = ERR | 1.3 INCR n = ERR | 1.4 INCR n = ERR | 1.5 INCR n = 2 | 1.6 INCR n = 3
 
     10a.9 [3 4] each session has its own numbers
@@ -69,7 +69,7 @@ group("10a", "The machine", () => {
            | 1.90 INCR n = 5 | 2.3 INCR n = 6
   `)
 
-  check("10a.8", [6], "a command in a session that does not exist is refused", () => {
+  check("10a.8", [6], "a command in an unknown session is rejected", () => {
     const machine = inSession()
     for (const name of ["2", "0", "", "01", "x", "constructor", "__proto__"])
       refuses(machine, once(name, 1, "INCR n"), "NOSESSION", `session 1 was opened; a command in session ${show(name)}`)
@@ -86,13 +86,13 @@ group("10a", "The machine", () => {
     same(Object.keys(machine.state.sessions).length, most, "how many sessions are remembered")
     refuses(machine, once("2", 1, "INCR n"), "NOSESSION", "a command in session 2, the least recently used")
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists, with its last reply")
-    machine.answers(once("3", 1, "INCR n"), integer(2), "session 3 still exists, too")
+    machine.answers(once("3", 1, "INCR n"), integer(2), "session 3 still exists as well")
     machine.answers(open, bulk(String(most + 2)), "one more session is opened")
     refuses(machine, once("4", 1, "INCR n"), "NOSESSION", "after that, a command in session 4")
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
   })
 
-  check("10a.16", [7], "a repeated command counts as a use of its session", { timeFactor: 5 }, () => {
+  check("10a.16", [7], "a repeated command counts as using its session", { timeFactor: 5 }, () => {
     const most = project.maxSessions
     const machine = new Machine()
     for (let i = 0; i < most; i++) machine.do(open)
@@ -104,7 +104,7 @@ group("10a", "The machine", () => {
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
   })
 
-  check("10a.11", [8], "an entry that is not a request gets an error reply, and changes nothing", () => {
+  check("10a.11", [8], "an entry that is not a request gets an error reply and changes nothing", () => {
     const machine = inSession()
     machine.do(plain("SET k v"))
     const commands: readonly Json[] = [
@@ -132,12 +132,12 @@ group("10a", "The machine", () => {
     const [one, other] = [new Machine(), new Machine()]
     for (const [i, request] of requests.entries()) {
       const replies: readonly RespValue[] = [one.do(request), other.do(request)]
-      same(replies[0], replies[1], `the same ${i + 1} requests on two machines: the answers to the last`)
+      same(replies[0], replies[1], `the same ${i + 1} requests on two machines: the last reply from each`)
     }
     const texts = [one, other].map(({ state }) => JSON.stringify(state))
     holds(texts[0] === texts[1], "300 requests on two machines", "identical states", "different states")
     const read = JSON.parse(texts[0] ?? "") as Machine["state"]
-    same(read, one.state, "the state is plain JSON: written and read again")
+    same(read, one.state, "the state is plain JSON: serialized and parsed again")
     const third = new Machine()
     third.state = read
     same(third.do(plain("INCR z")), one.do(plain("INCR z")), "a machine that continues from that state")
@@ -149,12 +149,12 @@ group("10a", "The machine", () => {
     const requests = [plain("GET k"), open, repeated, repeated, once("9", 1, "GET k"), plain("NOPE")]
     for (const [i, request] of requests.entries()) {
       machine.do(request)
-      const scenario = `after ${i + 1} requests, the last of them ${show(request)}: \`applied\``
+      const scenario = `after ${i + 1} requests, ending with ${show(request)}: \`applied\``
       same(machine.state.applied, i + 1, scenario)
     }
   })
 
-  check("10a.17", [45], "a long answer is not remembered; its command runs again", () => {
+  check("10a.17", [45], "a long reply is not remembered; its command runs again", () => {
     const machine = new Machine()
     const value = "v".repeat(5_000)
     machine.do(plain(`SET k ${value}`))
@@ -164,11 +164,11 @@ group("10a", "The machine", () => {
       machine.answers(
         once("1", 1, line),
         { type: "bulk", value },
-        "GET k in a session, and again; its value has 5,000 bytes",
+        "GET k in a session, and again; the value is 5,000 bytes long",
       )
     const grown = JSON.stringify(machine.state).length - size
     const more = `${grown} more`
-    holds(grown < 2_000, "GET k in a session; its value has 5,000 bytes", "a state that is only a little longer", more)
+    holds(grown < 2_000, "GET k in a session; the value is 5,000 bytes", "only a slightly larger state", more)
     machine.do(once("1", 2, "INCR n"))
     machine.answers(once("1", 2, "INCR n"), { type: "integer", value: "1" }, "then INCR n, and again")
   })

@@ -21,7 +21,7 @@ function open(file: string, after?: After): Journal {
   return journal
 }
 
-/** The node that the next process reads from the file. */
+/** The node the next process would read from the file. */
 function nodeIn(file: string): RaftNode {
   const journal = open(file)
   journal.close()
@@ -63,17 +63,17 @@ group("10c", "The journal", () => {
     const journal = open(file, after)
     saveAll(journal, (node, i) => {
       // A killed process closes nothing.
-      same(nodeIn(file), restarted(node), `${describeSaves(i)}; not closed, opened again: the node`)
+      same(nodeIn(file), restarted(node), `${describeSaves(i)}; reopened without closing: the node`)
     })
   })
 
-  check("10c.3", [22], "a journal can be opened again, and saves continue", ({ after }) => {
+  check("10c.3", [22], "a journal can be reopened and saved to again", ({ after }) => {
     const file = journalPath(after)
     for (const [i, next] of states.slice(1).entries()) {
       const journal = open(file)
       journal.save(states[i] ?? next, next)
       journal.close()
-      same(nodeIn(file), restarted(next), `${describeSaves(i + 1)}, each by its own process: the node`)
+      same(nodeIn(file), restarted(next), `${describeSaves(i + 1)}, each by a separate process: the node`)
     }
   })
 
@@ -84,7 +84,7 @@ group("10c", "The journal", () => {
     same(nodeIn(file), restarted(led), "a leader that has applied 3 entries is saved: the restored node")
   })
 
-  check("10c.5", [22], "commands of any type and with any bytes are restored", ({ after }) => {
+  check("10c.5", [22], "commands of any type and content are restored", ({ after }) => {
     const file = journalPath(after)
     const texts = ["", "\n", "\r\n{}", "\u0000\u00ff", "äöü ☃"]
     const commands = [...texts, null, 0, -1.5, true, [], [[{}]], { "": { a: [null] } }]
@@ -108,14 +108,14 @@ group("10c", "The journal", () => {
     holds(grown < 500, "5,000 entries were saved; then one more", little, `by ${grown}`)
     journal.save(longer, { ...longer, currentTerm: 2, votedFor: null })
     const total = statSync(file).size - size
-    holds(total < 1_000, "then a new term", "the file grows only a little", `by ${total} bytes`)
+    holds(total < 1_000, "then a new term", "the file grows only slightly", `by ${total} bytes`)
     same(nodeIn(file).log.entries.length, 5_001, "the number of restored entries")
   })
 
   check(
     "10c.7",
     [24],
-    "after a crash during a save, the node is as before or after",
+    "after a crash during a save, the old or new node is restored",
     { timeFactor: 8 },
     ({ after }) => {
       const file = journalPath(after)
@@ -130,13 +130,13 @@ group("10c", "The journal", () => {
         const whole = readFileSync(file)
         for (let size = start; size < whole.length; size++) {
           writeFileSync(file, whole.subarray(0, size))
-          const scenario = `${describeSaves(i + 1)}; of the last one, ${size - start} of ${whole.length - start} bytes are on the disk`
+          const scenario = `${describeSaves(i + 1)}; ${size - start} of the last save's ${whole.length - start} bytes are on disk`
           const node = nodeIn(file)
           const both = [restarted(before), restarted(next)].map((each) =>
             JSON.stringify([each.currentTerm, each.votedFor, each.log]),
           )
           const got = JSON.stringify([node.currentTerm, node.votedFor, node.log])
-          holds(both.includes(got), scenario, "the state before, or the state after", got)
+          holds(both.includes(got), scenario, "the old or the new state", got)
         }
       }
     },
@@ -152,7 +152,7 @@ group("10c", "The journal", () => {
     const next = server("n1", { ...restarted(reopened.node), currentTerm: 9, votedFor: "n3", log: logOf(1, 9) })
     reopened.save(reopened.node, next)
     reopened.close()
-    same(nodeIn(file), restarted(next), "the end was cut off; opened, saved, opened again: the node")
+    same(nodeIn(file), restarted(next), "the file was truncated; opened, saved, reopened: the node")
   })
 
   check("10c.9", [25], "damage in the middle is an error, and the file is not changed", ({ after }) => {
@@ -167,7 +167,7 @@ group("10c", "The journal", () => {
     same(readFileSync(file).equals(damaged), true, "whether the file is unchanged")
   })
 
-  check("10c.10", [22], "when `save` returns, everything is synced to the disk", ({ after }) => {
+  check("10c.10", [22], "when `save` returns, everything is synced to disk", ({ after }) => {
     const disk = WatchedDisk.watch(after)
     const journal = open(journalPath(after), after)
     for (const [i, next] of states.slice(1).entries()) {

@@ -10,8 +10,8 @@ import { project } from "./project.ts"
 import { Wire } from "./wire.ts"
 
 /**
- * A folder in memory, if there is one: its files outlive a process, too, and saves are faster than on a disk.
- * If TMPDIR is set, it may be the only folder that can be written to.
+ * An in-memory folder, if available. Its files still outlive a process, and saves are faster than on disk.
+ * If TMPDIR is set, it may be the only writable folder.
  */
 const parent = process.env.TMPDIR === undefined && existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
 
@@ -24,10 +24,10 @@ export function folder(after: After): string {
   return path
 }
 
-/** The addresses of this many servers on this machine, on free ports. */
+/** Addresses for `count` servers on this machine, on free ports. */
 export const layOut = (count: number): Promise<Cluster> => clusterOf(...servers(count))
 
-/** Calls `look` until its result is not undefined. Fails if that takes longer than the check may last. */
+/** Calls `look` until its result is not undefined. Fails if the check times out first. */
 export async function until<T>(what: string, look: () => Promise<T | undefined> | T | undefined): Promise<T> {
   const waiting = async (): Promise<T> => {
     for (;;) {
@@ -55,7 +55,7 @@ export class TestCluster {
   readonly #known = new Set<string>()
   readonly #after: After
 
-  /** @param startServer  default: that of the project under test */
+  /** @param startServer  defaults to the one from the project under test */
   static async start(
     after: After,
     count = 3,
@@ -80,7 +80,7 @@ export class TestCluster {
     return [...this.#running.keys()].toSorted()
   }
 
-  /** @param more  additional options, for servers that have some */
+  /** @param more  additional options, for servers that accept them */
   async start(id: string, more: object = {}): Promise<void> {
     const { cluster, data, timing } = this
     const isNew = !this.#known.has(id)
@@ -99,7 +99,7 @@ export class TestCluster {
     await Promise.all(this.ids.map((id) => this.stop(id)))
   }
 
-  /** Where clients reach the servers. */
+  /** The servers' client addresses. */
   get addresses(): readonly Address[] {
     return Object.values(this.cluster).map(({ client }) => client)
   }
@@ -112,7 +112,7 @@ export class TestCluster {
     return await Wire.open(this.port(id), this.#after)
   }
 
-  /** A server's answer to a RAFT command. */
+  /** Returns a server's reply to a RAFT command. */
   async console(id: string, ...words: readonly string[]): Promise<string> {
     const wire = await this.wire(id)
     const reply = await wire.ask("RAFT", ...words)
@@ -120,9 +120,9 @@ export class TestCluster {
     return reply.startsWith("$") ? reply.slice(reply.indexOf("\r\n") + 2, -2) : reply
   }
 
-  /** The server that answers a request, once there is one. */
+  /** Waits until a server is serving requests, and returns its id. */
   async leader(): Promise<string> {
-    return await until("a server that answers requests", async () => {
+    return await until("a server that serves requests", async () => {
       for (const id of this.ids) {
         const wire = await this.wire(id)
         const reply = await wire.ask("GET", "no-such-key")
@@ -136,7 +136,7 @@ export class TestCluster {
   async follower(): Promise<string> {
     const leader = await this.leader()
     const other = this.ids.find((id) => id !== leader)
-    if (other === undefined) throw new Error("a cluster of one has no follower")
+    if (other === undefined) throw new Error("a single-server cluster has no follower")
     return other
   }
 }

@@ -14,27 +14,27 @@ function client(after: After, options: ClusterClientOptions): Client {
   return made
 }
 
-/** A server that answers SESSION OPEN with session 7, and follows `script` for everything else. */
+/** A server that replies to SESSION OPEN with session 7 and follows `script` for everything else. */
 const startLeader = (after: After, script: Script) =>
   ScriptedServer.start(after, (words) =>
     words[0] === "SESSION" && words[1] === "OPEN" ? "$1\r\n7\r\n" : script(words),
   )
 
-const increment = (it: Client) => awaiting("the answer to INCR n", it.command("INCR", "n"))
+const increment = (it: Client) => awaiting("the reply to INCR n", it.command("INCR", "n"))
 
-/** Gives these answers in turn, and then repeats the last one. */
+/** Gives the replies in turn, then repeats the last one. */
 function inTurn(...answers: readonly string[]): Script {
   let at = 0
   return () => answers[Math.min(at++, answers.length - 1)] ?? "silence"
 }
 
-/** The commands that a server got, except for those that open sessions. */
+/** The commands a server received, except those that open sessions. */
 const commands = (server: ScriptedServer) =>
   server.asked.filter((words) => words[1] !== "OPEN").map((words) => words.join(" "))
 
 /**
- * How many times a client asks while the suite's own client asks 300 times with the shortest possible pauses. A busy
- * machine delays both. A client whose pauses grow asks only a few times.
+ * Counts a client's attempts while the suite's own client sends 300 requests with the shortest possible pauses. A busy
+ * machine delays both. A client that backs off makes only a few attempts.
  */
 async function countTries(after: After, asked: () => number): Promise<number> {
   const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
@@ -46,7 +46,7 @@ async function countTries(after: After, asked: () => number): Promise<number> {
   return asked()
 }
 
-/** Fails unless a client that never gets an answer pauses between its tries. */
+/** Fails unless a client that never gets a reply pauses between attempts. */
 async function requirePauses(
   after: After,
   address: ScriptedServer["address"],
@@ -56,11 +56,11 @@ async function requirePauses(
   const it = client(after, { addresses: [address], once: false, patience: 5_000 })
   it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
   const tries = await countTries(after, asked)
-  const got = `${tries} tries, while a client without pauses makes 300`
-  holds(tries >= 2 && tries <= 150, scenario, "a few tries, with growing pauses between them", got)
+  const got = `${tries} attempts, while a client without pauses makes 300`
+  holds(tries >= 2 && tries <= 150, scenario, "a few attempts, with increasing pauses between them", got)
 }
 
-/** On a busy machine, the client may time out while an answer is on its way. If so, the outcome is unknown, and this tries again. */
+/** On a busy machine, the client may time out while a reply is in flight. The outcome is then unknown, so this function retries. */
 async function requireNotDone(it: Client, scenario: string): Promise<void> {
   for (let times = 1; ; times++) {
     const ended = it.command("INCR", "n")
@@ -103,26 +103,26 @@ group("10e", "The client", () => {
     const server = await ScriptedServer.start(after, inTurn("$1\r\nv\r\n", "-ERR no such thing\r\n", "$-1\r\n"))
     const it = client(after, { addresses: [server.address], once: false })
     same(await it.command("GET", "k"), bulk("v"), "GET k")
-    same(await it.command("NOPE"), { type: "error", value: "ERR no such thing" }, "NOPE, answered with an error")
+    same(await it.command("NOPE"), { type: "error", value: "ERR no such thing" }, "NOPE, which gets an error reply")
     same(await it.command("GET", "x"), { type: "null" }, "GET x")
-    same(commands(server), ["GET k", "NOPE", "GET x"], "the commands that were sent")
+    same(commands(server), ["GET k", "NOPE", "GET x"], "the commands sent")
   })
 
-  check("10e.3", [33], "the client follows MOVED, even to an address that it was not given", async ({ after }) => {
+  check("10e.3", [33], "the client follows MOVED, even to an address it was not given", async ({ after }) => {
     const leader = await startLeader(after, () => ":1\r\n")
     const follower = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${leader.address.port}\r\n`)
     const it = client(after, { addresses: [follower.address] })
-    same(await increment(it), integer(1), "INCR n at a follower that names the leader")
+    same(await increment(it), integer(1), "INCR n at a follower that redirects to the leader")
     await it.command("INCR", "n")
     same(follower.asked.length, 1, "two commands: how many times the follower was asked")
   })
 
-  check("10e.4", [33, 34], "the client asks the next server if one is down or knows no leader", async ({ after }) => {
+  check("10e.4", [33, 34], "the client tries the next server if one is down or knows no leader", async ({ after }) => {
     const dead = await freePort()
     const lost = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
     const leader = await startLeader(after, () => ":1\r\n")
     const it = client(after, { addresses: [{ host: "127.0.0.1", port: dead }, lost.address, leader.address] })
-    same(await increment(it), integer(1), "one server is down, one knows no leader, one leads: INCR n")
+    same(await increment(it), integer(1), "one server is down, one knows no leader, one is the leader: INCR n")
   })
 
   check("10e.5", [34], "clients retry after CLUSTERDOWN and TRYAGAIN, even without a session", async ({ after }) => {
@@ -132,50 +132,50 @@ group("10e", "The client", () => {
       const it = client(after, { addresses: [server.address], once })
       same(await increment(it), integer(5), `once: ${once}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
       const asked = commands(server)
-      same(asked.length, 3, `once: ${once}: how many times it was asked`)
+      same(asked.length, 3, `once: ${once}: how many times it was sent`)
       same([...new Set(asked)].length, 1, `once: ${once}: the same words each time:\n${asked.join("\n")}`)
     }
   })
 
-  check("10e.6", [34], "a timeout rejects with NotDone if the command was not carried out", async ({ after }) => {
+  check("10e.6", [34], "a timeout rejects with NotDone if the command was not executed", async ({ after }) => {
     const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
-    await requirePauses(after, server.address, () => server.asked.length, "CLUSTERDOWN again and again")
+    await requirePauses(after, server.address, () => server.asked.length, "repeated CLUSTERDOWN")
     const impatient = client(after, { addresses: [server.address], once: false, patience: 200 })
-    await requireNotDone(impatient, "CLUSTERDOWN again and again, patience 200 ms")
+    await requireNotDone(impatient, "repeated CLUSTERDOWN, patience 200 ms")
     const dead = await freePort()
     const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 100 })
-    await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server listens, patience 100 ms")
+    await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening, patience 100 ms")
   })
 
-  check("10e.7", [34], "if two servers name each other, the client pauses between its tries", async ({ after }) => {
+  check("10e.7", [34], "the client pauses between attempts if servers redirect to each other", async ({ after }) => {
     const one = await ScriptedServer.start(after, () => "silence")
     const other = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${one.address.port}\r\n`)
     one.script = () => `-MOVED 0 127.0.0.1:${other.address.port}\r\n`
     const asked = () => one.asked.length + other.asked.length
-    await requirePauses(after, one.address, asked, "two servers name each other again and again")
+    await requirePauses(after, one.address, asked, "two servers keep redirecting to each other")
   })
 
-  check("10e.8", [35], "in a session, the client repeats a lost command with the same number", async ({ after }) => {
+  check("10e.8", [35], "in a session, the client retries a lost command with the same number", async ({ after }) => {
     const server = await startLeader(after, inTurn("hang up", "-UNKNOWN not in time\r\n", ":1\r\n", ":2\r\n"))
     const it = client(after, { addresses: [server.address] })
     same(await increment(it), integer(1), "hung up, UNKNOWN, then 1: INCR n")
     await it.command("INCR", "n")
     const asked = commands(server)
-    same(asked.length, 4, `the commands that were sent:\n${asked.join("\n")}\nhow many times`)
+    same(asked.length, 4, `the commands sent:\n${asked.join("\n")}\nhow many times`)
     same(
       [asked[1], asked[2]],
       [asked[0], asked[0]],
-      `the commands that were sent:\n${asked.join("\n")}\nthe second and the third time`,
+      `the commands sent:\n${asked.join("\n")}\nthe second and third attempts`,
     )
     holds(asked[3] !== asked[0], asked.join("\n"), "a different number for the next command", "the same")
   })
 
-  check("10e.9", [36], "without a session, a lost answer gives OutcomeUnknown, and no retry", async ({ after }) => {
+  check("10e.9", [36], "without a session, a lost reply gives OutcomeUnknown and no retry", async ({ after }) => {
     for (const lost of ["hang up", "-UNKNOWN not in time\r\n"]) {
       const server = await ScriptedServer.start(after, inTurn(lost, ":1\r\n"))
       const it = client(after, { addresses: [server.address], once: false })
-      await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], `the answer to INCR n is ${show(lost)}`)
-      same(commands(server), ["INCR n"], `the answer is ${show(lost)}: the commands that were sent`)
+      await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], `the reply to INCR n is ${show(lost)}`)
+      same(commands(server), ["INCR n"], `the reply is ${show(lost)}: the commands sent`)
       same(await increment(it), integer(1), "the next command")
     }
   })
@@ -187,7 +187,7 @@ group("10e", "The client", () => {
     await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "hung up once, then CLUSTERDOWN, patience 150 ms")
     const silent = await startLeader(after, () => "silence")
     const waiting = client(after, { addresses: [silent.address], patience: 150 })
-    await rejects(waiting.command("INCR", "n"), "OutcomeUnknown", [], "no answer at all, patience 150 ms")
+    await rejects(waiting.command("INCR", "n"), "OutcomeUnknown", [], "no reply at all, patience 150 ms")
   })
 
   check("10e.11", [38], "NOSESSION: the outcome is unknown; the next command opens a session", async ({ after }) => {
@@ -216,29 +216,29 @@ group("10e", "The client", () => {
     same(
       values,
       Array.from({ length: 10 }, (_, i) => String(i)),
-      "ten commands at once: the order in which they were sent",
+      "ten commands at once: the order they were sent in",
     )
     same(most, 1, "the maximum number of commands sent at a time")
   })
 
-  check("10e.13", [39], "close ends every connection; later commands are refused", async ({ after }) => {
+  check("10e.13", [39], "close ends every connection; later commands are rejected", async ({ after }) => {
     const server = await startLeader(after, () => "+OK\r\n")
     const it = client(after, { addresses: [server.address] })
     await it.command("SET", "k", "v")
     same(server.connections > 0, true, "after a command, whether the client is connected")
     await awaiting("close", it.close())
-    await until("the end of every connection", () => server.connections === 0)
+    await until("every connection to close", () => server.connections === 0)
     await rejects(it.command("SET", "k", "w"), "NotDone", [], "a command after close")
   })
 
-  check("10e.15", [35], "after silence, the next server gets the same number", { timeFactor: 3 }, async ({ after }) => {
+  check("10e.15", [35], "on a timeout, the next server gets the same number", { timeFactor: 3 }, async ({ after }) => {
     const silent = await startLeader(after, () => "silence")
     const leader = await startLeader(after, () => ":1\r\n")
     const it = client(after, { addresses: [silent.address, leader.address] })
-    same(await increment(it), integer(1), "the first server says nothing, the second leads: INCR n")
+    same(await increment(it), integer(1), "the first server does not reply, the second is the leader: INCR n")
     const [first] = commands(silent)
     if (first !== undefined)
-      same(commands(leader), [first], "the command that the second server got, and the one that the first got")
+      same(commands(leader), [first], "the commands received by the second server and by the first")
   })
 
   check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {
@@ -265,7 +265,7 @@ group("10e", "The client", () => {
     ending = true
     const sum = (await awaiting("three clients", Promise.all(counted))).reduce((a, b) => a + b, 0)
     const [first] = clients
-    same(await first?.command("GET", "n"), bulk(String(sum)), `three clients have had ${sum} INCR answered; GET n`)
-    holds(sum > 0, "three clients count while leaders change", "some commands were answered", "none")
+    same(await first?.command("GET", "n"), bulk(String(sum)), `three clients got replies to ${sum} INCRs; GET n`)
+    holds(sum > 0, "three clients count while leaders change", "some replies", "none")
   })
 })

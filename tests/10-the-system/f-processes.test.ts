@@ -6,7 +6,7 @@ import { eventually, leaderOf, prepare, requireWritten, start, startProcesses } 
 import { request, Wire } from "./wire.ts"
 
 group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
-  check("10f.1", [26, 28, 32], "three processes start, answer, exit on SIGTERM, and start again", async ({ after }) => {
+  check("10f.1", [26, 28, 32], "three processes start, respond, exit on SIGTERM, and restart", async ({ after }) => {
     const cluster = await startProcesses(after)
     same(
       (await askLeader(after, cluster, ["SET", "k", "v"])).reply,
@@ -17,20 +17,20 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     const codes = await eventually("all three to exit", Promise.all(cluster.ids.map((id) => cluster.exited(id))))
     same(codes, [0, 0, 0], "SIGTERM to all: their exit codes")
     await start(cluster, cluster.ids)
-    same((await askLeader(after, cluster, ["GET", "k"])).reply, "$1\r\nv\r\n", "all start again; GET k")
+    same((await askLeader(after, cluster, ["GET", "k"])).reply, "$1\r\nv\r\n", "all restart; GET k")
   })
 
-  check("10f.2", [46], "a server that is not in the cluster exits with code 2, and says why", async ({ after }) => {
+  check("10f.2", [46], "a server that is not in the cluster exits with code 2 and says why", async ({ after }) => {
     const cluster = await prepare(after)
     cluster.start("n1", ["--id", "n9"]) // the last --id counts
     const code = await eventually("the server to exit", cluster.exited("n1"))
     requireWritten(cluster.linesOf("n1"))
     const said = cluster.linesOf("n1").join("\n")
     same(code, 2, "--id n9, which is not in the cluster: the exit code")
-    holds(said.includes("n9"), "--id n9, which is not in the cluster: what it says", "a mention of n9", show(said))
+    holds(said.includes("n9"), "--id n9, which is not in the cluster: its output", "a mention of n9", show(said))
   })
 
-  check("10f.3", [40], "kill -9 of the leader, then a follower: nothing is lost or done twice", async ({ after }) => {
+  check("10f.3", [40], "kill -9 of the leader, then a follower: nothing is lost or run twice", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
     await load.progress(50)
@@ -44,7 +44,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     await load.progress(50)
     await start(cluster, [follower])
     await load.progress(20)
-    await load.judge(`the leader is killed under load and started again, then a follower`)
+    await load.judge(`the leader is killed under load and restarted, then a follower`)
   })
 
   check("10f.4", [28, 40], "all servers are killed at once, under load, and recover", async ({ after }) => {
@@ -54,10 +54,10 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     for (const id of cluster.ids) cluster.kill(id)
     await start(cluster, cluster.ids)
     await load.progress(30)
-    await load.judge("all three are killed at once under load, and started again")
+    await load.judge("all three are killed at once under load, and restarted")
   })
 
-  check("10f.5", [40], "the leader is stopped for a while (SIGSTOP), and then continues", async ({ after }) => {
+  check("10f.5", [40], "the leader is stopped for a while (SIGSTOP) and then resumed", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
     await load.progress(30)
@@ -66,10 +66,10 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     await leaderOf(cluster, except(cluster, first))
     cluster.start(first)
     await load.progress(50)
-    await load.judge("the leader is stopped until another one leads, and continues")
+    await load.judge("the leader is stopped until another is elected, then resumed")
   })
 
-  check("10f.6", [13, 40], "a leader that is cut off from the others gives no stale answers", async ({ after }) => {
+  check("10f.6", [13, 40], "a leader cut off from the others sends no stale replies", async ({ after }) => {
     const cluster = await startProcesses(after, { canBeCut: true })
     const load = new SuiteLoad(after, cluster.addresses)
     await load.progress(30)
@@ -92,9 +92,9 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
 
 const except = (cluster: LocalCluster, id: string): readonly string[] => cluster.ids.filter((each) => each !== id)
 
-/** Sends a command to the leader of these servers. On a busy machine, the leader may change. If so, this tries again. */
+/** Sends a command to the leader among the given servers. On a busy machine, the leader may change. If so, it retries. */
 function askLeader(after: After, cluster: LocalCluster, words: readonly string[], among = cluster.ids) {
-  return until(`the leader to answer ${words.join(" ")}`, async () => {
+  return until(`the leader to reply to ${words.join(" ")}`, async () => {
     const leader = await leaderOf(cluster, among)
     const wire = await Wire.open(cluster.port(leader), after)
     const reply = await wire.ask(...words)

@@ -4,14 +4,14 @@ import { Load, type Connect } from "../../workshop/raft/cluster/load.ts"
 import { eventually } from "./processes.ts"
 import { project } from "./project.ts"
 
-/** The pause between two commands of a client, in milliseconds: about as long as a command takes. */
+/** The pause between a client's commands, in milliseconds: about as long as a command takes. */
 const usualPause = 50
 
-/** Clients that send commands until `judge` is called. While a check waits for their answers, they do not pause. */
+/** Clients that send commands until `judge` is called. While a check waits for their replies, they do not pause. */
 export class SuiteLoad {
   readonly #load: Load
 
-  /** @param connect  creates the clients; by default, those of the project under test */
+  /** @param connect  creates the clients (default: the student's `connectCluster`) */
   constructor(
     after: After,
     addresses: readonly Address[],
@@ -20,16 +20,16 @@ export class SuiteLoad {
     this.#load = new Load(after, { connect, addresses, pause: usualPause })
   }
 
-  /** Waits for this many more answers to the clients. */
+  /** Waits until the clients have received `more` additional replies. */
   async progress(more: number): Promise<void> {
     this.#load.pause = 0
-    await eventually(`${more} more answers`, this.#load.progress(more))
+    await eventually(`${more} more replies`, this.#load.progress(more))
     this.#load.pause = usualPause
   }
 
-  /** Stops the clients, and checks that what they saw is linearizable, and that no INCR was lost or done twice. */
+  /** Stops the clients, then checks that their history is linearizable and that no INCR was lost or applied twice. */
   async judge(scenario: string): Promise<void> {
-    await eventually("the clients to have their last answers", this.#load.stop(), scenario)
+    await eventually("the clients to receive their last replies", this.#load.stop(), scenario)
     await eventually("the clients' results to be checked", this.#load.check(), scenario)
   }
 }

@@ -6,7 +6,7 @@ import { folder } from "./clusters.ts"
 interface Options {
   /** Additional flags for each server. */
   readonly flags?: readonly string[]
-  /** Whether servers can be cut off with `isolate`. If so, all messages pass through this process, which costs time. */
+  /** Whether servers can be cut off with `isolate`. If so, all messages pass through this process, which is slower. */
   readonly canBeCut?: boolean
 }
 
@@ -17,23 +17,23 @@ export async function prepare(after: After, { flags = [], canBeCut = false }: Op
   return await LocalCluster.open(after, [...server, ...flags], folder(after), { canBeCut })
 }
 
-/** Starts three servers, and waits until all of them answer. */
+/** Starts three servers and waits until all of them respond. */
 export async function startProcesses(after: After, options?: Options): Promise<LocalCluster> {
   const cluster = await prepare(after, options)
-  // A server that is not implemented exits at once. If the first one does, the others are not started.
+  // An unimplemented server exits immediately. If the first one does, the others are not started.
   const [first = "", ...others] = cluster.ids
   await start(cluster, [first], "--new")
   await start(cluster, others, "--new")
   return cluster
 }
 
-/** Starts servers, and waits until they answer. */
+/** Starts servers and waits until they respond. */
 export async function start(cluster: LocalCluster, ids: readonly string[], ...flags: readonly string[]): Promise<void> {
   for (const id of ids) cluster.start(id, flags)
-  await eventually(`${ids.join(", ")} to answer`, Promise.all(ids.map((id) => cluster.ready(id))))
+  await eventually(`${ids.join(", ")} to respond`, Promise.all(ids.map((id) => cluster.ready(id))))
 }
 
-/** The leader among these servers, once all of them follow it. */
+/** Waits until the given servers agree on a leader, and returns it. */
 export function leaderOf(cluster: LocalCluster, among = cluster.ids): Promise<string> {
   return eventually(`a leader among ${among.join(", ")}`, cluster.leader(among))
 }
@@ -44,7 +44,7 @@ export function requireWritten(lines: readonly string[]): void {
   if (unwritten !== undefined) fail("not-written", unwritten.trim())
 }
 
-/** Waits for a promise. A `Violation` becomes a failure of the check. */
+/** Waits for a promise. A `Violation` becomes a check failure. */
 export async function eventually<T>(what: string, promise: Promise<T>, scenario?: string): Promise<T> {
   try {
     return await awaiting(what, promise)

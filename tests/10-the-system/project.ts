@@ -68,11 +68,11 @@ const machineState = z.object({
   sessions: z.record(z.string(), z.object({ sequence: z.number(), reply: value.nullable(), used: z.number() })),
 })
 
-/** The machine under test, and its state. */
+/** The machine under test and its state. */
 export class Machine {
   #state: MachineState = project.machine.initial
 
-  /** The shape is checked here, not after each request: with thousands of them, that would take most of the time. */
+  /** The shape is checked here because checking it after each of thousands of requests would dominate the run time. */
   get state(): MachineState {
     checkShape(machineState, this.#state, "state")
     return this.#state
@@ -82,7 +82,7 @@ export class Machine {
     this.#state = state
   }
 
-  /** Applies a request, and returns the answer. */
+  /** Applies a request and returns the reply. */
   do(request: Json | Request): RespValue {
     // A copy as plain data, like a command read from a log.
     const json = JSON.parse(JSON.stringify(request)) as Json
@@ -92,7 +92,7 @@ export class Machine {
     return result
   }
 
-  /** Applies a request, and compares the answer. */
+  /** Applies a request and checks the reply. */
   answers(request: Json | Request, expected: RespValue, scenario: string): void {
     same(this.do(request), expected, scenario)
   }
@@ -104,7 +104,7 @@ function checkShape(shape: z.ZodType, given: unknown, name: string): void {
   if (issue) same(issue.message, "the contract's shape", `machine.apply, at ${path}: ${show(given)}`)
 }
 
-/** Whether this is an error reply that begins with this word. */
+/** Whether `reply` is an error starting with `word`. */
 export function isError(reply: RespValue | undefined, word: string): boolean {
   return reply?.type === "error" && reply.value.split(" ")[0] === word
 }

@@ -8,9 +8,9 @@ import { checksOf, claimOf, reader } from "../raft/rows.ts"
 import { once, open, plain } from "./project.ts"
 
 /**
- * Checks of a replica as rows: a server | inputs | the expected result | more inputs | …
+ * Replica checks as rows: a server | inputs | the expected result | more inputs | …
  *
- *     10b.3 [13] a request is answered when its entry is applied
+ *     10b.3 [13] a request gets its reply when its entry is applied
  *       leader | a: SET k v then b: INCR n | no replies
  *              | success 2                 | a OK, b 1
  *
@@ -19,8 +19,8 @@ import { once, open, plain } from "./project.ts"
  *   log, or after the given entry: `(commit 5, after 4/2)`. Other inputs are as in `tests/raft/rows.ts`. `then` separates
  *   inputs; those joined by `and` arrive together.
  * - In a result, `a OK, b 1, c "v", d null` are all replies since the previous cell, in any order, or `in order`. Errors are given
- *   by their first word. `a waits`: it has no reply yet. `saved`: once for all inputs that arrived together, before anything else.
- *   `appended SET k v; open`: the new commands in the log. Fields of the server are as in `tests/raft/rows.ts`.
+ *   by their first word. `a waits`: client a has no reply yet. `saved`: once for all inputs that arrived together, before anything else.
+ *   `appended SET k v; open`: the new commands in the log. Server fields are as in `tests/raft/rows.ts`.
  */
 export const replicaRows = (start: (text: string) => RowServer) =>
   checksOf(
@@ -119,7 +119,7 @@ function requireSaved(batch: Seen["batches"][number], scenario: string): void {
   same(outputs[0], { type: "save", before, after }, `${label}\nthe first output`)
 }
 
-/** A client's input, or a message that has requests in it; undefined if the text is something else. */
+/** Parses a client input or a message containing requests. Returns undefined for any other text. */
 export function clientInput(text: string, { id }: RaftNode): Input<string> | undefined {
   const [, client, request] = /^(\S+): (.+)$/.exec(text) ?? []
   if (client !== undefined && request !== undefined) return { type: "request", client, request: requestOf(request) }

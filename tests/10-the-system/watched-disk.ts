@@ -5,14 +5,14 @@ import type { After } from "#suite"
 const { openSync, writeSync, writevSync, fsyncSync, fdatasyncSync, writeFileSync, appendFileSync } = fs
 const real = { openSync, writeSync, writevSync, fsyncSync, fdatasyncSync, writeFileSync, appendFileSync }
 
-/** The disk of the servers in this process. It counts syncs, and can fail for chosen files. */
+/** The disk used by the servers in this process. It counts syncs and can be made to fail for selected files. */
 export class WatchedDisk {
   /** The number of syncs, by any function. */
   syncs = 0
-  /** Whether writing to this file fails. */
+  /** Whether writing to the given file fails. */
   failing: (path: string) => boolean = () => false
   readonly #paths = new Map<unknown, string>()
-  /** Files that were opened so that every write is synced. */
+  /** Files opened in a mode that syncs every write. */
   readonly #direct = new Set<unknown>()
 
   static watch(after: After): WatchedDisk {
@@ -47,7 +47,7 @@ export class WatchedDisk {
     else this.#direct.delete(fd)
   }
 
-  /** @param isSynced  whether a call with these arguments syncs */
+  /** @param isSynced  whether a call with the given arguments syncs */
   #wrap(call: (...args: never[]) => unknown, isSynced: (...args: readonly unknown[]) => boolean) {
     return (...args: readonly unknown[]): unknown => {
       const path = this.#paths.get(args[0]) ?? String(args[0])
@@ -59,7 +59,7 @@ export class WatchedDisk {
   }
 }
 
-/** Replaces functions of `node:fs`, even for modules that have imported them by name. */
+/** Replaces `node:fs` functions, even for modules that have imported them by name. */
 function install(functions: Readonly<Record<keyof typeof real, unknown>>): void {
   Object.assign(fs, functions)
   syncBuiltinESMExports()

@@ -3,7 +3,7 @@ import type { After } from "#suite"
 import { listen, type Listener } from "../01-kv-server/sockets.ts"
 import { replyEnd } from "../01-kv-server/wire.ts"
 
-/** RESP as it goes over the wire, made without any of the student's code. */
+/** Raw RESP, built without any of the student's code. */
 
 export { request, Wire } from "../01-kv-server/wire.ts"
 
@@ -18,10 +18,10 @@ function wordsOf(message: string): readonly string[] {
   return words
 }
 
-/** What a scripted server does with a command: a reply as it is on the wire, `hang up` or `silence`. */
+/** What a scripted server does with a command: a raw reply, `hang up` or `silence`. */
 export type Script = (words: readonly string[]) => string
 
-/** A fake server that follows a script, and records the commands that it gets. */
+/** A fake server that follows a script and records the commands it receives. */
 export class ScriptedServer {
   readonly asked: (readonly string[])[] = []
   script: Script

@@ -36,7 +36,7 @@ function realPlace(after: After): string {
   return join(folder(after), "data", "n1")
 }
 
-/** Saves one state after another. After each save, the new state must be restored from each set of files that `left` returns. */
+/** Saves one state after another. After each save, the new state must be restored from each set of files returned by `left`. */
 function saveInTurn(left: (disk: Disk) => Iterable<Outcome>, copy = (state: Saved): Saved => state): void {
   const disk = new Disk()
   const storage = openOn(disk)
@@ -60,30 +60,30 @@ group("11a", "The disk", () => {
     const storage = openOn(disk)
     const after = { ...storage.saved, currentTerm: 1 }
     storage.save(storage.saved, after)
-    const scenario = "opened with voters n1, n2, n3; a term saved; opened again with voters n8, n9"
+    const scenario = "opened with voters n1, n2, n3; a term saved; reopened with voters n8, n9"
     checkRestored(openOn(disk, ["n8", "n9"]).saved, [after], scenario)
     checkRestored(openOn(new Disk(disk.durable), ["n8", "n9"]).saved, [after], `${scenario} after a crash`)
   })
 
   check("11a.3", [2], "term, vote, log and snapshot are restored after each save", () => {
-    saveInTurn((disk) => [{ files: disk.files, what: "opened again" }])
+    saveInTurn((disk) => [{ files: disk.files, what: "reopened" }])
   })
 
-  check("11a.4", [2], "when `save` has returned, the file and its name are on the disk", () => {
+  check("11a.4", [2], "when `save` returns, the file and its name are on disk", () => {
     saveInTurn((disk) => disk.outcomes())
   })
 
-  check("11a.5", [2], "a storage can be opened again, and saves continue", () => {
+  check("11a.5", [2], "the storage can be reopened and saved to again", () => {
     const disk = new Disk()
     for (const { after, count } of steps) {
       const storage = openOn(disk)
       storage.save(storage.saved, after)
-      checkRestored(restoredFrom(disk.durable), [after], `${formatSaves(count)}, each by its own process`)
+      checkRestored(restoredFrom(disk.durable), [after], `${formatSaves(count)}, each by a separate process`)
     }
   })
 
   check("11a.6", [2], "equal entries count as the same, even if they are different objects", () => {
-    saveInTurn((disk) => [{ files: disk.durable, what: "all of them copies" }], structuredClone)
+    saveInTurn((disk) => [{ files: disk.durable, what: "reopened; all saved states were copies" }], structuredClone)
   })
 
   check("11a.7", [2], "commands, names and snapshots of any kind are restored", () => {
@@ -141,7 +141,7 @@ group("11a", "The disk", () => {
     const [short = 0, ...long] = bytes
     const scenario =
       "1, 1,000 or 5,000 entries in the log; then ten more, a vote, and the last one replaced, each saved"
-    const expected = "the same number of bytes, except for the digits of larger numbers"
+    const expected = "the same number of bytes, apart from the extra digits in larger numbers"
     holds(
       long.every((each) => each <= 1.2 * short + 200),
       scenario,
@@ -200,11 +200,11 @@ group("11a", "The disk", () => {
       holds(
         disk.mostUnsynced <= 3 * 1_048_576,
         scenario,
-        "at most 3 MiB written from one sync to the next",
+        "at most 3 MiB written between syncs",
         `${disk.mostUnsynced} bytes`,
       )
     }
-    // Lengths at which a snapshot may just fill its last part, or just begin another one.
+    // Lengths at which a snapshot may exactly fill its last part, or just spill into another.
     for (const length of [3 * 1_048_576, 2 * 1_048_576 + 1]) {
       const disk = new Disk()
       const storage = openOn(disk)
@@ -234,7 +234,7 @@ group("11a", "The disk", () => {
   })
 })
 
-/** Checks that a real folder does what the contract says. The checks above rely on that. */
+/** Checks that a real folder behaves as the contract specifies. The checks above rely on that. */
 function realFolder(path: string): void {
   const folder = project.openFolder(path)
   const text = (name: string): string => Buffer.from(folder.read(name)).toString()
@@ -245,7 +245,7 @@ function realFolder(path: string): void {
   same(text("a"), "hello you", "written and appended")
   folder.truncate("a", 4)
   folder.append("a", Buffer.from("!"))
-  same(text("a"), "hell!", "cut to 4 bytes, and appended")
+  same(text("a"), "hell!", "truncated to 4 bytes and appended")
   folder.write("b", Buffer.from("b"))
   folder.rename("a", "b")
   folder.syncFolder()
@@ -254,8 +254,8 @@ function realFolder(path: string): void {
   same(text("b"), "hell!?", "appended to `b`")
   folder.write("b", Buffer.from("x"))
   folder.write("c", Buffer.from("y"))
-  same([text("b"), [...folder.list()].toSorted()], ["x", ["b", "c"]], "written from the start; another file")
+  same([text("b"), [...folder.list()].toSorted()], ["x", ["b", "c"]], "`b` overwritten, and another file written")
   folder.remove("c")
   folder.close()
-  same(project.openFolder(path).list(), ["b"], "`c` removed, closed, opened again: the files")
+  same(project.openFolder(path).list(), ["b"], "`c` removed, closed, reopened: the files")
 }

@@ -27,7 +27,7 @@ import {
 import { project } from "./project.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  check("11a.11", [4], "after a crash during the first opening, the server is still new", () => {
+  check("11a.11", [4], "after a crash during the first open, the server is still new", () => {
     const fresh = project.firstSaved(servers(3))
     for (const { files, what } of crashes(new Map(), openOn)) {
       const disk = new Disk(files)
@@ -42,7 +42,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  check("11a.12", [4], "after a crash at any moment during a save, the state before or after it is restored", () => {
+  check("11a.12", [4], "after a crash at any point during a save, the old or new state is restored", () => {
     for (const { before, after, files, what } of crashedSaves())
       checkRestored(restoredFrom(files), [before, after], what)
   })
@@ -59,15 +59,15 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  check("11a.14", [4], "a second crash during the recovery from the first does no harm", () => {
+  check("11a.14", [4], "a second crash during recovery from the first does no harm", () => {
     for (const { before, after, files, what } of crashedSaves([1, 3, 5, 7, 9, 13])) {
       if (opening(files) === 0) continue
       for (const again of crashes(files, openOn))
-        checkRestored(restoredFrom(again.files), [before, after], `${what}; while it is opened, ${again.what}`)
+        checkRestored(restoredFrom(again.files), [before, after], `${what}; while reopening, ${again.what}`)
     }
   })
 
-  check("11a.15", [4], "the last save may be cut off at any byte, with zeros or nothing after it", () => {
+  check("11a.15", [4], "the last save may be truncated at any byte, followed by zeros or nothing", () => {
     for (const { before, after, count, files, name, bytes, length } of appendedFiles([1, 3, 9]))
       for (let size = length; size < bytes.length; size++)
         for (const [left, how] of [
@@ -75,7 +75,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
           [bytes.map((byte, i) => (i < size ? byte : 0)), "zeros"],
         ] as const) {
           const disk = new Disk(new Map([...files, [name, left]]))
-          const scenario = `${formatSaves(count)}; of the last one, ${size - length} bytes are there, and ${how} after them`
+          const scenario = `${formatSaves(count)}; ${size - length} bytes of the last save are on disk, followed by ${how}`
           canContinue(disk, [before, after], scenario)
         }
   })
@@ -128,7 +128,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 })
 
-/** A state that a server may save next. */
+/** A random state that a server might save next. */
 function randomNext(random: Random, { currentTerm, votedFor, log, snapshot }: Saved): Saved {
   const { base, entries } = log
   const term = currentTerm + random.below(2)

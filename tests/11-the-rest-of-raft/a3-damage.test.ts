@@ -10,7 +10,7 @@ const stride = (length: number): number => (length > 300 ? 4 : 1)
 const changed = (bytes: Uint8Array, at: number, by: number): Uint8Array =>
   bytes.map((byte, i) => (i === at ? byte ^ by : byte))
 
-/** Opens damaged files: either one of these states is restored, or the files are refused as in rule 5. */
+/** Opens damaged files: either a state in `allowed` is restored, or the files are rejected as in rule 5. */
 function refusesOr(files: Files, allowed: readonly Saved[], file: string, scenario: string): void {
   const disk = new Disk(files)
   try {
@@ -23,10 +23,10 @@ function refusesOr(files: Files, allowed: readonly Saved[], file: string, scenar
     if (!message.includes(where) || !message.includes(file) || !isPlace)
       fail("broken", "an error that does not say which file is damaged, or where", {
         scenario,
-        expected: `an error that names ${where}, ${file} and the place in it`,
+        expected: `an error that mentions ${where}, ${file} and the position in the file`,
         got: message,
       })
-    same(differingFiles(disk.files, files), [], `${scenario}; it is refused: the files that have changed`)
+    same(differingFiles(disk.files, files), [], `${scenario}; opening fails: the files that changed`)
   }
 }
 
@@ -60,7 +60,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
           }
   })
 
-  check("11a.20", [5], "if a byte of the last save has changed, that save is cut off, or opening is refused", () => {
+  check("11a.20", [5], "if a byte of the last save has changed, that save is discarded or opening fails", () => {
     for (const { before, after, count } of steps.filter(({ count }) => [1, 5, 7, 8].includes(count))) {
       const now = filesAfter(count)
       for (const [name, bytes] of now)

@@ -4,7 +4,7 @@ import { canContinue, filesAfter, restoredFrom, saveOn, stopped } from "./crashe
 import { Disk } from "./disk.ts"
 import { checkRestored, savedStates, openOn, steps } from "./saved-states.ts"
 
-/** After a process was killed, with the power still on: checks that what the next process reads survives a power failure. */
+/** After a process is killed with the power still on, checks that the state the next process reads survives a power failure. */
 function requireDurable(disk: Disk, scenario: string): void {
   disk.keepOn()
   const { saved } = openOn(disk)
@@ -25,18 +25,18 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         requireDurable(disk, `save ${step.count} of the sequence; killed ${before}`)
   })
 
-  check("11a.22", [4], "after a save has thrown, all later saves throw; once reopened, the storage works", () => {
+  check("11a.22", [4], "after a save throws, all later saves throw; once reopened, the storage works", () => {
     for (const { before, after, count } of steps) {
       const [next = after] = savedStates.slice(count + 1)
       for (let fails = 0; ; fails++) {
         const disk = new Disk(filesAfter(count - 1))
         const storage = openOn(disk)
         disk.failAt = disk.changes + fails
-        const label = `save ${count} of the sequence; change ${fails + 1} of the folder fails, once`
+        const label = `save ${count} of the sequence; change ${fails + 1} to the folder fails once`
         const isSaved = trySave(disk, storage, before, after)
         if (!disk.hasFailed) break
         if (isSaved) {
-          checkRestored(restoredFrom(disk.durable), [after], `${label}; save has returned anyway`)
+          checkRestored(restoredFrom(disk.durable), [after], `${label}; save returned anyway`)
           continue
         }
         for (const [from, to, what] of [
@@ -49,9 +49,9 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
             },
             "Error",
             [],
-            `${label}; the save has thrown; ${what}`,
+            `${label}; the save threw; ${what}`,
           )
-        const scenario = `${label}; the save and all after it have thrown`
+        const scenario = `${label}; the save and all later ones threw`
         for (const { files, what } of disk.outcomes())
           checkRestored(restoredFrom(files), [before, after], `${scenario}; the power fails: ${what}`)
         canContinue(disk, [before, after], scenario)

@@ -7,9 +7,9 @@ import { configurationsIn } from "./configurations.ts"
 import type { FullCluster } from "./full-cluster.ts"
 import { eventsOf, handleText } from "./notation.ts"
 
-/** Runs the events of a row, and the actions in `acts`. */
+/** Runs a row's events and the actions in `acts`. */
 
-/** A cluster, and the results of the last cell of events. */
+/** A cluster and the results of the last cell of events. */
 export interface Scene {
   readonly cluster: FullCluster
   /** All servers before that cell; the effects of its events, and the last event. */
@@ -49,7 +49,7 @@ function eventsOn(scene: Scene, id: ServerId, text: string): readonly FullEffect
 
 type Act = (cluster: FullCluster, id: ServerId, words: readonly string[]) => readonly FullEffect[]
 
-/** For actions on the whole cluster: their effects are ignored. */
+/** Wraps an action on the whole cluster, ignoring its effects. */
 const withoutEffects =
   (act: (...args: Parameters<Act>) => void): Act =>
   (...args) => {
@@ -59,7 +59,7 @@ const withoutEffects =
 
 const acts: Readonly<Record<string, Act>> = {
   timeout: (cluster, id) => cluster.timeout(id),
-  /** A read, optionally with its time, and the heartbeat that begins its round, if the read has to wait for one. */
+  /** A read, optionally with its time, and the heartbeat that starts its round if the read has to wait for one. */
   read: (cluster, id, [now]) => {
     const effects = cluster.read(id, now === undefined ? undefined : natural(now))
     const isAsked =
@@ -69,11 +69,11 @@ const acts: Readonly<Record<string, Act>> = {
   /** Another server is in a newer term. */
   deposed: (cluster, id) => cluster.handle(id, vote("n3", id, cluster.node(id).currentTerm + 1, false)),
   compact: (cluster, id, [index]) => cluster.compact(id, index === undefined ? undefined : natural(index)),
-  /** `n2 has 5`: n2 answers n1 like a server that has n1's log up to index 5. */
+  /** `n2 has 5`: n2 replies to n1 as if it had n1's log up to index 5. */
   has: (cluster, id, [end]) => answerAs(cluster, id, natural(end)),
-  /** The server is sent a snapshot from the beginning, and acknowledges every part except the last one. */
+  /** The server is sent a snapshot from the beginning and acknowledges every part except the last one. */
   collects: (cluster, id) => collect(cluster, id),
-  /** `rest 7/4`: n2 sends the remaining parts of that snapshot, after those that the server has. */
+  /** `rest 7/4`: n2 sends the remaining parts of that snapshot, after those the server already has. */
   rest: (cluster, id, [place]) => sendRest(cluster, id, String(place)),
 
   beat: withoutEffects((cluster, id) => cluster.beat(id, 1)),
@@ -82,15 +82,15 @@ const acts: Readonly<Record<string, Act>> = {
   settle: withoutEffects((cluster) => cluster.settleOrFail()),
   cut: withoutEffects((cluster, _, ids) => cluster.cut(...ids)),
   heal: withoutEffects((cluster) => cluster.cut()),
-  /** All messages in flight are lost, or only those of some types or to some servers. */
+  /** All messages in flight are lost, or only those with the given types or receivers. */
   lose: withoutEffects((cluster, _, some) =>
     cluster.loseWhere(({ type, to }) => some.length === 0 || some.includes(type) || some.includes(to)),
   ),
-  /** All messages in flight arrive, the latest first, and stay in flight. */
+  /** All messages in flight arrive, newest first, and stay in flight. */
   copies: withoutEffects((cluster) => {
     for (let at = cluster.inFlight.length - 1; at >= 0; at--) cluster.deliver(at, { keep: true })
   }),
-  /** All messages in flight arrive, except those of some types or to some servers. */
+  /** All messages in flight arrive, except those with the given types or receivers. */
   "all-but": withoutEffects((cluster, _, some) =>
     cluster.deliverWhere(({ type, to }) => !some.includes(type) && !some.includes(to)),
   ),
@@ -103,7 +103,7 @@ const acts: Readonly<Record<string, Act>> = {
   }),
 }
 
-/** Removes the oldest message to this server, and returns it. */
+/** Removes and returns the oldest message to the given server. */
 function take(cluster: FullCluster, id: ServerId): FullMessage | undefined {
   const at = cluster.inFlight.findIndex(({ to }) => to === id)
   const message = cluster.inFlight[at]
@@ -111,7 +111,7 @@ function take(cluster: FullCluster, id: ServerId): FullMessage | undefined {
   return message
 }
 
-/** Answers n1's messages to this server, until the server accepts entries or is sent a part of a snapshot. */
+/** Replies to n1's messages on behalf of `id`, until that server accepts entries or is sent a snapshot part. */
 function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 60; tries++) {
@@ -124,9 +124,9 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
     if (prevLogIndex > end) effects.push(...cluster.handle("n1", rejected(id, "n1", currentTerm)))
     else return [...effects, ...cluster.handle("n1", accepted(id, "n1", currentTerm, prevLogIndex + entries.length))]
   }
-  return fail("broken", `${id} has n1's log up to ${end}, but never gets the entries after that`, {
+  return fail("broken", `${id} has n1's log up to ${end}, but never receives the entries after that`, {
     scenario: cluster.story(),
-    expected: `entries that fit, or an InstallSnapshot, to ${id}`,
+    expected: `${id} to be sent matching entries or an InstallSnapshot`,
     got: "neither",
   })
 }
@@ -136,12 +136,12 @@ function collect(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
   for (let parts = 0, end = 0; parts < 40; parts++) {
     const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
     if (!message) break
-    same(message.offset, end, `${cluster.story()}\nwhere the next part for ${id} begins`)
+    same(message.offset, end, `${cluster.story()}\nwhere the next part for ${id} starts`)
     if (message.done) return []
     end += message.data.length
     handleText(cluster, "n1", `received ${end}, from ${id}`)
   }
-  return fail("broken", `${id} acknowledges each part of the snapshot, but never gets the last one`, {
+  return fail("broken", `${id} acknowledges each part of the snapshot, but never receives the last one`, {
     scenario: cluster.story(),
     expected: "a part that is `done`",
     got: "none",

@@ -7,31 +7,31 @@ import { refusals } from "./refusals.ts"
 
 group("11b", "Fast backtracking", () => {
   rowsWith(["backtracking"])(`
-    11b.1 [7] a refusal names the term at \`prevLogIndex\`, and where that term begins
+    11b.1 [7] a refusal reports the term at \`prevLogIndex\` and where that term starts
       log 1 1 2 2 2 3 | AppendEntries, prevLog 5/4 | success false, conflict 3/2
       log 1 1 2 2 2 3 | AppendEntries, prevLog 6/4 | success false, conflict 6/3
       log 1 1 2 2 2 3 | AppendEntries, prevLog 3/1 | success false, conflict 3/2
 
-    11b.2 [7] a refusal names the term even if it begins at the start of the log
+    11b.2 [7] a refusal reports the term even if it starts at the beginning of the log
       log 1 1 1 1 | AppendEntries, prevLog 4/4 | success false, conflict 1/1
       log 2       | AppendEntries, prevLog 1/4 | success false, conflict 1/2
 
-    11b.3 [7] if there is no entry at \`prevLogIndex\`, a refusal names the end of the log
+    11b.3 [7] if there is no entry at \`prevLogIndex\`, a refusal reports the end of the log
       log 1 1 2 | AppendEntries, prevLog 9/4 or AppendEntries, prevLog 4/4 | success false, conflict 4/null
       n1        | AppendEntries, prevLog 7/4                               | success false, conflict 1/null
 
-    11b.4 [7] in a compacted log, a refusal names only entries that are left
+    11b.4 [7] in a compacted log, a refusal reports only entries still in the log
       log (4/2) 3 3 3 | AppendEntries, prevLog 7/4 | success false, conflict 5/3
       log (4/2) 3     | AppendEntries, prevLog 9/4 | success false, conflict 6/null
       log (4/2)       | AppendEntries, prevLog 9/4 | success false, conflict 5/null
       log (4/2) 2 2 3 | AppendEntries, prevLog 6/4 | conflict 4-5/2
 
-    11b.5 [7] refusals to a leader of a newer term, and from a candidate, have a conflict, too
+    11b.5 [7] a refusal also includes a conflict if the leader has a newer term or the server was a candidate
       log 1 2 2 | AppendEntries, term 7, prevLog 3/6 | success false, conflict 2/2
       log 1 2 2 | electionTimeout                    | candidate
                 | AppendEntries, prevLog 3/6         | success false, conflict 2/2
 
-    11b.6 [8] nothing else about a refusal changes: not the answer, the log or the timer
+    11b.6 [8] nothing else about a refusal changes: not the reply, the log or the timer
       log 1 1 2
         | AppendEntries, prevLog 3/4, entries 4, leaderCommit 4
           | success false 0, unchanged leader, leader n2, resetElectionTimer
@@ -41,32 +41,32 @@ group("11b", "Fast backtracking", () => {
                 | AppendEntries, prevLog 4/4            | success, conflict none
                 | RequestVote, from n3                  | conflict none
 
-    11b.8 [8] a leader of an older term learns of the newer one, as before
+    11b.8 [8] a leader in an older term learns of the newer one, as before
       log 1 1 2 | AppendEntries, term 4, prevLog 9/4 | at most a refusal, leader null
 
-    11b.9 [9] if the leader has the conflict's term, the next try begins after its last entry of that term
+    11b.9 [9] if the leader has the conflict's term, the next attempt starts after its last entry of that term
       log 1 1 2 2 2 4 4 4, elected                | success false, conflict 3/2 | AppendEntries to n2 prevLogIndex 5
       log 1 1 2 2 2 4 4 4, elected                | success false, conflict 1/1 | AppendEntries to n2 prevLogIndex 2
       log 1 4 4 4 4 5 5 7, currentTerm 8, elected | success false, conflict 6/5 | AppendEntries to n2 prevLogIndex 7
       log 1 1 4 4, elected                        | success false, conflict 1/1 | AppendEntries to n2 prevLogIndex 2
 
-    11b.10 [9] if the leader does not have the conflict's term, the next try begins at the conflict's index
+    11b.10 [9] if the leader does not have the conflict's term, the next attempt starts at the conflict's index
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 5/3 | AppendEntries to n2 prevLogIndex 4
       log 1 1 4 4 4 4 4 4, elected | success false, conflict 4/3 | AppendEntries to n2 prevLogIndex 3
       log 4 4 4 4, elected         | success false, conflict 1/3 | AppendEntries to n2 prevLogIndex 0
       log 1 1 2 2, elected         | success false, conflict 3/5 | AppendEntries to n2 prevLogIndex 2
 
-    11b.11 [9] if the follower had no entry there, the next try begins at the end of the follower's log
+    11b.11 [9] if the follower had no entry there, the next attempt starts at the end of the follower's log
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 4/null | AppendEntries to n2 prevLogIndex 3
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 1/null | AppendEntries to n2 prevLogIndex 0
 
-    11b.12 [9] the next try never begins at or below \`matchIndex\`
+    11b.12 [9] the next attempt never starts at or below \`matchIndex\`
       log 1 1 2 2 4 4 4 4, elected
         | success 5 |
         | success false, conflict 2/null or success false, conflict 1/1 or success false, conflict 3/3 | prevLogIndex n2 >= 5
         | heartbeatTimeout | prevLogIndex n2 >= 5, matchIndex n2=5 n3=0, nextIndex above matchIndex
 
-    11b.13 [9] a late refusal never makes the next attempt begin at a higher index
+    11b.13 [9] a late refusal never makes the next attempt start at a higher index
       log 1 1 2 2 4 4 4 4, elected
         | success false, conflict 4/null                                                               |
         | success false, conflict 9/null or success false, conflict 6/4 or success false, conflict 7/3 | prevLogIndex n2 <= 3
@@ -82,7 +82,7 @@ group("11b", "Fast backtracking", () => {
   `)
 
   rowsWith(["backtracking", "snapshots"])(`
-    11b.18 [9] if the next try needs removed entries, the leader sends the snapshot
+    11b.18 [9] if the next attempt needs removed entries, the leader sends the snapshot
       log (6/3) 4 4 4, elected | success false, conflict 4/2 or success false, conflict 3/null |
                                | heartbeatTimeout | InstallSnapshot to n2 lastIncludedIndex 6
 
@@ -98,14 +98,14 @@ group("11b", "Fast backtracking", () => {
       const count = refusals(mine, theirs)
       holds(count <= most, `${what}: until the first success`, `at most ${most} refusals`, String(count))
     }
-    atMost(1, times(1, 3000), times(1, 5), "the leader has 3000 entries of term 1, n2 has 5 of them")
-    atMost(1, far, [], "the leader has 3000 entries, n2 none")
+    atMost(1, times(1, 3000), times(1, 5), "the leader has 3000 entries from term 1, n2 has 5 of them")
+    atMost(1, far, [], "the leader has 3000 entries, n2 has none")
     const other = [...times(1, 10), ...times(2, 1500), ...times(3, 1600)]
     atMost(
       3,
       far,
       other,
-      "10 entries of term 1 in both; then the leader has 2990 of term 4, and n2 1500 of term 2 and 1600 of term 3",
+      "both have 10 term 1 entries; then the leader has 2990 from term 4, and n2 has 1500 from term 2 and 1600 from term 3",
     )
     const more = [...times(1, 10), ...times(2, 2000)]
     const some = [...times(1, 10), ...times(2, 5), ...times(7, 2500)]
@@ -113,7 +113,7 @@ group("11b", "Fast backtracking", () => {
       2,
       some,
       more,
-      "10 entries of term 1 in both; of term 2 the leader has 5 and n2 2000; then the leader has 2500 of term 7",
+      "both have 10 term 1 entries; the leader has 5 from term 2 and n2 has 2000; then the leader has 2500 from term 7",
     )
   })
 

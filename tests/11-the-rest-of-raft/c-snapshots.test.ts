@@ -7,10 +7,10 @@ import { led } from "./starts.ts"
 
 group("11c", "Snapshots", () => {
   rowsWith(["snapshots"])(`
-    11c.1 [10] entries up to the index are removed, and later ones stay
+    11c.1 [10] entries up to the index are removed, and later ones are kept
       log 1 1 2 3 3, commitIndex 4 | compact 3 | log (3/2) 3 3, unchanged log, restore none, apply none
 
-    11c.2 [10] all applied entries can be removed, at once or in steps
+    11c.2 [10] all applied entries can be removed, in one step or several
       log 1 1 2 3 4, commitIndex 4 | compact 2 | snapshot 2/1
                                    | compact 3 | snapshot 3/2
                                    | compact 4 | snapshot 4/3, log (4/3) 4
@@ -40,15 +40,15 @@ group("11c", "Snapshots", () => {
   `)
 
   rowsWith(["snapshots"])(`
-    11c.5 [11] entries that are not applied stay
+    11c.5 [11] unapplied entries are kept
       log 1 1 2 3 3, commitIndex 3 | compact 4 or compact 9 | unchanged, snapshot 0/0, effects none
       log 1 1                      | compact 1              | unchanged, snapshot 0/0, effects none
 
-    11c.6 [11] an index at or before the log's beginning changes nothing
+    11c.6 [11] an index at or before the start of the log changes nothing
       log (3/2) 3 3, commitIndex 4 | compact 3 or compact 2 or compact 0 | unchanged, same snapshot, effects none
       log 1 1, commitIndex 2       | compact 0                           | unchanged, same snapshot, effects none
 
-    11c.7 [10 13] after a crash, a server begins where its snapshot ends
+    11c.7 [10 13] after a crash, a server resumes where its snapshot ends
       log 1 1 2 3 3, commitIndex 4 | compact 3 then restart                     | commitIndex 3, lastApplied 3, snapshot 3/2
                                    | AppendEntries, prevLog 4/3, leaderCommit 4 | apply 4/3
   `)
@@ -56,7 +56,7 @@ group("11c", "Snapshots", () => {
 
 group("11c", "Installing a snapshot", () => {
   rowsWith(["snapshots"])(`
-    11c.8 [13] a snapshot can arrive in one part: the log then begins where it ends
+    11c.8 [13] a snapshot can arrive in one part, and the log then starts where it ends
       n1                         | InstallSnapshot 7/4          | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
                                  | InstallSnapshot 9/5          | log (9/5), commitIndex 9, lastApplied 9, restore 9, installed 9
       log (3/2) 3, commitIndex 4 | InstallSnapshot 7/4          | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
@@ -67,7 +67,7 @@ group("11c", "Installing a snapshot", () => {
                              | InstallSnapshot 7/4 100-250 | received 250 of 7, unchanged, restore none
                              | InstallSnapshot 7/4 250-300 | installed 7, snapshot 7/4, restore 7
 
-    11c.10 [13 17] the answer to a part that does not fit says how much the follower has
+    11c.10 [13 17] the reply to a part at the wrong offset says how much the follower has
       n1 | InstallSnapshot 7/4 100-200              | received 0 of 7
          | InstallSnapshot 7/4 200-300              | received 0 of 7, snapshot 0/0
          | InstallSnapshot 7/4 0-100                | received 100 of 7
@@ -85,11 +85,11 @@ group("11c", "Installing a snapshot", () => {
       log 1 1 2 2 3, commitIndex 2   | InstallSnapshot 4/2 | log (4/2) 3, commitIndex 4, lastApplied 4
       log (3/2) 2 3 3, commitIndex 4 | InstallSnapshot 5/3 | log (5/3) 3, commitIndex 5, lastApplied 5
 
-    11c.13 [14] entries after the snapshot do not count as committed, and are not applied
+    11c.13 [14] entries after the snapshot do not count as committed and are not applied
       log 1 1 2 2 3 | InstallSnapshot 3/2                        | commitIndex 3, lastApplied 3, apply none
                     | AppendEntries, prevLog 5/3, leaderCommit 5 | apply 4/2 5/3
 
-    11c.14 [14] a log with a different entry at the snapshot's end is removed completely
+    11c.14 [14] a log with a different entry at the snapshot's end is discarded entirely
       log 1 1 2 2 3            | InstallSnapshot 3/4 | log (3/4), commitIndex 3, lastApplied 3
       log 1 1 3 3 3            | InstallSnapshot 3/2 | log (3/2), commitIndex 3, lastApplied 3
       log 1 1 2, commitIndex 2 | InstallSnapshot 3/3 | log (3/3), commitIndex 3, lastApplied 3
@@ -99,7 +99,7 @@ group("11c", "Installing a snapshot", () => {
       log 1 1 2, commitIndex 2   | InstallSnapshot 3/2 | log (3/2), commitIndex 3, lastApplied 3
       log (4/2) 2, commitIndex 4 | InstallSnapshot 7/2 | log (7/2), commitIndex 7, lastApplied 7
 
-    11c.16 [15] a snapshot of committed entries changes nothing, and is answered \`installed\`
+    11c.16 [15] a snapshot of committed entries changes nothing and gets an \`installed\` reply
       log 1 1 2 2 3, commitIndex 4 | InstallSnapshot 3/2 | unchanged, same snapshot, restore none, installed 3
       log 1 1 2 2 3, commitIndex 4 | InstallSnapshot 4/2 | unchanged, same snapshot, restore none, installed 4
       log (3/2) 2 3, commitIndex 4 | InstallSnapshot 2/1 | unchanged, same snapshot, restore none, installed 2
@@ -107,7 +107,7 @@ group("11c", "Installing a snapshot", () => {
                                    | InstallSnapshot 7/4 | unchanged, same snapshot, restore none, installed 7
                                    | InstallSnapshot 6/4 | unchanged, same snapshot, restore none, installed 6
 
-    11c.17 [15] any part of a snapshot of committed entries is answered \`installed\`
+    11c.17 [15] any part of a snapshot of committed entries gets an \`installed\` reply
       log 1 1 2 2 3, commitIndex 4
         | InstallSnapshot 3/2 0-100 or InstallSnapshot 3/2 200-300 | unchanged, same snapshot, restore none, installed 3
       log 1 1 2 2 3, commitIndex 2
@@ -115,11 +115,11 @@ group("11c", "Installing a snapshot", () => {
         | InstallSnapshot 3/2 100-200                                               | unchanged, same snapshot, installed 3
         | InstallSnapshot 3/2 200-300                                               | unchanged, same snapshot, installed 3
 
-    11c.18 [16] a server that gets a part follows the sender, and restarts its timer
+    11c.18 [16] a server that receives a part follows the sender and restarts its timer
       log (2/1) 2 | InstallSnapshot 7/4 or InstallSnapshot 1/1 or InstallSnapshot 1/1 0-3 | leader n2, resetElectionTimer
       log (2/1) 2 | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200              | leader n2, resetElectionTimer
 
-    11c.19 [16] a candidate that gets a part of its own term becomes a follower
+    11c.19 [16] a candidate that receives a part from its own term becomes a follower
       log 1 1 | electionTimeout                                                               | candidate
               | InstallSnapshot 7/4 or InstallSnapshot 7/4 0-3 or InstallSnapshot 7/4 250-300 | follower, leader n2
 
@@ -130,22 +130,22 @@ group("11c", "Installing a snapshot", () => {
         | InstallSnapshot 7/4, from n3, term 6
           | currentTerm 6, leader n3, InstallSnapshotResponse to n3 term 6 installed true
 
-    11c.21 [16] a leader that gets a part, or an answer, from a newer term steps down
+    11c.21 [16] a leader that receives a part or a reply from a newer term steps down
       log (2/1) 2, elected | InstallSnapshot 7/4 0-3, term 7 or received 0, term 7 | follower, currentTerm 7
 
-    11c.22 [17] parts of two leaders are never mixed, even if they are about the same entries
+    11c.22 [17] parts from two leaders are never mixed, even if they cover the same entries
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-200                   | received 200 of 7
          | InstallSnapshot 7/4 200-300, from n3, term 6                                 | received 0 of 7, restore none
          | InstallSnapshot 7/4 0-150, from n3 then InstallSnapshot 7/4 150-300, from n3 | snapshot 7/4
 
-    11c.23 [17] parts of two snapshots of the same leader are never mixed
+    11c.23 [17] parts of two snapshots from the same leader are never mixed
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 8/4 100-200 | received 0 of 8
          | InstallSnapshot 8/4 0-100 then InstallSnapshot 7/4 100-200 | snapshot 0/0
          | InstallSnapshot 8/4 100-200 then rest 8/4                  | snapshot 8/4
   `)
 
   rowsWith(["snapshots", "membership"])(`
-    11c.24 [13] the configuration is that of the snapshot, or a later one in the log after it
+    11c.24 [13] the configuration comes from the snapshot, unless the log after it has a later one
       n1 | InstallSnapshot 7/4, voters n1 n2 n3 n4 n5 | voters n1 n2 n3 n4 n5, oldVoters none
       configured 3, voters n1 n2 n3 n4 n5, oldVoters n1 n2 n3
         | InstallSnapshot 1/1                             | voters n1 n2 n3 n4 n5, oldVoters n1 n2 n3
@@ -163,7 +163,7 @@ group("11c", "Sending a snapshot", () => {
                              | n2 has 0 then heartbeatTimeout    | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 1
   `)
 
-  check("11c.27", [12], "the parts have at most maxPart characters, and together make up the snapshot", () => {
+  check("11c.27", [12], "the parts have at most maxPart characters and together make up the snapshot", () => {
     same(project.maxPart, maxPart, "maxPart")
     for (const length of [0, 1, maxPart - 1, maxPart, maxPart + 1, 2 * maxPart, 2.5 * maxPart])
       rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 collects | `)
@@ -187,7 +187,7 @@ group("11c", "Sending a snapshot", () => {
                          | propose then heartbeatTimeout      | prevLogIndex n2 >= 5, commitIndex 5
                          | success 6                          | commitIndex 6
 
-    11c.31 [12] two followers get the snapshot independently of each other
+    11c.31 [12] two followers get the snapshot independently
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then received 1000 then lose then heartbeatTimeout |
         | heartbeatTimeout                                            | offset n2 1000
@@ -195,7 +195,7 @@ group("11c", "Sending a snapshot", () => {
         | heartbeatTimeout                                            | offset n2 1000, offset n3 0
         | received 2000 then installed then heartbeatTimeout          | offset n3 0
 
-    11c.32 [17] every heartbeat sends the current part again
+    11c.32 [17] every heartbeat resends the current part
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                            | offset n2 0
         | 3x heartbeatTimeout                 | offset n2 0
@@ -208,26 +208,26 @@ group("11c", "Sending a snapshot", () => {
         | received 0 then heartbeatTimeout   | offset n2 0
         | received 100 then heartbeatTimeout | offset n2 100
 
-    11c.34 [17] if an answer reports a higher offset, the leader continues from there
+    11c.34 [17] if a reply reports a higher offset, the leader continues from there
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                              | offset n2 0
         | received 131072 then heartbeatTimeout | offset n2 131072
         | heartbeatTimeout                      | offset n2 131072
 
-    11c.35 [17] an answer that arrives twice counts once
+    11c.35 [17] a reply that arrives twice counts once
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                                              |
         | 2x received 1000 then heartbeatTimeout                | offset n2 1000
         | installed then success 7                              |
         | installed then received 1000 then 2x heartbeatTimeout | offset n2 none, matchIndex n2=7 n3=0, nextIndex n2=8 n3=8
 
-    11c.36 [17] after another compaction, the new snapshot is sent from its start
+    11c.36 [17] after another compaction, the new snapshot is sent from the beginning
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then received 1000 then propose then success 8, from n3 then compact 7 | snapshot 7/4
         | received 0, lastIncludedIndex 5 then heartbeatTimeout                           | offset n2 0
         | n2 collects                                                                     |
 
-    11c.37 [17] an answer to the old snapshot does not count for the new one
+    11c.37 [17] a reply to the old snapshot does not count for the new one
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then propose then success 8, from n3 then compact 7 | snapshot 7/4
         | received 1000, lastIncludedIndex 5 then heartbeatTimeout     | offset n2 0, matchIndex n2=0 n3=8
@@ -235,7 +235,7 @@ group("11c", "Sending a snapshot", () => {
         | n2 has 0 then propose then success 8, from n3 then compact 7 | snapshot 7/4
         | installed, lastIncludedIndex 5 then heartbeatTimeout         | offset n2 0
 
-    11c.38 [12 17] after another election, the snapshot is sent from its start
+    11c.38 [12 17] after another election, the snapshot is sent from the beginning
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then received 1000                                        |
         | RequestVote, from n3, term 7 then heartbeatTimeout then received 0 | no InstallSnapshot
@@ -245,7 +245,7 @@ group("11c", "Sending a snapshot", () => {
     11c.46 [12 17] an installed snapshot never lowers a \`matchIndex\`
       log (5/3) 4 4, elected | n2 has 0 then success 6, from n3 then success 7 then installed | matchIndex n2=7 n3=6
 
-    11c.39 [12 17] answers from unknown servers and from an older term change nothing
+    11c.39 [12 17] replies from unknown servers or from an older term change nothing
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                                            |
         | received 0, from n9 then installed, from n9, term 6 | matchIndex n2=0 n3=0
@@ -261,7 +261,7 @@ group("11c", "Catching up with a snapshot", () => {
               | 8x beat                                                                    | all commitIndex 4, n3 snapshot 4/1
               | propose then 3x beat                                                       | all commitIndex 5, all end 5
 
-    11c.42 [12 15] a server that has installed a snapshot can lead, and send it to others
+    11c.42 [12 15] a server that has installed a snapshot can become leader and send it to others
       leads 3
         | cut n3 then 3x propose then 3x beat then compact then n2 compact then heal then 8x beat | n3 snapshot 4/1
         | cut n2 then propose then 3x beat then n3 restart then compact then heal then n3 elect   | n3 leader
@@ -280,7 +280,7 @@ group("11c", "Catching up with a snapshot", () => {
         | 3x heartbeatTimeout                                                                  | offset n4 none
   `)
 
-  check("11c.41", [12, 13, 17], "a snapshot of several parts arrives, even if every other message is lost", () => {
+  check("11c.41", [12, 13, 17], "a multi-part snapshot arrives, even if every other message is lost", () => {
     const cluster = led(["snapshots"], 3, { snapshotLength: 4 * maxPart })
     cluster.cut("n3")
     for (const command of ["a", "b", "c"]) cluster.propose("n1", command)

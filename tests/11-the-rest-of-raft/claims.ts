@@ -9,7 +9,7 @@ import { configurationsIn } from "./configurations.ts"
 import { fieldsOf } from "./notation.ts"
 import { isOld } from "./format.ts"
 
-/** What a row can expect: a phrase of `claims`, messages, or what `tests/raft/rows.ts` allows. */
+/** What a row can expect: a phrase from `claims`, messages, or anything `tests/raft/rows.ts` allows. */
 
 export function claim(scene: Scene, [name, values]: Phrase): void {
   if (name === "") return
@@ -25,7 +25,7 @@ export function claim(scene: Scene, [name, values]: Phrase): void {
   }
 }
 
-/** A scene, and the server that a phrase is about: now, and before the last cell of events. */
+/** A scene, and the server a phrase refers to, both now and before the last cell of events. */
 interface Subject extends Scene {
   readonly id: ServerId
   readonly state: FullNode
@@ -41,13 +41,13 @@ function claimOn(place: Subject, [name, values]: Phrase): Claim {
   return claimOf([name, values], { before: old, state, effects: effects.filter(isShared), scenario: "", ...event })
 }
 
-/** Whether projects 3 to 7 have this effect. */
+/** Whether projects 3 to 7 have the given effect. */
 function isShared(effect: FullEffect): effect is FullEffect & Effect {
   if (effect.type === "send") return isOld(effect.message)
   return ["accepted", "refused", "apply", "resetElectionTimer", "needSnapshot"].includes(effect.type)
 }
 
-/** The messages of this type go to exactly these servers, and the first one to each has these fields. */
+/** Claims that messages of `type` go to exactly the servers in `to`, and that the first one to each has `fields`. */
 function sends({ effects }: Subject, type: string, { to, ...fields }: Readonly<Record<string, unknown>>): Claim {
   const found = sent(effects).filter((message) => message.type === type)
   const receivers = [to].flat()
@@ -68,28 +68,28 @@ const fact = (what: string, isTrue: boolean, expected: string, got: unknown): Cl
 const standsForElection =
   (expected: boolean): Check =>
   ({ state: { role, currentTerm } }) => {
-    const wanted = expected ? "it stands for election" : "it does not stand for election"
+    const wanted = expected ? "it starts an election" : "it does not start an election"
     return fact("its role", (role !== "follower") === expected, wanted, `a ${role} in term ${currentTerm}`)
   }
 
-/** The fields of Figure 2 that an ignored event must not change. */
+/** The Figure 2 fields that an ignored event must not change. */
 function figure2({ currentTerm, votedFor, role, log, commitIndex }: FullNode): object {
   return { currentTerm, votedFor, role, log, commitIndex }
 }
 
-/** Whether the events changed nothing in the state of Figure 2, and did not restart the timer. */
+/** Whether the events left the Figure 2 state unchanged and did not restart the timer. */
 const isUnchanged = ({ effects }: Pick<Subject, "effects">, before: FullNode, after: FullNode): boolean =>
   show(figure2(before)) === show(figure2(after)) && !effects.some(({ type }) => type === "resetElectionTimer")
 
-/** The answer to a PreVote. The server must do nothing else. */
+/** The reply to a PreVote. The server must do nothing else. */
 const answersPreVote =
   (voteGranted: boolean): Check =>
   ({ effects, last, old, state }) => {
     if (!isUnchanged({ effects }, old, state))
-      return ["what it does apart from answering", { effects, state: figure2(state) }, "nothing: it only answers"]
+      return ["what it does apart from replying", { effects, state: figure2(state) }, "nothing: it only replies"]
     const { from = "", proposedTerm = 0 } = last?.type === "PreVote" ? last : {}
     const answer = { to: from, term: state.currentTerm, proposedTerm, voteGranted }
-    return ["the answer", sentOf(effects, "PreVoteResponse").slice(-1), [answer]]
+    return ["the reply", sentOf(effects, "PreVoteResponse").slice(-1), [answer]]
   }
 
 /** Check-quorum: a leader steps down without a new term. */
@@ -97,10 +97,10 @@ const leads =
   (expected: boolean): Check =>
   ({ state: { role, currentTerm } }) => {
     const isTrue = (role === "leader") === expected && currentTerm === 1
-    const wanted = expected ? "it still leads, in term 1" : "it steps down, and its term stays 1"
+    const wanted = expected ? "it is still the leader in term 1" : "it steps down, and its term stays 1"
     // If another handler has already made n1 a follower, project 7's handler may start an election on the same event.
     const hasStood = !expected && role === "candidate" && currentTerm === 2
-    const why = hasStood ? ": after it had stepped down, project 7's `electionTimeout` reacted to the same event" : ""
+    const why = hasStood ? ": after it stepped down, project 7's `electionTimeout` reacted to the same event" : ""
     return fact("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
   }
 
@@ -112,21 +112,21 @@ const declines =
     const [first] = declined
     const isDeclined = declined.length === 1 && first?.why !== "" && first?.what === request?.type
     const wanted = expected ? `${request?.type} declined, once, with a reason` : "nothing is declined"
-    return fact("the answer to the operator", expected ? isDeclined : declined.length === 0, wanted, declined)
+    return fact("the reply to the operator", expected ? isDeclined : declined.length === 0, wanted, declined)
   }
 
 const takesProposals =
   (expected: boolean): Check =>
   ({ cluster, id }) => {
     const answers = cluster.propose(id, "another").filter(({ type }) => type === "accepted" || type === "refused")
-    return ["the answer to a proposal", answers, [expected ? { type: "accepted" } : { type: "refused", leader: null }]]
+    return ["the reply to a proposal", answers, [expected ? { type: "accepted" } : { type: "refused", leader: null }]]
   }
 
 const reads =
   (how: string): Check =>
   ({ cluster }, numbers) => {
-    const got = numbers.map((read) => `${read}: ${cluster.machines.readResults.get(natural(read)) ?? "no answer yet"}`)
-    return ["the answers to reads", got, numbers.map((read) => `${read}: ${how}`)]
+    const got = numbers.map((read) => `${read}: ${cluster.machines.readResults.get(natural(read)) ?? "no reply yet"}`)
+    return ["the replies to reads", got, numbers.map((read) => `${read}: ${how}`)]
   }
 
 /** `sent n2 >= 5`: a number computed from the AppendEntries to a server. */
@@ -148,7 +148,7 @@ const claims: Readonly<Record<string, Check>> = {
   // ---- Any chapter.
   no: ({ effects }, [type]) => {
     const found = sent(effects).filter((message) => message.type === type)
-    return [`the ${type}s that are sent`, found, []]
+    return [`the ${type}s sent`, found, []]
   },
   effects: ({ effects }, types) => ["the effects", effects, types.map((type) => ({ type }))],
   "own term": ({ effects, state }) => {
@@ -164,14 +164,14 @@ const claims: Readonly<Record<string, Check>> = {
     return appends.map(({ prevLogIndex }) => prevLogIndex)
   }),
 
-  // ---- Chapter 2. `conflict 4-5/2`: a refusal names term 2, from index 4 or 5 on.
+  // ---- Chapter 2. `conflict 4-5/2`: a refusal reports term 2, starting at index 4 or 5.
   conflict: ({ effects }, [text]) => {
     const got = sent(effects).flatMap((each) => ("conflict" in each && each.conflict ? [each.conflict] : []))
-    if (text === undefined) return ["conflicts in its answers", got, []]
+    if (text === undefined) return ["conflicts in its replies", got, []]
     const [indexes = "", term] = text.split("/")
     const [first = 0, last = first] = indexes.split("-").map(natural)
     const isTrue = got.some((it) => String(it.term) === term && it.index >= first && it.index <= last)
-    return fact("conflicts in its answers", isTrue, `index ${indexes}, term ${term}`, got)
+    return fact("conflicts in its replies", isTrue, `index ${indexes}, term ${term}`, got)
   },
 
   // ---- Chapter 3. `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration.
@@ -188,14 +188,14 @@ const claims: Readonly<Record<string, Check>> = {
     const got = effects.flatMap((effect) => (effect.type === "restore" ? [effect.snapshot.lastIncludedIndex] : []))
     return ["where the snapshots in `restore` end", got, places.map(natural)]
   },
-  /** `received 100 of 7`: the last answer to a part of the snapshot up to 7. */
+  /** `received 100 of 7`: the last reply to a part of the snapshot up to 7. */
   received: (place, [received, , index]) => answers(place, index, { received: natural(received), installed: false }),
   installed: (place, [index]) => answers(place, index, { installed: true }),
-  /** `offset n2 1000`: all parts that n2 is sent begin at 1000; `offset n2 none`: n2 is sent no part. */
+  /** `offset n2 1000`: all parts sent to n2 start at 1000; `offset n2 none`: no part is sent to n2. */
   offset: ({ effects }, [id, ...offsets]) => {
     const parts = sentOf(effects, "InstallSnapshot", id)
     const got = [...new Set(parts.map(({ offset }) => offset))]
-    return [`where the parts for ${id} begin`, got, offsets.map(natural)]
+    return [`where the parts for ${id} start`, got, offsets.map(natural)]
   },
 
   // ---- Chapter 4.
@@ -204,25 +204,25 @@ const claims: Readonly<Record<string, Check>> = {
     configurationsIn(state).length,
     natural(count),
   ],
-  /** A server that has stepped down does not send clients back to itself. */
+  /** A server that has stepped down does not redirect clients to itself. */
   "names another": ({ cluster, id }) => {
     const [answer] = cluster.propose(id, "x")
     const isTrue = answer?.type === "refused" && answer.leader !== id
-    return fact("the answer to a proposal", isTrue, "refused, with the name of another server or none", answer)
+    return fact("the reply to a proposal", isTrue, "refused, with the name of another server or none", answer)
   },
 
   // ---- Chapter 5.
   answered: reads("readable"),
   unreadable: reads("notReadable"),
-  waiting: reads("no answer yet"),
+  waiting: reads("no reply yet"),
   notReadable: ({ cluster, effects }, values) => {
-    return ["the answer", effects.filter(({ type }) => type === "notReadable"), [fieldsOf(values, cluster)]]
+    return ["the reply", effects.filter(({ type }) => type === "notReadable"), [fieldsOf(values, cluster)]]
   },
-  /** A deposed leader answers waiting reads with the name of the new leader, or without a name. */
+  /** A deposed leader replies to pending reads with the new leader's name, or with none. */
   redirects: ({ effects }, [, id]) => {
     const named = effects.flatMap((effect) => (effect.type === "notReadable" ? [effect.leader] : []))
     const isTrue = named.every((leader) => leader === null || leader === id)
-    return fact("the leaders that its answers name", isTrue, `${id}, or none`, named)
+    return fact("the leaders named in its replies", isTrue, `${id}, or none`, named)
   },
   "readable last": ({ effects }) => {
     const kinds = effects.map(({ type }) => type).filter((type) => type === "apply" || type === "readable")
@@ -246,7 +246,7 @@ const claims: Readonly<Record<string, Check>> = {
     const now = cluster.node(id)
     const isTrue = effects.length === 0 && isUnchanged({ effects }, state, now)
     const got = { effects, state: figure2(now) }
-    return fact("what it does when candidates ask", isTrue, "nothing: it hears from a leader, and ignores them", got)
+    return fact("what it does on vote requests", isTrue, "nothing: it hears from a leader, so it ignores them", got)
   },
   listens: ({ cluster, id, state: { currentTerm } }) => {
     const effects = cluster.handle(id, requestVote("n3", id, currentTerm + 1, 9, currentTerm))
@@ -258,33 +258,33 @@ const claims: Readonly<Record<string, Check>> = {
   "not declined": declines(false),
   "takes proposals": takesProposals(true),
   "refuses proposals": takesProposals(false),
-  /** The servers to which a TimeoutNow is in flight when everything else has arrived. */
+  /** The receivers of any TimeoutNow still in flight once everything else has arrived. */
   told: ({ cluster }, ids) => {
     for (let round = 0; round < 2; round++) {
       cluster.heartbeat("n1")
       cluster.deliverWhere(({ type }) => type !== "TimeoutNow")
     }
     const receivers = cluster.inFlight.flatMap(({ type, to }) => (type === "TimeoutNow" ? [to] : []))
-    return ["servers that get TimeoutNow", receivers, ids]
+    return ["servers that receive TimeoutNow", receivers, ids]
   },
   untold: ({ cluster }) => ["TimeoutNow", cluster.inFlight.filter(({ type }) => type === "TimeoutNow"), []],
 
   // ---- Chapter 7: what a leader sends ahead.
-  sent: measure("the last entry that is sent to", (appends) => [
+  sent: measure("the last entry sent to", (appends) => [
     Math.max(0, ...appends.map(({ prevLogIndex, entries }) => prevLogIndex + entries.length)),
   ]),
   messages: measure("the number of AppendEntries to", (appends) => [appends.length]),
   loaded: measure("the number of messages with entries to", (appends) => [
     appends.filter(({ entries }) => entries.length > 0).length,
   ]),
-  characters: measure("the number of characters of entries to", (appends) => [
+  characters: measure("the number of characters in entries sent to", (appends) => [
     appends.reduce((sum, each) => sum + sizeOf(each), 0),
   ]),
 }
 
-/** The last answer to a part of a snapshot. */
+/** The last reply to a snapshot part. */
 function answers({ effects, last }: Subject, index: string | undefined, fields: object): Claim {
   const to = last && "from" in last ? last.from : ""
   const answer = { to, lastIncludedIndex: natural(index), ...fields }
-  return ["the answer to the part", sentOf(effects, "InstallSnapshotResponse").at(-1), answer]
+  return ["the reply to the part", sentOf(effects, "InstallSnapshotResponse").at(-1), answer]
 }

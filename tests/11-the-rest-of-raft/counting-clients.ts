@@ -4,22 +4,22 @@ import type { Request, RespValue } from "../../projects/10-the-system/contract.t
 import type { FullInput } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { isError, once, open, plain } from "../10-the-system/project.ts"
 
-/** A client's current request, which it repeats until it is done. */
+/** A client's current request, which it retries until it succeeds. */
 interface Pending {
   readonly kind: "open" | "count" | "read"
   readonly request: Request
-  /** The largest count that any client had seen when this request began. */
+  /** The largest count that any client had seen when this request started. */
   readonly floor: number
-  /** The server that it waits for, and the name under which it waits. */
+  /** The server it is waiting for, and the client name used for this attempt. */
   waits: { readonly at: ServerId; readonly name: string } | null
 }
 
 /**
- * Clients that increment and read one counter, each in a session. The answers are easy to check: no two clients get the
- * same number, the number never goes down, and in the end it is the number of increments.
+ * Clients that increment and read one counter, each in a session. The replies are easy to check: no two clients get the
+ * same number, the number never decreases, and at the end it equals the number of increments.
  */
 export class CountingClients {
-  /** The number of increments begun. */
+  /** The number of increments started. */
   begun = 0
   /** The largest count that any client has seen. */
   seen = 0
@@ -28,7 +28,7 @@ export class CountingClients {
   readonly #numbers = new Set<number>()
   #tries = 0
 
-  /** The client's next request to this server: the pending one again, or a new one. */
+  /** The client's next request to server `at`: the pending one again, or a new one. */
   ask(client: string, at: ServerId, prefersReading: boolean): FullInput<string> {
     const pending = this.#pending.get(client) ?? this.#next(client, prefersReading)
     const name = `${client}#${++this.#tries}`
@@ -41,7 +41,7 @@ export class CountingClients {
     return this.#pending.has(client)
   }
 
-  /** The server that the client waits for, and the name under which it waits. */
+  /** The server the client is waiting for, and the client name used for this attempt. */
   waits(client: string): { readonly at: ServerId; readonly name: string } | null {
     return this.#pending.get(client)?.waits ?? null
   }
@@ -53,7 +53,7 @@ export class CountingClients {
   answer(name: string, reply: RespValue): void {
     const [client = ""] = name.split("#")
     const pending = this.#pending.get(client)
-    if (pending?.waits?.name !== name) return // it has asked another server since
+    if (pending?.waits?.name !== name) return // it has since tried another server
     pending.waits = null
     if (["MOVED", "CLUSTERDOWN", "TRYAGAIN", "UNKNOWN"].some((word) => isError(reply, word))) return
     this.#pending.delete(client)
@@ -77,10 +77,10 @@ export class CountingClients {
       return
     }
     const value = reply.type === "null" ? 0 : Number("value" in reply ? reply.value : Number.NaN)
-    const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have begun`
+    const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have started`
     const isOnce = kind === "read" || (value > floor && !this.#numbers.has(value))
     if (!(value >= floor && value <= this.begun && isOnce))
-      return wrong(what, "a possible number that no other client got", reply)
+      return wrong(what, "a valid count that no other client received", reply)
     if (kind === "count") this.#numbers.add(value)
     this.seen = Math.max(this.seen, value)
   }

@@ -16,14 +16,14 @@ export function until(disk: Disk, body: () => void): void {
   }
 }
 
-/** The files after a process has saved the first `count` states of `savedStates` and ended. */
+/** The files after a process has saved the first `count` states of `savedStates` and exited. */
 export function filesAfter(count: number): Files {
   const disk = new Disk()
   saveStates(openOn(disk), count)
   return disk.durable
 }
 
-/** Runs `body` repeatedly: stopped before its first change to the disk, then before its second, and so on, and finally to its end. */
+/** Runs `body` repeatedly: stopped before its first change to the disk, then before its second, and so on, and finally to completion. */
 export function* stopped(files: Files, body: (disk: Disk) => void): Generator<{ disk: Disk; before: string }> {
   for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
     const disk = new Disk(files)
@@ -36,23 +36,23 @@ export function* stopped(files: Files, body: (disk: Disk) => void): Generator<{ 
   }
 }
 
-/** Every state that the disk may be in if the power fails before one of the changes that `body` makes, or after the last one. */
+/** Every possible disk state if the power fails before one of the changes made by `body`, or after the last one. */
 export function* crashes(files: Files, body: (disk: Disk) => void): Generator<Outcome> {
   for (const { disk, before } of stopped(files, body))
     for (const { files, what } of disk.outcomes()) yield { files, what: `the power fails ${before}: ${what}` }
 }
 
-/** Checks that another process can open the storage, and save. */
+/** Checks that another process can open the storage and save. */
 export function canContinue(disk: Disk, allowed: readonly Saved[], scenario: string): void {
   const storage = openOn(disk)
   const { saved } = storage
-  checkRestored(saved, allowed, `${scenario}; opened again`)
+  checkRestored(saved, allowed, `${scenario}; reopened`)
   const later = { ...saved, currentTerm: saved.currentTerm + 1, votedFor: null }
   storage.save(saved, later)
-  checkRestored(restoredFrom(disk.durable), [later], `${scenario}; opened again, and a newer term saved`)
+  checkRestored(restoredFrom(disk.durable), [later], `${scenario}; reopened, and a newer term saved`)
 }
 
-/** Opens the storage, saves, and ends. */
+/** Opens the storage, saves, and exits. */
 export function saveOn(before: Saved, after: Saved): (disk: Disk) => void {
   return (disk) => {
     openOn(disk).save(before, after)
@@ -60,8 +60,8 @@ export function saveOn(before: Saved, after: Saved): (disk: Disk) => void {
 }
 
 /**
- * Every possible crash during some of the saves of `savedStates` (default: all of them): the states before and after that
- * save, and the files that the crash leaves on the disk.
+ * Every possible crash during the given saves of `savedStates` (default: all): the states before and after that
+ * save, and the files the crash leaves on disk.
  */
 export function* crashedSaves(some: readonly number[] = steps.map(({ count }) => count)) {
   for (const step of steps.filter(({ count }) => some.includes(count)))
@@ -76,7 +76,7 @@ export function opening(files: Files): number {
   return disk.changes
 }
 
-/** The files to which saves of `savedStates` have only appended: their bytes, and their length before the save. */
+/** The files that the given saves of `savedStates` only appended to, with their bytes and their length before the save. */
 export function* appendedFiles(some: readonly number[]) {
   for (const step of steps.filter(({ count }) => some.includes(count))) {
     const files = filesAfter(step.count)

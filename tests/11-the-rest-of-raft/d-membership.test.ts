@@ -30,13 +30,13 @@ group("11d", "Configurations in the log", () => {
   `)
 })
 
-group("11d", "Beginning a change", () => {
+group("11d", "Starting a change", () => {
   rowsWith(["membership"])(`
-    11d.5 [20] no change begins on a server that does not lead
+    11d.5 [20] only a leader can start a change
       leads 3 | n2 changeMembership n1 n2 | declined, n2 end 2
       n1      | changeMembership n1 n2    | declined, end 0
 
-    11d.6 [20] no change begins before an entry of the leader's own term is committed
+    11d.6 [20] no change starts before an entry from the leader's own term is committed
       leads 3 | n2 timeout then all-but AppendEntries                 | n2 leader
               | n2 changeMembership n1 n2                             | declined, n2 configurations 0
               | settle then 3x n2 beat then n2 changeMembership n1 n2 | not declined, n2 configurations 1
@@ -46,26 +46,26 @@ group("11d", "Beginning a change", () => {
               | changeMembership n1 n2                          | declined, configurations 1
               | settle then 4x beat then changeMembership n1 n2 | not declined, configurations 3
 
-    11d.8 [20] no change begins until the last configuration of the previous change is committed
+    11d.8 [20] no change starts until the previous change's final configuration is committed
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then until 2 configurations | configurations 2
                                | changeMembership n1 n2 n3                                | declined, configurations 2
 
-    11d.37 [20 23] a change does not wait for entries that clients have written since
+    11d.37 [20 23] a change does not wait for entries that clients wrote in the meantime
       leads 3 | propose then changeMembership n1 n2   | not declined, configurations 1
       leads 3 | changeMembership n1 n2 then propose   | configurations 1
               | success 3, from n2 n3                 | configurations 2
 
-    11d.9 [20] a change to an empty list, or to one that names a server twice, is declined
+    11d.9 [20] a change to an empty list, or to one with a duplicate server, is declined
       leads 3 | changeMembership or changeMembership n1 n2 n2 | declined, configurations 0
 
-    11d.10 [25] a leader sends only to servers that have a vote, or are about to get one
+    11d.10 [25] a leader sends only to servers that have a vote or are about to get one
       leads 5, voters n1 n2 n3 | heartbeatTimeout                                | AppendEntries to n2 n3
                                | changeMembership n1 n2 n4 then heartbeatTimeout | AppendEntries to n2 n3 n4
                                | settle then 6x beat                             |
                                | heartbeatTimeout                                | AppendEntries to n2 n4
   `)
 
-  check("11d.11", [26], "a leader begins its term with an entry of its own", () => {
+  check("11d.11", [26], "a leader starts its term with an entry of its own", () => {
     const cluster = led(["membership"])
     cluster.elect("n2")
     cluster.timeout("n2")
@@ -76,27 +76,27 @@ group("11d", "Beginning a change", () => {
       [1, "first"],
       [currentTerm, null],
     ]
-    same(entries, expected, `n1 led term 1, and got a command\n${cluster.story()}\nn2's log`)
+    same(entries, expected, `n1 was leader in term 1 and received a command\n${cluster.story()}\nn2's log`)
     same(project.chapters.includes("membership"), true, "membership is a chapter")
   })
 })
 
 group("11d", "New servers", () => {
   rowsWith(["membership"])(`
-    11d.12 [21] a new server gets the log first; the change is appended only when it has caught up
+    11d.12 [21] a new server gets the log first; the change is appended only once it has caught up
       leads 5, voters n1 n2 n3
         | 5x propose then 3x beat                                               | commitIndex 7
         | changeMembership n1 n2 n3 n4 n5 then heartbeatTimeout then all-but n5 | configurations 0, n4 end 7
         | settle then 3x beat                                                   | configurations 2, voters n1 n2 n3 n4 n5
 
-    11d.13 [21] a new server that has answered, but lacks entries, does not count yet
+    11d.13 [21] a new server that has replied but is missing entries does not count yet
       leads 4, voters n1 n2 n3
         | 5x propose then 3x beat then changeMembership n1 n2 n3 n4 then success 2, from n4 | configurations 0
 
-    11d.34 [21] a new server also needs the entries that are not committed yet
+    11d.34 [21] a new server also needs the uncommitted entries
       leads 4, voters n1 n2 n3 | 5x propose then changeMembership n1 n2 n3 n4 then success 2, from n4 | configurations 0
 
-    11d.35 [21] if a change replaces another, its new servers need the log as it is now
+    11d.35 [21] if a change replaces another, its new servers need the current log
       leads 5, voters n1 n2 n3 | changeMembership n1 n2 n3 n5 then 20x propose         | configurations 0
                                | changeMembership n1 n2 n3 n4 then success 10, from n4 | configurations 0
 
@@ -121,7 +121,7 @@ group("11d", "New servers", () => {
                                | success false, term 7        | declined
                                | lose then elect then 3x beat | configurations 0, peers n2 n3
 
-    11d.17 [21] a change does not wait for an old voter that does not answer
+    11d.17 [21] a change does not wait for an old voter that does not respond
       leads 4, voters n1 n2 n3
         | cut n3 then propose then settle then changeMembership n1 n2 n3 n4 then 6x beat | n4 voters n1 n2 n3 n4
 
@@ -130,7 +130,7 @@ group("11d", "New servers", () => {
         | cut n4 or cut n5 or cut n6                      |
         | changeMembership n4 n5 n6 n1 n2 n3 then 4x beat | configurations 0
 
-    11d.36 [21 25] a server that was removed, and has since lost its log, gets all of it when it is added again
+    11d.36 [21 25] a removed server that has since lost its log receives the whole log when it is added back
       leads 3 | changeMembership n1 n2 then 6x beat | configurations 2, peers n2
               | changeMembership n1 n2 n3           | configurations 2, peers n2 n3
               | n3 has 0                            |
@@ -148,15 +148,15 @@ group("11d", "New servers", () => {
       cluster.handle("n1", { type: "changeMembership", voters: all })
       cluster.beat("n1", 12)
       const [{ voters, oldVoters, log }, end] = [cluster.node("n1"), endOf(cluster.node(name).log)]
-      same({ voters, oldVoters }, { voters: all, oldVoters: [] }, `${cluster.story()}\nwho has a vote`)
-      same(end, endOf(log), `${cluster.story()}\nthe end of the log of ${name}`)
+      same({ voters, oldVoters }, { voters: all, oldVoters: [] }, `${cluster.story()}\nthe voters`)
+      same(end, endOf(log), `${cluster.story()}\nthe end of ${name}'s log`)
     }
   })
 })
 
 group("11d", "Two majorities", () => {
   rowsWith(["membership"])(`
-    11d.18 [22] in a joint configuration, the votes of one majority are not enough
+    11d.18 [22] in a joint configuration, votes from one majority are not enough
       configured 6, voters n4 n5 n6, oldVoters n1 n2 n3 | timeout then voteGranted, from n2 n3    | candidate
       "                                                 | timeout then voteGranted, from n2 n3 n4 | candidate
       "                                                 | timeout then voteGranted, from n4 n5 n6 | candidate
@@ -177,7 +177,7 @@ group("11d", "Two majorities", () => {
       leads 3, voters n1 | changeMembership n1 n2 n3 then until 1 configurations | oldVoters n1, commitIndex 2
                          | settle then 4x beat                                   | n3 voters n1 n2 n3, n3 oldVoters none
 
-    11d.21 [23] a new leader finishes a change that it finds in its log
+    11d.21 [23] a new leader finishes a change it finds in its log
       configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
         | n2 timeout then settle then 6x n2 beat | n4 voters n4 n5 n6, n5 voters n4 n5 n6, n6 voters n4 n5 n6
         |                                        | n4 oldVoters none, n5 oldVoters none, n6 oldVoters none
@@ -186,7 +186,7 @@ group("11d", "Two majorities", () => {
       configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
         | timeout then all-but AppendEntries then heartbeatTimeout then all-but n4 n5 n6 | leader, oldVoters n1 n2 n3
 
-    11d.23 [24] a leader that is removed leads until its removal is committed, and then steps down
+    11d.23 [24] a leader being removed keeps leading until its removal is committed, then steps down
       leads 3 | changeMembership n2 n3 then until 2 configurations then lose | end 4
               | 5x: heartbeatTimeout then all-but n3 then lose               | leader, commitIndex 3
               | 4x beat                                                      | follower, commitIndex 4, names another
@@ -203,12 +203,12 @@ group("11d", "Two majorities", () => {
   `)
 })
 
-group("11d", "Standing for election", () => {
+group("11d", "Starting an election", () => {
   rowsWith(["membership"])(`
-    11d.26 [27] a server without a vote in the committed configuration never stands for election
+    11d.26 [27] a server without a vote in the committed configuration never starts an election
       leads 4, voters n1 n2 n3 | n4 timeout | n4 follower, n4 currentTerm 0, no RequestVote
 
-    11d.27 [27] a server without a vote does not stand for election after a crash, either
+    11d.27 [27] a server without a vote does not start an election after a crash either
       configured 3, voters n1 n2
         | elect then 2x beat then n3 AppendEntries, from n1, prevLog 2/1, leaderCommit 2 | n3 commitIndex 2
         | lose then n3 timeout                                                           | n3 follower, no RequestVote
@@ -220,8 +220,8 @@ group("11d", "Standing for election", () => {
         | lose then n2 timeout                                   | n2 candidate
   `)
 
-  check("11d.28", [28], "a server about to lose its vote may stand for election until the change is committed", () => {
-    // n1 is to become the only voter. n2 and n3 get the entry that says so, n1 does not, and the server that sent it is gone.
+  check("11d.28", [28], "a server about to lose its vote may start an election until the change is committed", () => {
+    // n1 is to become the only voter. n2 and n3 receive that entry but n1 does not, and the server that sent it is gone.
     const cluster = startOf(["membership"], "configured 3, voters n1, oldVoters n1 n2 n3")
     const { base, entries } = cluster.node("n1").log
     const last = { term: 1, command: { type: "configuration", voters: ["n1"], oldVoters: [] } }
@@ -232,7 +232,7 @@ group("11d", "Standing for election", () => {
     cluster.settleOrFail()
     cluster.beat("n2", 4)
     const { voters, oldVoters, log } = cluster.node("n1")
-    const scenario = `n1 lacks the entry that makes it the only voter, so n2 does not vote for it, and must stand for election\n${cluster.story()}`
+    const scenario = `n1 lacks the entry that makes it the only voter, so n2 does not vote for it and must start an election\n${cluster.story()}`
     same(
       [voters, oldVoters, endOf(log) >= 3],
       [["n1"], [], true],
@@ -243,7 +243,7 @@ group("11d", "Standing for election", () => {
   })
 
   rowsWith(["membership", "transfer"])(`
-    11d.30 [27] a server without a vote does not stand for election even after TimeoutNow
+    11d.30 [27] a server without a vote does not start an election even after TimeoutNow
       leads 4, voters n1 n2 n3 | n4 TimeoutNow, from n1, term 1 | n4 follower, no RequestVote
   `)
 })

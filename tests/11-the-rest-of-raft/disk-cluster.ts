@@ -29,9 +29,9 @@ export interface DiskClusterOptions {
   readonly compactAt?: number
   /** Whether a leader's new entries are sent before they are on its own disk, as the engine may do. */
   readonly sendsFirst?: boolean
-  /** Called before each output. If it returns true, the process ends there. */
+  /** Called before each output. If it returns true, the process dies at that point. */
   readonly dies?: () => boolean
-  /** Chooses the files that are on a disk after a crash. */
+  /** Chooses the files left on a disk after a crash. */
   readonly left?: (disk: Disk) => Files
 }
 
@@ -43,9 +43,9 @@ interface Process {
 }
 
 /**
- * Complete servers, each with its own disk, which loses what was not synced. Outputs are carried out in order, and a server
- * can crash between any two of them, or during a save. Every state that another server or a client could know of is
- * checked for what must hold in any cluster.
+ * Complete servers, each with its own disk, which loses unsynced data. Outputs are executed in order, and a server
+ * can crash between any two of them, or during a save. Every state that another server or a client could observe is
+ * checked against the invariants of any cluster.
  */
 export class DiskCluster extends Network<FullNode, FullMessage> {
   onReply: (client: string, reply: RespValue) => void = () => undefined
@@ -118,7 +118,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     return this.#up.has(id)
   }
 
-  /** Starts a server with what is on its disk. @param crashAt  the power fails again before this change to the disk */
+  /** Starts a server from its disk. @param crashAt  the power fails again before this change to the disk */
   boot(id: ServerId, crashAt = Number.POSITIVE_INFINITY): void {
     const disk = new Disk(this.#down.get(id))
     disk.crashAt = crashAt
@@ -130,7 +130,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       this.begin(replica.node)
     } catch (failure) {
       if (!disk.isDown) retell(failure, this.story())
-      this.note(() => `${id} loses power again while it starts`)
+      this.note(() => `${id} loses power again while starting`)
       this.#down.set(id, this.#filesAfterCrash(disk))
     }
   }
@@ -145,7 +145,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
 
   /** Gives a server inputs that arrive together. */
   handle(id: ServerId, ...inputs: readonly FullInput<string>[]): void {
-    this.note(() => `${id} gets ${inputs.map(formatInput).join("; ")}`)
+    this.note(() => `${id} receives ${inputs.map(formatInput).join("; ")}`)
     const server = this.process(id)
     this.#steps = []
     try {
@@ -202,7 +202,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     })
   }
 
-  /** Removes messages to this server from those in flight, the oldest first. */
+  /** Removes and returns in-flight messages to the given server, oldest first. */
   take(id: ServerId, most: number, at = 0): readonly FullMessage[] {
     const mine = this.inFlight.filter(({ to }) => to === id).slice(at, at + most)
     this.inFlight = this.inFlight.filter((message) => !mine.includes(message))

@@ -47,7 +47,7 @@ export function runOnDisks(seed: number, { voters, spare, steps }: Size): void {
     cluster,
     (id) => timeOutFirst(cluster, id),
     () => finish(cluster, counting),
-    "a leader, and an answer for each client",
+    "a leader, and a reply for each client",
   )
 }
 
@@ -57,7 +57,7 @@ interface FaultRates {
   readonly changes: number
 }
 
-/** One server gets its waiting messages, or a fault happens. */
+/** Delivers one server's pending messages, or injects a fault. */
 function act(cluster: DiskCluster, counting: CountingClients, random: Random, rates: FaultRates): void {
   for (const id of cluster.down)
     if (random.chance(0.15)) cluster.boot(id, random.chance(0.2) ? random.below(3) : undefined)
@@ -85,7 +85,7 @@ function act(cluster: DiskCluster, counting: CountingClients, random: Random, ra
   if (inputs.length > 0) cluster.handle(id, ...inputs)
 }
 
-/** New requests from clients to this server; some clients give up first. */
+/** New client requests to the given server. Some clients give up first. */
 function asked(counting: CountingClients, random: Random, id: ServerId): readonly FullInput<string>[] {
   return clients.flatMap((client): readonly FullInput<string>[] => {
     if (!random.chance(0.4)) return []
@@ -96,7 +96,7 @@ function asked(counting: CountingClients, random: Random, id: ServerId): readonl
   })
 }
 
-/** The current leader carries out all pending requests; then one client reads the counter. */
+/** The current leader executes all pending requests; then one client reads the counter. */
 function finish(cluster: DiskCluster, counting: CountingClients): boolean {
   const last = "eve"
   for (let round = 0; round < 12; round++) {
@@ -110,7 +110,7 @@ function finish(cluster: DiskCluster, counting: CountingClients): boolean {
     cluster.handle(first.id, counting.ask(last, first.id, true))
     cluster.beat(first.id, 3)
     if (counting.wants(last)) continue
-    same(counting.seen, counting.begun, `${cluster.story()}\nall requests are answered; the final count`)
+    same(counting.seen, counting.begun, `${cluster.story()}\nall requests have replies; the final count`)
     return true
   }
   return false

@@ -10,7 +10,7 @@ export interface Outcome {
   readonly what: string
 }
 
-/** The contents of a file since its last sync: first what is on the disk, last the current contents. Its name does not matter. */
+/** A file's successive contents since its last sync, from what is on disk to the current version. Independent of the file's name. */
 interface Inode {
   states: readonly Uint8Array[]
 }
@@ -20,7 +20,7 @@ type Names = ReadonlyMap<string, Inode>
 const nothing = new Uint8Array()
 
 /**
- * A folder in memory that loses what was not synced, as a disk does when the power fails: some of the last changes to each
+ * An in-memory folder that loses unsynced data, as a disk does when the power fails: some of the last changes to each
  * file, perhaps only half of a change, and some of the last changes to names. A check can stop a process before any of its changes.
  */
 export class Disk {
@@ -31,13 +31,13 @@ export class Disk {
   mostUnsynced = 0
   #unsynced = 0
   closed = 0
-  /** The number of the change before which the power fails. */
+  /** The power fails just before the change with this number. */
   crashAt = Number.POSITIVE_INFINITY
   isDown = false
-  /** The change that fails, once, as on a full disk: half of the bytes are written. */
+  /** The change that fails once, as on a full disk, after writing half of its bytes. */
   failAt = Number.POSITIVE_INFINITY
   hasFailed = false
-  /** The names at each moment since the folder was last synced. */
+  /** Every version of the folder's file names since the folder was last synced. */
   #names: readonly Names[]
 
   constructor(files: Files = new Map()) {
@@ -111,7 +111,7 @@ export class Disk {
     this.isDown = false
   }
 
-  /** Every possible result of a crash now. */
+  /** Every possible result of crashing now. */
   *outcomes(): Generator<Outcome> {
     for (const [at, names] of this.#names.entries()) {
       const lost = this.#names.length - 1 - at
@@ -120,14 +120,14 @@ export class Disk {
     }
   }
 
-  /** One possible result of a crash now, chosen at random. */
+  /** One possible result of crashing now, chosen at random. */
   outcome(random: Random): Outcome {
     const all = [...this.outcomes()]
-    // The first outcome, in which everything that was not synced is lost, is the most likely one.
+    // The first outcome, in which all unsynced data is lost, is the most likely one.
     return random.chance(0.3) ? random.pick([all[0] ?? random.pick(all), random.pick(all)]) : random.pick(all)
   }
 
-  /** The worst outcome: everything that was not synced is lost. */
+  /** The worst outcome: all unsynced data is lost. */
   get durable(): Files {
     const [names = new Map<string, Inode>()] = this.#names
     return new Map([...names].map(([name, { states }]) => [name, states[0] ?? nothing]))
@@ -244,7 +244,7 @@ function* tornWrites(
   for (const cut of cuts) {
     const there = `of ${length} bytes appended, `
     const start = after.subarray(0, before.length + cut)
-    yield { bytes: start, what: `${there}the first ${cut} are there` }
+    yield { bytes: start, what: `${there}the first ${cut} are on disk` }
     yield { bytes: resized(start, after.length), what: `${there}all but the first ${cut} are zeros` }
     const hole = Uint8Array.from(after)
     hole.fill(0, before.length, before.length + cut)

@@ -5,12 +5,12 @@ import { TimedCluster } from "./timed-cluster.ts"
 
 group("11e", "Leases", () => {
   rowsWith(["reads"])(`
-    11e.25 [35] during the lease, reads are answered at once; from the moment it expires, they are not
+    11e.25 [35] during the lease, reads are served immediately; once it expires, they are not
       leads 3, lease 100 | read 1000 then settle                                  | answered 1
                          | read 1000 then read 1001 then read 1050 then read 1099 | answered 2 3 4 5
                          | read 1100 then read 1101                               | waiting 6 7
 
-    11e.26 [35] a lease begins when the Confirm is sent, not with the answer
+    11e.26 [35] a lease starts when the Confirm is sent, not when the reply arrives
       leads 3, lease 100 | read 1000 then read 1090       | waiting 1 2
                          | ConfirmResponse then read 1150 | waiting 3
 
@@ -28,15 +28,15 @@ group("11e", "Leases", () => {
                          | read 1299                                        | answered 3
                          | read 1300                                        | waiting 4
 
-    11e.30 [35] reads within a lease, and heartbeats, do not extend it
+    11e.30 [35] neither heartbeats nor reads during a lease extend it
       leads 3, lease 100 | read 1000 then settle then read 1040 then read 1080 then read 1099 | answered 1 2 3 4
                          | 3x beat then read 1120                                             | waiting 5
 
-    11e.43 [34 35] a read within the lease overtakes one that is waiting, and both are answered
+    11e.43 [34 35] a read within the lease overtakes one that is waiting, and both are served
       leads 3, lease 100 | read 1000 then settle then read then read 1010 | answered 1 3, waiting 2
                          | 3x beat                                        | answered 2
 
-    11e.31 [35] a read without \`now\` uses no lease, and starts none
+    11e.31 [35] a read without \`now\` neither uses nor starts a lease
       leads 3, lease 100 | read then settle then read 1    | answered 1, waiting 2
       leads 3, lease 100 | read 1000 then settle then read | answered 1, waiting 2
 
@@ -46,12 +46,12 @@ group("11e", "Leases", () => {
     11e.33 [35] without a majority, there is no lease
       leads 5, lease 100 | read 1000 then ConfirmResponse then read 1001 | waiting 1 2
 
-    11e.34 [35] a lease ends with the term: a leader that is elected again must ask again
+    11e.34 [35] a lease ends with the term, so a re-elected leader needs a new round
       leads 3, lease 100 | read 1000 then settle                                    | answered 1
                          | deposed then lose then elect then 3x beat then read 1010 | waiting 2
                          | 3x beat then read 1020                                   | answered 2 3
 
-    11e.35 [30 35] even with a lease, an entry of the leader's own term must be committed first
+    11e.35 [30 35] even with a lease, an entry from the leader's own term must be committed first
       leads 3, lease 100 | deposed then lose then timeout then all-but AppendEntries | leader
                          | read 1000 then ConfirmResponse then read 1010             | waiting 1 2
                          | lose                                                      |
@@ -63,18 +63,18 @@ group("11e", "Leases", () => {
       leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | answered 1, told n2
                          | read 1010                                           | waiting 2
 
-    11e.37 [35] there is no lease after a failed transfer, either: the successor may still stand for election
+    11e.37 [35] there is no lease after a failed transfer either, because the successor may still start an election
       leads 3, lease 100 | read 1000 then settle then transferLeadership to n2     | answered 1, told n2
                          | electionTimeout then read 1010                          | waiting 2
                          | heartbeatTimeout then all-but TimeoutNow then read 1020 | waiting 3
 
-    11e.38 [35] in a later term, there are leases again
+    11e.38 [35] leases resume in a later term
       leads 3, lease 100 | transferLeadership to n2                  | told n2
                          | deposed then lose then elect then 3x beat |
                          | read 1000 then settle then read 1010      | answered 1 2
   `)
 
-  check("11e.39", [35], "a lease is shorter than the shortest timeout, by as much as clocks may differ", () => {
+  check("11e.39", [35], "a lease is shorter than the shortest timeout, by enough to allow for clock drift", () => {
     for (const [shortest, drift] of [
       [150, 0.1],
       [1000, 0.05],
@@ -85,21 +85,21 @@ group("11e", "Leases", () => {
       const most = shortest / (1 + drift)
       holds(
         lease <= most + 1e-9 && lease >= most * (1 - 2 * drift) - 1e-9,
-        `leaseFor(${shortest}, ${drift}): a clock that runs faster by ${drift * 100} percent shows ${shortest} ms after ${most.toFixed(2)} ms of ours`,
+        `leaseFor(${shortest}, ${drift}): a clock that runs ${drift * 100} percent faster shows ${shortest} ms after ${most.toFixed(2)} ms on ours`,
         `at most ${most.toFixed(2)}, and not much less`,
         String(lease),
       )
     }
   })
 
-  check("11e.40", [30, 35], "with different clocks and changing leaders, no read is stale", { timeFactor: 5 }, () => {
+  check("11e.40", [30, 35], "with drifting clocks and changing leaders, no read is stale", { timeFactor: 5 }, () => {
     forSeeds(11_540, 5, (seed) => {
       const timed = new TimedCluster(3, seed)
       timed.run(1200)
     })
   })
 
-  check("11e.41", [34], "with clocks that differ, every read is eventually answered", { timeFactor: 5 }, () => {
+  check("11e.41", [34], "with drifting clocks, every read eventually gets a reply", { timeFactor: 5 }, () => {
     forSeeds(11_560, 1, (seed) => {
       const timed = new TimedCluster(3, seed)
       timed.run(800)
@@ -107,7 +107,7 @@ group("11e", "Leases", () => {
       timed.run(1500)
       const { cluster, asked } = timed
       const open = [...asked.keys()].filter((read) => !cluster.machines.readResults.has(read))
-      same(open, [], `${cluster.story()}\nreads that are still waiting, long after all faults`)
+      same(open, [], `${cluster.story()}\nreads still pending long after the last fault`)
     })
   })
 })

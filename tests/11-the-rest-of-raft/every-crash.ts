@@ -5,7 +5,7 @@ import { DiskCluster, type DiskClusterOptions } from "./disk-cluster.ts"
 
 /** What happened before a crash, and the state after it. */
 export interface Crashed {
-  /** The messages and replies that were sent before the crash. */
+  /** The messages and replies sent before the crash. */
   readonly sent: readonly FullMessage[]
   readonly replies: readonly string[]
   readonly node: FullNode
@@ -14,8 +14,8 @@ export interface Crashed {
 }
 
 /**
- * Gives n1 these batches, and crashes it during the last one: before every change to its disk, and between any two outputs.
- * After each crash, n1 starts again, with every state that the crash may have left on the disk.
+ * Gives n1 the batches and crashes it during the last one, before every change to its disk and between any two outputs.
+ * After each crash, n1 restarts from every state the crash could have left on disk.
  */
 export function* everyCrash(
   options: DiskClusterOptions,
@@ -36,7 +36,7 @@ interface CrashPoint {
   readonly where: "before a change to the disk" | "between two outputs"
   /** The number of that change or output. */
   readonly count: number
-  /** Which of the possible states of the disk the crash leaves behind. */
+  /** Which of the possible disk states the crash leaves behind. */
   readonly outcome: number
 }
 

@@ -15,7 +15,7 @@ const old = new Set<string>([
   "electionTimeout",
 ])
 
-/** Whether projects 3 to 7 have this event. */
+/** Whether projects 3 to 7 have the given event. */
 export function isOld<E extends FullEvent>(event: E): event is E & RaftEvent {
   return old.has(event.type)
 }

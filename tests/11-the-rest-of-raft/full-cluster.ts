@@ -19,18 +19,18 @@ import { isOld, formatFullEvent, formatFullNode } from "./format.ts"
 
 export interface ClusterOptions {
   readonly step?: FullStep
-  /** The servers that have a vote at the beginning. Default: all. */
+  /** The servers that have a vote initially. Default: all. */
   readonly voters?: readonly ServerId[]
-  /** The saved state of those servers that are not new. */
+  /** The saved state of any servers that are not new. */
   readonly saved?: Readonly<Record<ServerId, Saved>>
   /** The length of the snapshots that servers write, in characters. */
   readonly snapshotLength?: number
 }
 
-/** A cluster of project 11, with state machines. After every step, it checks what must hold whichever chapters are in use. */
+/** A project 11 cluster with state machines. After every step, it checks the invariants that hold for any set of chapters. */
 export class FullCluster extends Network<FullNode, FullMessage> {
   readonly machines = new Machines()
-  /** The rounds of Confirm so far, in order. */
+  /** The Confirm rounds so far, in order. */
   readonly rounds = new Set<number>()
   /** The number of reads so far, which is also the number of the last one. */
   reads = 0
@@ -57,7 +57,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
 
   /** Gives one event to one server. */
   handle(id: ServerId, event: FullEvent): readonly FullEffect[] {
-    this.note(() => `${id} gets ${formatFullEvent(event)}`)
+    this.note(() => `${id} receives ${formatFullEvent(event)}`)
     const before = this.node(id)
     let acted = ""
     try {
@@ -88,12 +88,12 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     return this.handle(id, { type: "heartbeatTimeout" })
   }
 
-  /** The server's election timer runs out: first the minimum timeout passes, and then the full one. */
+  /** The server's election timer expires: first the minimum timeout passes, and then the full one. */
   timeout(id: ServerId): readonly FullEffect[] {
     return [...this.handle(id, { type: "minimumElectionTimeout" }), ...this.handle(id, { type: "electionTimeout" })]
   }
 
-  /** A client reads. */
+  /** Sends a client read to the server. */
   read(id: ServerId, now?: number): readonly FullEffect[] {
     const read = ++this.reads
     this.machines.asked(read, this.nodes)
@@ -113,19 +113,19 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     this.machines.restart(node)
   }
 
-  /** The server times out until it leads; all messages are delivered. */
+  /** The server times out until it becomes leader; all messages are delivered. */
   elect(id: ServerId): void {
     for (let round = 0; round < 3 && this.node(id).role !== "leader"; round++) {
       timeOutFirst(this, id)
       this.settleOrFail()
     }
     if (this.node(id).role === "leader") return
-    const what = "times out three times, no other server hears from a leader, all messages arrive, but it does not lead"
+    const what = "times out three times, no other server hears from a leader, all messages arrive, but it never wins"
     fail("broken", `${id} ${what}`, { scenario: this.story(), expected: `${id} leads`, got: this.format() })
   }
 }
 
-/** No server has heard from a leader for a while, and this one is the first to time out. */
+/** No server has heard from a leader for a while, and `id` is the first to time out. */
 export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): void {
   for (const each of cluster.ids) cluster.handle(each, { type: "minimumElectionTimeout" })
   cluster.handle(id, { type: "electionTimeout" })
@@ -133,16 +133,16 @@ export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): 
 
 type HistoryEffect = Stepped["effects"][number]
 
-/** Every proposal is answered once, and no other event is. An accepted command is in the leader's log (project 5). */
+/** Every proposal gets one reply, and no other event gets any. An accepted command is in the leader's log (project 5). */
 function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
   const answers = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
-  same(answers.length, event.type === "propose" ? 1 : 0, "the number of answers to proposals")
+  same(answers.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
   for (const answer of answers)
     if (event.type === "propose" && answer.type === "accepted")
       same(entryAt(log, answer.index)?.command, event.command, `entry ${answer.index}, which was accepted`)
 }
 
-/** The effect for `History`, which checks projects 5 to 7; none if projects 5 to 7 do not have it. */
+/** Converts an effect for `History`, which checks projects 5 to 7. Drops effects that those projects do not have. */
 export function toHistoryEffects(effect: FullEffect): readonly HistoryEffect[] {
   switch (effect.type) {
     case "send":

@@ -9,14 +9,14 @@ import { led } from "./starts.ts"
 
 group("11g", "Sending ahead", () => {
   rowsWith(["flow"])(`
-    11g.1 [47] 64 Ki characters are sent at once, even if the last message has no answer yet
+    11g.1 [47] 64 Ki characters are sent immediately, even if the last message has no reply yet
       log 1 2, flowing n2 n3 | propose 65536                    | sent n2 = 4
                              | propose 40000 then propose 40000 | sent n2 = 6
 
-    11g.2 [47] 500 small entries are sent without waiting for an answer
+    11g.2 [47] 500 small entries are sent without waiting for a reply
       log 1 2, flowing n2 n3 | 500x propose | sent n2 = 503
 
-    11g.3 [47] smaller batches are held back until an answer arrives
+    11g.3 [47] smaller batches are held back until a reply arrives
       log 1 2, flowing n2 n3 | 490x propose then propose 40000 | loaded n2 = 0
                              | success 3 then heartbeatTimeout | sent n2 >= 4
 
@@ -24,7 +24,7 @@ group("11g", "Sending ahead", () => {
       log 1 2, flowing n2 | 5x propose 70000                                            | sent n2 = 8, loaded n3 <= 1
                           | success 3, from n3 then heartbeatTimeout then propose 70000 | sent n3 = 9
 
-    11g.5 [47] an answer from an earlier term does not count
+    11g.5 [47] a reply from an earlier term does not count
       log 1 2, flowing n2 n3 | deposed then lose then electionTimeout then voteGranted, from n2 n3 | leader
                              | success 3, from n3 then 5x propose 70000                            | loaded n2 <= 1
                              | success 3 then propose 70000                                        | sent n2 = 9
@@ -39,8 +39,8 @@ group("11g", "Sending ahead", () => {
                              | success 3 then 4x propose 70000 then heartbeatTimeout  | loaded n2 >= 3, sent n2 = 8
   `)
 
-  check("11g.15", [47], "a follower that is far behind gets everything once the leader knows its log", () => {
-    // Each term begins where a message begins, if messages have 100 entries until the follower's log is known, and 500 after that.
+  check("11g.15", [47], "a follower that is far behind receives everything once the leader knows its log", () => {
+    // Each term starts at a message boundary, assuming messages have 100 entries until the follower's log is known, and 500 after that.
     const terms = Array.from({ length: 1_300 }, (_, i) => (i < 204 ? 1 : i < 704 ? 2 : 3))
     rowWith(["flow", "backtracking"])(`
       log ${terms.join(" ")}, flowing n3 | success false, conflict 5/null then n2 has 4 then heartbeatTimeout | sent n2 >= 801`)
@@ -52,7 +52,7 @@ group("11g", "Bounds", () => {
     11g.8 [49] once maxInFlight characters are in flight, no more are sent
       log 1 2, flowing n2 n3 | 20x propose 100000 | characters n2 <= 1214112, characters n2 >= 883040
 
-    11g.9 [49] many small entries are limited by maxInFlight, too
+    11g.9 [49] many small entries are also limited by maxInFlight
       log 1 2, flowing n2 n3 | 700x propose 2000 | characters n2 <= 1179648, characters n2 >= 917504
 
     11g.10 [49] a follower that has reached the limit still gets heartbeats, but without entries
@@ -76,7 +76,7 @@ group("11g", "Bounds", () => {
                              | success 8                                          | sent n2 >= 17, sent n2 <= 20
                              | success 18 then success all then 8x propose 100000 | sent n2 = 31
 
-    11g.13 [48 49] a follower that has reached the limit, but got none of the entries, refuses, and gets them again
+    11g.13 [48 49] if a follower at the limit received none of the entries, it refuses and the leader resends them
       leads 3 | cut n3                          |
               | 14x: propose 100000 then settle | commitIndex 15
               | heal then 20x beat              | all end 15, all commitIndex 15
@@ -92,11 +92,11 @@ group("11g", "Bounds", () => {
         (message) => message.type === "AppendEntries" && message.entries.length > 1,
       )
       const longest = Math.max(0, ...several.map(sizeOf))
-      const scenario = "130 entries of 100,000 characters; each follower acknowledges everything that it gets at once"
+      const scenario = "130 entries of 100,000 characters; each follower acknowledges everything it receives at once"
       holds(
         longest <= 4 * 1_048_576,
         scenario,
-        "at most 4 Mi characters in a message of several entries",
+        "at most 4 Mi characters in a message with several entries",
         String(longest),
       )
       cluster.deliverWhere(({ type }) => type === "AppendEntries")

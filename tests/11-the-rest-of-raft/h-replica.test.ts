@@ -8,7 +8,7 @@ import { project } from "./project.ts"
 import { alone, Server } from "./replicas.ts"
 
 group("11h", "The replica", () => {
-  check("11h.1", [50], "a replica starts with nothing applied, and no waiting clients", () => {
+  check("11h.1", [50], "a replica starts with nothing applied and no waiting clients", () => {
     const node = project.startNode("n2", {
       ...project.firstSaved(servers(3)),
       currentTerm: 4,
@@ -25,12 +25,12 @@ group("11h", "The replica", () => {
   check("11h.2", [50, 55], "a replica starts with the machine in the snapshot", () => {
     const { donor, machine } = compactedAfter(inSession)
     const replica = project.startFullReplica<string>(project.startNode("n1", donor.saved))
-    same(replica.service.machine, machine, "10 requests, log compacted, started again: the snapshot's machine")
+    same(replica.service.machine, machine, "10 requests, log compacted, restarted: the snapshot's machine")
     same(machine.sessions["1"]?.sequence, 1, "a session with one command in it: its last number, in the snapshot")
   })
 
   replicaRows(startWith([]))(`
-    11h.3 [51] three requests at once are saved once: the last state, before anything else
+    11h.3 [51] three batched requests cause one save, of the final state, before anything else
       leads | a: SET k v and b: open and c: 1.1 INCR n | saved, appended SET k v; open; 1.1 INCR n, no replies
 
     11h.4 [51] an input that changes nothing, first or last, does not affect the save
@@ -48,10 +48,10 @@ group("11h", "The replica", () => {
             | n2 leads 1: open             | not saved
             | n2 leads 1: open (commit 1)  | not saved
 
-    11h.8 [51 52] replies follow in the order of the inputs
+    11h.8 [51 52] replies are in input order
       alone | a: INCR n and b: INCR n and c: open and d: INCR n | a 1, b 2, c "1", d 3, in order
 
-    11h.9 [52] a request is answered once, when it is applied
+    11h.9 [52] a request gets one reply, when it is applied
       leads | a: SET k v and b: INCR n then c: INCR n               | no replies
             | success 1                                             | a OK
             | success 3, from n3 and success 3 and heartbeatTimeout | b 1, c 2
@@ -72,7 +72,7 @@ group("11h", "The replica", () => {
   `)
 
   replicaRows(startWith(["reads"]))(`
-    11h.10 [52 53] a server that does not lead names the leader if it knows one, even for reads
+    11h.10 [52 53] a non-leader redirects to the leader if it knows one, even for reads
       n1 | n2 leads 3:               | no replies
          | a: GET k and b: SET k v   | a MOVED 0 10.0.0.2:8002, b MOVED 0 10.0.0.2:8002
          | c: open and d: 1.1 INCR n | c MOVED 0 10.0.0.2:8002, d MOVED 0 10.0.0.2:8002, log
@@ -86,18 +86,18 @@ group("11h", "The replica", () => {
             | b gives up and d gives up                         | no replies
   `)
 
-  check("11h.7", [51, 52], "messages follow in the order of the inputs", () => {
+  check("11h.7", [51, 52], "messages are in input order", () => {
     const n1 = new Server("n1")
     const outputs = n1.handle(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
     const types = outputs.map(({ type }) => type)
     const votes = n1.sent.map((m) => `${m.to} ${m.term} ${"voteGranted" in m && m.voteGranted}`)
-    same(votes, ["n2 1 true", "n3 2 true", "n2 3 true"], "three candidates of terms 1, 2, 3 at once: the answers")
+    same(votes, ["n2 1 true", "n3 2 true", "n2 3 true"], "vote requests for terms 1, 2, 3 in one batch: the replies")
     same(types.filter((type) => type === "save").length, 1, "the number of saves")
     same([n1.node.currentTerm, n1.node.votedFor], [3, "n2"], "its term and its vote")
     same(types.includes("resetElectionTimer"), true, "whether the timer is restarted")
   })
 
-  check("11h.13", [52], "followers apply the same entries, and do not answer clients", () => {
+  check("11h.13", [52], "followers apply the same entries and do not reply to clients", () => {
     const requests = ["open", "1.1 INCR n", "1.1 INCR n", "SET k v"]
     const leads = alone()
     for (const request of requests) leads.take([`a: ${request}`])
@@ -106,13 +106,13 @@ group("11h", "The replica", () => {
     same(
       follower.machine,
       leads.machine,
-      "open, INCR in a session twice, SET; the machines of a leader and of a follower",
+      "open, INCR in a session twice, SET; the leader's and the follower's machines",
     )
     same(follower.machine.applied, 4, "how many entries are applied")
-    same(follower.replies, [], "replies of the follower")
+    same(follower.replies, [], "the follower's replies")
   })
 
-  check("11h.14", [52], "entries that are not requests change nothing in the machine", () => {
+  check("11h.14", [52], "entries that are not requests do not change the machine", () => {
     const n1 = alone({ chapters: ["membership"] })
     n1.ask("a", plain("INCR n"))
     const { machine, node } = n1
@@ -147,7 +147,7 @@ group("11h", "The replica", () => {
     holds(
       declines.operatorTexts.join().includes(why),
       "declined, with a reason",
-      `a text that says "${why}"`,
+      `a message containing "${why}"`,
       show(declines.operatorTexts),
     )
   })

@@ -9,7 +9,7 @@ group("11h", "Reads", () => {
             | a: GET k then b: get k then c: EXISTS k then d: ECHO hi then e: GET x | a "v", b "v", c 1, d "hi", e null, not saved
             | f: KEYS * then g: GET                                                 | f [k], g ERR, same machine, not saved
 
-    11h.17 [53] every other command is appended to the log, even reads in a session and unknown commands
+    11h.17 [53] any other command is appended to the log, even reads in a session and unknown commands
       alone | o: open      |
             | a: 1.1 GET k | a null, appended 1.1 GET k
             | b: SET k v   | b OK, appended SET k v
@@ -18,12 +18,12 @@ group("11h", "Reads", () => {
             | e: INCR n    | e 1, appended INCR n
             | f: open      | f "2", appended open
 
-    11h.18 [53] a read is answered when Raft says \`readable\`, from the current state of the machine
+    11h.18 [53] a read is served when Raft says \`readable\`, from the machine's current state
       leads | w: SET k v and r: GET k then heartbeatTimeout then ConfirmResponse | no replies
             | success all                                                        | w OK, r "v"
             | x: GET k then heartbeatTimeout                                     | no replies
 
-    11h.19 [53] each read gets its own answer
+    11h.19 [53] each read gets its own reply
       leads | w: SET k v and a: GET k and b: GET x then c: ECHO c | no replies
             | n2 follows                                          | w OK, a "v", b null, c "c"
       leads | w: SET k v then success all                                       | w OK
@@ -35,11 +35,11 @@ group("11h", "Reads", () => {
             | b gives up then c gives up then d gives up                                     | b UNKNOWN, c UNKNOWN, d UNKNOWN
             | n2 follows                                                                     | a null, e null
 
-    11h.28 [61] a read after a write on the same connection goes through the log, and sees it
+    11h.28 [61] a read after a write on the same connection goes through the log and sees the write
       leads | w: SET k v and r: GET k (ordered) | appended SET k v; GET k
             | n2 follows                        | w OK, r "v"
 
-    11h.30 [35 53] a lease holds only for reads whose own time is within it
+    11h.30 [35 53] a lease covers only reads whose own time falls within it
       leads, lease 100 | a: GET k (at 1000) then n2 follows                     | a null
                        | b: GET k (at 1050)                                     | b null
                        | c: GET k (at 1099) and d: GET k (at 1101)              | d waits
@@ -48,14 +48,14 @@ group("11h", "Reads", () => {
                        | k: GET k (at 1050) and l: GET k (at 1050) and m: GET k | m waits
   `)
 
-  check("11h.20", [53], "when a leader steps down, its reads are answered like refused requests", () => {
+  check("11h.20", [53], "when a leader steps down, its reads are treated like refused requests", () => {
     const n1 = leader3({ chapters: ["reads"] })
     n1.take(["a: GET k", "b: GET k"])
     n1.take(["n2 leads 2:"])
     const isRefused = n1.answers.length === 2 && n1.answers.every((each) => /^[ab] (MOVED|CLUSTERDOWN)/.test(each))
     holds(
       isRefused,
-      "clients a and b are waiting for their reads; n2 leads term 2",
+      "clients a and b are waiting for their reads; n2 is the leader in term 2",
       "MOVED or CLUSTERDOWN to each, once",
       show(n1.answers),
     )

@@ -8,7 +8,7 @@ import { project } from "./project.ts"
 import { alone, asks, Server } from "./replicas.ts"
 
 group("11h", "The replica", () => {
-  check("11h.21", [54], "the log is compacted at `compactAt` entries, not long before, and some entries stay", () => {
+  check("11h.21", [54], "the log is compacted at `compactAt` entries, not much earlier; some entries remain", () => {
     for (const compactAt of [4, 7, 8, 20]) {
       const n1 = alone({ chapters: ["snapshots"], compactAt })
       let base = 0
@@ -17,10 +17,10 @@ group("11h", "The replica", () => {
         n1.ask(String(i), plain("INCR n"))
         const { log, lastApplied, snapshot } = n1.node
         const [left, label] = [lastApplied - log.base.index, `compactAt ${compactAt}, ${i} requests`]
-        same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends, and the log begins`)
+        same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends and the log starts`)
         holds(left < compactAt, label, `fewer than ${compactAt} applied entries in the log`, String(left))
         if (log.base.index === base) continue
-        holds(left >= compactAt / 4, `${label}: compacted`, "at least a quarter of compactAt stays", String(left))
+        holds(left >= compactAt / 4, `${label}: compacted`, "at least a quarter of compactAt remains", String(left))
         const expected = "at least half of compactAt entries before that"
         holds(had >= compactAt / 2, `${label}: compacted`, expected, `${had} entries`)
         base = log.base.index
@@ -30,7 +30,7 @@ group("11h", "The replica", () => {
     }
   })
 
-  check("11h.22", [54], "followers compact their logs, too, and keep entries that are not applied", () => {
+  check("11h.22", [54], "followers also compact their logs, and keep unapplied entries", () => {
     const requests = Array.from({ length: 40 }, (_, i) => `SET k${i % 5} ${i}`)
     const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     for (let commit = 0; commit <= 34; commit++)
@@ -47,11 +47,11 @@ group("11h", "The replica", () => {
     holds(many < 16, "40 requests at once, then 16 one by one, compactAt 8", "fewer than 16 entries left", String(many))
   })
 
-  check("11h.23", [55], "a command that is repeated after a snapshot does not run again", () => {
+  check("11h.23", [55], "a command repeated after a snapshot does not run again", () => {
     const { donor } = compactedAfter(inSession)
     const again = alone({ chapters: ["snapshots"], saved: donor.saved })
     again.take(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
-    const scenario = "INCR n as number 1 of a session; snapshot; started again; numbers 1 and 2, and another session"
+    const scenario = "INCR n as number 1 of a session; snapshot; restarted; numbers 1 and 2, and another session"
     same(again.answers, ["a 1", "b 2", 'c "2"'], scenario)
   })
 
@@ -69,11 +69,7 @@ group("11h", "The replica", () => {
       }
       n1.ask("last", open)
       withoutSnapshots.ask("last", open)
-      same(
-        n1.answers.at(-1),
-        withoutSnapshots.answers.at(-1),
-        "50 requests, compacted and started again; then a session",
-      )
+      same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "50 requests, compacted and restarted; then a session")
       same(n1.machine, withoutSnapshots.machine, "50 requests: the machine, with compactions and restarts")
     })
   })
@@ -83,7 +79,7 @@ group("11h", "The replica", () => {
     const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     n1.take(["n2 leads 1: SET gone 1 (commit 1)"])
     n1.handle(snapshotOf(donor, 1))
-    same(n1.machine, machine, "a snapshot of a session and some keys is installed: the machine")
+    same(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
     same(n1.node.lastApplied, donor.node.snapshot.lastIncludedIndex, "lastApplied")
     const from = n1.node.lastApplied
     for (let i = from; i < from + 30; i++) {
@@ -112,10 +108,10 @@ group("11h", "The replica", () => {
     kept.handle(snapshotOf(donor, 1))
     kept.take([`n2 leads 2: (commit ${next}, after ${next}/1)`])
     const last = kept.replies.at(-1)
-    same(last, { client: next, reply: { type: "integer" } }, "the log after the snapshot was kept, and is committed")
+    same(last, { client: next, reply: { type: "integer" } }, "the log after the snapshot was kept and is committed")
   })
 
-  check("11h.31", [56], "of many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
+  check("11h.31", [56], "with many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
     const { donor } = compactedAfter(inSession)
     const index = donor.node.snapshot.lastIncludedIndex
     const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
@@ -124,7 +120,7 @@ group("11h", "The replica", () => {
     all.take(past.map((client) => `${client}: INCR n`))
     all.handle(snapshotOf(donor, 1))
     const unknown = past.map((client) => `${client} UNKNOWN`)
-    same(all.answers, unknown, `${index} clients are waiting, and a snapshot of as many entries arrives`)
+    same(all.answers, unknown, `${index} clients are waiting, and a snapshot covering all their entries arrives`)
     some.take(clients.map((client) => `${client}: INCR n`))
     some.take(past.map((client) => `${client} gives up`))
     some.handle(snapshotOf(donor, 1))
@@ -132,7 +128,7 @@ group("11h", "The replica", () => {
     some.take([`n2 leads 2: (commit ${end}, after ${end}/1)`])
     const answers = some.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
     const expected = clients.slice(index).map((client) => ({ client, type: "integer" }))
-    same(answers, expected, "three clients are waiting for entries after the snapshot: their answers")
+    same(answers, expected, "three clients are waiting for entries after the snapshot: their replies")
   })
 
   check("11h.27", [51, 52, 53], "a batch gives the same result as one input at a time", { timeFactor: 3 }, () => {
@@ -142,7 +138,7 @@ group("11h", "The replica", () => {
   })
 })
 
-/** Three servers that get inputs in batches, each with a twin that gets them one by one. */
+/** Three servers that receive inputs in batches, each with a twin that receives them one by one. */
 function runTwins(random: Random): void {
   const chapters = project.chapters
   const pairs = servers(3).map((id) => [new Server(id, { chapters }), new Server(id, { chapters })] as const)
@@ -153,7 +149,7 @@ function runTwins(random: Random): void {
     const mine = inFlight.filter(({ to }) => to === id).slice(0, 1 + random.below(6))
     inFlight = inFlight.filter((message) => !mine.includes(message))
     const inputs: FullInput<string>[] = [...mine]
-    // At most one read: several that arrive together may be confirmed together, and the twin would confirm them separately.
+    // At most one read, because reads that arrive together may be confirmed together, while the twin would confirm them separately.
     for (let more = random.below(4); more > 0; more--) inputs.push(randomInput(random, `${i}.${more}`, more === 1))
     const before = new Map([batched, single].map(({ sent }) => [sent, sent.length]))
     batched.handle(...inputs)
@@ -163,14 +159,14 @@ function runTwins(random: Random): void {
     same(
       batched.saved,
       single.saved,
-      `${label}\nwhat it has saved, and what its twin, which got the inputs one by one, has saved`,
+      `${label}\nits saved state, and that of its twin, which received the inputs one by one`,
     )
     same(batched.machine, single.machine, `${label}\nthe machine, and its twin's`)
-    same(batched.replies, single.replies, `${label}\nthe replies, and those of its twin`)
+    same(batched.replies, single.replies, `${label}\nthe replies, and its twin's`)
     // The entries may be divided differently among the messages.
     const others = ({ sent }: Server): readonly FullMessage[] =>
       sent.slice(before.get(sent)).filter(({ type }) => type !== "AppendEntries")
-    same(others(batched), others(single), `${label}\nmessages, without AppendEntries, and those of its twin`)
+    same(others(batched), others(single), `${label}\nmessages other than AppendEntries, and its twin's`)
   }
 }
 

@@ -15,7 +15,7 @@ group("11i", "Everything at once", () => {
       131-145 | voters 2, spare 1, steps 250
   `)
 
-  check("11i.3", [57], "random selections of chapters", { timeFactor: 5 }, () => {
+  check("11i.3", [57], "random combinations of chapters", { timeFactor: 5 }, () => {
     forSeeds(201, 80, (seed) => {
       runFullSchedule({ seed, voters: 3, spare: 1, steps: 200, chapters: someChapters(new Random(seed)) })
     })

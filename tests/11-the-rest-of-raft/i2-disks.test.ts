@@ -10,19 +10,19 @@ import type { DiskClusterOptions } from "./disk-cluster.ts"
 
 const three: DiskClusterOptions = { chapters: [], voters: servers(3) }
 
-/** After each crash, as after any step, the cluster compares the server's state with what other servers could know of it. */
+/** After each crash, as after any step, the cluster compares the server's state with what other servers could have observed. */
 const survives = (...batch: readonly FullMessage[]) => Array.from(everyCrash(three, [], batch))
 
 group("11i", "Everything at once", () => {
-  check("11i.20", [58], "after any crash, a server remembers every vote that it has sent", () => {
+  check("11i.20", [58], "after any crash, a server remembers every vote it has sent", () => {
     survives(requestVote("n2", "n1", 1))
   })
 
-  check("11i.21", [58], "after any crash, a server remembers the newest term and the last vote that it sent", () => {
+  check("11i.21", [58], "after any crash, a server remembers the newest term and the last vote it sent", () => {
     survives(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
   })
 
-  check("11i.22", [58], "acknowledged entries are still there after any crash", () => {
+  check("11i.22", [58], "acknowledged entries survive any crash", () => {
     const n2 = leader("n2", { log: logOf(1, 1, 1) })
     const earlier = [[appendEntries(n2, "n1", 0, 1)]]
     const batch = [appendEntries(n2, "n1", 1, 1), appendEntries(n2, "n1", 2, 1)]
@@ -45,12 +45,12 @@ group("11i", "Everything at once", () => {
         value = Number("value" in reply ? reply.value : 0)
       }
       cluster.handle("n1", { type: "electionTimeout" }, asks("d", plain("INCR n")))
-      const scenario = `INCR twice, ${done} answered; ${description}\nthen one more`
+      const scenario = `INCR twice, ${done} acknowledged; ${description}\nthen one more`
       holds(value > done && value <= 3, scenario, `more than ${done}`, String(value))
     }
   })
 
-  check("11i.24", [58], "an installed snapshot is still there after any crash, with its sessions", () => {
+  check("11i.24", [58], "an installed snapshot survives any crash, along with its sessions", () => {
     const { donor } = compactedAfter(inSession)
     const { lastIncludedIndex, lastIncludedTerm } = donor.node.snapshot
     const batch = [snapshotOf(donor, lastIncludedTerm)]
@@ -64,14 +64,14 @@ group("11i", "Everything at once", () => {
         "the snapshot, if n1 has confirmed it",
         String(has),
       )
-      same(node.log.base.index, has, `${description}\nwhere the log begins`)
+      same(node.log.base.index, has, `${description}\nwhere the log starts`)
       if (has === 0) continue
       const { machine } = cluster.process("n1").replica.service
       same(machine.sessions["1"]?.reply, integer(1), `${description}\nwhat the session remembers`)
     }
   })
 
-  check("11i.25", [58], "random schedules: three servers, disks, and clients that count", { timeFactor: 5 }, () => {
+  check("11i.25", [58], "random schedules: three servers, disks, and counting clients", { timeFactor: 5 }, () => {
     forSeeds(1, 6, (seed) => {
       runOnDisks(seed, { voters: 3, spare: 0, steps: 200 })
     })

@@ -28,13 +28,13 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const before = (await stateOf(cluster, leader))?.lastIndex ?? 0
     await clients.progress(200)
     await cluster.start(away)
-    await until(`${away} to have caught up`, async () => {
+    await until(`${away} to catch up`, async () => {
       const state = await stateOf(cluster, away)
       return state !== null && state.lastApplied > before + 100 ? true : undefined
     })
     const text = await cluster.console(away, "snapshot")
-    const scenario = `${away} was down during 200 answers, and was then restarted`
-    holds(!text.startsWith("up to entry 0 "), `${scenario}: its snapshot`, "one that is not empty", show(text))
+    const scenario = `${away} was down for 200 replies and was then restarted`
+    holds(!text.startsWith("up to entry 0 "), `${scenario}: its snapshot`, "a non-empty snapshot", show(text))
     await clients.judge(scenario)
   })
 
@@ -51,7 +51,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await cluster.stop("n3")
     await clients.progress(40)
     const isNew = ["n4", "n5"].includes(await cluster.leader())
-    same(isNew, true, "n1 and n2 were removed, n3 is stopped: whether n4 or n5 leads")
+    same(isNew, true, "n1 and n2 were removed, n3 is stopped: whether n4 or n5 is the leader")
     await cluster.start("n3")
     await clients.judge("n4 and n5 are added, n4 is made leader, n1 and n2 are removed and stopped, then n3")
   })
@@ -73,8 +73,8 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const state = await stateOf(cluster, leader)
     holds(
       state !== null && state.currentTerm < 99,
-      "strangers sent forged messages of term 99 to the leader; its status",
-      "it still answers, and its term is below 99",
+      "strangers sent forged term 99 messages to the leader; its status",
+      "it still responds, and its term is below 99",
       show(state),
     )
     const clients = load(after, cluster)
@@ -82,7 +82,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await clients.judge("strangers sent forged messages to the leader")
   })
 
-  check("11i.34", [62], "a server that lost its folder does not start; it can be added again", async ({ after }) => {
+  check("11i.34", [62], "a server that lost its folder does not start; it can be added back", async ({ after }) => {
     const cluster = await start(after, { compactAt: 40 })
     const clients = load(after, cluster)
     await clients.progress(60)
@@ -91,8 +91,8 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await cluster.stop(lost)
     rmSync(join(cluster.data, lost), { recursive: true })
     const said = await cluster.start(lost).then(() => "it starts", String)
-    const scenario = `the folder of ${lost} is lost; it is started again`
-    holds(said.includes("is empty"), scenario, "why it does not start", show(said))
+    const scenario = `${lost} loses its folder and is restarted`
+    holds(said.includes("is empty"), scenario, "an error saying why it cannot start", show(said))
     await members(cluster, ...cluster.ids.filter((id) => id !== lost))
     await cluster.start(lost, { voters: [] })
     await members(cluster, ...cluster.ids)
@@ -102,7 +102,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await clients.judge(`${lost} lost its folder and was added as a new member; then ${other} stops`)
   })
 
-  check("11i.35", [63], "a leader that is removed hands over first, and redirects its clients", async ({ after }) => {
+  check("11i.35", [63], "a leader being removed hands over first and redirects its clients", async ({ after }) => {
     const cluster = await start(after)
     const first = await cluster.leader()
     const others = cluster.ids.filter((id) => id !== first)
@@ -116,17 +116,17 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     same(
       moved.replace(/MOVED \d+/, "MOVED"),
       `-MOVED 127.0.0.1:${port}\r\n`,
-      `${first} led, and was removed; SET k v at ${first}`,
+      `${first} was the leader and was removed; SET k v at ${first}`,
     )
   })
 
-  check("11i.36", [63], "a leader that is removed does not hand over to a server that is down", async ({ after }) => {
+  check("11i.36", [63], "a leader being removed does not hand over to a server that is down", async ({ after }) => {
     const cluster = await start(after)
     const first = await cluster.leader()
     const [gone = "", third = ""] = cluster.ids.filter((id) => id !== first)
     await cluster.stop(gone)
-    await until(`the leader to hand over, when RAFT members leaves it out and lists ${gone} first`, async () => {
-      // On a busy machine, the leader may change by itself.
+    await until(`the leader to hand over when RAFT members omits it and lists ${gone} first`, async () => {
+      // On a busy machine, the leader may change on its own.
       const leader = await cluster.leader()
       const there = leader === first ? third : first
       // Once this SET is committed, the leader knows which server has its whole log.
@@ -135,8 +135,8 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
       const said = await cluster.console(leader, "members", gone, there)
       holds(
         !said.includes(`${gone} takes over`),
-        `${leader} leads, and ${gone} is stopped; SET k v; RAFT members ${gone} ${there}`,
-        `that ${there} takes over`,
+        `${leader} is the leader, and ${gone} is stopped; SET k v; RAFT members ${gone} ${there}`,
+        `${there} to take over`,
         show(said),
       )
       return said.includes(`${there} takes over`) || undefined
@@ -144,7 +144,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   })
 })
 
-/** Sends these bytes to a port, and waits until the server closes the connection. */
+/** Sends `bytes` to a port and waits until the server closes the connection. */
 async function sendBytes(port: number, bytes: Uint8Array): Promise<void> {
   const socket = createConnection({ port, host: "127.0.0.1" })
   socket.on("error", () => undefined)

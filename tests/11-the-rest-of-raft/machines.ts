@@ -12,8 +12,8 @@ import { broken } from "../raft/history.ts"
 import { isConfiguration } from "./configurations.ts"
 
 /**
- * The state machines of a cluster's servers. Each is the list of the commands applied to it, which shows the entries
- * that a snapshot contains, or that a read has seen.
+ * The state machines of a cluster's servers. Each is the list of the commands applied to it, which shows what entries
+ * a snapshot contains or a read has seen.
  */
 export class Machines {
   readonly #applied = new Map<ServerId, readonly Json[]>()
@@ -23,7 +23,7 @@ export class Machines {
   readonly #snapshots = new Map<string, readonly Json[]>()
   /** For each read, the highest commitIndex of any server when the read arrived. */
   readonly #reads = new Map<number, Index>()
-  /** The results of the reads that were answered or refused. */
+  /** The results of the reads that were served or refused. */
   readonly readResults = new Map<number, "readable" | "notReadable">()
 
   /** Adds a server in its initial state. If its log is compacted, its snapshot contains the removed entries. */
@@ -33,26 +33,26 @@ export class Machines {
     this.restart(node)
   }
 
-  /** A server restarts: its machine begins with the snapshot. */
+  /** Restarts a server's machine from its snapshot. */
   restart({ id, snapshot }: FullNode): void {
     this.#applied.set(id, this.#contents(id, snapshot))
   }
 
-  /** The `data` of a new snapshot of this server's machine at an index. */
+  /** The `data` of a new snapshot of the given server's machine at `index`. */
   write(id: ServerId, index: Index, length: number): string {
     const data = textOf(`${id} up to ${index}, no. ${this.#snapshots.size}`, length)
     this.#snapshots.set(data, (this.#applied.get(id) ?? []).slice(0, index))
     return data
   }
 
-  /** The `data` of a snapshot by a server that is not in the cluster: the same each time. */
+  /** The `data` of a snapshot written by a server outside the cluster. It is the same on every call. */
   writtenElsewhere(id: ServerId, index: Index, term: Term, length: number): string {
     const data = textOf(`${id} up to ${index}/${term}`, length)
     if (length === 0 || !this.#snapshots.has(data)) this.#snapshots.set(data, this.#upTo(index, term))
     return data
   }
 
-  /** The commands up to an index: those that are committed, and then made-up ones of that term. */
+  /** The commands up to `index`: the committed ones, followed by made-up ones from `term`. */
   #upTo(index: Index, term: Term): readonly Json[] {
     const commands = this.#commands
     return Array.from({ length: index }, (_, i) => (i in commands ? commands[i] : entryOf(i + 1, term).command) ?? null)
@@ -114,7 +114,7 @@ export class Machines {
     if (last && show(votersOf(last)) !== show(votersOf(configuration)))
       broken(
         "A snapshot has the configuration that was in force after its last entry (section 7)",
-        `${id} continues from a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to there is ${show(last)}`,
+        `${id} continues from a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to that index is ${show(last)}`,
       )
     this.#applied.set(id, commands)
   }
@@ -126,7 +126,7 @@ export class Machines {
     if (applied >= due) return
     broken(
       "A read sees every write that was committed before the read arrived (section 8)",
-      `${id} answers read ${read} when its state machine has applied entries up to ${applied}; when the read arrived, entry ${due} was already committed`,
+      `${id} replies to read ${read} when its state machine has applied entries up to ${applied}; when the read arrived, entry ${due} was already committed`,
     )
   }
 
@@ -134,14 +134,14 @@ export class Machines {
     if (this.readResults.has(read) || !this.#reads.has(read))
       broken(
         "Every read is answered once",
-        `${id} answers read ${read}, which ${this.readResults.has(read) ? "was already answered" : "was never sent to it"}`,
+        `${id} replies to read ${read}, which ${this.readResults.has(read) ? "already had a reply" : "was never sent to it"}`,
       )
     this.readResults.set(read, how)
   }
 }
 
 /**
- * A text of this length that is different for every name, and in which no part occurs twice. Not all of it is ASCII, so it has more
+ * A string of the given length that is unique to `name` and has no repeated parts. It includes non-ASCII characters, so it has more
  * bytes than characters.
  */
 export function textOf(name: string, length: number): string {
@@ -161,13 +161,13 @@ function votersOf({ voters, oldVoters }: Configuration): Configuration {
 /** The contract's value: 64 Ki. */
 export const maxPart = 65_536
 
-/** Figure 13: a part of a snapshot matches its sender's state. */
+/** Figure 13: a snapshot part matches its sender's state. */
 function checkPart({ data, configuration, ...place }: Snapshot, message: InstallSnapshot): void {
   const { offset, data: part, done, lastIncludedIndex, lastIncludedTerm, from, to } = message
   const end = offset + part.length
   const isSameSnapshot = lastIncludedIndex === place.lastIncludedIndex && lastIncludedTerm === place.lastIncludedTerm
   const wrong = [
-    !isSameSnapshot && "lastIncludedIndex and lastIncludedTerm are not those of its snapshot",
+    !isSameSnapshot && "lastIncludedIndex and lastIncludedTerm do not match its snapshot",
     show(votersOf(message.configuration)) !== show(votersOf(configuration)) &&
       "the configuration is not the snapshot's",
     data.slice(offset, end) !== part && "its data differs from the snapshot at this offset",
@@ -181,13 +181,13 @@ function checkPart({ data, configuration, ...place }: Snapshot, message: Install
   )
 }
 
-/** The log begins where the snapshot ends, and neither ever moves back. */
+/** The log starts where the snapshot ends, and neither ever moves backwards. */
 function checkSnapshot(before: FullNode, { id, log, snapshot }: FullNode): void {
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot
   if (log.base.index !== index || log.base.term !== term)
     broken(
       "The log begins where the snapshot ends (section 7)",
-      `${id} has a snapshot up to (${index}, ${term}), and a log that begins after (${log.base.index}, ${log.base.term})`,
+      `${id} has a snapshot up to (${index}, ${term}), and a log that starts after (${log.base.index}, ${log.base.term})`,
     )
   if (index < before.snapshot.lastIncludedIndex)
     broken(

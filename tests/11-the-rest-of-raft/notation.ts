@@ -4,18 +4,18 @@ import { endOf, servers } from "../raft/build.ts"
 import { eventOf, natural, phrasesOf, positionOf, type Phrase } from "../raft/notation.ts"
 import type { FullCluster } from "./full-cluster.ts"
 
-/** The events of `tests/raft/notation.ts`, and those that project 11 adds. */
+/** The events from `tests/raft/notation.ts`, plus those added by project 11. */
 
-/** The fields that project 11 adds to messages of Figure 2. */
+/** The fields that project 11 adds to the Figure 2 messages. */
 type Added = Pick<AppendEntriesResponse, "conflict"> & Pick<FullRequestVote, "leadershipTransfer">
 
-/** The parts of a cluster that a text may refer to. */
+/** The parts of a cluster that a row may refer to. */
 interface Context extends Pick<FullCluster, "node"> {
   readonly rounds: ReadonlySet<number>
   readonly machines: Pick<FullCluster["machines"], "writtenElsewhere">
 }
 
-/** The event that a text describes, for this server; if it is a message from several servers, one for each of them. */
+/** Parses `text` as an event for server `id`. A message from several servers becomes one event per sender. */
 export function eventsOf(text: string, cluster: Context, id: ServerId): readonly FullEvent[] {
   const node = cluster.node(id)
   const [[name, values] = ["", []], ...fields] = phrasesOf(text.replace("success all", `success ${endOf(node.log)}`))
@@ -31,7 +31,7 @@ export function eventsOf(text: string, cluster: Context, id: ServerId): readonly
   })
 }
 
-/** Gives a server the events that a text describes. */
+/** Gives a server the events described by `text`. */
 export function handleText(cluster: FullCluster, id: ServerId, text: string): readonly FullEffect[] {
   return eventsOf(text, cluster, id).flatMap((event) => cluster.handle(id, event))
 }
@@ -45,7 +45,7 @@ function added(given: ReadonlyMap<string, readonly string[]>): Added {
 }
 
 interface Words {
-  /** The words after the name of the event, and after the names of its fields. */
+  /** The words after the event name, and after each field name. */
   readonly values: readonly string[]
   readonly given: ReadonlyMap<string, readonly string[]>
   readonly from: ServerId
@@ -92,7 +92,7 @@ function partOf({ values: [place = "3/1", part = "0-300", , length = "300"], giv
   return { lastIncludedIndex, lastIncludedTerm, configuration, offset, data: data.slice(offset, end), done }
 }
 
-/** A command whose entry has this many characters as JSON. */
+/** A command whose entry is `length` characters long as JSON. */
 export const commandOf = (length: number): string =>
   "x".repeat(length - JSON.stringify({ term: 5, command: "" }).length)
 

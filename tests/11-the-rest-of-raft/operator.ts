@@ -4,20 +4,20 @@ import { reference } from "../../workshop/run/code-source.ts"
 import { until, type TestCluster } from "../10-the-system/clusters.ts"
 import { SuiteLoad } from "../10-the-system/load.ts"
 
-/** Our client: only the servers are under test here. */
+/** Uses our client, because only the servers are under test here. */
 const { connectCluster } = await linkClient(reference)
 
 export function load(after: After, { addresses }: Pick<TestCluster, "addresses">): SuiteLoad {
   return new SuiteLoad(after, addresses, connectCluster)
 }
 
-/** Sends a console command to the leader again and again, until it has taken effect. */
+/** Sends a console command to the leader repeatedly until it takes effect. */
 export async function operate(
   cluster: TestCluster,
   words: readonly string[],
   isDone: (leader: string) => Promise<boolean>,
 ): Promise<void> {
-  await until(`${words.join(" ")} to be done`, async () => {
+  await until(`${words.join(" ")} to take effect`, async () => {
     const leader = await cluster.leader()
     if (await isDone(leader)) return true
     await cluster.console(leader, ...words)

@@ -33,7 +33,7 @@ export const project = subject<Project>({
   },
 })
 
-/** The step of projects 4 to 7 with these chapters; default: all. */
+/** The step function from projects 4 to 7, with the given chapters (default: all). */
 export function stepWith(chapters: readonly Chapter[] = project.chapters, lease: number | null = null): FullStep {
   return wrapInstance(`stepWith([${chapters.map((each) => `"${each}"`).join(", ")}])`, {
     step: project.stepWith(chapters, lease),

@@ -24,6 +24,6 @@ export function refusals(mine: readonly Term[], theirs: readonly Term[]): number
     if (answer.success) return refused
     cluster.deliverWhere((message) => message === answer)
   }
-  holds(false, cluster.story(), "that the leader tries until n2 accepts", "no further attempt")
+  holds(false, cluster.story(), "the leader to retry until n2 accepts", "no further attempt")
   return Number.POSITIVE_INFINITY
 }

@@ -67,8 +67,8 @@ export class Server {
   }
 
   /**
-   * Handles inputs that arrive together, written as in `replica-rows.ts` of project 10. After `n2 follows`, n2 has n1's log,
-   * and has confirmed that n1 leads.
+   * Handles inputs that arrive together, written as in project 10's `replica-rows.ts`. After `n2 follows`, n2 has n1's log
+   * and has confirmed that n1 is the leader.
    */
   take(inputs: readonly string[]): readonly FullOutput<string>[] {
     if (inputs[0] !== "n2 follows") return this.handle(...inputs.flatMap((text) => this.#inputsOf(text)))
@@ -94,7 +94,7 @@ export class Server {
     return this.replies.map(formatReply)
   }
 
-  /** Makes the server the leader: it stands for election, and n2 votes for it if necessary. */
+  /** Makes the server the leader: it starts an election, and n2 votes for it if necessary. */
   lead(): this {
     this.handle({ type: "minimumElectionTimeout" }, { type: "electionTimeout" })
     const { role, currentTerm, id } = this.node
@@ -103,7 +103,7 @@ export class Server {
   }
 }
 
-/** Whether this event can be an input. The replica makes the other events itself, from requests. */
+/** Whether an event can be an input. The replica creates the other events itself, from requests. */
 function isInput(event: FullEvent): event is FullEvent & FullInput<string> {
   return !["propose", "proposeAll", "read", "compact"].includes(event.type)
 }
@@ -112,7 +112,7 @@ export function asks(client: string, request: Request): FullInput<string> {
   return { type: "request", client, request }
 }
 
-/** The only server in its cluster, so it commits at once. */
+/** The only server in its cluster, so it commits immediately. */
 export function alone(options: ServerOptions = {}): Server {
   return new Server("n1", { voters: ["n1"], ...options }).lead()
 }

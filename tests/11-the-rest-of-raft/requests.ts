@@ -7,7 +7,7 @@ import { natural, phrasesOf } from "../raft/notation.ts"
 import { stepWith } from "./project.ts"
 import { alone, Server } from "./replicas.ts"
 
-/** The first cell of a row: `n1`, a new server; `leads`, n1 leads three servers; or `alone`; optionally with `compactAt 4` or `lease 100`. */
+/** A row's first cell: `n1` (a new server), `leads` (n1 leads three servers) or `alone`, optionally with `compactAt 4` or `lease 100`. */
 export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
   const given = new Map(phrasesOf(text))
   const number = (name: string) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
@@ -17,12 +17,12 @@ export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
   return given.has("leads") ? leader3(options) : new Server("n1", options)
 }
 
-/** n1 leads three servers. So far, only n2 has answered, with its vote. */
+/** n1 leads three servers. So far, only n2 has replied, with its vote. */
 export function leader3(options: ConstructorParameters<typeof Server>[1] = {}): Server {
   return new Server("n1", options).lead()
 }
 
-/** This server's snapshot, as n2 would send it as the leader of term 2. */
+/** The donor's snapshot, as n2 would send it as the leader of term 2. */
 export function snapshotOf(donor: Server, lastIncludedTerm: number): InstallSnapshot {
   const { lastIncludedIndex, data } = donor.node.snapshot
   const configuration = { voters: servers(3), oldVoters: [] }
@@ -30,7 +30,7 @@ export function snapshotOf(donor: Server, lastIncludedTerm: number): InstallSnap
   return { type: "InstallSnapshot", from: "n2", to: "n1", term: 2, ...which, offset: 0, data, done: true }
 }
 
-/** A single server that got these requests and has a snapshot of some of them, and the machine in that snapshot. */
+/** Returns a single server that has handled `requests` and compacted some of them, along with the machine in its snapshot. */
 export function compactedAfter(requests: readonly Request[]): {
   readonly donor: Server
   readonly machine: Server["machine"]

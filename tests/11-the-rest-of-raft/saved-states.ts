@@ -20,7 +20,7 @@ export function openFrom(folder: Folder, voters: readonly ServerId[] = servers(3
 
 const known = new Map<string, Entry>()
 
-/** The entry with this index and term: always the same object, since a server does not copy entries. */
+/** The entry with the given index and term: always the same object, since a server does not copy entries. */
 function entry(index: Index, term: Term): Entry {
   const name = `${index}.${term}`
   const found = known.get(name) ?? entryOf(index, term)
@@ -30,7 +30,7 @@ function entry(index: Index, term: Term): Entry {
 
 const logs = new Map<string, Log>()
 
-/** The log with entries of these terms: always the same object for the same log, as in a server. */
+/** The log with entries from the given terms: always the same object for the same log, as in a server. */
 export function logBehind(base: Log["base"], ...terms: readonly Term[]): Log {
   const name = [base.index, base.term, ...terms].join()
   const log = logs.get(name) ?? { base, entries: terms.map((term, i) => entry(base.index + 1 + i, term)) }
@@ -69,7 +69,7 @@ export const savedStates: readonly Saved[] = [
   // Uncommitted entries are replaced by more entries, by fewer, or by the same number.
   { currentTerm: 2, votedFor: "n3", log: logBehind(start, 1, 2), snapshot: first },
   { currentTerm: 3, votedFor: "n1", log: logBehind(start, 1, 3, 3, 3, 3), snapshot: first },
-  // The log is compacted, and grows after the snapshot.
+  // The log is compacted and then grows after the snapshot.
   { currentTerm: 3, votedFor: "n1", log: logBehind(third, 3, 3), snapshot: compacted },
   { currentTerm: 3, votedFor: "n1", log: logBehind(third, 3, 3, 3), snapshot: compacted },
   { currentTerm: 4, votedFor: null, log: logBehind(third, 3, 4, 4), snapshot: compacted },
@@ -82,7 +82,7 @@ export const savedStates: readonly Saved[] = [
   { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6, 7), snapshot: last },
 ]
 
-/** `savedStates` in pairs: a state, and the one that is saved after it. */
+/** `savedStates` in pairs: a state, and the one saved after it. */
 export const steps = savedStates.slice(1).flatMap((after, i) => {
   const before = savedStates[i]
   return before ? [{ before, after, count: i + 1 }] : []
@@ -93,7 +93,7 @@ export function saveStates(storage: Storage, count = steps.length): void {
   for (const { before, after } of steps.slice(0, count)) storage.save(before, after)
 }
 
-/** Only the fields that are in the contract. */
+/** Only the fields defined in the contract. */
 function partsOf({ currentTerm, votedFor, log, snapshot }: Saved): Saved {
   const { base, entries } = log
   const { lastIncludedIndex, lastIncludedTerm, configuration, data } = snapshot
@@ -113,7 +113,7 @@ export function isSame(got: Saved, expected: Saved): boolean {
   return isDeepStrictEqual(partsOf(got), partsOf(expected))
 }
 
-/** Fails unless the restored state is one of these. */
+/** Fails unless the restored state is in `allowed`. */
 export function checkRestored(got: Saved, allowed: readonly Saved[], scenario: string): void {
   if (allowed.some((each) => isSame(got, each))) return
   holds(false, scenario, allowed.map((each) => show(partsOf(each))).join("\nor "), show(partsOf(got)))

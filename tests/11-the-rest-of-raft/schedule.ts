@@ -12,13 +12,13 @@ import { project, stepWith } from "./project.ts"
 
 export interface FullSchedule {
   readonly seed: number
-  /** The number of servers that have a vote at the beginning, and the number of additional servers. */
+  /** The number of initial voters, and the number of additional servers. */
   readonly voters: number
   readonly spare?: number
   readonly steps: number
   /** Default: all. */
   readonly chapters?: readonly Chapter[]
-  /** The length of snapshots, in characters: long ones have several parts. */
+  /** The length of snapshots, in characters. Long ones have several parts. */
   readonly snapshotLength?: number
 }
 
@@ -47,7 +47,7 @@ export const schedules = checksOf(
 )
 
 /**
- * Drives a cluster through a random schedule, with all faults of projects 5 to 7. In addition, logs are compacted,
+ * Drives a cluster through a random schedule, with all the faults from projects 5 to 7. In addition, logs are compacted,
  * members change, clients read and leaders hand over. Then all faults end, and the cluster must recover.
  */
 export function runFullSchedule(schedule: FullSchedule): void {
@@ -62,7 +62,7 @@ export function runFullSchedule(schedule: FullSchedule): void {
     cluster,
     (id) => timeOutFirst(cluster, id),
     ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && isDone(cluster, id, chapters),
-    "one leader, its whole log committed on every voter, and a read answered",
+    "one leader, its whole log committed on every voter, and a read served",
   )
 }
 
@@ -73,7 +73,7 @@ function savedAfterLongHistory(voters: readonly ServerId[]): Readonly<Record<Ser
   return Object.fromEntries(voters.slice(0, -1).map((id) => [id, { ...first, currentTerm, log }]))
 }
 
-/** The kinds of actions: commands, elections, and those of the included chapters. */
+/** The kinds of actions: commands, elections, and those from the included chapters. */
 function kindsOf(cluster: FullCluster, random: Random, has: ReadonlySet<Chapter>): readonly Kind[] {
   const ifIncluded = (chapter: Chapter, ...choices: readonly number[]): number =>
     has.has(chapter) ? random.pick(choices) : 0
@@ -113,7 +113,7 @@ function someVoters({ ids }: FullCluster, random: Random): readonly ServerId[] {
   return some.length > 0 ? some : [random.pick(ids)]
 }
 
-/** Whether no server that has a vote is in a later term than this leader. */
+/** Whether `leader`'s term is at least as high as every voter's. */
 function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
   const voters = new Set([...leader.voters, ...leader.oldVoters])
   return cluster.nodes.every(({ id, currentTerm }) => !voters.has(id) || currentTerm <= leader.currentTerm)
@@ -121,7 +121,7 @@ function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
 
 function isDone(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
   for (let round = 0; round < 60; round++) {
-    // The leader may be about to leave the cluster. If so, another must be elected. Or a transfer is in progress, and will end.
+    // The leader may be about to leave the cluster. If so, another must be elected. Or a transfer may still be pending.
     if (cluster.node(id).role !== "leader") return false
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.beat(id, 1)

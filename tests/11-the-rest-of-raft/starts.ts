@@ -7,7 +7,7 @@ import { textOf } from "./machines.ts"
 import { handleText } from "./notation.ts"
 import { project, stepWith } from "./project.ts"
 
-/** Clusters and single servers in the state in which a check begins. They get there only by handling events. */
+/** Clusters and single servers in a check's starting state, which they reach only by handling events. */
 
 export interface Past {
   readonly currentTerm?: Term
@@ -21,7 +21,7 @@ export interface Past {
   readonly snapshotLength?: number
 }
 
-/** The persistent state of a server with this past. */
+/** The persistent state of a server with the given past. */
 export function savedAs({
   currentTerm = 5,
   votedFor = null,
@@ -46,7 +46,7 @@ function clusterOf(
   return new FullCluster(ids, { step, snapshotLength, saved: Object.fromEntries(ids.map((id) => [id, saved])) })
 }
 
-/** A cluster of `n` servers that n1 leads. No message is in flight, and everything is committed. */
+/** A cluster of `n` servers led by n1. No message is in flight, and everything is committed. */
 export function led(chapters: readonly Chapter[], n = 3, past: Past = {}): FullCluster {
   const cluster = clusterOf(chapters, servers(n), savedAs({ voters: servers(n), ...past, currentTerm: 0 }), past)
   cluster.elect("n1")
@@ -55,7 +55,7 @@ export function led(chapters: readonly Chapter[], n = 3, past: Past = {}): FullC
   return cluster
 }
 
-/** `n` servers without a leader. Their logs end with this configuration, and no server knows whether it is committed. */
+/** `n` servers without a leader. Their logs end with the given configuration, and no server knows whether it is committed. */
 function configured(chapters: readonly Chapter[], n: number, past: Past): FullCluster {
   const { voters = servers(n), oldVoters = [] } = past
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
@@ -89,7 +89,7 @@ export function startOf(chapters: readonly Chapter[], text: string): FullCluster
   const past = Object.assign({}, ...fields, lease && { lease }, snapshotLength !== undefined && { snapshotLength })
   if (n !== undefined) return led(chapters, n, past)
   if (given.has("configured")) return configured(chapters, number("configured") ?? 0, past)
-  const cluster = clusterOf(chapters, ["n1"], savedAs(past), past) // n1 by itself: no server gets what it sends
+  const cluster = clusterOf(chapters, ["n1"], savedAs(past), past) // n1 on its own: no server receives what it sends
   if ("commitIndex" in past) commitUpTo(cluster, natural(given.get("commitIndex")?.[0]))
   if (/undisturbed|asking/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
   if (/asking|elected|flowing/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
@@ -98,7 +98,7 @@ export function startOf(chapters: readonly Chapter[], text: string): FullCluster
   return cluster
 }
 
-/** n1 hears from its leader, n2, that all entries up to this index are committed. */
+/** n1 hears from its leader, n2, that all entries up to `index` are committed. */
 function commitUpTo(cluster: FullCluster, index: number): void {
   const position = `${index}/${termIn(cluster.node("n1").log, index)}`
   handleText(cluster, "n1", `AppendEntries, prevLog ${position}, leaderCommit ${index}`)
@@ -110,7 +110,7 @@ function voteFor(cluster: FullCluster): void {
   for (const id of voters.slice(1)) cluster.handle("n1", vote(id, "n1", currentTerm))
 }
 
-/** These followers have n1's whole log, and were sent one more entry, which they have not acknowledged. */
+/** The given followers have n1's whole log and were sent one more entry, which they have not acknowledged. */
 function flow(cluster: FullCluster, followers: readonly ServerId[]): void {
   for (const id of followers) handleText(cluster, "n1", `success all, from ${id}`)
   cluster.propose("n1", "first")

@@ -13,8 +13,8 @@ const drift = 0.1
 const heartbeat = 40
 
 /**
- * A cluster with clocks: every server has its own, faster or slower within the drift, and timers that use it. Leaders are cut
- * off, replaced and told to hand over, and constantly get reads.
+ * A cluster with clocks: every server's timers run on its own clock, whose rate varies within the drift. Leaders are cut
+ * off, replaced and told to hand over, and receive a constant stream of reads.
  */
 export class TimedCluster {
   readonly cluster: FullCluster
@@ -23,7 +23,7 @@ export class TimedCluster {
   readonly #random: Random
   readonly #slow: ServerId
   readonly #rates: ReadonlyMap<ServerId, number>
-  /** The number of each server's current timer: a restart cancels the earlier ones. */
+  /** The number of each server's current timer. A restart cancels the earlier ones. */
   readonly #timers = new Map<ServerId, number>()
   readonly #clock = createClock()
   #cut: readonly ServerId[] = []
@@ -34,7 +34,7 @@ export class TimedCluster {
     const ids = servers(n)
     const lease = project.leaseFor(shortest, drift)
     this.cluster = new FullCluster(ids, { step: stepWith(project.chapters, lease) })
-    // One clock is slow, and most of the others are fast: this reveals a lease that is too long.
+    // One clock is slow, and most of the others are fast, which exposes a lease that is too long.
     this.#slow = this.#random.pick(ids)
     const rate = (id: ServerId): number => (id === this.#slow ? 1 : 1 + drift * this.#random.pick([0.8, 1, 1]))
     this.#rates = new Map(ids.map((id) => [id, rate(id)]))
@@ -51,7 +51,7 @@ export class TimedCluster {
     })
   }
 
-  /** Runs for this many milliseconds of simulated time. */
+  /** Runs for `duration` milliseconds of simulated time. */
   run(duration: number): void {
     this.#clock.run(this.#clock.now + duration)
   }
@@ -66,7 +66,7 @@ export class TimedCluster {
     this.#clock.at(this.#clock.now + delay, what)
   }
 
-  /** Does something after this many milliseconds of the server's own clock. */
+  /** Calls `what` after `delay` milliseconds on the server's own clock. */
   #later(id: ServerId, delay: number, what: () => void): void {
     this.#after(delay / this.#rate(id), what)
   }
@@ -116,7 +116,7 @@ export class TimedCluster {
     this.#sendAll()
   }
 
-  /** Gives each new message a time of arrival. */
+  /** Gives each new message an arrival time. */
   #sendAll(): void {
     const messages = this.cluster.inFlight
     this.cluster.inFlight = []
@@ -133,7 +133,7 @@ export class TimedCluster {
     })
   }
 
-  /** Cuts a leader off just when its lease has begun, or when it has told another server to take over. */
+  /** Cuts a leader off just after its lease starts, or just after it tells another server to take over. */
   #cutAtWorstMoment({ type, from, to }: FullMessage): void {
     if (this.#calm || this.#cut.length > 0 || !this.#random.chance(0.4)) return
     if (type === "ConfirmResponse") this.#cutOff(to)
@@ -169,7 +169,7 @@ export class TimedCluster {
     else this.#crash(this.#random.pick(this.cluster.ids))
   }
 
-  /** Hands over, mostly to the slow server: otherwise it would hardly ever lead, because fast servers time out first. */
+  /** Hands over, mostly to the slow server, which would otherwise rarely lead because fast servers time out first. */
   #handOver(leader: ServerId): void {
     const to = this.#random.chance(0.8) ? this.#slow : this.#random.pick(this.cluster.ids)
     this.#handle(leader, { type: "transferLeadership", to })

@@ -7,11 +7,11 @@ import { moved, places } from "./places.ts"
 import { brokenRule, commitmentRules, electionRules, figure2, replicationRules, someSituation } from "./reference.ts"
 import type { Stepper } from "./stepped-cluster.ts"
 
-/** The rules of Figure 2 that project 5, 6 or 7 implements. */
+/** The Figure 2 rules that project 5, 6 or 7 implements. */
 const rulesIn = (stage: number) =>
   stage === 5 ? replicationRules : stage === 6 ? { ...replicationRules, ...commitmentRules } : figure2
 
-/** Checks that a server has done what Figure 2 says, and nothing else. */
+/** Checks that a server has done what Figure 2 specifies and nothing else. */
 export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode, effects: readonly Effect[]): void {
   const broken = brokenRule(rulesIn(settings().stage), before, event, after, effects)
   if (broken === null) return
@@ -20,12 +20,12 @@ export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode,
   throw new CheckFailure({ kind: "broken", summary: `this must be true of every step: ${rule}`, expected: rule, got })
 }
 
-/** Whether this state is impossible for a correct server, which would already lead or have committed more. */
+/** Whether this state is impossible for a correct server, which would already be the leader or have committed more. */
 const isImpossibleState = (server: RaftNode): boolean =>
   brokenRule({ ...commitmentRules, ...electionRules }, server, { type: "heartbeatTimeout" }, server, []) !== null
 
 /**
- * Random servers get one event of every kind, and then some of these events in a row: a request may arrive again after
+ * Random servers receive one event of every kind, and then some of these events in a row, since a request may arrive again after
  * the server has changed. Each seed has its own range of indexes and terms.
  * @param only  the only type of event to try
  */

@@ -13,7 +13,7 @@ import type {
 } from "../../projects/03-planning/contract.ts"
 import { lastIndex as endOf, termAt as termIn } from "./reference.ts"
 
-/** States, logs and messages for the suites of projects 5 to 7, made without any code from the project under test. */
+/** States, logs and messages for the suites of projects 5 to 7, built without any code from the project under test. */
 
 /** The names of `n` servers: n1, n2, … */
 export function servers(n: number): readonly ServerId[] {
@@ -25,17 +25,17 @@ export function entryOf(index: Index, term: Term): Entry {
   return { term, command: `x=${index}.${term}` }
 }
 
-/** Entries with these terms, the first one at `first`. */
+/** Entries with the given terms, starting at index `first`. */
 export function entries(first: Index, terms: readonly Term[]): readonly Entry[] {
   return terms.map((term, i) => entryOf(first + i, term))
 }
 
-/** A log with entries of these terms, from index 1 on. */
+/** A log whose entries have the given terms, starting at index 1. */
 export function logOf(...terms: readonly Term[]): Log {
   return { base: { index: 0, term: 0 }, entries: entries(1, terms) }
 }
 
-/** A log with base `index` and `term`: the entries up to there are gone. Entries of these terms follow. */
+/** A log compacted up to the base (`index`, `term`), followed by entries with the given terms. */
 export function compacted(index: Index, term: Term, ...terms: readonly Term[]): Log {
   return { base: { index, term }, entries: entries(index + 1, terms) }
 }
@@ -60,7 +60,7 @@ export function server(id: ServerId, fields: Partial<RaftNode> = {}): RaftNode {
   }
 }
 
-/** A leader. Unless `fields` says otherwise, each nextIndex is after its last entry, and each matchIndex is 0. */
+/** A leader. Unless `fields` says otherwise, each nextIndex is just after its last entry, and each matchIndex is 0. */
 export function leader(id: ServerId, fields: Partial<RaftNode> = {}): RaftNode {
   const node = server(id, { currentTerm: 1, ...fields })
   const peers = [...new Set([...node.voters, ...node.oldVoters])].filter((peer) => peer !== id)
@@ -97,7 +97,7 @@ export function commands(node: RaftNode): readonly unknown[] {
 
 // ---- Messages. ----------------------------------------------------------------------------------------------------------
 
-/** An AppendEntries as a leader with this log would send it. */
+/** An AppendEntries as a leader in state `from` would send it. */
 export function appendEntries(
   from: RaftNode,
   to: ServerId,
@@ -133,17 +133,17 @@ export function vote(from: ServerId, to: ServerId, term: Term, voteGranted = tru
   return { type: "RequestVoteResponse", from, to, term, voteGranted }
 }
 
-/** Effects of projects 5 to 7, or outputs of later ones, with messages of type `M`. */
+/** Effects from projects 5 to 7, or outputs from later ones, with messages of type `M`. */
 type Effects<M> = readonly { readonly type: string; readonly message?: M }[]
 
-/** The messages among some effects. */
+/** The messages in `effects`. */
 export function sent<M>(effects: Effects<M>): readonly M[] {
   const messages: M[] = []
   for (const effect of effects) if (effect.type === "send" && effect.message) messages.push(effect.message)
   return messages
 }
 
-/** The messages of one type among some effects. @param to  only those to this server */
+/** The messages of one type in `effects`. @param to  if given, only messages to that server */
 export function sentOf<M extends Envelope, T extends M["type"]>(
   effects: Effects<M>,
   type: T,

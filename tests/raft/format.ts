@@ -3,7 +3,7 @@ import { show } from "#suite"
 import { server } from "./build.ts"
 import { termsOf } from "./reference.ts"
 
-/** Servers, logs and events as text, for the messages of checks that fail. */
+/** Servers, logs and events as text, for failure messages. */
 
 export function formatLog(log: Log): string {
   const { base, entries } = log
@@ -33,7 +33,7 @@ function details(message: Message): string {
   switch (message.type) {
     case "AppendEntries": {
       const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message
-      const what = entries.length === 0 ? "no entries" : `entries of terms ${termsOf(message)}`
+      const what = entries.length === 0 ? "no entries" : `entries with terms ${termsOf(message)}`
       return `prevLogIndex ${prevLogIndex}, prevLogTerm ${prevLogTerm}, ${what}, leaderCommit ${leaderCommit}`
     }
     case "AppendEntriesResponse":
@@ -72,12 +72,12 @@ export function differing(
   return { got: only(got), expected: only(expected) }
 }
 
-/** The scenario of one step: the server, and the event that it gets. */
+/** The scenario of one step: the server and the event it receives. */
 export function formatStep(node: RaftNode, event: RaftEvent): string {
-  return `${formatNode(node)}\nit gets ${formatEvent(event)}`
+  return `${formatNode(node)}\nit receives ${formatEvent(event)}`
 }
 
-/** The parts of the student's features that acted in a step: they show where a mistake may be, or which rule is missing. */
+/** The parts of the student's features that acted in a step. They show where a bug may be or which rule is missing. */
 export function formatActed(because: readonly string[] = []): string {
   return because.length === 0 ? "" : `; these parts of your code acted: ${because.join(", ")}`
 }

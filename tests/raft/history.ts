@@ -4,7 +4,7 @@ import type { Violation } from "../../projects/08-testing/contract.ts"
 import { brokenLaw, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**
- * What a cluster has done so far. After every step of a server, it checks the laws for a single server, and the properties of
+ * What a cluster has done so far. After each server step, it checks the single-server laws and the properties of
  * Figure 3. It uses only states and effects.
  */
 export class History {
@@ -39,12 +39,12 @@ export class History {
     const leader = [...this.#nodes.values()].find((node) => node.role === "leader" && node.currentTerm === currentTerm)
     const different = success && leader ? lastDifference(leader.log, log, matchIndex) : null
     if (different === null) return
-    const what = `${id} answers that it has everything up to entry ${matchIndex}, but its entry ${different} is not the leader's`
+    const what = `${id} replies that it has everything up to entry ${matchIndex}, but its entry ${different} differs from the leader's`
     broken("matchIndex is known to be replicated (Figure 2)", what)
   }
 }
 
-/** Checks one step of a server, whatever the others do. */
+/** Checks one step of a server, independently of the other servers. */
 export function obeyLaws(step: Stepped): void {
   requireNone(brokenLaw(step))
 }
@@ -53,7 +53,7 @@ function requireNone(violation: Violation | null): void {
   if (violation) broken(violation.property, violation.what)
 }
 
-/** Fails the check because `what` happened, which breaks this property. */
+/** Fails the check because `what` happened, which breaks `property`. */
 export function broken(property: string, what: string): never {
   return fail("broken", what, { expected: property, got: what })
 }

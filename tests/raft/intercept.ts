@@ -1,6 +1,6 @@
 /**
  * The project, with every call to one of its functions passed through `around`.
- * @param around  gets the original function, its arguments and its name; its result is the result of the call
+ * @param around  receives the original function, its arguments and its name; its return value becomes the call's result
  */
 export function intercept<P extends object>(
   project: P,

@@ -7,11 +7,11 @@ const maxDeliveries = 20_000
 
 /**
  * Servers and the messages in flight between them. A check controls them, one event at a time: no message is delivered, lost
- * or duplicated unless the check says so. The clusters that extend this define how a server handles an event.
+ * or duplicated unless the check says so. Subclasses define how a server handles an event.
  */
 export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   readonly history = new History()
-  /** Messages in flight, the oldest first. */
+  /** Messages in flight, oldest first. */
   inFlight: readonly Message[] = []
   readonly #nodes = new Map<ServerId, Node>()
   /** The lines of the trace. They are formatted only if a check fails, since there may be a million steps. */
@@ -23,7 +23,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   protected abstract handleMessage(message: Message): void
   abstract heartbeat(id: ServerId): unknown
 
-  /** Adds a server, in the state in which it starts. */
+  /** Adds a server in its initial state. */
   protected begin(node: Node): void {
     this.#nodes.set(node.id, node)
     this.history.begin(node)
@@ -34,7 +34,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.#nodes.set(node.id, node)
   }
 
-  /** Replaces a server with the state in which it restarts. Messages in flight stay in flight. */
+  /** Replaces a server with its state after a restart. Messages in flight stay in flight. */
   protected restartAs(node: Node): void {
     this.note(() => `${node.id} crashes and restarts`)
     this.set(node)
@@ -60,7 +60,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     return node
   }
 
-  /** The leader of the latest term that has one now. */
+  /** The current leader with the highest term. */
   leader(): Node | undefined {
     return this.nodes.filter(({ role }) => role === "leader").toSorted((a, b) => b.currentTerm - a.currentTerm)[0]
   }
@@ -79,7 +79,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     return this.nodes.map((node) => this.describe(node)).join("\n")
   }
 
-  /** Delivers the message at this position of `inFlight`. @param keep  a copy stays in flight */
+  /** Delivers the message at position `at` in `inFlight`. @param keep  whether a copy stays in flight */
   deliver(at = 0, { keep = false }: { readonly keep?: boolean } = {}): void {
     const message = this.inFlight[at]
     if (!message) return
@@ -94,7 +94,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     if (message) this.#arrive(message)
   }
 
-  /** Delivers the chosen messages in order, including those that are sent in the meantime. */
+  /** Delivers the chosen messages in order, including those sent in the meantime. */
   deliverWhere(wanted: (message: Message) => boolean, most = 1_000): void {
     for (let delivered = 0; delivered < most; delivered++) {
       const at = this.inFlight.findIndex(wanted)
@@ -120,7 +120,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.inFlight = []
   }
 
-  /** From now on, these servers can reach only each other. Without any servers, the whole network is connected again. */
+  /** From now on, the given servers can reach only each other. With no arguments, heals the network. */
   cut(...servers: readonly ServerId[]): void {
     this.note(() => (servers.length === 0 ? "the network heals" : `${servers.join(", ")} cut off from the rest`))
     this.#cut = servers
@@ -135,12 +135,12 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     return false
   }
 
-  /** `settle`, which fails the check if the servers do not stop sending. */
+  /** Like `settle`, but fails the check if the servers do not stop sending. */
   settleOrFail(): void {
     if (this.settle()) return
     fail("broken", "the servers never stop sending: each message leads to new ones", {
       scenario: this.story(),
-      expected: "no message in flight after a while, without further events",
+      expected: "eventually no messages in flight, given no further events",
       got: `still ${this.inFlight.length} in flight after ${maxDeliveries} deliveries`,
     })
   }

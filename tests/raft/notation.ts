@@ -1,7 +1,7 @@
 import type { Index, RaftEvent, RaftNode, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import * as build from "./build.ts"
 
-/** Servers and events from text, in the notation that `rows.ts` explains. */
+/** Parses servers and events from text, in the notation that `rows.ts` explains. */
 
 /** `votedFor n3`: a name and its values. */
 export type Phrase = readonly [name: string, values: readonly string[]]
@@ -43,12 +43,12 @@ const fields: Readonly<Record<string, (values: readonly string[]) => Partial<Raf
   matchIndex: (values) => ({ matchIndex: indexes(values) }),
 }
 
-/** The fields that a phrase describes. @param others  other phrases that are allowed there, for the error message */
+/** The fields that a phrase describes. @param others  other phrases allowed there, for the error message */
 export function fieldOf([name, values]: Phrase, others: readonly string[] = []): Partial<RaftNode> {
   return fields[name]?.(values) ?? unreadable(name, [...Object.keys(fields), ...others].join(", "))
 }
 
-/** The event that a text describes. */
+/** The event described by `text`. */
 export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftEvent {
   const [[name, values] = ["", []], ...more] = phrasesOf(text)
   const given = new Map(more)
@@ -98,7 +98,7 @@ export function natural(text = ""): number {
   return /^\d+$/.test(text) ? Number(text) : unreadable(text, "a number")
 }
 
-/** Reports a mistake in a suite. */
+/** Reports a bug in a suite. */
 export function unreadable(text: string, expected: string): never {
   throw new SyntaxError(`"${text}" cannot be read: expected ${expected}`)
 }

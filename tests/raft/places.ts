@@ -15,7 +15,7 @@ export const places: readonly [Place, ...Place[]] = [
   { indexes: 2 ** 32 - 5, terms: 2 ** 32 - 3 },
 ]
 
-/** The same log, server or event, with higher indexes and terms. Field names say which numbers are indexes and which are terms. */
+/** The same log, server or event, with higher indexes and terms. Field names determine which numbers are indexes and which are terms. */
 export function moved<T extends object>(data: T, { indexes, terms }: Place): T {
   const text = JSON.stringify(data, (name, value: unknown) => {
     if ((name === "nextIndex" || name === "matchIndex") && typeof value === "object")

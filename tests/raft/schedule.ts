@@ -57,7 +57,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   return cluster
 }
 
-/** Random schedules, with clusters of these sizes in turn. */
+/** Random schedules, cycling through the given cluster sizes. */
 export function runSchedules(
   project: Stepper,
   sizes: readonly [number, ...(readonly number[])],
@@ -74,8 +74,8 @@ export function runSchedules(
 export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFormat("en-GB").format(sizes.map(String))
 
 /**
- * The state of a cluster that has run for a long time: Raft must work with a thousand terms and entries, too. A project in another
- * language gets the whole log with each call, so its log is shorter.
+ * The state of a cluster that has run for a long time. Raft must also work with a thousand terms and entries. A project in another
+ * language receives the whole log with each call, so its log is shorter.
  */
 export function longHistory(most = 1_100) {
   const entries = settings().thoroughness < 1 ? 98 : most
@@ -86,7 +86,7 @@ export function longHistory(most = 1_100) {
 
 /**
  * n3 is cut off for thousands of terms and commands. In the meantime, n1 and n2 lead in turn, with a new term for each
- * command. When n3 reconnects, it must get all of them.
+ * command. When n3 reconnects, it must receive all of them.
  */
 export function runForLong(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
@@ -108,8 +108,8 @@ export function runForLong(project: Stepper, elections: Elections): Cluster {
 }
 
 /**
- * One more command for the leader n1 (a follower removes extra entries only when another entry takes their place), then
- * heartbeats, with no message lost, until all logs are the same. Fails if that never happens. The slowest correct leader moves
+ * Proposes a command to the leader n1 (a follower removes extra entries only when another entry takes their place), then
+ * sends heartbeats, losing none, until all logs are the same. Fails if that never happens. The slowest correct leader moves
  * nextIndex by one with each heartbeat: back through its whole log, and forward again.
  */
 export function makeLogsEqual(cluster: Cluster): void {
@@ -131,15 +131,15 @@ export const oddCommands: readonly Json[] = ["x", "5", 5, "", 0, false, [], {}, 
 export const someCommand = (random: Random, step: number): Json =>
   random.chance(0.5) ? `command ${step}` : random.pick(oddCommands)
 
-/** A kind of event. `chance` is how many events in a hundred are of this kind. */
+/** A kind of event. `chance` is how many events out of a hundred are of this kind. */
 export interface Kind {
   readonly chance: number
   readonly happen: (step: number) => unknown
 }
 
 /**
- * The events of a random schedule, one for each call: messages are late, lost and duplicated, servers crash and are cut off,
- * and events of these kinds happen. Each schedule has its own probabilities, since different ones reveal different mistakes.
+ * The events of a random schedule, one per call: messages are late, lost and duplicated, servers crash and are cut off,
+ * and events of the given kinds happen. Each schedule has its own probabilities, since different ones reveal different bugs.
  */
 export function eventsOf(cluster: AnyCluster, random: Random, kinds: readonly Kind[]): (step: number) => void {
   const [loss, disorder] = [random.pick([0.02, 0.1, 0.25]), random.pick([0.1, 0.4])]
@@ -187,7 +187,7 @@ function appointLeader(cluster: Cluster, random: Random): void {
   makeLeader(cluster, best.id, electorate.map(toId))
 }
 
-/** Makes this server the leader of a new term, with the votes of these servers (including its own). */
+/** Makes `id` the leader of a new term, with the votes of `electorate` (including its own). */
 export function makeLeader(cluster: Cluster, id: ServerId, electorate: readonly ServerId[]): void {
   const term = Math.max(...cluster.nodes.map(({ currentTerm }) => currentTerm)) + 1
   for (const voter of electorate) {
@@ -208,7 +208,7 @@ function shuffled(ids: readonly ServerId[], random: Random): readonly ServerId[]
 }
 
 /**
- * All faults end, and servers time out in turn, until one leads and `isDone` returns true. Fails if that never happens.
+ * Ends all faults, then times out servers in turn until there is a leader and `isDone` returns true. Fails if that never happens.
  * @param expected  what `isDone` waits for
  */
 export function recover(
@@ -232,7 +232,7 @@ export function recover(
   })
 }
 
-/** Whether this leader's heartbeats make all logs the same, and commit everything. */
+/** Whether the given leader's heartbeats make all logs the same and commit everything. */
 function isDone(cluster: Cluster, id: ServerId): boolean {
   for (let round = 0; round < 60; round++) {
     cluster.beat(id, 1)

@@ -54,7 +54,7 @@ export const node = z.object({
   matchIndex: z.record(id, natural),
 })
 
-/** The result of `step`. Only the kernel adds `because`: a project without the kernel may leave it out. */
+/** The result of `step`. Only the kernel adds `because`, so a project without the kernel may omit it. */
 export const stepped = z.object({ state: node, effects: z.array(effect) })
 
 /** The result of `lead` and `campaign`. */

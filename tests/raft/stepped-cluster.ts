@@ -14,12 +14,12 @@ import { Network } from "./network.ts"
 import { stepped } from "./shapes.ts"
 import { differing, formatEvent, formatNode } from "./format.ts"
 
-/** A project's `step`. It may accept fewer kinds of events: TypeScript checks the parameters of methods less strictly. */
+/** A project's `step`. It may accept fewer kinds of events, because TypeScript checks method parameters less strictly. */
 export interface Stepper {
   step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
 }
 
-/** A cluster of projects 5 to 7. After every step, the properties of `History` are checked. */
+/** A cluster for projects 5 to 7. `History` checks its properties after every step. */
 export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
   readonly #terms: "project" | "decree"
@@ -36,9 +36,9 @@ export class Cluster extends Network<RaftNode, Message> {
     return formatNode(node)
   }
 
-  /** Gives one event to one server. */
+  /** Passes one event to one server. */
   handle(id: ServerId, event: RaftEvent): readonly Effect[] {
-    this.note(() => `${id} gets ${formatEvent(event)}`)
+    this.note(() => `${id} receives ${formatEvent(event)}`)
     const before = this.node(id)
     let answer: Stepped<RaftNode, Effect> | undefined
     try {
@@ -51,7 +51,7 @@ export class Cluster extends Network<RaftNode, Message> {
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      // Shapes are checked only after a failure: there are too many steps.
+      // Shapes are checked only after a failure, because there are too many steps.
       return retell(failure instanceof CheckFailure ? failure : (wrongShape(answer) ?? failure), this.story())
     }
   }
@@ -81,7 +81,7 @@ export class Cluster extends Network<RaftNode, Message> {
     this.handle(id, { type: "electionTimeout" })
   }
 
-  /** Shortens an AppendEntries in flight to this many entries, as if the leader had sent only these. */
+  /** Shortens an AppendEntries in flight to `entries` entries, as if the leader had sent only those. */
   shorten(at: number, entries: number): void {
     const message = this.inFlight[at]
     if (message?.type !== "AppendEntries") return
@@ -104,8 +104,8 @@ export class Cluster extends Network<RaftNode, Message> {
       const { got } = differing(state, node)
       if (effects.length === 0 && Object.keys(got).length === 0) continue
       fail("broken", "after a step, the rules still had work to do", {
-        scenario: `${this.story()}\nnow ${node.id} gets an answer from a server that is not in the cluster`,
-        expected: "no change and no effects: the step before should have left no work",
+        scenario: `${this.story()}\nnow ${node.id} receives a reply from a server that is not in the cluster`,
+        expected: "no change and no effects: the previous step should have left no work",
         got: show({ changed: got, effects }),
       })
     }
@@ -131,7 +131,7 @@ function wrongShape(answer: unknown): CheckFailure | undefined {
   return new CheckFailure({ kind: "shape", summary })
 }
 
-/** The server as a follower that has just learned of this term. */
+/** The server as a follower that has just learned of `term`. */
 export function inTerm(node: RaftNode, term: number): RaftNode {
   return { ...node, currentTerm: term, votedFor: null, role: "follower", leader: null, votesGranted: [] }
 }

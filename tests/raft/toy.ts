@@ -12,7 +12,7 @@ export interface Reaction {
   readonly because?: readonly string[]
 }
 
-/** @param first  fields of a new server */
+/** @param first  initial fields of each server */
 export function toy(
   react: (node: RaftNode, event: RaftEvent) => Reaction | undefined,
   first: Partial<RaftNode> = {},
@@ -20,7 +20,7 @@ export function toy(
   return {
     initialNode: (id, voters) => server(id, { voters, ...first }),
     step: (node, event) => {
-      beat() // a search takes millions of steps: it is slow, not stuck
+      beat() // a search takes millions of steps, so it is slow, not stuck
       const { set = {}, send = [], effects = [], because = [] } = react(node, event) ?? {}
       const state = Object.keys(set).length === 0 ? node : { ...node, ...set }
       const messages = send.map((message): Effect => ({ type: "send", message }))

@@ -33,7 +33,7 @@ export const logPairs = fc
 export const formatLogs = ({ mine, theirs }: Record<"mine" | "theirs", readonly Term[]>): string =>
   `a follower with terms ${String(mine)}, a leader with ${String(theirs)}`
 
-/** Figure 7: the logs of a new leader, and of its possible followers. */
+/** Figure 7: the logs of a new leader and its possible followers. */
 export const figure7 = {
   leader: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
   a: [1, 1, 1, 4, 4, 5, 5, 6, 6],

@@ -1,4 +1,4 @@
-// Whole clusters: whatever happens, Figure 3 holds, and once messages arrive again, the cluster recovers.
+// Whole clusters: whatever happens, Figure 3 holds, and once messages get through again, the cluster recovers.
 
 import { isDeepStrictEqual } from "node:util"
 import { lastIndex } from "#04-the-log"
@@ -11,8 +11,8 @@ import { lawful } from "./figure-2.ts"
 import { logOf } from "./log.ts"
 
 /**
- * All messages in flight are lost, but none after that. Servers time out in turn until one leads. After one command
- * and some heartbeats, all servers must have the same log, committed and applied.
+ * Drops all messages in flight, then delivers all later ones. Servers time out in turn until one becomes leader. After
+ * one command and some heartbeats, all servers must have the same log, committed and applied.
  */
 function recover(raft: Raft, broken: World): void {
   let world: World = { ...broken, inFlight: [] }
@@ -59,7 +59,7 @@ const recovery: Check = {
   },
 }
 
-/** Figure 7: the log of a leader, and logs that its followers may have. */
+/** Figure 7: a leader's log and its followers' possible logs. */
 const figure7: readonly (readonly Term[])[] = [
   [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
   [1, 1, 1, 4, 4, 5, 5, 6, 6],
@@ -70,11 +70,11 @@ const figure7: readonly (readonly Term[])[] = [
   [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
 ]
 
-/** More entries than fit into one message. */
+/** More entries than fit in one message. */
 const long: readonly Term[] = Array<Term>(110).fill(1)
 
 const backtracking: Check = {
-  name: "a leader makes all logs match its own, however much they differ",
+  name: "a leader makes all logs match its own, no matter how much they differ",
   run: (raft) => {
     const safe = { ...raft, step: lawful(raft.step) }
     for (const logs of [figure7, [long, long, []]]) {

@@ -1,5 +1,5 @@
-// What Figure 2 requires of a server for each event. `laws.ts` says what no step may do; this file says what a step must do, and no more.
-// The suites of projects 5 to 7 also check every step with these rules, so nothing here uses those projects.
+// What Figure 2 requires of a server for each event. `laws.ts` says what no step may do; this file says what a step must do, and
+// no more. The suites for projects 5 to 7 also check every step against these rules, so nothing here uses those projects.
 
 import { isDeepStrictEqual as same } from "node:util"
 import type {
@@ -21,12 +21,12 @@ import { lastIndex, sameEntry, termAt } from "../log.ts"
 import { freeze } from "./for-all.ts"
 import { merge } from "./log.ts"
 
-/** One step of one server, with everything that the rules look at. */
+/** One step of one server, with everything the rules need to inspect. */
 interface Observed {
   readonly before: RaftNode
   /**
-   * The server as it handles the event. A message from a newer term has already made it a follower in that term; if
-   * this event elects it, nextIndex and matchIndex are those of a new leader.
+   * The server's state while it handles the event. A message from a newer term has already made it a follower in that
+   * term; if this event elects it, nextIndex and matchIndex have a new leader's values.
    */
   readonly now: RaftNode
   /** `null` for a message from an older term, which must change nothing. */
@@ -37,7 +37,7 @@ interface Observed {
   readonly messages: readonly Message[]
   readonly startsElection: boolean
   readonly wins: boolean
-  /** The event, if it is an AppendEntries from the leader that this server follows. */
+  /** The event, if it is an AppendEntries from this server's leader. */
   readonly fromLeader: AppendEntries | null
   /** The log's entries after that message; `null` if it does not fit. */
   readonly merged: readonly Entry[] | null
@@ -46,14 +46,14 @@ interface Observed {
 }
 
 /**
- * A rule leaves open what the paper leaves open, so it also holds for a correct Raft that differs from ours. Its name ends with
- * the project and the rules of the spec that say the same thing.
+ * Each rule leaves open whatever the paper leaves open, so it also holds for a correct Raft that differs from ours.
+ * Its name ends with the project number and the corresponding spec rules.
  */
 export type Rules = Readonly<Record<string, (step: Observed) => boolean>>
 
 /** Section 5.3; project 5. */
 export const replicationRules: Rules = {
-  "a leader adds commands; a follower's log follows the leader's (5: 3, 10)": ({ now, event, after, wins, merged }) => {
+  "a leader appends commands; a follower copies the leader's log (5: 3, 10)": ({ now, event, after, wins, merged }) => {
     const { entries } = now.log
     if (now.role === "leader" && event?.type === "propose")
       return sameEntries(after.log.entries, [...entries, { term: now.currentTerm, command: event.command }])
@@ -61,7 +61,7 @@ export const replicationRules: Rules = {
     return own || sameEntries(after.log.entries, merged ?? entries)
   },
 
-  "a leader accepts commands; every other server names the leader (5: 3, 4)": ({ now, event, after, effects }) => {
+  "a leader accepts commands; other servers redirect to the leader (5: 3, 4)": ({ now, event, after, effects }) => {
     const answers = effects.filter(({ type }) => type === "accepted" || type === "refused")
     if (event?.type !== "propose") return answers.length === 0
     return (
@@ -86,10 +86,10 @@ export const replicationRules: Rules = {
     )
   },
 
-  "a server learns who leads from the leader's messages (5: 12)": ({ now, after, startsElection, fromLeader }) =>
+  "a server learns who the leader is from its messages (5: 12)": ({ now, after, startsElection, fromLeader }) =>
     after.leader === (after.role === "leader" ? after.id : (fromLeader?.from ?? (startsElection ? null : now.leader))),
 
-  "a leader sends to everyone, once elected and at every heartbeat (5: 2, 7)": (step) => {
+  "a leader sends to everyone when elected and on every heartbeat (5: 2, 7)": (step) => {
     const { now, event, after, effects, messages, wins } = step
     const told = receivers(messages, "AppendEntries")
     if (after.role !== "leader") return told.length === 0
@@ -119,8 +119,8 @@ export const replicationRules: Rules = {
       const tried = sent(messages, "AppendEntries").filter(({ to }) => to === peer)
       const most = Math.max(old, match + 1, ...tried.map((each) => lastNew(each) + 1))
       if (next <= match || next > most) return false
-      if (reply?.from !== peer) return next >= old || event?.type === "heartbeatTimeout" // it may resend what was not answered
-      const isLate = old === match + 1 // a refusal of what has matched in the meantime
+      if (reply?.from !== peer) return next >= old || event?.type === "heartbeatTimeout" // it may resend unacknowledged entries
+      const isLate = old === match + 1 // a refusal of entries that have since matched
       return reply.success || isLate || Math.min(next, ...tried.map(({ prevLogIndex }) => prevLogIndex + 1)) < old
     }),
 }
@@ -135,7 +135,7 @@ export const commitmentRules: Rules = {
     return role !== "leader" || commitIndex === n
   },
 
-  "a follower commits up to leaderCommit, as far as the message goes (6: 5 to 7)": ({
+  "a follower commits up to leaderCommit, but not past the message (6: 5 to 7)": ({
     now,
     after,
     fromLeader,
@@ -145,12 +145,12 @@ export const commitmentRules: Rules = {
     return after.role === "leader" || after.commitIndex === Math.max(now.commitIndex, proven)
   },
 
-  "every committed entry is applied at once (6: 8)": ({ after }) => after.lastApplied === after.commitIndex,
+  "every committed entry is applied immediately (6: 8)": ({ after }) => after.lastApplied === after.commitIndex,
 }
 
 /** Sections 5.1, 5.2 and 5.4.1; project 7. */
 export const electionRules: Rules = {
-  "a new term starts with an election, or arrives with a message (7: 1, 10)": ({ now, after, startsElection }) =>
+  "a new term starts with an election or arrives with a message (7: 1, 10)": ({ now, after, startsElection }) =>
     after.currentTerm === now.currentTerm + (startsElection ? 1 : 0),
 
   "a timeout makes a candidate, a majority a leader, and a leader's message a follower (7: 10, 15, 19)": (step) => {
@@ -162,7 +162,7 @@ export const electionRules: Rules = {
     return after.role === (fromLeader ? "follower" : startsElection ? "candidate" : now.role)
   },
 
-  "a server votes once in a term, and only for a log at least as up to date as its own (7: 6 to 9)": (step) => {
+  "a server votes once per term, and only for a log at least as up to date as its own (7: 6 to 9)": (step) => {
     const { now, event, after, messages, startsElection, fromLeader } = step
     const request = event?.type === "RequestVote" ? event : null
     const grants = request !== null && [null, request.from].includes(now.votedFor) && isUpToDate(request, now)
@@ -185,7 +185,7 @@ export const electionRules: Rules = {
 
 export const figure2: Rules = { ...replicationRules, ...commitmentRules, ...electionRules }
 
-/** The first of these rules that a step breaks; `null` if it obeys all of them. */
+/** Returns the first rule that the step breaks, or `null` if it obeys them all. */
 export function brokenRule(
   rules: Rules,
   before: RaftNode,
@@ -197,7 +197,7 @@ export function brokenRule(
   return Object.entries(rules).find(([, holds]) => !holds(observed))?.[0] ?? null
 }
 
-/** The same `step`, but it throws an error when it breaks a law or one of these rules. */
+/** Wraps `step` so that it throws if a step breaks a law or one of the given rules. */
 export function lawful<E extends RaftEvent>(
   step: Step<RaftNode, E, Effect>,
   rules: Rules = figure2,
@@ -255,7 +255,7 @@ function sameEntries(some: readonly Entry[], others: readonly Entry[]): boolean 
   return some === others || (some.length === others.length && some.every((entry, i) => sameEntry(entry, others[i])))
 }
 
-/** A leader's `nextIndex` or `matchIndex` for the other servers. It may also have a value for itself, which is left out. */
+/** A leader's `nextIndex` or `matchIndex` for the other servers. Any value it keeps for itself is omitted. */
 function peersIn(indexes: RaftNode["nextIndex"], { id }: RaftNode): readonly [ServerId, Index][] {
   return Object.entries(indexes).filter(([peer]) => peer !== id)
 }
@@ -264,7 +264,7 @@ function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[] {
   return [...new Set([...voters, ...oldVoters])].filter((server) => server !== id)
 }
 
-/** A majority; while the membership changes, one of each list (section 6). */
+/** A majority; during a membership change, a majority of each list (section 6). */
 function isQuorum({ voters, oldVoters }: RaftNode, agrees: (server: ServerId) => boolean): boolean {
   return [voters, oldVoters].every((list) => list.length === 0 || list.filter(agrees).length * 2 > list.length)
 }
@@ -275,7 +275,7 @@ function sent<T extends Message["type"]>(messages: readonly Message[], type: T):
 
 type Sent<T> = Extract<Message, { readonly type: T }>
 
-/** The servers that get messages of this type, each of them once, sorted by name. */
+/** The distinct recipients of messages of the given type, sorted by name. */
 function receivers(messages: readonly Message[], type: Message["type"]): readonly ServerId[] {
   return [...new Set(sent(messages, type).map(({ to }) => to))].toSorted()
 }

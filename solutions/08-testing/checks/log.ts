@@ -6,7 +6,7 @@ import type { Entry, Index, Log, Term } from "../../../projects/04-the-log/contr
 import type { Check } from "../../../projects/08-testing/contract.ts"
 import { forAll, freeze } from "./for-all.ts"
 
-/** All lists of up to `length` terms, between `from` and `most`, in which terms never go down. */
+/** All non-decreasing lists of up to `length` terms between `from` and `most`. */
 export function termLists(length: number, from: Term = 1, most: Term = 2): readonly (readonly Term[])[] {
   if (length === 0) return [[]]
   const terms = Array.from({ length: most }, (_, i) => i + 1).filter((term) => term >= from)
@@ -16,14 +16,14 @@ export function termLists(length: number, from: Term = 1, most: Term = 2): reado
 export const commands = [0, false, "", "x", { set: "x" }, []] as const
 
 /**
- * Entries with these terms. An index and a term identify an entry (Figure 3, Log Matching), so they also determine its
- * command. One command in seven is `null`, as in an entry that a leader added on its own.
+ * Builds entries with the given terms. An index and a term identify an entry (Figure 3, Log Matching), so they also
+ * determine its command. One command in seven is `null`, as in a leader's no-op entry.
  */
 export function entriesOf(terms: readonly Term[], prevIndex: Index = 0): readonly Entry[] {
   return terms.map((term, i) => ({ term, command: commands[((prevIndex + i + 1) * term) % 7] ?? null }))
 }
 
-/** A log with these terms, without its first `gone` entries (project 11). */
+/** A log with the given terms, without its first `gone` entries (project 11). */
 export function logOf(terms: readonly Term[], gone: Index = 0): Log {
   return freeze({ base: { index: gone, term: terms[gone - 1] ?? 0 }, entries: entriesOf(terms).slice(gone) })
 }
@@ -35,7 +35,7 @@ export function merge(log: Log, prevIndex: Index, prevTerm: Term, news: readonly
   const { base, entries } = log
   const at = prevIndex - base.index
   if (at < 0) {
-    // The entry before the new ones is gone. The message is checked at the base instead, if it reaches that far.
+    // The entry before the new ones has been compacted. Check the message at the base instead, if it reaches that far.
     const there = news[-at - 1]
     if (there) return merge(log, base.index, there.term, news.slice(-at))
     return (news.at(-1)?.term ?? prevTerm) <= base.term ? entries : null
@@ -47,7 +47,7 @@ export function merge(log: Log, prevIndex: Index, prevTerm: Term, news: readonly
 }
 
 const reading: Check = {
-  name: "entries are read by their indexes, even if the beginning of the log is gone",
+  name: "entries are read by index, even if the start of the log has been compacted",
   run: ({ log: project }) => {
     assert.deepEqual(project.emptyLog, logOf([]))
     forAll(logs, ({ terms, log }) => {
@@ -65,7 +65,7 @@ const reading: Check = {
 }
 
 const leading: Check = {
-  name: "a command becomes one entry at the end, and terms never go down",
+  name: "a command is appended as one entry, and terms never decrease",
   run: ({ log: project }) => {
     forAll(logs, ({ terms, log }) => {
       for (const command of commands)
@@ -93,14 +93,14 @@ const following: Check = {
         const { success, log: after } = project.appendEntries(log, prevIndex, prevTerm, news)
         assert.equal(success, expected !== null)
         assert.deepEqual(after, { ...log, entries: expected ?? log.entries })
-        if (isDeepStrictEqual(after, log)) assert.equal(after, log) // the very same object
+        if (isDeepStrictEqual(after, log)) assert.equal(after, log) // the same object
       })
     }
   },
 }
 
 const invalidArguments: Check = {
-  name: "an invalid argument causes an error that names it",
+  name: "an invalid argument causes an error that mentions it",
   run: ({ log: project }) => {
     const log = logOf([1, 2, 2], 1)
     for (const odd of [-1, 0.5, Number.NaN]) {

@@ -1,4 +1,4 @@
-// Project 6's `serve`: whichever commands clients are waiting for and whichever entries are applied, each client gets its answer.
+// Project 6's `serve`: each client gets its answer, regardless of which commands are pending and which entries are applied.
 
 import assert from "node:assert/strict"
 import type { Json } from "../../../projects/03-planning/contract.ts"
@@ -7,18 +7,18 @@ import type { Check } from "../../../projects/08-testing/contract.ts"
 import { forAll } from "./for-all.ts"
 import { entriesOf, termLists } from "./log.ts"
 
-/** Remembers all its commands. The result of each is the number of commands so far. */
+/** Records every command. Each result is the number of commands so far. */
 const machine: StateMachine<readonly Json[], number> = {
   initial: [],
   apply: (state, command) => ({ state: [...state, command], result: state.length + 1 }),
 }
 
-/** The values that identify the clients of entries 1 to 3. Any value will do, and an equal copy is another client. */
+/** The values that identify the clients for entries 1 to 3. Any value works, and an equal copy is a different client. */
 const clients = [0, "", Symbol("a connection")] as const
 type Client = (typeof clients)[number]
 
 const serving: Check = {
-  name: "a client gets one answer, as soon as the fate of its command is known",
+  name: "a client gets one answer, as soon as its command's outcome is known",
   run: ({ consensus }) => {
     const cases = termLists(3).flatMap((proposed) => termLists(3).map((applied) => ({ proposed, applied })))
     forAll(cases, ({ proposed, applied }) => {
@@ -40,7 +40,7 @@ const serving: Check = {
         service = served.service
         if (entry.command !== null) commands = [...commands, entry.command]
         assert.deepEqual(service.machine, commands)
-        // Terms in a log never go down: after an entry from a later term, any from an earlier term has been overwritten, too.
+        // Terms in a log never decrease, so an entry from a later term also overwrites any subsequent entry from an earlier term.
         const isDecided = ({ index, term }: Waiting<Client>) => index === at || (index > at && term < entry.term)
         const answers = waiting.filter(isDecided).map(({ index, term, proposal }): Answer<Client, number> => {
           const isOwn = index === at && term === entry.term
@@ -59,7 +59,7 @@ function inOrder<T extends { readonly proposal: Client }>(list: readonly T[]): r
 }
 
 const refusing: Check = {
-  name: "a refused command is answered at once, and other clients keep waiting",
+  name: "a refused command is answered immediately, and other clients keep waiting",
   run: ({ consensus }) => {
     const service: Service<readonly Json[], Client> = { machine: [], waiting: [{ index: 1, term: 1, proposal: 0 }] }
     const refused = { type: "refused", leader: "n2" } as const

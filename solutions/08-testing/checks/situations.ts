@@ -4,7 +4,7 @@ import type { RaftEvent, RaftNode, Term } from "../../../projects/03-planning/co
 import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
 import { commands, entriesOf, logOf } from "./log.ts"
 
-/** The term of all servers. Some messages are from another term. */
+/** Every server's term. Some messages are from a different term. */
 export const term = 3
 
 function upTo(most: number, next: Random): number {
@@ -12,11 +12,11 @@ function upTo(most: number, next: Random): number {
 }
 
 /**
- * Two logs of one cluster, as lists of terms. Each term's leader began with a part of an earlier log, so logs that
- * share an entry share all entries before it (Figure 3, Log Matching).
+ * Two logs from the same cluster, as lists of terms. Each term's leader started with a prefix of an earlier log, so
+ * logs that share an entry share all entries before it (Figure 3, Log Matching).
  */
 function someLogs(next: Random): readonly [mine: readonly Term[], theirs: readonly Term[]] {
-  const began: (readonly Term[])[] = [[]] // the logs with which the leaders of term 1, term 2, and so on began
+  const began: (readonly Term[])[] = [[]] // the initial log of each term's leader
   const someLog = (): readonly Term[] => {
     const latest = upTo(began.length - 1, next)
     return [...(began[latest] ?? []), ...Array<Term>(upTo(4, next)).fill(latest + 1)]
@@ -31,13 +31,13 @@ function someLogs(next: Random): readonly [mine: readonly Term[], theirs: readon
 
 const eight = ["n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8"]
 
-/** The server n1 in any state. n9 gets the log, but has no vote. */
+/** Server n1 in a random state. n9 receives the log but has no vote. */
 function someServer(terms: readonly Term[], commitIndex: number, next: Random): RaftNode {
   const voters = pick(
     [["n1"], ["n1", "n2"], ["n1", "n2", "n3"], ["n1", "n2", "n3", "n4"], ["n2", "n3", "n4"], eight],
     next,
   )
-  const oldVoters = pick([[], [], ["n1", "n4", "n5"]], next) // not empty while the membership changes (section 6)
+  const oldVoters = pick([[], [], ["n1", "n4", "n5"]], next) // non-empty during a membership change (section 6)
   const role = pick(["follower", "candidate", "leader"] as const, next)
   const another = () => pick([null, "n2", "n3"], next)
   const peers = new Set([...voters, ...oldVoters, "n9"].filter((id) => id !== "n1"))
@@ -62,7 +62,7 @@ function someServer(terms: readonly Term[], commitIndex: number, next: Random): 
 /** One event of every kind, from servers with a different log. */
 function someEvents(mine: readonly Term[], theirs: readonly Term[], next: Random): readonly RaftEvent[] {
   const envelope = () => {
-    const from = pick(["n2", "n3", "n4", "n9", "constructor"], next) // the last one is a stranger, and a property of every object
+    const from = pick(["n2", "n3", "n4", "n9", "constructor"], next) // the last is an unknown server whose name every object inherits
     return { from, to: "n1", term: pick([term - 1, term, term, term, term + 2], next) }
   }
   const prevLogIndex = upTo(theirs.length, next)
@@ -97,6 +97,6 @@ export function someSituation(next: Random): Situation {
 }
 
 export function situations(count: number): readonly Situation[] {
-  const next = random(7) // with any seed, these situations find nearly all the bugs that we know of
+  const next = random(7) // with any seed, these situations find nearly all known bugs
   return Array.from({ length: count }, () => someSituation(next))
 }

@@ -1,4 +1,4 @@
-// Projects 5 to 7: random small servers get one event of every kind, and every step must obey Figure 2.
+// Projects 5 to 7: random small servers receive one event of every kind, and every step must obey Figure 2.
 
 import assert from "node:assert/strict"
 import { compose } from "#03-planning"
@@ -17,7 +17,7 @@ const anyStep: Check = {
 }
 
 const withoutElections: Check = {
-  name: "every step of project 5, which has no elections, obeys section 5.3",
+  name: "every project 5 step (no elections) obeys section 5.3",
   run: ({ replication }) => {
     const step = lawful(replication.step, replicationRules)
     for (const { server, events } of situations(50)) {
@@ -42,11 +42,11 @@ const campaigns: Check = {
   },
 }
 
-/** Later projects add messages of their own. */
+/** Later projects add their own message types. */
 type Later = Envelope & { readonly type: "Later" }
 
 const anyMessage: Check = {
-  name: "a newer term counts in messages of every type",
+  name: "a newer term is adopted from every message type",
   run: ({ election }) => {
     const later: Feature<RaftNode, Later, Effect> = { name: "later", handlers: { Later: () => undefined } }
     const step = compose<RaftNode, Effect, [ElectionEvent, Later]>(election.election, later)

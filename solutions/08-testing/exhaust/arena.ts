@@ -1,14 +1,14 @@
 /**
- * A set of rows of `width` numbers each, in the order in which they were added. One array contains them one after
- * another, and an open-addressing hash table finds them. Rows with the same hash are still compared.
+ * A set of rows of `width` numbers each, in insertion order. The rows are stored contiguously in one array and indexed
+ * by an open-addressing hash table. Rows with the same hash are still compared.
  */
 export class Arena {
   readonly #width: number
   #rows: Int32Array
   #parents: Int32Array
   /**
-   * Two numbers for each slot: the row's hash, which also determines the slot, and the row's number + 1, or 0 if the
-   * slot is free.
+   * Two numbers per slot: the row's hash, which also determines the slot, and the row's number + 1, or 0 if the slot
+   * is free.
    */
   #table = new Int32Array(1 << 11)
   #size = 0
@@ -23,7 +23,7 @@ export class Arena {
     return this.#size
   }
 
-  /** Adds a row, unless it is there already or there are already `most` rows. */
+  /** Adds a row, unless it is already present or the set already has `most` rows. */
   add(row: Int32Array, parent: number, most: number): "new" | "known" | "full" {
     const table = this.#table
     const mask = table.length - 1
@@ -85,7 +85,7 @@ export function at(array: Int32Array, index: number): number {
   return array[index] ?? 0
 }
 
-/** Faster than the built-in `set` for a few numbers. */
+/** Faster than the built-in `set` for short arrays. */
 export function copy(from: Int32Array, into: Int32Array): void {
   for (let i = 0; i < from.length; i++) into[i] = at(from, i)
 }

@@ -1,6 +1,6 @@
 /**
- * Numbers values 0, 1, 2, … in the order in which they appear; equal values get the same number. So to compare two
- * servers' states, it is enough to compare two numbers.
+ * Assigns ids 0, 1, 2, … to values in order of first appearance; equal values get the same id. Comparing two server
+ * states then comes down to comparing two numbers.
  */
 export class Interned<T> {
   readonly #ids = new Map<string, number>()

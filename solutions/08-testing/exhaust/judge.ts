@@ -3,7 +3,7 @@ import { inspect } from "../properties.ts"
 import { at } from "./arena.ts"
 import type { Space } from "./space.ts"
 
-/** Checks the properties, and records which of the `sometimes` ones have not come true yet. */
+/** Checks the properties and tracks which `sometimes` properties have not come true yet. */
 export class Judge {
   readonly #space: Space
   readonly #ofStates: readonly Property[]
@@ -19,14 +19,14 @@ export class Judge {
     return [...this.#awaited].filter((each) => !this.#space.idle.has(each)).map(({ name }) => name)
   }
 
-  /** The violation in one server's step. It was found when the step was computed. */
+  /** The violation in one server's step, detected when the step was computed. */
   step(number: number): Violation | null {
     const { violation, happens } = this.#space.transition(number)
     if (this.#awaited.size > 0) for (const property of happens) this.#awaited.delete(property)
     return violation
   }
 
-  /** The violation in the state after a server's transition. The state before it had none. */
+  /** The violation in the state after a server's transition. The previous state had none. */
   state(row: Int32Array, number: number): Violation | null {
     const moment = this.#moment(row, number)
     if (this.#awaited.size > 0) {

@@ -4,8 +4,8 @@ import { command, type Space } from "./space.ts"
 import { insert } from "./symmetry.ts"
 
 /**
- * Receives the results of each move. A method returns true to end the expansion. Rows are reused: the next move overwrites
- * them.
+ * Receives the results of each move. A method returns true to stop the expansion. Rows are reused, so the next move
+ * overwrites them.
  */
 export interface Visitor {
   /** One transition of a longer move, and the row after it. */
@@ -16,13 +16,13 @@ export interface Visitor {
 
 /** The possible moves. */
 export interface Moves {
-  /** Shows the visitor every row that one move leads to. Returns true if the visitor ended the expansion. */
+  /** Passes the visitor every row reachable in one move. Returns true if the visitor stopped the expansion. */
   expand(row: Int32Array, visitor: Visitor): boolean
-  /** The actions of the move that was shown last. */
+  /** The actions of the most recently visited move. */
   actions(): readonly Action[]
 }
 
-/** Small moves: each of them is a single action. */
+/** Small moves: each is a single action. */
 export class Fine implements Moves {
   readonly #space: Space
   readonly #next: Int32Array
@@ -102,7 +102,7 @@ function remove(row: Int32Array, place: number): void {
 }
 
 /**
- * Adds a number to the ascending numbers from `start` on, unless it is already there. Returns false if there is no room.
+ * Inserts a number into the sorted range beginning at `start`, unless already present. Returns false if there is no room.
  */
 function add(row: Int32Array, start: number, number: number): boolean {
   let end = start

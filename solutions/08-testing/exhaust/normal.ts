@@ -1,6 +1,6 @@
 /**
- * Gives data with the same meaning the same form: properties are sorted by name, and so are lists of servers, which
- * Raft uses as sets. `names` gives servers other names wherever they appear.
+ * Normalizes data so that equivalent values have the same form: properties are sorted by name, and so are lists of
+ * servers, which Raft treats as sets. `names` renames servers wherever they appear.
  */
 export function normal<T>(value: T, names: ReadonlyMap<string, string>): T
 export function normal(value: unknown, names: ReadonlyMap<string, string>): unknown {

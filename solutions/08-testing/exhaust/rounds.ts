@@ -4,12 +4,12 @@ import { at } from "./arena.ts"
 import type { Moves, Visitor } from "./moves.ts"
 import { command, type Space } from "./space.ts"
 
-/** The maximum number of deliveries in one round. A leader and a follower that need more continue in the next round. */
+/** The maximum number of deliveries per round. A leader and follower that need more continue in the next round. */
 const most = 100
 
 /**
  * Large moves: a whole election, or a whole exchange between a leader and some of the others. No message is in flight
- * between moves: a message that does not arrive in its round is lost.
+ * between moves: any message that does not arrive in its round is lost.
  */
 export class Rounds implements Moves {
   readonly #space: Space
@@ -31,7 +31,7 @@ export class Rounds implements Moves {
     return this.#actions
   }
 
-  /** Every move that begins with this transition: one for each set of servers that its messages may reach. */
+  /** Every move that starts with this transition: one for each set of servers that its messages may reach. */
   #from(row: Int32Array, server: number, transition: number, visitor: Visitor): boolean {
     const { ids } = this.#space
     const { action } = this.#space.transition(transition)
@@ -69,7 +69,7 @@ export class Rounds implements Moves {
   }
 }
 
-/** An election is over when the votes are counted: the new leader's heartbeats are a round of their own. */
+/** An election ends when the votes are counted; the new leader's heartbeats form a separate round. */
 function belongs({ type }: Message, action: string): boolean {
   return action !== "timeout" || type === "RequestVote" || type === "RequestVoteResponse"
 }

@@ -9,8 +9,8 @@ import { Interned, memo } from "./intern.ts"
 import { normal } from "./normal.ts"
 
 /**
- * What one event does to one server. It is always the same, since `step` is pure. States and messages are represented
- * by their numbers.
+ * The result of one event on one server. It is deterministic because `step` is pure. States and messages are
+ * represented by their ids.
  */
 export interface Transition {
   readonly action: "timeout" | "heartbeat" | "propose" | "crash" | "deliver"
@@ -19,22 +19,22 @@ export interface Transition {
   readonly effects: readonly Effect[]
   /** In ascending order, without duplicates. */
   readonly sent: readonly number[]
-  /** A property of one server's step that is broken here, or the step's own error. */
+  /** The step property violated here, or the error thrown by the step. */
   readonly violation: Violation | null
-  /** The `sometimes` properties of one server's step that come true here. */
+  /** The `sometimes` step properties that come true here. */
   readonly happens: readonly Property[]
 }
 
-/** The command of every proposal. One is enough: entries of different leaders differ in their terms. */
+/** The command used for every proposal. One is enough, because entries from different leaders have different terms. */
 export const command = "x"
 
 /**
- * The servers' states, the messages and the histories found so far, by number, and the transitions between states.
- * Every step is computed only once.
+ * The server states, messages and histories found so far, indexed by id, and the transitions between states. Each step
+ * is computed only once.
  */
 export class Space {
   readonly ids: readonly ServerId[]
-  /** Positions in a row; `begin` describes them. */
+  /** Positions in a row; see `begin`. */
   readonly history: number
   readonly crashes: number
   readonly inFlight: number
@@ -46,9 +46,9 @@ export class Space {
   readonly transitions: Transition[] = []
   /** The `sometimes` properties that come true in steps that change nothing. */
   readonly idle = new Set<Property>()
-  /** The transition of a server in this state that gets this message. */
+  /** The transition made by a server in state `node` when it receives `message`. */
   readonly delivery: (node: number, message: number) => number
-  /** The history after a server has reached this state. */
+  /** The history after a server reaches state `node`. */
   readonly remembered: (history: number, node: number) => number
   readonly #raft: Raft
   readonly #bounds: Bounds
@@ -89,9 +89,9 @@ export class Space {
   }
 
   /**
-   * The row of a new cluster. A row contains the ids of the servers' states; at `history`, the history's id; at `crashes`,
-   * the number of crashes left; and from `inFlight` on, the ids of the messages in flight, each plus one, in ascending
-   * order, and then zeros.
+   * Returns the row for a new cluster. A row contains the server state ids; the history id at `history`; the number of
+   * crashes left at `crashes`; and, starting at `inFlight`, the ids of the messages in flight (each plus one, in
+   * ascending order), padded with zeros.
    */
   begin(): Int32Array {
     const { messages, crashes } = this.#bounds
@@ -99,9 +99,7 @@ export class Space {
     return Int32Array.of(...nodes, this.historyId(emptyHistory), crashes, ...Array<number>(messages).fill(0))
   }
 
-  /**
-   * Applies a server's transition to a row, except for its messages. Returns false for a crash if none are left.
-   */
+  /** Applies a server's transition to a row, except for its messages. Returns false for a crash if no crashes are left. */
   take(row: Int32Array, server: number, transition: number): boolean {
     const { action, after } = this.transition(transition)
     const { history, crashes } = this
@@ -114,7 +112,7 @@ export class Space {
     return true
   }
 
-  /** The transitions that a server in this state can make without a message, within the bounds, if they matter. */
+  /** The transitions that a server in state `node` can make without a message, if they are within the bounds and matter. */
   local(node: number): readonly number[] {
     return (this.#locals[node] ??= this.#localTransitions(node))
   }
@@ -132,7 +130,7 @@ export class Space {
 
   /**
    * Whether a transition changes or sends anything. Transitions that do neither are not followed, but their
-   * `sometimes` properties count.
+   * `sometimes` properties still count.
    */
   matters(transition: number): boolean {
     const { before, after, sent, violation, happens } = this.transition(transition)
@@ -143,7 +141,7 @@ export class Space {
 
   transition(number: number): Transition {
     const transition = this.transitions[number]
-    if (!transition) throw new RangeError(`there is no transition ${String(number)}`)
+    if (!transition) throw new RangeError(`unknown transition ${String(number)}`)
     return transition
   }
 

@@ -9,8 +9,8 @@ export type Canonical = (row: Int32Array, into: Int32Array) => void
 export const asItIs: Canonical = copy
 
 /**
- * States that differ only in the servers' names behave in the same way. So the canonical form of a row is the
- * smallest of all rows that it can become if its servers are renamed.
+ * States that differ only in server names behave identically, so a row's canonical form is the smallest row that can
+ * be obtained by renaming its servers.
  */
 export function upToNames(space: Space): Canonical {
   const [identity, ...others] = permutations(space.ids).map((names) => new Renaming(space, names))
@@ -29,9 +29,9 @@ export function upToNames(space: Space): Canonical {
 class Renaming {
   readonly #space: Space
   readonly #names: ReadonlyMap<ServerId, ServerId>
-  /** At the position of a server's new name, the position of its old one. */
+  /** Maps the position of a server's new name to the position of its old name. */
   readonly #from: Int32Array
-  /** New numbers by old number; -1 if not computed yet. */
+  /** Maps old ids to new ids; -1 if not computed yet. */
   readonly #nodes: number[] = []
   readonly #histories: number[] = []
   readonly #messages: number[] = []
@@ -43,7 +43,7 @@ class Renaming {
     this.#from = Int32Array.from(ids, (id) => names.indexOf(id))
   }
 
-  /** Compares the servers' states in the renamed row with those in another row. Most rows already differ there. */
+  /** Compares the server states in the renamed row with those in another row. Most rows already differ there. */
   compare(row: Int32Array, other: Int32Array): number {
     for (let i = 0; i < this.#from.length; i++) {
       const difference = this.#node(at(row, at(this.#from, i))) - at(other, i)
@@ -81,7 +81,7 @@ class Renaming {
   }
 }
 
-/** Inserts a number into the ascending part of a row from `start` to `end`, which grows by one. */
+/** Inserts a number into the sorted range of a row from `start` to `end`, extending the range by one. */
 export function insert(row: Int32Array, start: number, end: number, number: number): void {
   let place = end
   for (; place > start && at(row, place - 1) > number; place--) row[place] = at(row, place - 1)
