@@ -1,5 +1,5 @@
 name: A check is wrong
-description: A check fails code that is correct, or passes code that is not.
+description: A check rejects correct code or accepts incorrect code.
 body:
   - type: input
     id: check
@@ -21,27 +21,27 @@ body:
     id: code
     attributes:
       label: Your code
-      description: The part that the check is about, or a description of what it does. Other learners can read what you write here.
+      description: The code that the check tests, or a description of what it does. Other learners can read what you write here.
     validations:
       required: true
   - type: textarea
     id: reason
     attributes:
       label: Why is the check wrong?
-      description: The rule of the project's README, or the section or figure of the paper, and how you read it.
+      description: The rule in the project's README, or the section or figure in the paper, and how you interpret it.
     validations:
       required: true
   - type: input
     id: version
     attributes:
-      label: Version or commit of the workshop
-      description: The `version` in `package.json`, or what `git rev-parse --short HEAD` prints.
+      label: Workshop version or commit
+      description: The `version` in `package.json`, or the output of `git rev-parse --short HEAD`.
     validations:
       required: true
   - type: input
     id: node
     attributes:
-      label: Version of Node.js
-      description: What `node --version` prints.
+      label: Node.js version
+      description: The output of `node --version`.
     validations:
       required: true

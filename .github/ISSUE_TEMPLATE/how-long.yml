@@ -1,5 +1,5 @@
 name: How long it took
-description: You have finished a project, or its core. The hours in the specs are estimates until people have said how long they took.
+description: Tell us how long a project or its core took you. Until we hear from learners, the hours in the specs are only estimates.
 body:
   - type: dropdown
     id: project
@@ -23,21 +23,21 @@ body:
     id: core
     attributes:
       label: Hours for the core
-      description: From opening the spec to "the core is done", without breaks.
+      description: From opening the spec to "the core is done", excluding breaks.
       placeholder: "2.5"
     validations:
       required: true
   - type: input
     id: further
     attributes:
-      label: Hours for parts beyond the core, and which parts
+      label: Hours beyond the core (and for which parts)
   - type: dropdown
     id: where
     attributes:
-      label: Where?
+      label: Where did you do the project?
       options:
-        - In a course, with somebody to ask
-        - Alone
+        - In a course, with someone to ask
+        - On my own
     validations:
       required: true
   - type: dropdown
@@ -46,8 +46,8 @@ body:
       label: How often do you write TypeScript or JavaScript?
       options:
         - Every day
-        - Now and then
-        - This was new
+        - Occasionally
+        - This was my first time
     validations:
       required: true
   - type: textarea

@@ -1,5 +1,5 @@
 name: A spec is unclear
-description: A project's README can be understood in more than one way, or not at all.
+description: A project's README is ambiguous or hard to understand.
 body:
   - type: dropdown
     id: project
@@ -23,7 +23,7 @@ body:
     id: rule
     attributes:
       label: Which rule?
-      description: Its number in the section "Rules". If it is not about a rule, the heading of the section.
+      description: Its number in the "Rules" section, or the section heading if this is not about a rule.
       placeholder: "12"
     validations:
       required: true
@@ -36,5 +36,5 @@ body:
   - type: textarea
     id: meant
     attributes:
-      label: What was meant?
-      description: As far as you know by now, for example from a failed check. Leave it empty if you do not know.
+      label: What was the intended meaning?
+      description: Your best understanding so far, for example from a failed check. Leave this blank if you do not know.

@@ -23,7 +23,7 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npm run soak -- --project 11 --minutes 30
 
-  # CONTRIBUTING.md explains this job in the section "The proof".
+  # CONTRIBUTING.md explains this job in the section "Testing your changes".
   mutants:
     name: mutants of ${{ matrix.project }}
     runs-on: ubuntu-latest

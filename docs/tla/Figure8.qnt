@@ -1,8 +1,8 @@
-// Figure 8 of the paper, with three servers: why a leader only counts replicas of entries of its own term.
+// Figure 8 of the paper, with three servers: why a leader only counts replicas of entries from its own term.
 module Figure8 {
   import Raft.* from "./Raft"
 
-  // A message that was sent is delivered.
+  // Delivers a previously sent message.
   action Deliver(m: Message): bool = all {
     messages.contains(m),
     Receive(ReceiverOf(m), m),
@@ -21,7 +21,7 @@ module Figure8 {
     from: j, to: i, term: currentTerm.get(j), success: success, matchIndex: n
   })
 
-  // The voter j learns of the new term, and votes for i, which becomes the leader.
+  // Voter j learns of the new term and votes for i, which becomes the leader.
   run Elect(i: Server, j: Server): bool =
     ElectionTimeout(i)
       .then(Deliver(Ask(i, j)))
@@ -29,8 +29,8 @@ module Figure8 {
       .then(Deliver(Grant(j, i)))
       .then(BecomeLeader(i))
 
-  // n1 leads term 1 and gets x. n2 leads term 2 and gets y. n1 leads term 3, and copies x to n3: x, which is of
-  // term 1, is now on two of three servers.
+  // n1 leads term 1 and receives x. n2 leads term 2 and receives y. n1 leads term 3 and copies x to n3, so x, a
+  // term 1 entry, is now on two of three servers.
   run Prelude: bool =
     Init
       .then(Elect("n1", "n3"))
@@ -52,7 +52,7 @@ module Figure8 {
   // Even so, n1 must not commit it.
   run mustWaitTest: bool = Prelude.then(AdvanceCommitIndex("n1", 1).fail())
 
-  // The reason: n2 can still win term 4, with the vote of n3, because its last term is later.
+  // The reason: n2 can still win term 4 with n3's vote, because its last term is later.
   run canBeOverwrittenTest: bool =
     Prelude
       .then(Restart("n2"))
@@ -66,7 +66,7 @@ module Figure8 {
       .then(20.reps(_ => step))
       .expect(ElectionSafety and LogMatching and LeaderCompleteness and StateMachineSafety)
 
-  // With an entry of its own term after x, n1 commits both, and then n2 cannot win: n3 refuses.
+  // With an entry from its own term after x, n1 commits both. Then n2 cannot win, because n3 refuses.
   run ownEntryFirstTest: bool =
     Prelude
       .then(Propose("n1", "z"))

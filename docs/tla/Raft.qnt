@@ -1,4 +1,4 @@
-// Section 5 of the Raft paper: what projects 4 to 7 build. Raft.tla says the same in TLA+, definition by definition.
+// Section 5 of the Raft paper: what projects 4 to 7 build. Raft.tla is the TLA+ equivalent, definition for definition.
 module Raft {
   // ---- Data ----
 
@@ -38,10 +38,10 @@ module Raft {
   var nextIndex: Server -> (Server -> Index)
   var matchIndex: Server -> (Server -> Index)
 
-  // Every message that was ever sent. None is ever removed, so any may arrive late, twice, out of order, or never.
+  // Every message ever sent. None is ever removed, so any may arrive late, twice, out of order, or never.
   var messages: Set[Message]
 
-  // ghostVars: no action looks at them. They remember what the properties need.
+  // ghostVars: no action depends on them. They record what the properties need.
   var elections: Set[{ term: Term, leader: Server, log: Log }]
   var committed: Set[{ term: Term, index: Index, entry: Entry }]
 
@@ -52,23 +52,23 @@ module Raft {
 
   pure def LastTerm(l: Log): Term = if (length(l) == 0) 0 else l[length(l) - 1].term
 
-  // Whether the log l has an entry of term t at index n. Index 0 comes before all entries.
+  // Whether the log l has an entry with term t at index n. Index 0 comes before all entries.
   pure def HasAt(l: Log, n: Index, t: Term): bool =
     if (n == 0) t == 0 else if (n > length(l)) false else l[n - 1].term == t
 
   pure def TermAt(l: Log, n: Index): Term = if (n == 0) 0 else l[n - 1].term
 
-  // The entries of l with the indexes m to n.
+  // The entries of l at indexes m to n.
   pure def Part(l: Log, m: Index, n: Index): Log = if (m > n) [] else l.slice(m - 1, n)
 
-  // The AppendEntries receiver's steps 3 and 4: only a conflict removes anything.
+  // Steps 3 and 4 of the AppendEntries receiver: only a conflict removes anything.
   pure def Merge(l: Log, prev: Index, entries: Log): Log =
     if (1.to(length(entries)).forall(k => HasAt(l, prev + k, entries[k - 1].term))) l
     else Part(l, 1, prev).concat(entries)
 
   pure def IsQuorum(s: Set[Server]): bool = size(s) * 2 > size(Servers)
 
-  // "At least as up-to-date": the later last term wins; with equal last terms, the longer log.
+  // "At least as up-to-date": the later last term wins; if the last terms are equal, the longer log wins.
   pure def IsUpToDate(l: Log, lastLogIndex: Index, lastLogTerm: Term): bool =
     or {
       lastLogTerm > LastTerm(l),
@@ -104,7 +104,7 @@ module Raft {
   def NewlyCommitted(i: Server, l: Log, n: Index): Set[{ term: Term, index: Index, entry: Entry }] =
     (commitIndex.get(i) + 1).to(n).map(k => { term: currentTerm.get(i), index: k, entry: l[k - 1] })
 
-  // Quint has no UNCHANGED: each variable must be given its old value.
+  // Quint has no UNCHANGED, so each variable must be given its old value.
   action UnchangedServer = all { currentTerm' = currentTerm, votedFor' = votedFor, role' = role }
   action UnchangedCandidate = all { votesGranted' = votesGranted }
   action UnchangedLog = all { log' = log, commitIndex' = commitIndex }
@@ -112,7 +112,7 @@ module Raft {
   action UnchangedGhost = all { elections' = elections, committed' = committed }
   action Send(sent: Set[Message]): bool = messages' = messages.union(sent)
 
-  // ---- How it begins ----
+  // ---- Initial state ----
 
   action Init = all {
     currentTerm' = Servers.mapBy(i => 0),
@@ -128,7 +128,7 @@ module Raft {
     committed' = Set(),
   }
 
-  // ---- What a server does by itself ----
+  // ---- Actions a server takes on its own ----
 
   // A crash and a restart: only the persistent state is kept.
   action Restart(i: Server): bool = all {
@@ -160,7 +160,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 7, the rule becomeLeader.
+  // Project 7, the becomeLeader rule.
   action BecomeLeader(i: Server): bool = all {
     role.get(i) == "candidate",
     IsQuorum(votesGranted.get(i)),
@@ -188,7 +188,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 5, heartbeatTimeout, for one follower; and the retry after a refusal.
+  // Project 5, heartbeatTimeout, for one follower; also the retry after a refusal.
   action SendEntries(i: Server, j: Server): bool = all {
     i != j,
     role.get(i) == "leader",
@@ -200,7 +200,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 5, the rule sendNewEntries, for one follower.
+  // Project 5, the sendNewEntries rule, for one follower.
   action SendNewEntries(i: Server, j: Server): bool = all {
     i != j,
     role.get(i) == "leader",
@@ -215,7 +215,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 6, the rule advanceCommitIndex; here, to any allowed index, not only to the largest.
+  // Project 6, the advanceCommitIndex rule. Here it may advance to any allowed index, not just the largest.
   action AdvanceCommitIndex(i: Server, n: Index): bool = all {
     role.get(i) == "leader",
     n > commitIndex.get(i),
@@ -232,9 +232,9 @@ module Raft {
     UnchangedLeader,
   }
 
-  // ---- What a server does with a message ----
+  // ---- Message handling ----
 
-  // Project 7, the guard newerTerm. The message stays where it is: the next step handles it.
+  // Project 7, the newerTerm guard. The message is left in place for the next step to handle.
   action NewerTerm(i: Server, m: Message): bool = all {
     TermOf(m) > currentTerm.get(i),
     currentTerm' = currentTerm.set(i, TermOf(m)),
@@ -247,7 +247,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 7, the guard olderTerm: refuses a request from an older term.
+  // Project 7, the olderTerm guard: refuses a request from an older term.
   action OlderTerm(i: Server, m: Message): bool = all {
     TermOf(m) < currentTerm.get(i),
     match m {
@@ -304,7 +304,7 @@ module Raft {
     | _ => Never
   }
 
-  // Projects 5 and 6; and as in project 7, a candidate steps down.
+  // Projects 5 and 6. As in project 7, a candidate also steps down.
   action HandleAppendEntries(i: Server, m: Message): bool = match m {
     | AppendEntries(r) => {
         val success = HasAt(log.get(i), r.prevLogIndex, r.prevLogTerm)
@@ -332,7 +332,7 @@ module Raft {
     | _ => Never
   }
 
-  // Project 5: a success only raises the indexes; a refusal lowers nextIndex, but not below what matches.
+  // Project 5: a success only raises the indexes; a refusal lowers nextIndex, but keeps it above matchIndex.
   action HandleAppendEntriesResponse(i: Server, m: Message): bool = match m {
     | AppendEntriesResponse(r) => {
         val j = r.from
@@ -355,7 +355,7 @@ module Raft {
     | _ => Never
   }
 
-  // For messages of other types: an action that is never possible. Quint still requires a next value for each variable.
+  // For messages of other types: an action that is never enabled. Quint still requires a next value for each variable.
   action Never: bool = all {
     false,
     messages' = messages,
@@ -415,7 +415,7 @@ module Raft {
   // Two elections in the same term have the same winner.
   val ElectionSafety = elections.forall(e => elections.forall(f => e.term == f.term implies e.leader == f.leader))
 
-  // If two logs have an entry with the same index and term, they are the same up to there.
+  // If two logs have an entry with the same index and term, they are identical up to that entry.
   val LogMatching = tuples(Servers, Servers).forall(((i, j)) =>
     1.to(Min(length(log.get(i)), length(log.get(j)))).forall(n =>
       TermAt(log.get(i), n) == TermAt(log.get(j), n) implies

@@ -1,13 +1,13 @@
 -------------------------------- MODULE Raft --------------------------------
-(* Section 5 of the Raft paper: what projects 4 to 7 build. Raft.qnt says   *)
-(* the same in Quint, definition by definition.                             *)
+(* Section 5 of the Raft paper: what projects 4 to 7 build. Raft.qnt is     *)
+(* the Quint equivalent, definition for definition.                         *)
 EXTENDS Naturals, FiniteSets, Sequences, TLC
 
 CONSTANTS
-  Servers,   \* who has a vote
-  Commands,  \* what clients may ask for
+  Servers,   \* the voting servers
+  Commands,  \* the commands clients may send
   Nobody,    \* no server
-  MaxTerm,   \* the last three only bound what TLC looks at: see Bounded
+  MaxTerm,   \* the last three only limit what TLC explores: see Bounded
   MaxLog,
   MaxMessages
 
@@ -16,8 +16,8 @@ VARIABLES
   votesGranted,                 \* candidateVars
   log, commitIndex,             \* logVars
   nextIndex, matchIndex,        \* leaderVars
-  messages,                     \* every message that was ever sent
-  elections, committed          \* ghostVars: no action looks at them
+  messages,                     \* every message ever sent
+  elections, committed          \* ghostVars: no action depends on them
 
 serverVars == <<currentTerm, votedFor, role>>
 candidateVars == <<votesGranted>>
@@ -34,16 +34,16 @@ Max(a, b) == IF a > b THEN a ELSE b
 
 LastTerm(l) == IF Len(l) = 0 THEN 0 ELSE l[Len(l)].term
 
-\* Whether the log l has an entry of term t at index n. Index 0 comes before all entries.
+\* Whether the log l has an entry with term t at index n. Index 0 comes before all entries.
 HasAt(l, n, t) ==
   IF n = 0 THEN t = 0 ELSE IF n > Len(l) THEN FALSE ELSE l[n].term = t
 
 TermAt(l, n) == IF n = 0 THEN 0 ELSE l[n].term
 
-\* The entries of l with the indexes m to n.
+\* The entries of l at indexes m to n.
 Part(l, m, n) == IF m > n THEN <<>> ELSE SubSeq(l, m, n)
 
-\* The AppendEntries receiver's steps 3 and 4: only a conflict removes anything.
+\* Steps 3 and 4 of the AppendEntries receiver: only a conflict removes anything.
 Merge(l, prev, entries) ==
   IF \A k \in 1..Len(entries) : HasAt(l, prev + k, entries[k].term)
   THEN l
@@ -51,7 +51,7 @@ Merge(l, prev, entries) ==
 
 IsQuorum(s) == Cardinality(s) * 2 > Cardinality(Servers)
 
-\* "At least as up-to-date": the later last term wins; with equal last terms, the longer log.
+\* "At least as up-to-date": the later last term wins; if the last terms are equal, the longer log wins.
 IsUpToDate(l, lastLogIndex, lastLogTerm) ==
   \/ lastLogTerm > LastTerm(l)
   \/ /\ lastLogTerm = LastTerm(l)
@@ -78,7 +78,7 @@ NewlyCommitted(i, l, n) ==
 Send(sent) == messages' = messages \union sent
 
 -----------------------------------------------------------------------------
-\* How it begins
+\* Initial state
 
 Init ==
   /\ currentTerm = [i \in Servers |-> 0]
@@ -94,7 +94,7 @@ Init ==
   /\ committed = {}
 
 -----------------------------------------------------------------------------
-\* What a server does by itself
+\* Actions a server takes on its own
 
 \* A crash and a restart: only the persistent state is kept.
 Restart(i) ==
@@ -118,7 +118,7 @@ ElectionTimeout(i) ==
             j \in Servers \ {i}})
   /\ UNCHANGED <<logVars, leaderVars, ghostVars>>
 
-\* Project 7, the rule becomeLeader.
+\* Project 7, the becomeLeader rule.
 BecomeLeader(i) ==
   /\ role[i] = "candidate"
   /\ IsQuorum(votesGranted[i])
@@ -134,14 +134,14 @@ Propose(i, command) ==
   /\ log' = [log EXCEPT ![i] = Append(log[i], [term |-> currentTerm[i], command |-> command])]
   /\ UNCHANGED <<commitIndex, messages, serverVars, candidateVars, leaderVars, ghostVars>>
 
-\* Project 5, heartbeatTimeout, for one follower; and the retry after a refusal.
+\* Project 5, heartbeatTimeout, for one follower; also the retry after a refusal.
 SendEntries(i, j) ==
   /\ i # j
   /\ role[i] = "leader"
   /\ Send({EntriesFor(i, j)})
   /\ UNCHANGED <<serverVars, candidateVars, logVars, leaderVars, ghostVars>>
 
-\* Project 5, the rule sendNewEntries, for one follower.
+\* Project 5, the sendNewEntries rule, for one follower.
 SendNewEntries(i, j) ==
   /\ i # j
   /\ role[i] = "leader"
@@ -151,7 +151,7 @@ SendNewEntries(i, j) ==
   /\ Send({EntriesFor(i, j)})
   /\ UNCHANGED <<matchIndex, serverVars, candidateVars, logVars, ghostVars>>
 
-\* Project 6, the rule advanceCommitIndex; here, to any allowed index, not only to the largest.
+\* Project 6, the advanceCommitIndex rule. Here it may advance to any allowed index, not just the largest.
 AdvanceCommitIndex(i, n) ==
   /\ role[i] = "leader"
   /\ n > commitIndex[i]
@@ -163,9 +163,9 @@ AdvanceCommitIndex(i, n) ==
   /\ UNCHANGED <<elections, log, messages, serverVars, candidateVars, leaderVars>>
 
 -----------------------------------------------------------------------------
-\* What a server does with a message
+\* Message handling
 
-\* Project 7, the guard newerTerm. The message stays where it is: the next step handles it.
+\* Project 7, the newerTerm guard. The message is left in place for the next step to handle.
 NewerTerm(i, m) ==
   /\ TermOf(m) > currentTerm[i]
   /\ currentTerm' = [currentTerm EXCEPT ![i] = TermOf(m)]
@@ -174,7 +174,7 @@ NewerTerm(i, m) ==
   /\ votesGranted' = [votesGranted EXCEPT ![i] = {}]
   /\ UNCHANGED <<messages, logVars, leaderVars, ghostVars>>
 
-\* Project 7, the guard olderTerm: refuses a request from an older term.
+\* Project 7, the olderTerm guard: refuses a request from an older term.
 OlderTerm(i, m) ==
   /\ TermOf(m) < currentTerm[i]
   /\ CASE m.type = "RequestVote" ->
@@ -209,7 +209,7 @@ HandleRequestVoteResponse(i, m) ==
   /\ votesGranted' = [votesGranted EXCEPT ![i] = votesGranted[i] \union {m.from}]
   /\ UNCHANGED <<messages, serverVars, logVars, leaderVars, ghostVars>>
 
-\* Projects 5 and 6; and as in project 7, a candidate steps down.
+\* Projects 5 and 6. As in project 7, a candidate also steps down.
 HandleAppendEntries(i, m) ==
   LET success == HasAt(log[i], m.prevLogIndex, m.prevLogTerm)
       last == m.prevLogIndex + Len(m.entries)
@@ -228,7 +228,7 @@ HandleAppendEntries(i, m) ==
             success |-> success, matchIndex |-> IF success THEN last ELSE 0]})
   /\ UNCHANGED <<elections, currentTerm, votedFor, candidateVars, leaderVars>>
 
-\* Project 5: a success only raises the indexes; a refusal lowers nextIndex, but not below what matches.
+\* Project 5: a success only raises the indexes; a refusal lowers nextIndex, but keeps it above matchIndex.
 HandleAppendEntriesResponse(i, m) ==
   LET j == m.from
       nextJ == nextIndex[i][j]
@@ -275,7 +275,7 @@ Spec == Init /\ [][Next]_vars
 ElectionSafety ==
   \A e \in elections : \A f \in elections : e.term = f.term => e.leader = f.leader
 
-\* If two logs have an entry with the same index and term, they are the same up to there.
+\* If two logs have an entry with the same index and term, they are identical up to that entry.
 LogMatching ==
   \A i \in Servers : \A j \in Servers :
     \A n \in 1..Min(Len(log[i]), Len(log[j])) :
@@ -298,7 +298,7 @@ LeaderAppendOnly ==
          => Part(log'[i], 1, Len(log[i])) = log[i]]_vars
 
 -----------------------------------------------------------------------------
-\* For TLC: it does not explore states beyond these bounds, and treats servers as interchangeable.
+\* TLC does not explore states beyond these bounds, and it treats servers as interchangeable.
 
 Bounded ==
   /\ \A i \in Servers : currentTerm[i] <= MaxTerm /\ Len(log[i]) <= MaxLog

@@ -1,4 +1,4 @@
-// The crossing of project 2. TrafficLight.tla says the same in TLA+, definition by definition.
+// Project 2's crossing. TrafficLight.tla is the TLA+ equivalent, definition for definition.
 module TrafficLight {
   type Direction = str
   type Colour = str
@@ -8,7 +8,7 @@ module TrafficLight {
   pure val ShortestGreen = 15
   pure val Yellow = 5
 
-  // What each direction shows; for how many seconds; and for which directions a button press has not been served yet.
+  // The colour in each direction, the seconds since the last change, and the directions with a pending button press.
   var light: Direction -> Colour
   var seconds: int
   var asked: Set[Direction]
@@ -26,7 +26,7 @@ module TrafficLight {
     asked' = Set(),
   }
 
-  // After how many seconds the green of Moving ends, if the directions in a have asked.
+  // How many seconds Moving stays green, given pending presses for the directions in a.
   def End(a: Set[Direction]): int =
     if (a.contains(Other(Moving))) ShortestGreen else Green.get(Moving)
 
@@ -58,7 +58,7 @@ module TrafficLight {
     asked' = a.exclude(Set(Other(Moving))),
   }
 
-  // Whatever is due happens in the same step.
+  // Any change that is due happens in the same step.
   action Change(s: int, a: Set[Direction]): bool = any {
     Stay(s, a),
     TurnYellow(s, a),
@@ -87,10 +87,10 @@ module TrafficLight {
   // At least one direction is red.
   val Safe = Directions.exists(d => light.get(d) == "red")
 
-  // At least one is not red: a crossing that is all red is safe, but useless.
+  // At least one is not red: an all-red crossing is safe but useless.
   val OneMoves = Directions.exists(d => light.get(d) != "red")
 
-  // What must happen again and again. `quint run` does not check it; TLC does, with the fairness of Spec.
+  // What must happen infinitely often. `quint run` does not check it; TLC does, using the fairness in Spec.
   temporal EveryoneGetsThrough =
     Directions.forall(d => always(eventually(light.get(d) == "green")))
 

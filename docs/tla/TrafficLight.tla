@@ -1,6 +1,6 @@
 ---------------------------- MODULE TrafficLight ----------------------------
-(* The crossing of project 2. TrafficLight.qnt says the same in Quint,      *)
-(* definition by definition.                                                *)
+(* Project 2's crossing. TrafficLight.qnt is the Quint equivalent,          *)
+(* definition for definition.                                               *)
 EXTENDS Naturals
 
 \* How long a colour lasts, in seconds.
@@ -9,9 +9,9 @@ ShortestGreen == 15
 Yellow == 5
 
 VARIABLES
-  light,    \* What each direction shows;
-  seconds,  \* for how many seconds;
-  asked     \* and for which directions a button press has not been served yet.
+  light,    \* the colour in each direction
+  seconds,  \* the seconds since the last change
+  asked     \* the directions with a pending button press
 
 vars == <<light, seconds, asked>>
 
@@ -27,7 +27,7 @@ Init ==
   /\ seconds = 0
   /\ asked = {}
 
-\* After how many seconds the green of Moving ends, if the directions in a have asked.
+\* How many seconds Moving stays green, given pending presses for the directions in a.
 End(a) == IF Other(Moving) \in a THEN ShortestGreen ELSE Green[Moving]
 
 \* Whether it is time for the next colour, after s seconds of this one.
@@ -54,7 +54,7 @@ TurnGreen(s, a) ==
   /\ seconds' = 0
   /\ asked' = a \ {Other(Moving)}
 
-\* Whatever is due happens in the same step.
+\* Any change that is due happens in the same step.
 Change(s, a) ==
   \/ Stay(s, a)
   \/ TurnYellow(s, a)
@@ -69,7 +69,7 @@ Next ==
   \/ Tick
   \/ \E d \in Directions : Press(d)
 
-\* The whole specification: how it begins, what may happen, and that time passes.
+\* The whole specification: how it starts, what may happen, and that time passes.
 Spec == Init /\ [][Next]_vars /\ WF_vars(Tick)
 
 -----------------------------------------------------------------------------
@@ -82,9 +82,9 @@ TypeOK ==
 \* At least one direction is red.
 Safe == \E d \in Directions : light[d] = "red"
 
-\* At least one is not red: a crossing that is all red is safe, but useless.
+\* At least one is not red: an all-red crossing is safe but useless.
 OneMoves == \E d \in Directions : light[d] # "red"
 
-\* What must happen again and again.
+\* What must happen infinitely often.
 EveryoneGetsThrough == \A d \in Directions : []<>(light[d] = "green")
 =============================================================================

@@ -1,4 +1,4 @@
-/** The functions for writing a suite. See CONTRIBUTING.md, "The functions for checks". */
+/** The functions for writing a suite. See CONTRIBUTING.md, "Functions for writing checks". */
 export { same, holds, refuses, rejects } from "./assert.ts"
 export type { After } from "../lib/clean-up.ts"
 export { check, group, type CheckOptions } from "./check.ts"

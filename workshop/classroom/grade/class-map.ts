@@ -35,7 +35,11 @@ ${students.map((student) => `<pre id="${anchor(student)}">${escaped(feedback(stu
 export function wall(students: readonly StudentRecord[], graded: readonly number[]): string {
   const head = graded.map((n) => `<th>${escaped(titleOf(n))}</th>`)
   const rows = students.map((student) => `<tr><th>${escaped(student.student)}</th>${cellsOf(student, graded)}</tr>`)
-  return page("Who is where", `<table class="wall"><tr><th></th>${head.join("")}</tr>${rows.join("\n")}</table>`, true)
+  return page(
+    "Class progress",
+    `<table class="wall"><tr><th></th>${head.join("")}</tr>${rows.join("\n")}</table>`,
+    true,
+  )
 }
 
 export function page(title: string, body: string, isLive = false): string {
