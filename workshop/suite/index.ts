@@ -1,9 +1,9 @@
-/** The functions for writing a suite. See CONTRIBUTING.md, "The functions for checks". */
+/** The functions for writing a suite. See CONTRIBUTING.md, "Functions for writing checks". */
 export { same, holds, refuses, rejects } from "./assert.ts"
 export type { After } from "../lib/clean-up.ts"
 export { check, group, type CheckOptions } from "./check.ts"
 export { countConnections } from "./connection-attempts.ts"
-export { CheckFailure, fail, rethrowWithContext } from "./failure.ts"
+export { CheckFailure, fail, rethrow } from "./failure.ts"
 export { deepFreeze } from "./freeze.ts"
 export { forAll, forSeeds, inFull } from "./seeds.ts"
 export { perProject, settings } from "./settings.ts"

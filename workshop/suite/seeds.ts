@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { running } from "./calls.ts"
-import { CheckFailure, rethrowWithContext, toCheckFailure, withCall } from "./failure.ts"
+import { CheckFailure, rethrow, toCheckFailure, withCall } from "./failure.ts"
 import { settings } from "./settings.ts"
 import { keepAlive } from "./watchdog.ts"
 import { show } from "./show.ts"
@@ -20,7 +20,7 @@ export function forSeeds(first: number, count: number, body: (seed: number) => v
     } catch (thrown) {
       const failure = thrown instanceof CheckFailure ? withCall(thrown) : thrown
       const again = `npx workshop test ${stage}${options} --check ${running.check} --seed ${seed}`
-      rethrowWithContext(failure, `random schedule, seed ${seed} (every step: ${again})`)
+      rethrow(failure, `random schedule, seed ${seed} (every step: ${again})`)
     }
   }
 }
@@ -51,5 +51,5 @@ export function forAll<T>(
   const example = result.counterexample?.[0]
   const error = toCheckFailure(last, undefined)
   if (example === undefined) throw error
-  rethrowWithContext(error, `${scenario(example)} (found with random examples, seed ${seed()})`)
+  rethrow(error, `${scenario(example)} (found with random examples, seed ${seed()})`)
 }

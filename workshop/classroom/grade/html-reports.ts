@@ -42,7 +42,7 @@ export function formatWallPage(students: readonly StudentRecord[], graded: reado
     (student) => `<tr><th>${escapeHtml(student.student)}</th>${formatCells(student, graded)}</tr>`,
   )
   return formatPage(
-    "Who is where",
+    "Class progress",
     `<table class="wall"><tr><th></th>${head.join("")}</tr>${rows.join("\n")}</table>`,
     true,
   )
