@@ -17,7 +17,7 @@ export default defineConfig(
     },
   },
   {
-    // Groups of checks are naturally long.
+    // Check groups are naturally long.
     files: ["tests/**/*.ts"],
     rules: { "max-lines": "off", "max-lines-per-function": "off" },
   },

@@ -1,10 +1,10 @@
 /**
- * Mutation testing with StrykerJS: a suite must notice small changes to its project's solution. The weekly workflow runs this;
- * CONTRIBUTING.md says how to run it by hand.
+ * Mutation testing with StrykerJS: a suite must catch small changes to its project's solution. The weekly workflow runs this;
+ * CONTRIBUTING.md explains how to run it by hand.
  */
 
 /**
- * The lowest allowed score in percent, for each project that is part of Raft. Most surviving mutants are choices that the spec
+ * The minimum score, in percent, for each project that is part of Raft. Most surviving mutants are choices that the spec
  * leaves open. In December 2026, the scores were
  * 99, 85, 98, 93 and 89.
  */
@@ -21,10 +21,10 @@ const { PROJECT: project = "04-the-log" } = process.env
 export default {
   testRunner: "vitest",
   vitest: { configFile: "vitest.stryker.ts", dir: `tests/${project}`, related: false },
-  // An hour is not enough for all of project 11, so its disk and its replica are left out.
+  // An hour is not enough for all of project 11, so its storage and replica code is skipped.
   mutate: [`solutions/${project}/*.ts`, "!solutions/11-the-rest-of-raft/{storage,records,replica}.ts"],
   thresholds: { break: lowest[project] },
-  timeoutMS: 60_000, // our checks stop endless loops themselves
+  timeoutMS: 60_000, // our checks stop infinite loops themselves
   reporters: ["clear-text", "progress-append-only"],
   clearTextReporter: { allowColor: false, reportTests: false },
   ignorePatterns: [".workshop", "docs"],

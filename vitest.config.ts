@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os"
 import { defineConfig } from "vitest/config"
 
-/** Runs the suites as ordinary Vitest tests. `npx workshop test` is faster, and its messages say more. */
+/** Runs the suites as ordinary Vitest tests. `npx workshop test` is faster and gives more detailed messages. */
 export const suites = (name: string, kind: "projects" | "solutions") => ({
   test: {
     name,
@@ -9,7 +9,7 @@ export const suites = (name: string, kind: "projects" | "solutions") => ({
     setupFiles: ["workshop/run/vitest-setup.ts"],
     provide: { kind },
     pool: "forks" as const,
-    // Stack traces show the line in the suite, and not the functions that checks are written with.
+    // Stack traces show the line in the suite, not the helper functions that checks use.
     onStackTrace: (_: unknown, { file }: { readonly file: string }) => file.includes("/tests/"),
   },
 })
@@ -17,7 +17,7 @@ export const suites = (name: string, kind: "projects" | "solutions") => ({
 export default defineConfig({
   test: {
     forceRerunTriggers: ["**/{projects,solutions}/**"], // the project under test is bundled, so Vitest does not see what it imports
-    maxWorkers: Math.min(availableParallelism() + 1, 4), // the tests often just wait for the processes that they start
+    maxWorkers: Math.min(availableParallelism() + 1, 4), // the tests often just wait for the processes they start
     projects: [
       {
         test: {

@@ -1,4 +1,4 @@
-# Publishes the documents and the lab to GitHub Pages. To turn this on, choose "GitHub Actions" as the source in the
+# Publishes the documentation and the lab to GitHub Pages. To enable it, choose "GitHub Actions" as the source in the
 # repository's settings, under Pages. Until then, this job is skipped.
 name: site
 on:

@@ -20,8 +20,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The oldest and the newest Node run everything. The others only run the suites on our solutions: the rest
-        # (eslint, types, prettier, planted bugs) hardly depend on the Node version, and take most of the time.
+        # The oldest and newest Node versions run everything. The others only run the suites on our solutions, since the rest
+        # (eslint, types, prettier, planted bugs) barely depends on the Node version and takes most of the time.
         include:
           - { node: 20, run: npm test }
           - { node: 22, run: npx vitest run --project reference }
@@ -38,7 +38,7 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: ${{ matrix.run }}
 
-  # Not tried yet: this job has never run, and the workshop has not been tested on macOS or Windows. So a failure here does
+  # Untested: this job has never run, and the workshop has not been tried on macOS or Windows, so a failure here does
   # not fail the workflow. Once the job passes, remove `continue-on-error`.
   others:
     name: ${{ matrix.os }}, projects 1 to 9

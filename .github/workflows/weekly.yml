@@ -1,4 +1,4 @@
-# Not tried yet: this workflow has never run on GitHub. We have only run its commands by hand, `soak` for a few minutes.
+# Untested: this workflow has never run on GitHub. We have only run its commands by hand (`soak` for a few minutes).
 name: weekly
 on:
   schedule:
@@ -23,7 +23,7 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npm run soak -- --project 11 --minutes 30
 
-  # CONTRIBUTING.md explains this job in the section "Testing your changes".
+  # See "Testing your changes" in CONTRIBUTING.md for details of this job.
   mutants:
     name: mutants of ${{ matrix.project }}
     runs-on: ubuntu-latest
@@ -46,7 +46,7 @@ jobs:
         env:
           PROJECT: ${{ matrix.project }}
 
-  # `npm test` runs only some checks of each suite on these languages.
+  # `npm test` runs only a few checks from each suite for these languages.
   languages:
     name: projects in ${{ matrix.language }}
     runs-on: ubuntu-latest

@@ -9,20 +9,20 @@ import { sidebar } from "./sidebar.ts"
 import { writeFiles } from "../../workshop/lib/files.ts"
 import { scratch } from "../../workshop/lib/stages.ts"
 
-/** A leader and two followers. Embedded in the page, so that the browser need not load a file. */
+/** A leader and two followers. Inlined to save the browser a request. */
 const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16" fill="none" stroke="#5672cd" stroke-width="1.5"><path d="M8 4 3.5 12M8 4l4.5 8"/><g fill="#5672cd"><circle cx="8" cy="4" r="2"/><circle cx="3.5" cy="12" r="2"/><circle cx="12.5" cy="12" r="2"/></g></svg>`
 
 /**
- * The documentation as a site. The documents stay where they are, and are read from there.
+ * The documentation site. Documents are read from their original locations.
  *
- * VitePress 2 is an alpha, and pinned: it uses the same Vite as Vitest does here, and supports `base: "./"`. VitePress 1
+ * VitePress 2 is pinned to an alpha release. It shares its Vite version with Vitest and supports `base: "./"`. VitePress 1
  * would install a second Vite, three versions older.
  */
 export default defineConfig({
   title: "Raft, in eleven projects",
   description: "Build the Raft consensus algorithm in TypeScript",
   lang: "en",
-  base: "./", // the built site works at any address, even in a folder of another site
+  base: "./", // the built site works at any URL, even in a subfolder of another site
   head: [["link", { rel: "icon", href: `data:image/svg+xml,${encodeURIComponent(icon)}` }]],
   srcDir: base,
   srcExclude: ["**/node_modules/**", "{solutions,tests,workshop,.workshop,.ci}/**"],
@@ -40,13 +40,13 @@ export default defineConfig({
   },
   vite: {
     server: { watch: { ignored: ["**/.workshop/**"] } },
-    build: { chunkSizeWarningLimit: 1_000 }, // in kB: the large search index is only loaded when somebody searches
+    build: { chunkSizeWarningLimit: 1_000 }, // in kB: the large search index is only loaded when someone searches
   },
   themeConfig: {
     nav: [
       { text: "Projects", link: "/projects/01-kv-server/" },
       { text: "Lab", link: "/lab/index.html", target: "_self" },
-      { text: "Documents", link: "/docs/" },
+      { text: "Docs", link: "/docs/" },
       ...(repository === undefined ? [] : [{ text: "Code", link: repository }]),
     ],
     sidebar: sidebar(documents(base)),

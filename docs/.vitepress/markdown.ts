@@ -1,6 +1,6 @@
 import MarkdownIt, { type Token } from "markdown-it"
 
-/** Text from a Markdown file, and its line number, counted from 1. */
+/** Text from a Markdown file, with its 1-based line number. */
 export interface Located {
   readonly line: number
   readonly text: string
@@ -8,34 +8,34 @@ export interface Located {
 
 /** A fenced block. */
 export interface Fence {
-  /** The number of its first line, which has ``` and the language. */
+  /** The line number of the opening ```. */
   readonly line: number
   /** The word after the ```, e.g. `console`. */
   readonly language: string
   readonly lines: readonly Located[]
-  /** The comment on the line before it, if there is one: `<!-- run -->` is `run`. */
+  /** The comment on the preceding line, if any: `run` for `<!-- run -->`. */
   readonly comment: string | undefined
 }
 
 /** The parts of a Markdown file that can be checked. */
 export interface Document {
-  /** Relative to the repository's root. */
+  /** Relative to the repository root. */
   readonly path: string
   /** The first heading, without its markup. */
   readonly title: string
   /** All anchors that a link can use: headings, and HTML elements with an `id`. */
   readonly anchors: ReadonlySet<string>
-  /** The targets of links. */
+  /** Link targets. */
   readonly links: readonly Located[]
-  /** The files of pictures. */
+  /** Image paths. */
   readonly pictures: readonly Located[]
   readonly fences: readonly Fence[]
-  /** Code in backticks within the text. */
+  /** Inline code spans. */
   readonly code: readonly Located[]
 }
 
 const parser = new MarkdownIt({ html: true })
-parser.normalizeLink = (address) => address // leaves addresses as they are written
+parser.normalizeLink = (address) => address // leaves URLs unchanged
 
 export function parseDocument(path: string, markdown: string): Document {
   const blocks = parser.parse(markdown, {})
@@ -85,7 +85,7 @@ function fenceOf({ info, content }: Token, line: number, before: Token | undefin
 }
 
 /**
- * The anchor of a heading as GitHub makes it. The site uses the same anchors, so that links work in both places.
+ * Returns the anchor that GitHub generates for a heading. The site uses the same anchors, so that links work in both places.
  * @param text  the heading without its markup
  */
 export function anchorOf(text: string): string {

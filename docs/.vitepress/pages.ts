@@ -4,10 +4,10 @@ import { filesIn } from "../../workshop/lib/files.ts"
 import { root } from "../../workshop/lib/stages.ts"
 import { parseDocument, type Document } from "./markdown.ts"
 
-/** The folders with the site's own files, which are not documents. */
+/** Folders that contain the site's own files rather than documents. */
 const siteFolders = ["docs/.vitepress/", "docs/source/"]
 
-/** The repository's Markdown files that people read. */
+/** Returns the repository's Markdown documents. */
 export function documents(base = root): readonly Document[] {
   return [...readdirSync(base).toSorted(), ...filesIn("docs", base), ...filesIn("projects", base)]
     .filter((path) => path.endsWith(".md") && !siteFolders.some((folder) => path.startsWith(folder)))
@@ -22,7 +22,7 @@ export interface Target {
   readonly anchor: string
 }
 
-/** @returns `undefined` for a web address, which is not checked */
+/** @returns `undefined` for an external URL, which is not checked */
 export function targetOf(from: string, link: string): Target | undefined {
   if (/^(?:[a-z][a-z0-9+.-]*:|\/\/)/i.test(link)) return undefined
   const [file = "", anchor = ""] = link.split("#")
@@ -36,7 +36,7 @@ export function documentFor(path: string, all: readonly Document[]): Document | 
   return all.find((each) => each.path === path || each.path === readme)
 }
 
-/** The files and folders that documents link to, except for documents. */
+/** The files and folders that documents link to, excluding other documents. */
 export function linkedSources(base = root): readonly string[] {
   const all = documents(base)
   const targets = all.flatMap(({ path, links }) => links.flatMap(({ text }) => targetOf(path, text)?.path ?? []))

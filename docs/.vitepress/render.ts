@@ -20,14 +20,14 @@ export function sourceName(path: string): string {
   return path.replace(/\.(md|html)$/, "-$1")
 }
 
-/** A README becomes the page at its folder's address. */
+/** A README becomes the page at its folder's URL. */
 export function rewrite(page: string): string {
   return page.replace(/(^|\/)README\.md$/, "$1index.md")
 }
 
 /**
- * On the site, Markdown means the same as on GitHub and in an editor, for which the documents are mainly written: there
- * is no template language, and there are no macros.
+ * The documents are written mainly for GitHub and editors, so the site renders Markdown the same way they do,
+ * with no template language and no macros.
  */
 export function markdownOptions(
   documents: readonly Document[],
@@ -56,7 +56,7 @@ export function markdownOptions(
   }
 }
 
-/** Vue compiles the HTML that Markdown produces. Unknown elements would be components, and `{{` would begin an expression. */
+/** Vue compiles the HTML that Markdown produces. Unknown elements would become components, and `{{` would start an expression. */
 function escapeForVue({ renderer, utils }: Markdown): void {
   const braces = (html: string): string => html.replaceAll("{{", "&#123;&#123;")
   const html = (content: string): string =>
@@ -75,7 +75,7 @@ function escapeForVue({ renderer, utils }: Markdown): void {
   renderer.rules.html_inline = (tokens, index) => html(tokens[index]?.content ?? "")
 }
 
-/** Links lead to a file's page or a folder's README. If a paragraph is only a link to a scene, it shows the lab. */
+/** Points links at a file's page or a folder's README. A paragraph that is just a link to a scene embeds the lab. */
 function linkToPages(
   { tokens }: State,
   from: string,
@@ -96,15 +96,15 @@ function linkToPages(
   }
 }
 
-/** The page of a slide deck has the slides' text and notes. This adds a link that shows the slides. */
+/** A slide deck's page shows its text and notes. This adds a link that opens the presentation. */
 function linkToSlides(state: State, from: string): void {
   const name = /^docs\/days\/slides\/([\w-]+)\.md$/.exec(from)?.[1]
   if (name === undefined) return
   const link = `<a href="${pathToRoot(from)}slides/${name}.html" target="_blank">Show these slides</a>`
-  state.tokens.unshift(htmlBlock(state, `<p>${link} (S opens the speaker's view)</p>\n`))
+  state.tokens.unshift(htmlBlock(state, `<p>${link} (S opens the speaker view)</p>\n`))
 }
 
-/** The front page is the README, with a live figure as its picture. If the code's address is known, the first commands clone it. */
+/** The front page is the README, with a live figure as its picture. If the repository URL is known, the first commands clone it. */
 function makeFrontPage(state: State, repository: string | undefined): void {
   const picture = state.tokens.findIndex(({ children }) => children?.[0]?.attrGet("src")?.endsWith("docs/lab.png"))
   if (picture === -1) return // a kit has a different README
@@ -118,7 +118,7 @@ const htmlBlock = ({ Token }: State, content: string) => Object.assign(new Token
 
 const pathToRoot = (from: string): string => "../".repeat(from.split("/").length - 1)
 
-/** The page of the lab that shows a file, if there is one. Readers can continue there by hand. */
+/** Returns the lab page that shows a file, if any. Readers can continue from there by hand. */
 function labPage(path: string): string | undefined {
   if (path === "docs/traffic-light.png") return "traffic-light.html"
   const scene = /^docs\/scenes\/([\w-]+)\.json$/.exec(path)?.[1]
@@ -126,14 +126,14 @@ function labPage(path: string): string | undefined {
   return `index.html#scene=${scene}`
 }
 
-/** The lab in a frame, in place of a link that is a paragraph of its own. */
+/** Embeds the lab in an iframe, replacing a link that stands alone in its paragraph. */
 function labFrame(from: string, page: string): string {
   const address = `${pathToRoot(from)}lab/${page}`
   const style = "width: 100%; height: 46rem; border: 1px solid var(--vp-c-divider); border-radius: 8px"
   return `<iframe src="${address}" title="The lab" loading="lazy" style="${style}"></iframe><a href="${address}" target="_blank">`
 }
 
-/** The path of the document itself, which can differ from that of its page. */
+/** Returns the document's source path, which can differ from its page's path. */
 function documentOf(env: unknown): string | undefined {
   if (typeof env !== "object" || env === null || !("relativePath" in env)) return undefined
   if (typeof env.relativePath !== "string") return undefined

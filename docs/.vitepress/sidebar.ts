@@ -5,7 +5,7 @@ import { rewrite } from "./render.ts"
 
 type Item = DefaultTheme.SidebarItem
 
-/** The groups of the sidebar. A document belongs to the first group whose pattern matches its path. */
+/** The sidebar groups. A document belongs to the first group whose pattern matches its path. */
 const groups = [
   { text: "Workshop days", pattern: /^docs\/days\/[^/]+$/ },
   { text: "Slides", pattern: /^docs\/days\/slides\//, collapsed: true },
@@ -18,7 +18,7 @@ const groups = [
 /** The documents that come first in their group. The others are in alphabetical order. */
 const first = ["docs/README.md", "docs/student.md", "docs/self-learner.md", "docs/instructor.md", "docs/paper.md"]
 
-/** Builds the sidebar from the documents that exist, so that a new document needs no entry. */
+/** Builds the sidebar from the existing documents, so new ones are added automatically. */
 export function sidebar(all: readonly Document[]): Item[] {
   const rank = ({ path }: Document): number => (first.includes(path) ? first.indexOf(path) : first.length)
   const sorted = all.filter(({ path }) => path !== "README.md").toSorted((a, b) => rank(a) - rank(b))
@@ -29,7 +29,7 @@ export function sidebar(all: readonly Document[]): Item[] {
   return [{ text: "Start here", link: "/" }, ...sections.filter(({ items }) => items.length > 0)]
 }
 
-/** A project is one entry, with the other documents in its folder below it. */
+/** Each project gets one entry, with the other documents in its folder nested below it. */
 function projectItems(all: readonly Document[]): Item[] {
   return stages.map(({ n, name, title }) => {
     const others = all.filter(({ path }) => path.startsWith(`projects/${name}/`) && !path.endsWith("/README.md"))
@@ -38,7 +38,7 @@ function projectItems(all: readonly Document[]): Item[] {
   })
 }
 
-/** The sidebar's texts are HTML. */
+/** Sidebar labels are HTML. */
 function item({ path, title }: Document): Item {
   return {
     text: title.replaceAll("&", "&amp;").replaceAll("<", "&lt;"),

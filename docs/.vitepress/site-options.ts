@@ -12,10 +12,10 @@ const audience = /--for[= ](\S+)/.exec(process.argv.join(" "))?.[1]
 if (audience !== undefined && audience !== "students")
   throw new Error(`--for ${audience}: unknown audience; expected students`)
 
-/** `npm run docs -- --for students`: without answers, solutions or pages for teachers. */
+/** `npm run docs -- --for students`: without answers, solutions or instructor pages. */
 export const forStudents = audience === "students"
 
-/** The folder with the site's documents. Students get the documents of a kit, which `contents.ts` lists. */
+/** The site's source folder. Students get the kit's documents, as listed in `contents.ts`. */
 export const base = forStudents ? writeStudentDocuments() : root
 
 function writeStudentDocuments(): string {
@@ -30,14 +30,14 @@ function writeStudentDocuments(): string {
   return folder
 }
 
-/** Where the code is: the repository whose workflow builds the site, or git's `origin`; `undefined` if that is not on the web. */
+/** The URL of the repository whose workflow builds the site, or of git's `origin`; `undefined` if it is not on the web. */
 export const repository = webAddress(
   process.env.GITHUB_REPOSITORY === undefined
     ? spawnSync("git", ["remote", "get-url", "origin"], { cwd: root, encoding: "utf8" }).stdout
     : `${process.env.GITHUB_SERVER_URL ?? ""}/${process.env.GITHUB_REPOSITORY}`,
 )
 
-/** Accepts addresses such as `git@example.org:ann/raft.git`, and removes user names and tokens. */
+/** Accepts remotes such as `git@example.org:ann/raft.git` and strips user names and tokens. */
 function webAddress(remote: string | null): string | undefined {
   const [, host, path] =
     /^(?:https?:\/\/|ssh:\/\/|(?=[^/]+@))(?:[^/@]*@)?([\w.-]+)(?::\d+)?[:/](\S+)$/.exec(remote?.trim() ?? "") ?? []

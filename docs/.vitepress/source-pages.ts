@@ -3,7 +3,7 @@ import { basename, dirname, extname, join, relative } from "node:path/posix"
 import { root } from "../../workshop/lib/stages.ts"
 
 /**
- * The page of a file that documents link to, such as a contract or a skeleton.
+ * Returns the page for a file that documents link to, such as a contract or a skeleton.
  * @param base  the folder that `file` is relative to
  */
 export function contentOf(file: string, base = root): string {

@@ -20,7 +20,7 @@ async function bundle() {
     format: "esm",
     platform: "node",
     target: "node20",
-    // Packages are bundled, too, since one file loads faster than a hundred. These two are large, and only some commands need them.
+    // Packages are also bundled, since one file loads faster than a hundred. These two are large, and only some commands need them.
     external: ["esbuild", "eslint"],
     banner: { js: 'import { createRequire as make$ } from "node:module"; const require = make$(import.meta.url);' },
     metafile: true,
@@ -34,7 +34,7 @@ async function load() {
   try {
     return await import(pathToFileURL(join(kept, "main.mjs")).href)
   } catch {
-    const { register } = await import("tsx/esm/api") // this folder is read-only, or two commands got in each other's way
+    const { register } = await import("tsx/esm/api") // this folder is read-only, or two commands interfered with each other
     register()
     return await import("../commands/main.ts")
   }

@@ -20,7 +20,7 @@ export async function blame(stageText: string): Promise<boolean> {
   const own = await run(stage, "mine", earlier.length === 0 ? "your own" : "on your own earlier projects")
   const failed = failuresOf(own)
   if (failed.length === 0) {
-    print(green(`\nNo mistake found: project ${stage.n} passes on your own projects.`))
+    print(green(`\nNo bug found: project ${stage.n} passes on your own projects.`))
     return true
   }
   if (language !== undefined) {
@@ -57,10 +57,10 @@ async function run(stage: Stage, on: EarlierProjects, what: string): Promise<Out
 }
 
 function describeOwnMistake(stage: Stage, outcome: Outcome): string {
-  const what = doesNotLoad(outcome) ? "Its files do not load:" : "The first check that fails:"
+  const what = doesNotLoad(outcome) ? "Its files do not load:" : "The first failing check:"
   const { n } = stage
   const whose = failuresOf(outcome).some(isWrong)
-    ? `The mistake is in project ${n} itself.`
+    ? `The bug is in project ${n} itself.`
     : `Project ${n} is not finished.`
   const verdict = bold(`\n${whose} ${what}`)
   return [verdict, formatFirstFailure(outcome), formatNextStep(stage)].join("\n\n")
@@ -70,15 +70,15 @@ function describeFixedChecks(fixed: readonly CheckOutcome[]): string {
   return `With our earlier projects, ${formatSome(fixed.map(({ id }) => id))} ${fixed.length === 1 ? "passes" : "pass"}.`
 }
 
-/** Runs the suites of the earlier projects until one fails. `helps` says which checks pass with our earlier projects, if known. */
+/** Runs the suites of the earlier projects until one fails. `helps` describes which checks pass with our earlier projects, if known. */
 async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps: string): Promise<string | undefined> {
   for (const each of earlier) {
     const outcome = await run(each, "mine", "itself")
     const first = failuresOf(outcome).find(isWrong) // unwritten functions were filled in with ours
     if (!first) continue
     const rules = `${first.rules.length === 1 ? "rule" : "rules"} ${first.rules.join(", ")}`
-    const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own check ${first.id} fails, too`
-    const verdict = `\n${bold(`The mistake is in your project ${each.n}.`)} ${helps}`
+    const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own check ${first.id} also fails`
+    const verdict = `\n${bold(`The bug is in your project ${each.n}.`)} ${helps}`
     return [
       wrap(verdict, 0),
       bold(`Look at project ${each.n}${where}.`),
@@ -91,13 +91,13 @@ async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps
 
 function describeSuiteGap(stage: Stage, earlier: readonly Stage[], helps: string): string {
   const folders = [...earlier, stage].map((each) => folder("projects", each)).join(", ")
-  const hole = `\n${helps} But your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${stage.n} relies on something that the spec leaves open. Please report it, with your ${folders}.`
+  const hole = `\n${helps} However, your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${stage.n} relies on something that the spec leaves open. Please report this and include your ${folders}.`
   return [wrap(hole, 0), formatNextStep(stage, stage)].join("\n\n")
 }
 
-/** @param failing  the project whose suite failed: it can be tested on our earlier projects for now */
+/** @param failing  the project whose suite failed. It can be tested on our earlier projects for now */
 function formatNextStep(stage: Stage, failing?: Stage): string {
   const test = (each: Stage, on = ""): string => cyan(`npx workshop test ${each.n}${on}`)
-  const onOurs = failing ? `, or go on with ours:\n      ${test(failing, " --on reference")}` : ""
+  const onOurs = failing ? `, or continue with ours:\n      ${test(failing, " --on reference")}` : ""
   return `Next: ${test(stage)}${onOurs}`
 }

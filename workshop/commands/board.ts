@@ -8,7 +8,7 @@ import { languageFor } from "./language.ts"
 import { formatFirstStep } from "./start.ts"
 import { bold, clip, cyan, dim, green, mark, wrap, yellow } from "../lib/text/style.ts"
 
-/** `workshop` without a command: the saved results, and the next step. It does not run a suite. */
+/** `workshop` without a command: shows the saved results and the next step. It does not run a suite. */
 export function board(): string {
   const current = currentStage()
   const lines = stages.map((stage) => {
@@ -29,7 +29,7 @@ function formatState(stage: Stage, started: boolean): string {
   const on = result.on === "reference" ? dim(" on the reference") : ""
   const stale = !result.stale
     ? ""
-    : yellow(result.fingerprint === "" ? " (not all checks run yet)" : " (changed since)")
+    : yellow(result.fingerprint === "" ? " (not all checks run yet)" : " (changed since last run)")
   const standing = splitCore(readSpec(stage), result.checks)
   const { core } = standing
   if (isComplete(core)) return green(formatProgress(standing)) + on + stale
@@ -42,9 +42,9 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   const n = String(stage.n)
   const result = savedResult(stage)
   if (!started && languageFor(stage))
-    return `Next: ${cyan(`npx workshop start ${n}`)} ${dim(`starts it in ${languageFor(stage) ?? ""}, too`)}`
+    return `Next: ${cyan(`npx workshop start ${n}`)} ${dim(`also starts it in ${languageFor(stage) ?? ""}`)}`
   if (!started) return `${bold(`Your first step in project ${n}`)}\n\n${formatFirstStep(stage)}`
-  if (!result || result.stale) return `Next: ${cyan(`npx workshop test ${n}`)} ${dim("shows how far you have got")}`
+  if (!result || result.stale) return `Next: ${cyan(`npx workshop test ${n}`)} ${dim("shows your progress")}`
   const check = result.next === undefined ? "" : `make this check pass: ${bold(clip(result.next, 90))}`
   return wrap(`Next: ${check}`, 6) + `\n      in ${placeOf(stage)}/, with ${cyan(`npx workshop test ${n} --watch`)}`
 }

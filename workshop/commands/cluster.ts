@@ -27,7 +27,7 @@ const help = "kill <server|leader>   pause <server|leader>   start <server>   he
 /** In milliseconds. */
 const pollInterval = 250
 
-/** `workshop cluster`: runs the servers of project 10 or 11 as processes on this machine, until `quit`. */
+/** `workshop cluster`: runs project 10 or 11 servers as processes on this machine, until `quit`. */
 export async function cluster(options: ClusterOptions): Promise<void> {
   const { project, subject, on, fresh } = options
   const stage = parseStage(project)
@@ -41,15 +41,15 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     }
     const local = new LocalCluster({ ports, server, folder, fresh, onLine })
     after(() => local.close())
-    print(bold(`Cluster · ${ports.length} servers of project ${project} · ${subject}${describeFilledIn(filledIn)}`))
-    print(dim(`talk to it: redis-cli -c -p ${options.port}\n${help}`))
+    print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeFilledIn(filledIn)}`))
+    print(dim(`connect with: redis-cli -c -p ${options.port}\n${help}`))
     local.heal()
     after(() => process.stdin.destroy()) // while open, it keeps the process alive
     await Promise.race([watch(local), runCommands(local)])
   })
 }
 
-/** Clients' ports start at `--port`. The ports between servers are 1,000 lower. */
+/** Client ports start at `--port`. Server-to-server ports are 1,000 lower. */
 async function choosePorts({ servers, port }: ClusterOptions): Promise<readonly Ports[]> {
   const ports = Array.from({ length: servers }, (_, i) => ({ client: port + i, raft: port + i - 1000 }))
   for (const taken of ports.flatMap(({ client, raft }) => [client, raft]))
@@ -57,7 +57,7 @@ async function choosePorts({ servers, port }: ClusterOptions): Promise<readonly 
   return ports
 }
 
-/** Prints the state of a server whenever it changes, until the cluster is closed. */
+/** Prints a server's state whenever it changes, until the cluster is closed. */
 async function watch(local: LocalCluster): Promise<void> {
   const last = new Map<string, string>()
   for (;;) {
@@ -71,7 +71,7 @@ async function watch(local: LocalCluster): Promise<void> {
 }
 
 /** The initial state of each server. */
-const silent = "does not answer"
+const silent = "not responding"
 
 function describeState({ id, health, status }: ServerState): string {
   if (health !== "running") return health
@@ -90,7 +90,7 @@ async function runCommands(local: LocalCluster): Promise<void> {
     if (name === "heal") local.heal()
     else if (name === "kill" || name === "pause" || name === "start") {
       const id = whom === "leader" ? await local.currentLeader() : whom
-      if (id === undefined) print("there is no leader at the moment")
+      if (id === undefined) print("there is currently no leader")
       else if (!local.ids.includes(id)) print(`${line.trim()}: unknown server; available: ${local.ids.join(", ")}`)
       else if (name !== "start" && !["running", "paused"].includes(local.healthOf(id))) print(`${id} is not running`)
       else local[name](id)

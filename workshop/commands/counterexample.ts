@@ -6,13 +6,13 @@ import { reference, type EarlierProjects } from "../run/code-source.ts"
 import { nextToFix, type Outcome } from "../run/outcome.ts"
 import { runWithin } from "../suite/time-limit.ts"
 
-/** In milliseconds of processor time. Short, because the student did not ask for this search. */
+/** In milliseconds of CPU time. It is short because the student did not ask for this search. */
 const timeLimit = 2_000
 
 /** The checks whose failure a search can reproduce. */
 const reproducible = /^[5-7]/
 
-/** After a failed check, searches for a violation of Figure 3 with the same cause. Returns lines that say how to see the shortest one. */
+/** After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the shortest one. */
 export async function counterexample(outcome: Outcome, on: EarlierProjects): Promise<readonly string[]> {
   const next = nextToFix(outcome)
   if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind))
@@ -23,7 +23,7 @@ export async function counterexample(outcome: Outcome, on: EarlierProjects): Pro
   return searchForScene(testing, raft, choice)
 }
 
-/** Searches for a violation of Figure 3, and saves the shortest one as a scene. @returns lines that say how to see it, if there is one */
+/** Searches for a Figure 3 violation and saves the shortest one as a scene. @returns instructions for viewing it, if there is one */
 export function searchForScene(testing: Testing, raft: Raft, choice: Choice): readonly string[] {
   const search = (): readonly string[] => {
     const { found } = testing.search({ raft, servers: choice.servers, seed: 1, schedules: 2_000 })

@@ -31,7 +31,7 @@ interface GradeOptions {
 const pollInterval = 10_000
 
 /**
- * `workshop grade`: runs the suites on a class's submissions, and writes grades and feedback. With `--watch`, it continues until Ctrl-C.
+ * `workshop grade`: runs the suites on a class's submissions and writes grades and feedback. With `--watch`, it continues until Ctrl-C.
  */
 export async function grade(path: string, options: GradeOptions): Promise<void> {
   let found = findSubmissions(path)
@@ -62,7 +62,7 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   requireOutFolder(out, path)
   const own = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
-  warnAbout(left, "left out, because they contain no submission")
+  warnAbout(left, "skipped because they contain no submission")
   warnAboutMissingTimes(submissions, stages, scheme)
   const line = progressLine()
   const started = Date.now()
@@ -79,7 +79,7 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
       results.push(result)
       if (watch && result.known) return
       printResult(line, `${results.length}/${submissions.length * stages.length}`, result)
-      if (watch) report() // for people who are watching the page
+      if (watch) report() // for anyone watching the page
     },
   )
   const students = report()
@@ -87,10 +87,10 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   printTotals(students)
   warnAbout(
     leftOut.map(({ id }) => id),
-    "checks not run and not counted, because they start the students' programs, which requires --trust",
+    "checks not run or counted because they start the students' programs, which requires --trust",
   )
   const partly = students.filter(({ remarks }) => remarks.length > 0)
-  warnAbout(namesOf(partly), "some files left out, or a project submitted twice; see the students' feedback")
+  warnAbout(namesOf(partly), "some files were ignored, or a project was submitted twice; see the students' feedback")
   const odd = students.filter((student) => alertsOf(student).length > 0)
   warnAbout(namesOf(odd), `lines that are unusual for this course; see ${join(out, "report.html")}`)
   const others = allRecords(out).filter(({ student }) => !names.has(student))
@@ -99,26 +99,23 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   const again = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
   const took = ((Date.now() - started) / 1000).toFixed(1)
   print(`\n${count(results.length, "result")} in ${took} s${again}`)
-  print(`${bold(join(out, "report.html"))}${watch ? ", wall.html for everybody" : ""}, grades.csv, students/`)
+  print(`${bold(join(out, "report.html"))}${watch ? ", wall.html for everyone" : ""}, grades.csv, students/`)
 }
 
-/** Refuses a folder that has other files, or that is inside the submissions. */
+/** Throws if the folder contains other files or is inside the submissions folder. */
 function requireOutFolder(out: string, submissions: string): void {
   if (resolve(out) === resolve(submissions) || resolve(out).startsWith(resolve(submissions) + sep))
     throw new UsageError(`--out ${out}: inside ${submissions}, so it would be graded next time`)
   if (!existsSync(out)) return
   if (!statSync(out).isDirectory()) throw new UsageError(`--out ${out}: not a folder`)
   if (readdirSync(out).length > 0 && !existsSync(join(out, "students")))
-    throw new UsageError(`--out ${out}: contains other files; expected a new folder, or earlier results`)
+    throw new UsageError(`--out ${out}: contains other files; expected a new folder or one with earlier results`)
 }
 
 function warnAboutMissingTimes(submissions: readonly Submission[], stages: readonly Stage[], { due }: Scheme): void {
   const timeless = submissions.filter(({ submitted }) => submitted === null)
   if (stages.some(({ n }) => due[n] !== undefined))
-    warnAbout(
-      namesOf(timeless),
-      "never counted as late, because the time of submission is unknown (a list can include it)",
-    )
+    warnAbout(namesOf(timeless), "never counted as late because the submission time is unknown (a list can include it)")
 }
 
 const namesOf = (all: readonly { readonly student: string }[]): readonly string[] => all.map(({ student }) => student)
@@ -127,7 +124,7 @@ function warnAbout(names: readonly string[], what: string): void {
   if (names.length > 0) print(`${mark.todo} ${what}: ${formatSome(names)}`)
 }
 
-/** On a terminal, one progress line; otherwise, a line for each result. */
+/** Prints a single progress line on a terminal, and one line per result otherwise. */
 function printResult(
   line: ReturnType<typeof progressLine>,
   count: string,

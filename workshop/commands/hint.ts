@@ -9,7 +9,7 @@ export function hint(stageText: string | undefined): string {
   return `${dim(titleOf(stage))}\n\n${nextHint(stage)}`
 }
 
-/** The next hint: if possible, one for the checks that fail; otherwise the next in order. Once all have been shown, the last one is repeated. */
+/** Returns a hint for the failing checks if possible, or else the next one in order. Once all have been shown, the last one repeats. */
 export function nextHint(stage: Stage): string {
   const { hints } = readSpec(stage)
   const group = savedResult(stage)?.next?.split(".")[0]
@@ -17,9 +17,9 @@ export function nextHint(stage: Stage): string {
   const fitting = hints.findIndex((hint, i) => hint.group === group && i >= last) + 1
   const seen = fitting || Math.min(last + 1, hints.length)
   const hint = hints[seen - 1]
-  if (!hint) return `The spec of project ${stage.n} has no hints.`
+  if (!hint) return `The project ${stage.n} spec has no hints.`
   saveHintsSeen(stage, seen)
-  const more = seen < hints.length ? `npx workshop hint ${stage.n} gives the next one` : `that was the last one`
+  const more = seen < hints.length ? `npx workshop hint ${stage.n} shows the next one` : `that was the last one`
   const title = bold(hint.title[0]?.toUpperCase() + hint.title.slice(1))
   const paragraphs = hint.body.split(/\n{2,}/).map((paragraph) => wrap(paragraph.replaceAll("\n", " "), 0))
   const others = dim(wrap(`${more}; all of them are in ${hintsPath(stage)}`, 0))

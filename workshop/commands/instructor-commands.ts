@@ -7,8 +7,8 @@ export function addInstructorCommands(program: Command): void {
     .command("verify")
     .description("for maintainers: prove that the suites are fair and sharp")
     .argument("[N]", "the project's number, 1 to 11 (default: all)")
-    .option("--full", "ten times as many random seeds, and slow checks on variants, too")
-    .option("--bug <id>", "run only this planted bug, and print which check kills it")
+    .option("--full", "use ten times as many random seeds, and also run slow checks on variants")
+    .option("--bug <id>", "run only this planted bug and print which check kills it")
     .option("--json <file>", "also write the results to this file")
     .action(call(async () => (await import("./verify.ts")).verify))
 
@@ -16,7 +16,7 @@ export function addInstructorCommands(program: Command): void {
     .command("kit")
     .description("for instructors: create the repository that students work in, or add solutions to it")
     .argument("<out>", "a new folder; or, with --with-reference, an existing kit")
-    .option("--without <what>", "leave out: tests, solutions, or tests,solutions")
+    .option("--without <what>", "what to omit: tests, solutions, or tests,solutions")
     .option("--with-reference <which>", "include readable solutions to these projects, such as 1-4 or 1,3,5-7")
     .option("--site <folder>", "also build a website with the kit's documents, in a new folder")
     .action(call(async () => (await import("./kit.ts")).kit))
@@ -32,14 +32,14 @@ export function addInstructorCommands(program: Command): void {
   program
     .command("together")
     .description(
-      "for instructors: run the students' servers in one cluster, and find out which of them break a property",
+      "for instructors: run the students' servers in one cluster and find out which of them violate a property",
     )
-    .argument("<submissions>", "as for grade")
+    .argument("<submissions>", "same as for grade")
     .action(call(async () => (await import("./together.ts")).together))
 
   program
     .command("grade")
-    .description("for instructors: run the suites on a whole class, and write grades and feedback")
+    .description("for instructors: run the suites on a whole class and write grades and feedback")
     .argument(
       "<submissions>",
       "a clone of a repository with a branch for each student, a folder with a subfolder for each, or a list",
@@ -47,14 +47,14 @@ export function addInstructorCommands(program: Command): void {
     .option("--stages <which>", "1-7, or 4, or 1,3-5", "1-7")
     .addOption(whose("on", "whose earlier projects each project uses").default("mine"))
     .option("--out <dir>", "the folder for results; unchanged submissions are not graded again", "grades")
-    .option("--jobs <n>", "how many submissions to grade at once (default: one for each core)", integer(1))
+    .option("--jobs <n>", "how many submissions to grade in parallel (default: one per core)", integer(1))
     .option(
       "--private <dir>",
       "a folder with your own points, deadlines, seeds, checks and planted bugs: see docs/grading.md",
     )
-    .option("--watch", "grade each branch that is pushed, and update the pages, until Ctrl-C")
+    .option("--watch", "grade each branch as it is pushed and update the pages, until Ctrl-C")
     .option("--trust", "run submissions with all your permissions, including the checks that start their programs")
-    .option("--seconds <n>", "the time limit for one project of one submission", integer(1), 300)
-    .option("--memory <n>", "the memory limit for one project of one submission, in MiB", integer(1), 2048)
+    .option("--seconds <n>", "the time limit for each project in a submission", integer(1), 300)
+    .option("--memory <n>", "the memory limit for each project in a submission, in MiB", integer(1), 2048)
     .action(call(async () => (await import("./grade.ts")).grade))
 }

@@ -45,7 +45,7 @@ async function make(out: string, order: KitContents): Promise<void> {
   const facts = [
     order.suites
       ? "the suites, sealed: students can run but not read them"
-      : "no suites: you run them on what students hand in",
+      : "no suites: you run them on students' submissions",
     order.references
       ? "our solutions, sealed, so that students can use them in later projects (--on reference)"
       : "no sealed solutions: --on reference works only with released solutions",
@@ -61,7 +61,7 @@ async function make(out: string, order: KitContents): Promise<void> {
   print(`\nTry it:  ${cyan(`cd ${place.startsWith("../..") ? out : place} && npm ci && npm start`)}`)
 }
 
-/** Builds a website with the documents for students. It can be served from any address. */
+/** Builds a website with the student documentation. It can be served from any address. */
 function buildSite(out: string): void {
   requireEmptyFolder(out)
   print("Building the website …")
@@ -75,7 +75,7 @@ function printRelease(folder: string, asked: readonly Stage[], fresh: readonly S
   if (known.length > 0) print(`Our solution to ${plural(known)} was already there.`)
   if (fresh.length === 0) return
   print(green(`Our solution to ${plural(fresh)} is now in ${folder}/solutions.`))
-  print("Apart from that, only kit.json has changed. Commit and push both, and ask students to pull.")
+  print("The only other change is to kit.json. Commit and push both, and ask students to pull.")
 }
 
 function plural(stages: readonly Stage[]): string {

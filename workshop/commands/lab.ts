@@ -25,7 +25,7 @@ export interface LabOptions {
   readonly project: string
 }
 
-/** `workshop lab`: serves a page on which students run a cluster of their own Raft by hand, until Ctrl-C. */
+/** `workshop lab`: serves a page where students run a cluster of their own Raft by hand, until Ctrl-C. */
 export async function lab(name: string | undefined, options: LabOptions): Promise<void> {
   await withCleanUp(async (after) => {
     const { address, title } = await serve(after, name, options)
@@ -54,7 +54,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
 
 async function bundleSystem({ bug, subject = "projects", on, project }: LabOptions): Promise<System> {
   const folder = makeTree("program")
-  const servers = `servers of project ${project}`
+  const servers = `project ${project} servers`
   if (bug !== undefined) {
     if (kit) throw new UsageError("--cluster --bug: not available in a kit")
     const server = await bundleReference(Number(project), bug, folder)

@@ -5,24 +5,24 @@ import { readSkeletons, type Skeletons } from "../lib/skeletons.ts"
 import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
 import { isStarted } from "../run/progress.ts"
 
-/** `bridge.ts`, and for each language a folder with the skeletons. */
+/** Contains `bridge.ts` and a folder of skeletons for each language. */
 const templates = "workshop/languages"
 
-/** The file to write a project in; `undefined` for TypeScript, and for a project that is not available in this language. */
+/** The file in which to write a project, or `undefined` for TypeScript or if the project is not available in `language`. */
 export function fileIn(language: string | undefined, stage: Stage): string | undefined {
   const begin = `${stage.name.slice(3).replaceAll("-", "_")}.`
   const file = filesIn(`${templates}/${language ?? "typescript"}`).find((path) => basename(path).startsWith(begin))
   return file?.replace(templates, "projects")
 }
 
-/** The language of the last project that the student has started, if this project is available in it, too. */
+/** The language of the last project the student started, if `stage` is also available in that language. */
 export function languageFor(stage: Stage): string | undefined {
   const before = stages.findLast((each) => each.n < stage.n && isStarted(each))
   const language = before && languageOf(before)
   return fileIn(language, stage) && language
 }
 
-/** The files of a project's skeleton in a language, by path; `undefined` stands for TypeScript. */
+/** A project's skeleton files in the given language, by path. `undefined` means TypeScript. */
 export function skeletonIn(language: string | undefined, stage: Stage): Skeletons {
   const path = folder("projects", stage)
   const shipped = readSkeletons(path)
@@ -39,7 +39,7 @@ export const { ${names.join(", ")} } = functionsIn<Project>("${basename(own).spl
 `
   const [index, server] = [`${path}/index.ts`, `${path}/server.ts`]
   const files = { ...shipped, [own]: readFileSync(join(root, own.replace("projects", templates)), "utf8") }
-  // In projects 1 and 10, only the server is in the other language. In project 10, it is a program, which the suite starts.
+  // In projects 1 and 10, only the server is in the other language. In project 10, it is a standalone program that the suite starts.
   if (stage.n === 1) return { ...files, [server]: forward(["startServer"]) }
   if (stage.n === 10) return { ...files, [index]: given + (shipped[index] ?? "") }
   const [, contract = ""] = (shipped[`${path}/contract.ts`] ?? "").split("export interface Project")
@@ -48,7 +48,7 @@ export const { ${names.join(", ")} } = functionsIn<Project>("${basename(own).spl
   return { ...Object.fromEntries(kept), [index]: forward(names) }
 }
 
-/** Adds the shared files of a language, unless they exist. */
+/** Adds a language's shared files, unless they already exist. */
 export function addShared(language: string, tree = root): void {
   const to = join(tree, "projects", language)
   cpSync(join(root, templates, language), to, { recursive: true, force: false })

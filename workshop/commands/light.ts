@@ -14,7 +14,7 @@ interface Lights {
 
 export const switchedOff: Lights = { NS: "off", EW: "off" }
 
-/** Applies a datagram such as `NS-G`; `undefined` for any other text. */
+/** Applies a datagram such as `NS-G`. Returns `undefined` for any other text. */
 export function setLamp(lights: Lights, datagram: string): Lights | undefined {
   const [, direction, lamp] = /^(NS|EW)-([GYR])$/.exec(datagram) ?? []
   return lamp === undefined ? undefined : { ...lights, [direction as "NS" | "EW"]: lamp as Lamp }
@@ -32,7 +32,7 @@ export async function light(options: { readonly port: number; readonly controlle
   const [, host = "", to] = /^([^:]+):(\d+)$/.exec(options.controller) ?? []
   const controller = Number(to)
   if (!(controller > 0 && controller < 65_536))
-    throw new UsageError(`--controller ${options.controller}: expected HOST:PORT, as in 127.0.0.1:20001`)
+    throw new UsageError(`--controller ${options.controller}: expected HOST:PORT, such as 127.0.0.1:20001`)
   const socket = createSocket("udp4")
   socket.bind(port, "127.0.0.1")
   await once(socket, "listening").catch(() => {

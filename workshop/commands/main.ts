@@ -34,12 +34,10 @@ program
   .argument("[N]", currentHelp)
   .option("--subject <what>", subjectHelp, "projects")
   .addOption(whose("on", "whose earlier projects it uses").default("mine"))
-  .addOption(
-    new Option("--watch", "run again whenever a file changes; h shows the next hint").conflicts(["json", "seed"]),
-  )
+  .addOption(new Option("--watch", "rerun whenever a file changes; h shows the next hint").conflicts(["json", "seed"]))
   .option("--json <file>", "write the result as JSON (- for standard output)")
-  .option("--seed <seed>", "run only this seed of the random schedules, and print every step", integer(0))
-  .option("--check <id>", "run only this check (4c.7), or this group of checks (4c)")
+  .option("--seed <seed>", "run the random schedules with only this seed, and print every step", integer(0))
+  .option("--check <id>", "run only this check (4c.7) or this group of checks (4c)")
   .option("--bug <id>", "in project 8: show which of your own checks detect this planted bug")
   .action(call(async () => (await import("./test.ts")).test))
 
@@ -59,18 +57,18 @@ const raftOptions = (command: Command, servers: number): Command =>
     .addOption(onOption("whose earlier projects your project 7 and your tools use"))
     .option(
       "--bug <id>",
-      "the reference with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
+      "use the reference with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
     )
     .addOption(whose("tools", "whose project 8 (or 9) to use as the tool (default: yours once it passes its checks)"))
 
 raftOptions(program.command("search"), 3)
-  .description("search a Raft for violations of Figure 3 with random schedules, and report a short counterexample")
-  .option("--seed <seed>", "the seed of the first schedule", integer(0), 1)
+  .description("search a Raft for Figure 3 violations using random schedules, and report a short counterexample")
+  .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
   .option("--schedules <n>", "the number of schedules to try", integer(1), 20000)
   .action(call(async () => (await import("./search.ts")).search))
 
 raftOptions(program.command("exhaust"), 3)
-  .description("search a Raft for violations with all possible schedules within bounds")
+  .description("search a Raft for violations using every possible schedule within the given bounds")
   .option("--terms <n>", "the highest term", integer(0, 100), 2)
   .option("--entries <n>", "the maximum number of entries in a log", integer(0, 100), 1)
   .option("--messages <n>", "the maximum number of distinct messages in flight", integer(0, 100), 3)
@@ -82,7 +80,7 @@ raftOptions(program.command("simulate"), 5)
   .description(
     "simulate a cluster and its clients under faults, show a timeline, and check safety, liveness and linearizability",
   )
-  .option("--seed <seed>", "the seed of all random choices", integer(0), 1)
+  .option("--seed <seed>", "the seed for all random choices", integer(0), 1)
   .option("--seconds <n>", "how long to run, in simulated time", integer(1, 86_400), 30)
   .addOption(
     new Option("--faults <which>", "how many faults to inject").choices(["none", "some", "many"]).default("some"),
@@ -95,14 +93,14 @@ raftOptions(program.command("simulate"), 5)
 program
   .command("lab")
   .description("run a cluster of your own Raft by hand in the browser, and see why each server acts as it does")
-  .argument("[scene]", "a scene's file, or its name; traffic-light is project 2")
+  .argument("[scene]", "a scene's file or name; traffic-light is project 2")
   .option("--subject <what>", `whose Raft: ${subjectHelp}`)
   .addOption(onOption("whose earlier projects your project 7 uses"))
-  .option("--bug <id>", "the reference with this planted bug instead")
+  .option("--bug <id>", "use the reference with this planted bug instead")
   .option("--servers <n>", "how many servers, 2 to 7", integer(2, 7), 3)
   .option(
     "--cluster",
-    "run real servers of project 10 or 11 instead: kill them, disconnect them, and see what clients see",
+    "run real project 10 or 11 servers instead: kill them, disconnect them, and see what clients see",
     false,
   )
   .addOption(projectOption("with --cluster: which project's servers"))
@@ -114,7 +112,7 @@ program
   .command("start")
   .description("show a project's first step, and where its spec and skeleton are")
   .argument("[N]", currentHelp)
-  .option("--language <name>", "write the project in python or go, or in typescript again: see docs/languages.md")
+  .option("--language <name>", "write the project in python or go, or switch back to typescript: see docs/languages.md")
   .action(call(async () => (await import("./start.ts")).start))
 
 program
@@ -138,23 +136,23 @@ program
 
 program
   .command("diff")
-  .description("compare your files with the reference; asks first")
+  .description("compare your files with the reference (asks for confirmation)")
   .argument("<N>", stageHelp)
-  .option("-y, --yes", "do not ask")
+  .option("-y, --yes", "do not ask for confirmation")
   .action(call(async () => (await import("./solution.ts")).diff))
 
 program
   .command("solution")
-  .description("show where the reference is; asks first")
+  .description("show where the reference is (asks for confirmation)")
   .argument("<N>", stageHelp)
-  .option("-y, --yes", "do not ask")
+  .option("-y, --yes", "do not ask for confirmation")
   .action(call(async () => (await import("./solution.ts")).solution))
 
 program
   .command("reset")
   .description("restore a project's skeleton; keeps a dated copy of your work")
   .argument("<N>", stageHelp)
-  .option("-y, --yes", "do not ask")
+  .option("-y, --yes", "do not ask for confirmation")
   .action(call(async () => (await import("./reset.ts")).reset))
 
 addInstructorCommands(program)
@@ -168,18 +166,18 @@ program
 
 program
   .command("cluster")
-  .description("run the servers of project 10 or 11 as processes: watch, kill and restart them")
+  .description("run project 10 or 11 servers as processes: watch, kill and restart them")
   .addOption(projectOption("which project's servers"))
   .option("--servers <n>", "how many servers", integer(1, 9), 3)
   .option(
     "--port <port>",
-    "the first server's port for clients; the others use the following ports",
+    "the first server's client port; the others use consecutive ports",
     integer(2024, 65_000),
     8001,
   )
   .option("--subject <what>", subjectHelp, "projects")
   .addOption(onOption("whose earlier projects it uses"))
-  .option("--fresh", "delete the data of an earlier cluster", false)
+  .option("--fresh", "delete the previous cluster's data", false)
   .action(call(async () => (await import("./cluster.ts")).cluster))
 
 program.addHelpText(
@@ -207,6 +205,6 @@ export async function main(args: readonly string[]): Promise<void> {
 function describeError(error: unknown): string {
   if (error instanceof UsageError) return error.message
   if (hasCode(error, [...diskFullCodes, ...notWritableCodes]))
-    return `${error.message}. This command keeps its files in ${scratch}, and must be able to write there`
+    return `${error.message}. This command keeps its files in ${scratch} and needs write access to it`
   return error instanceof Error ? (error.stack ?? error.message) : String(error)
 }

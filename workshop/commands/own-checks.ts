@@ -9,14 +9,14 @@ import { bold, count, dim, green, mark, red, wrap, messageOf } from "../lib/text
 import { runWithin } from "../suite/time-limit.ts"
 import { deepFreeze } from "../suite/freeze.ts"
 
-/** In milliseconds of processor time, for one check on one Raft. */
+/** In milliseconds of CPU time, for one check on one Raft. */
 const timeLimit = 5_000
 
 /** `workshop test 8 --bug ID`: shows which of the student's own checks detect a planted bug. True if one does. */
 export async function tryChecks(stageText: string | undefined, id: string, on: EarlierProjects): Promise<boolean> {
   const eight = parseStage("8")
   if (stageText === undefined || parseStage(stageText) !== eight)
-    throw new UsageError("--bug is for the checks of project 8: npx workshop test 8 --bug ID")
+    throw new UsageError("--bug is for project 8's checks: npx workshop test 8 --bug ID")
   const { stage, bug } = findBug(id)
   const testing = await linkTesting(chooseTools(eight, "mine", on === "reference" ? on : undefined).source)
   if (filledInFor(testing).some(({ name }) => name === "checks"))
@@ -38,7 +38,7 @@ export async function tryChecks(stageText: string | undefined, id: string, on: E
   return caught > 0
 }
 
-/** The error of a check on a Raft; null if it passes. */
+/** Runs a check on a Raft. Returns the error message, or null if it passes. */
 function errorOf(check: Check, raft: RaftUnderTest): string | null {
   try {
     const end = runWithin(() => {

@@ -27,7 +27,7 @@ export async function present(
   await withCleanUp(async (after) => {
     const address = (await serve(after, { files, preferredPort: 8030 })).address + page
     print(`${bold("Slides")} · ${name}\n${cyan(address)}`)
-    const keys = "S opens the speaker's view, F fills the screen, ? shows all keys."
+    const keys = "S opens the speaker view, F enters full screen, ? shows all keys."
     print(`${dim(`${keys} To print:`)} ${cyan(`${address}?view=print`)}\n${dim("Press Ctrl-C to stop.")}`)
     if (open) openBrowser(address)
     await new Promise(() => undefined)

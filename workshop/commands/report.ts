@@ -12,7 +12,7 @@ import { outputPrinter, print } from "../lib/text/output.ts"
 import { describeFallback } from "./start.ts"
 import type { TypeProblem } from "../run/type-check.ts"
 
-/** The first failure in full, or why the files do not load. */
+/** Formats the first failure in full, or the reason the files do not load. */
 export function formatFirstFailure(outcome: Outcome): string {
   const first = passes(outcome) ? undefined : nextToFix(outcome) // optional parts need not be written
   if (!first?.failure) return ""
@@ -27,7 +27,7 @@ export function doesNotLoad({ checks }: Outcome): boolean {
   return checks.length > 1 && summaries.size === 1 && kind !== undefined && kind !== "not-written"
 }
 
-/** Prints each group of checks as soon as it is complete. A group in which nothing is written takes one line. */
+/** Prints each group of checks as soon as it is complete. A group whose code is entirely unwritten takes one line. */
 export function progressPrinter(stage: Stage): Listener {
   const further = furtherRules(readSpec(stage))
   const groups: CheckInfo[][] = []
@@ -82,12 +82,12 @@ function formatOneLine({ scenario, summary }: Failure): string {
   return scenario === undefined ? summary : `${summary} (${scenario.replaceAll("\n", "; ")})`
 }
 
-/** Identifies a mistake that breaks several checks: by its error, in any scenario, or by a wrong result in the same scenario. */
+/** Identifies a bug that breaks several checks: by its error, in any scenario, or by a wrong result in the same scenario. */
 function reasonOf(failure: Failure): string {
   return failure.kind === "broken" ? formatOneLine(failure) : failure.summary
 }
 
-/** Formats a failure: rule, scenario, expected, got, and where to read. */
+/** Formats a failure: rule, scenario, expected, got, and where to read more. */
 function formatCheck({ id, title, rules, failure }: CheckOutcome, spec: Spec): string {
   if (!failure) return ""
   const isUnwritten = failure.kind === "not-written"
@@ -118,7 +118,7 @@ export function formatSummary(outcome: Outcome): string {
     : `${passedOf(parts.core)} of ${count(length, "check")} ${length === 1 ? "passes" : "pass"}`
 }
 
-/** Says which project is under test, whose it is, and whose earlier projects it uses. */
+/** Shows which project is under test, whose it is, and whose earlier projects it uses. */
 export function formatHeading({ stage, subject, on, groups }: Session): string {
   const whose = { projects: "yours", solutions: "the reference" }[subject.name] ?? subject.name
   const title = bold(titleOf(stage))
@@ -128,8 +128,8 @@ export function formatHeading({ stage, subject, on, groups }: Session): string {
 
 function describeSkippedGroups(groups: readonly string[] | undefined): string {
   if (!groups) return ""
-  const why = "The other groups are left out: they test parts that only a server in TypeScript has."
-  return `\n${yellow("!")} ${wrap(`Your server is tested from outside, by groups ${groups.join(" and ")}. ${why}`, 2)}`
+  const why = "The other groups are skipped because they test parts that only a TypeScript server has."
+  return `\n${yellow("!")} ${wrap(`Your server is tested from the outside by groups ${groups.join(" and ")}. ${why}`, 2)}`
 }
 
 function describeEarlierProjects(stage: Stage, subject: string, on: EarlierProjects): string {
@@ -197,6 +197,6 @@ function formatCompletion(stage: Stage, further: CheckOutcome | undefined): stri
   const milestone = milestones[stage.n] === undefined ? " " : `\n${milestones[stage.n]}`
   const until = further?.failure?.kind === "not-written" ? " Until you write them, ours are used." : ""
   const rest =
-    further && `\nTo go further: ${further.id}, and everything else that the spec marks with _Further_.${until}`
+    further && `\nTo go further: ${further.id}, and everything else that the spec marks as _Further_.${until}`
   return (done + milestone + (next ?? "")).trimEnd() + (rest ?? "")
 }

@@ -15,11 +15,11 @@ export async function reset(n: string, { yes }: Consent): Promise<boolean> {
   const question = `Restore the skeleton of project ${n}? A copy of your ${place} will be kept.`
   if (!(await confirm(question, yes))) return false
   putSkeleton(stage, skeletonIn(languageOf(stage), stage))
-  process.stdout.write(`${place} contains the skeleton again.\n`)
+  process.stdout.write(`${place} has been reset to the skeleton.\n`)
   return true
 }
 
-/** Replaces a project with a skeleton, and prints where the student's files are kept. */
+/** Replaces a project with a skeleton and prints where the student's files are kept. */
 export function putSkeleton(stage: Stage, skeletons: Skeletons): void {
   const path = folder("projects", stage)
   const shipped = skeletonIn(languageOf(stage), stage)
@@ -31,7 +31,7 @@ export function putSkeleton(stage: Stage, skeletons: Skeletons): void {
     const copy = keep(place)
     const [from, to] =
       place === path ? [`-r ${here(copy)}/.`, `${here(join(root, place))}/`] : [here(copy), here(join(root, place))]
-    process.stdout.write(`Your work is kept in ${cyan(copy)}\nTo get it back: ${cyan(`cp ${from} ${to}`)}\n`)
+    process.stdout.write(`Your work is saved in ${cyan(copy)}\nTo get it back: ${cyan(`cp ${from} ${to}`)}\n`)
   }
   rmSync(join(root, path), { recursive: true, force: true })
   writeFiles(root, Object.entries(skeletons))

@@ -15,7 +15,7 @@ export interface ExhaustOptions extends ToolChoice, Bounds {
   readonly rounds?: boolean
 }
 
-/** `workshop search`: tries random schedules until a property breaks, and explains the shortest counterexample. True if none breaks. */
+/** `workshop search`: tries random schedules until a property is violated, and explains the shortest counterexample. True if none is. */
 export async function search(options: RandomOptions): Promise<boolean> {
   const { servers, seed, schedules } = options
   const heading = `Search · ${servers} servers`
@@ -40,12 +40,12 @@ export async function search(options: RandomOptions): Promise<boolean> {
     const { property } = result.found.violation
     const few = testing.laws.some(({ name }) => name === property) ? " --schedules 1" : "" // otherwise, all schedules are tried before the search for broken laws
     const command = `npx workshop search --servers ${servers} --seed ${result.found.seed}${few}`
-    print(`${dim("To repeat it:")} ${cyan(command + again)}`)
+    print(`${dim("To reproduce:")} ${cyan(command + again)}`)
     return false
   })
 }
 
-/** `workshop exhaust`: tries every schedule within bounds. True if no property breaks. */
+/** `workshop exhaust`: tries every schedule within the bounds. True if no property is violated. */
 export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   const heading = `Exhaustive search · ${options.servers} servers`
   return withRaft(heading, parseStage("8"), options, linkTesting, ({ raft, advice }, testing) => {
@@ -84,7 +84,7 @@ function printFound(raft: Raft, testing: Testing, found: Omit<Found, "seed">, op
   if (!isDeterministic(testing, raft, found.schedule)) {
     print(`\n${bold(`${property}:`)} ${what}\n`)
     const why = "`step` does not always return the same result for the same input. It may use only its arguments."
-    print(wrap(`The same actions break nothing when they are repeated: ${why}`, 0))
+    print(wrap(`Replaying the same actions causes no violation: ${why}`, 0))
     return
   }
   const started = performance.now()
@@ -103,10 +103,10 @@ function printNoViolation(text: string, never: readonly string[], advice?: strin
   print(`${isTested ? green("✔") : mark.fail} ${wrap(text, 2)}`)
   if (!isTested) {
     const why =
-      "no leader was ever elected. Does any server become a candidate, and do the others answer? Or are the bounds too small for an election?"
+      "no leader was ever elected. Does any server become a candidate, and do the others reply? Or are the bounds too small for an election?"
     print(`  ${wrap(`${red("But nothing was tested:")} ${why}`, 2)}`)
   } else if (never.length > 0) {
-    const what = `But this never happened: ${never.join("; ")}. What was not reached was not tested.`
+    const what = `But this never happened: ${never.join("; ")}. Anything not reached was not tested.`
     print(`${yellow("!")} ${wrap(what, 2)}`)
   }
   if (advice !== undefined) print(`${yellow("!")} ${wrap(advice, 2)}`)
@@ -114,6 +114,6 @@ function printNoViolation(text: string, never: readonly string[], advice?: strin
 }
 
 function formatProgress({ schedules, actions }: { schedules: number; actions: number }, ms: number): string {
-  const rate = ms < 50 ? "" : `, ${Math.round((actions / ms) * 1000).toLocaleString("en-US")} a second`
+  const rate = ms < 50 ? "" : `, ${Math.round((actions / ms) * 1000).toLocaleString("en-US")} per second`
   return `${count(schedules, "schedule")} (${count(actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
 }

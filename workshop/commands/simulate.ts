@@ -24,7 +24,7 @@ export interface SimulateOptions extends ToolChoice {
 
 interface Verdict {
   readonly simulated: Simulated
-  /** One problem per line; empty if there is none. */
+  /** One problem per line; empty if there are none. */
   readonly wrong: readonly string[]
 }
 
@@ -82,7 +82,7 @@ function runner(
     const elections = simulated.statistics.elections.length
     const wrong = problemsOf(simulated)
     if (wrong.length === 0 && elections > maxElections(rates, duration))
-      wrong.push(`${elections} elections: leaders come and go more often than the faults explain.`)
+      wrong.push(`${elections} elections: the leader changes more often than the faults can explain.`)
     return { simulated, wrong }
   }
 }
@@ -94,7 +94,7 @@ function problemsOf({ violation, history, statistics }: Simulated): string[] {
     : []
   const { answered, gaveUp } = statistics.operations
   if (broken.length === 0 && answered === 0 && gaveUp > 0)
-    broken.push(`Clients sent ${gaveUp} requests, and none of them was answered.`)
+    broken.push(`Clients sent ${gaveUp} requests, and none received a reply.`)
   const verdict = checkLinearizable(history)
   if (verdict.linearizable) return broken
   const whether = verdict.linearizable === null ? "may not be" : "is not"
@@ -102,7 +102,7 @@ function problemsOf({ violation, history, statistics }: Simulated): string[] {
 }
 
 /**
- * Returns the first seed that fails, or `null`. If faults are permanent (not `isLive`), even a correct Raft may never answer
+ * Returns the first seed that fails, or `null`. If faults are permanent (not `isLive`), even a correct Raft may never reply to
  * some clients.
  */
 function findFailingSeed(run: Run, seed: number, seeds: number, isLive: boolean): number | null {
@@ -121,7 +121,7 @@ function findFailingSeed(run: Run, seed: number, seeds: number, isLive: boolean)
     }
   }
   line.clear()
-  return answered === 0 ? seed : null // if no client got any answer, show that
+  return answered === 0 ? seed : null // if no client ever received a reply, show that
 }
 
 function formatEffort(tried: number, started: number): string {
@@ -139,10 +139,10 @@ function show(run: Run, seed: number, trace: string | undefined, again: string, 
   print(formatStatistics(simulated))
   if (trace !== undefined) print(`${dim("trace".padEnd(14))}${trace}: sha256sum ${trace} prints the same hash`)
   const well =
-    notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not judged: ${notLive}.`
+    notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not checked: ${notLive}.`
   if (wrong.length === 0) print(`\n${mark.pass} ${green(well)}`)
   else print("\n" + wrong.map((text, i) => (i === 0 ? `${mark.fail} ${red(text)}` : `  ${wrap(text, 2)}`)).join("\n"))
-  print(`${dim("To repeat it:")} ${cyan(`${again} --seed ${seed}`)}`)
+  print(`${dim("To reproduce:")} ${cyan(`${again} --seed ${seed}`)}`)
   if (simulated.history.length === 0) print(`${yellow("!")} No client sent a request: is the simulation too short?`)
   return { simulated, wrong }
 }
@@ -155,8 +155,8 @@ function formatStatistics({ statistics, hash }: Simulated): string {
     ["steps", `${steps}; ${messages.sent} messages sent, ${messages.lost} lost`],
     ["elections", elections.length === 0 ? "none" : `${elections.length}, taking ${listed}`],
     ["unavailable", `${ms(unavailable)} without a leader`],
-    ["commits", `${commits}, ${messagesPerCommit === null ? "no" : messagesPerCommit.toFixed(1)} messages for each`],
-    ["clients", `${operations.answered} requests answered, ${operations.gaveUp} given up`],
+    ["commits", `${commits}, ${messagesPerCommit === null ? "no" : messagesPerCommit.toFixed(1)} messages per commit`],
+    ["clients", `${operations.answered} requests answered, ${operations.gaveUp} abandoned`],
     ["hash", hash],
   ]
   return facts.map(([name, what]) => `${dim(name.padEnd(14))}${wrap(what, 14)}`).join("\n")

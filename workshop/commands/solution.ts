@@ -26,15 +26,15 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
 export async function diff(n: string, { yes }: Consent): Promise<boolean> {
   const stage = parseStage(n)
   requireReleased(stage)
-  if (!(await confirm(`Compare your project ${n} with the reference? That shows the solution.`, yes))) return false
+  if (!(await confirm(`Compare your project ${n} with the reference? This reveals the solution.`, yes))) return false
   const folders = counterparts(stage)
-  const ours = ["--diff-filter=d"] // leaves out files that only the student has, such as the spec
+  const ours = ["--diff-filter=d"] // omits files that only the student has, such as the spec
   const { error } = spawnSync("git", ["diff", "--no-index", ...ours, ...folders], { cwd: root, stdio: "inherit" })
   if (error) throw new UsageError(`cannot run git (${error.message}); compare ${folders.join(" with ")} yourself`)
   return true
 }
 
-/** The student's and the reference's files: in the same language, if possible. */
+/** The student's files and the reference solution's, in the same language if possible. */
 function counterparts(stage: Stage): readonly [own: string, ours: string] {
   const own = ownFileOf(stage) ?? ""
   const ours = own.replace("projects/", "solutions/")
@@ -43,7 +43,7 @@ function counterparts(stage: Stage): readonly [own: string, ours: string] {
     : [folder("projects", stage), folder("solutions", stage)]
 }
 
-/** In a kit, solutions are readable only after their release. */
+/** In a kit, solutions are readable only once they are released. */
 function requireReleased(stage: Stage): void {
   if (!kit || kit.released.includes(stage.n)) return
   const n = String(stage.n)

@@ -15,7 +15,7 @@ import { putSkeleton } from "./reset.ts"
 
 const hasSuites = kit?.suites !== false
 
-/** The section "First step" of a spec, formatted for a terminal. */
+/** A spec's "First step" section, formatted for a terminal. */
 export function formatFirstStep(stage: Stage, spec = readSpec(stage)): string {
   const place = folder("projects", stage)
   const own = ownFileOf(stage)
@@ -41,7 +41,7 @@ export function start(stageText: string | undefined, { language }: { readonly la
   const own = ownFileOf(stage)
   const files = Object.entries(readSkeletons(folder("projects", stage)))
     .filter(([, skeleton]) => own === undefined && skeleton.includes("notImplemented("))
-    .toSorted(([a], [b]) => text.indexOf(basename(a)) - text.indexOf(basename(b))) // in the order of the spec
+    .toSorted(([a], [b]) => text.indexOf(basename(a)) - text.indexOf(basename(b))) // in spec order
   const [further, core] = [true, false].map((which) =>
     files.filter(([, skeleton]) => coversOnly(skeleton, furtherRules(spec)) === which).map(([file]) => cyan(file)),
   )
@@ -76,14 +76,14 @@ function switchLanguage(language: string | undefined, stage: Stage): void {
   if (language !== languageOf(stage)) putSkeleton(stage, Object.fromEntries(own))
 }
 
-/** Says how to continue if earlier projects are not done. Without suites, the command cannot know whether they are. */
+/** Explains how to continue if earlier projects are not done. Without suites, the command cannot know whether they are. */
 export function describeFallback(stage: Stage, unfinished: readonly Stage[]): readonly string[] {
   const [which, are, them] = unfinished.length === 1 ? ["project", "is", "it"] : ["projects", "are", "them"]
   const uses = `It uses your ${which} ${formatList(unfinished)}`
   if (!hasSuites) return [`${uses}.`]
   if (!unfinished.every(hasReference)) return [`${uses}, which ${are} not done yet.`]
   return [
-    `${uses}, which ${are} not done yet. Whatever you have not written in ${them} is taken from our solution.`,
+    `${uses}, which ${are} not done yet. Anything you have not written in ${them} is taken from our solution.`,
     `To use only ours: ${cyan(`npx workshop test ${stage.n} --on reference`)}`,
   ]
 }

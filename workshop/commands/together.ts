@@ -7,7 +7,7 @@ import { scratch } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
 import { bold, formatList, mark } from "../lib/text/style.ts"
 
-/** `workshop together`: runs the servers of a class in one cluster, and writes a page that says which of them broke a property. */
+/** `workshop together`: runs a class's servers in one cluster and writes a page showing which of them violated a property. */
 export async function together(path: string): Promise<void> {
   const { submissions } = findSubmissions(path)
   const outcomes: Outcome[] = []
@@ -24,7 +24,7 @@ export async function together(path: string): Promise<void> {
     (each) => `<tr><th>${escapeHtml(each.student)}</th><td>${escapeHtml(describe(each))}</td></tr>`,
   )
   const stories = outcomes.flatMap(({ student, verdict }, i) => {
-    const servers = i < submissions.length ? `n1 is ${student}, n2 and n3 are ours` : `from n1 on: ${student}`
+    const servers = i < submissions.length ? `n1 is ${student}, n2 and n3 are ours` : `starting with n1: ${student}`
     return typeof verdict === "object" && verdict
       ? [`<h2>${escapeHtml(servers)}</h2><pre>${escapeHtml(verdict.story)}</pre>`]
       : []

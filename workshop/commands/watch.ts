@@ -11,7 +11,7 @@ import { formatHeading, progressPrinter, printOutcome } from "./report.ts"
 
 const help = dim("h next hint · enter run again · q quit")
 
-/** Runs a suite again whenever a file changes, until `q`. It polls the files' modification times, which works on every file system. */
+/** Reruns a suite whenever a file changes, until `q`. It polls the files' modification times, which works on every file system. */
 export async function watch(session: Session, part: Part): Promise<boolean> {
   const { stage, subject } = session
   let [allPass, isOver, key, seen] = [false, false, "", ""]
@@ -39,7 +39,7 @@ export async function watch(session: Session, part: Part): Promise<boolean> {
     for (; !isOver; await wait(30))
       await poll().catch((error: unknown) => {
         if (!(error instanceof UsageError)) throw error
-        print(`${error.message}\n\n${help}`) // a folder may be missing for a moment
+        print(`${error.message}\n\n${help}`) // a folder may be briefly missing
       })
   }
 

@@ -5,11 +5,11 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 
-// Given. Calls the functions of the program in this folder, by exchanging lines of JSON. docs/languages.md describes these lines.
+// Given. Calls the functions of the program in this folder by exchanging lines of JSON. docs/languages.md describes the protocol.
 
 type Args = readonly unknown[]
 
-/** A line from the program: the answer to a call, or a call to a function that it was given. */
+/** A line from the program: the reply to a call, or a call to a function that it was given. */
 interface Line {
   readonly id?: number
   readonly results?: Args
@@ -22,7 +22,7 @@ const constants = new Map<string, unknown>([
   ["emptyLog", { base: { index: 0, term: 0 }, entries: [] }],
   ["maxEntries", 100],
 ])
-/** The fields of an object that a function returns. The program returns their values, in this order. */
+/** The fields of the object that each function returns. The program returns their values in this order. */
 const fields: Readonly<Record<string, readonly string[]>> = {
   appendEntries: ["success", "log"],
   lead: ["set", "effects"],
@@ -30,23 +30,23 @@ const fields: Readonly<Record<string, readonly string[]>> = {
   step: ["state", "effects", "because"],
   serve: ["service", "answers"],
 }
-/** In project 6, the program only passes these on. They may be any values, and the program must return the very same values. */
+/** In project 6, the program only passes these through. They can be any values, and the program must return them unchanged. */
 const passedOn = ["initial", "machine", "state", "result", "proposal"]
 
 type Program = ReturnType<typeof start>
-/** Programs that are waiting for a call. A program that was interrupted, or gave an invalid answer, is not used again. */
+/** Programs waiting for a call. A program that was interrupted or sent an invalid reply is not reused. */
 const idle: Program[] = []
 let calls = 0
 let buffer = Buffer.alloc(1 << 16)
 
-// The lab loads this module again after each change. The programs of the previous module then stop.
+// The lab reloads this module after each change. The programs started by the previous copy then stop.
 const modules: EventEmitter = process
 modules.emit(import.meta.dirname)
 modules.once(import.meta.dirname, () => {
   for (const { calls } of idle) closeSync(calls)
 })
 
-/** Starts a program. It exits when its input ends, so at the latest when this process exits. */
+/** Starts a program. It exits when its input ends, so it never outlives this process. */
 function start() {
   const folder = mkdtempSync(join(tmpdir(), "program-"))
   const pipes = [join(folder, "calls"), join(folder, "answers")] as const
@@ -64,7 +64,7 @@ function call(program: Program, name: string, args: Args): Line {
   const held: unknown[] = []
   /** Replaces what JSON cannot represent. Functions are held here, and the program refers to them by number. */
   function replace(this: unknown, key: string, value: unknown): unknown {
-    if (typeof value === "number") return Number.isInteger(value) ? value : -1 // which is not a valid index or term, either
+    if (typeof value === "number") return Number.isInteger(value) ? value : -1 // which is not a valid index or term either
     const isPassedOn = name.startsWith("consensus") && (passedOn.includes(key) || (this === args && key === "3"))
     if (typeof value !== "function" && !isPassedOn) return value
     return { $held: held.push(Reflect.get(Object(this), key) ?? null) - 1 }
@@ -75,13 +75,13 @@ function call(program: Program, name: string, args: Args): Line {
     const text = exchange(program, JSON.stringify(sent, isData ? undefined : replace))
     if (!text.endsWith("\n")) throw toError(`your program exited in \`${name}\`: see what it printed`)
     const line = JSON.parse(text, held.length > 0 ? restore : undefined) as Line
-    if (!line.ask && line.id !== id) throw toError(`your program did not answer \`${name}\`: it wrote ${text}`)
+    if (!line.ask && line.id !== id) throw toError(`your program did not reply to \`${name}\`: it wrote ${text}`)
     if (!line.ask) return line
     sent = { value: line.ask(...(line.args ?? [])) }
   }
 }
 
-/** Writes a line, and waits for the program's reply, which is cut off if the program exits. */
+/** Writes a line and waits for the program's reply, which is cut off if the program exits. */
 function exchange({ calls, answers }: Program, line: string): string {
   try {
     writeFileSync(calls, `${line}\n`)
@@ -102,7 +102,7 @@ function resultsOf({ results = [], error }: Line): Args {
   throw toError(written, error.name, error.stack)
 }
 
-/** Creates an error whose stack has only the program's files. `stack` is in Python's or Go's format, with the last call first. */
+/** Creates an error whose stack lists only the program's files. `stack` is in Python's or Go's format, most recent call first. */
 function toError(message: string, name = "Error", stack = ""): Error {
   const places = stack.matchAll(/([^"\t\n]+\/(?!main\.)\w+\.\w+)(?:", line |:)(\d+)/g)
   const at = [...places].map(([, file = "", row = ""]) => `\n    at ${file}:${row}:1`)
@@ -113,7 +113,7 @@ interface Options {
   readonly clock?: { every(milliseconds: number, tick: () => void): () => void }
 }
 
-/** Starts a server in a program of its own. */
+/** Starts a server in its own process. */
 async function serve(file: string, name: string, options: Options) {
   const program = start()
   const [port] = resultsOf(call(program, `${file}.${name}`, [options]))
@@ -127,7 +127,7 @@ async function serve(file: string, name: string, options: Options) {
   return await Promise.resolve({ port, close })
 }
 
-/** The exports of a project. `file` is the student's file, without its extension. */
+/** Returns a project's exports. `file` is the student's file, without its extension. */
 export function functionsIn<P extends object>(file: string): P {
   const run = (name: string, args: Args): unknown => {
     const program = idle.pop() ?? start()
@@ -135,7 +135,7 @@ export function functionsIn<P extends object>(file: string): P {
     idle.push(program)
     const [first, ...rest] = resultsOf(line)
     if (!fields[name]) return first
-    // Rule 18 of project 4: if nothing has changed, the log is the very object that was given.
+    // Project 4, rule 18: if nothing has changed, the log is the same object that was passed in.
     const results = name === "appendEntries" && isDeepStrictEqual(rest, [args[0]]) ? [first, args[0]] : [first, ...rest]
     return Object.fromEntries(fields[name].map((field, i) => [field, results[i] ?? []]))
   }

@@ -1,4 +1,4 @@
-// Plain JavaScript, since the command itself is cached in this way, before anything can read TypeScript.
+// Plain JavaScript, since the command itself is cached this way, before anything can load TypeScript.
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
 
@@ -6,9 +6,9 @@ import { basename, dirname, join } from "node:path"
 const stamps = new Map()
 
 /**
- * Bundles a program once, and caches it until one of its source files changes.
+ * Bundles a program once and caches it until one of its source files changes.
  * @param {string} root  the repository
- * @param {string} folder  for the output. If it cannot be written, nothing is cached
+ * @param {string} folder  the output folder. If it is not writable, nothing is cached
  * @param {string} entry  the part of the source code that is not in any file
  * @param {() => Promise<import("esbuild").BuildResult<{ write: false, metafile: true }>>} build
  * @returns {Promise<string>} the text of the first output file
@@ -39,7 +39,7 @@ export async function cachedBundle(root, folder, entry, build) {
     for (const needed of [fresh, dirname(folder)]) mkdirSync(needed, { recursive: true })
     for (const [i, { contents }] of outputFiles.entries()) writeFileSync(join(fresh, names[i] ?? ""), contents)
     writeFileSync(join(fresh, "origin.json"), origin)
-    if (existsSync(folder)) renameSync(folder, `${fresh}-old`) // another command may be reading it, so it must be missing only for a moment
+    if (existsSync(folder)) renameSync(folder, `${fresh}-old`) // another command may be reading it, so it must be missing only briefly
     renameSync(fresh, folder)
   } catch {
     // the folder is read-only, or another command was faster

@@ -3,16 +3,16 @@ export type After = (undo: () => unknown) => void
 
 const signals = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
 
-/** The clean-up of each running call to `withCleanUp`. Calls can be nested. */
+/** The clean-up function for each active call to `withCleanUp`. Calls can be nested. */
 const running: (() => Promise<void>)[] = []
 let interrupted = false
 
-/** Whether the process was told to exit. If so, it is not an error that its servers exit. */
+/** Whether the process was told to exit. If so, its servers are expected to exit as well. */
 export function isInterrupted(): boolean {
   return interrupted
 }
 
-/** Runs `work`, and then its clean-up in reverse order, even after an error or Ctrl-C. */
+/** Runs `work`, then runs its clean-up steps in reverse order, even after an error or Ctrl-C. */
 export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promise<T> {
   const undoes: (() => unknown)[] = []
   let undoing: Promise<void> | undefined
@@ -22,11 +22,11 @@ export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promis
   try {
     return await work((each) => {
       undoes.push(each)
-      if (undoing) void undoAll(undoes) // set up during the clean-up: undo it at once
+      if (undoing) void undoAll(undoes) // registered during clean-up, so undo it immediately
     })
   } finally {
     await undo()
-    // The clean-up may have caused an error in `work`. It is not reported: the process is about to exit.
+    // The clean-up may have caused an error in `work`. It is not reported because the process is about to exit.
     if (interrupted) await new Promise(() => undefined)
     running.splice(running.indexOf(undo), 1)
     if (running.length === 0) listen("off")

@@ -11,7 +11,7 @@ export function call<A extends unknown[]>(load: () => Promise<(...args: A) => un
   }
 }
 
-/** Returns a parser for an option that is an integer between two limits. */
+/** Returns a parser for an integer option between `least` and `most`. */
 export function integer(least: number, most = 1e9): (text: string) => number {
   return (text) => {
     if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text)

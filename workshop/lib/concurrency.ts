@@ -1,4 +1,4 @@
-/** Empties a list, to which `work` may add, with `width` calls at a time. If a call fails, the other workers finish first. */
+/** Drains `list`, running `width` calls to `work` at a time. `work` may add items. If a call fails, the other workers finish first. */
 export async function inParallel<T>(list: T[], width: number, work: (item: T) => Promise<void>): Promise<void> {
   const worker = async (): Promise<void> => {
     for (let item = list.shift(); item !== undefined; item = list.shift()) await work(item)
@@ -7,7 +7,7 @@ export async function inParallel<T>(list: T[], width: number, work: (item: T) =>
   for (const end of ends) if (end.status === "rejected") throw end.reason
 }
 
-/** Runs asynchronous functions one after the other, in the order of the calls, even if one fails. */
+/** Runs asynchronous functions one at a time, in call order, even if one fails. */
 export function createQueue(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve()
   return (work) => {

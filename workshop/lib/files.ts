@@ -21,7 +21,7 @@ export const notWritableCodes = ["EACCES", "EPERM", "EROFS", "EEXIST", "ENOTDIR"
 export const hasCode = (error: unknown, codes: readonly string[]): error is Error =>
   error instanceof Error && "code" in error && codes.includes(String(error.code))
 
-/** Checks that an option's file can be written, before a long run starts. */
+/** Checks that the file passed to an option is writable before a long run starts. */
 export function requireWritable(option: string, file: string): void {
   try {
     closeSync(openSync(file, "a"))
@@ -40,7 +40,7 @@ export function writeFiles(
   }
 }
 
-/** Replaces a file in one step, so that an interrupted command leaves either the old text or the new one. */
+/** Replaces a file atomically, so that an interrupted command leaves either the old text or the new one. */
 export function writeAtomically(path: string, text: string): void {
   const temporary = `${path}.${process.pid}`
   writeFiles("", [[temporary, text]])
@@ -60,7 +60,7 @@ export function sourcesIn(path: string, base = root): readonly string[] {
   return filesIn(path, base).filter((file) => file.endsWith(".ts"))
 }
 
-/** The SHA-256 of files, by path. */
+/** Returns a SHA-256 hash of the files' paths and contents. */
 export function hashFiles(files: Iterable<readonly [path: string, content: string | Buffer]>): string {
   const hash = createHash("sha256")
   for (const [path, content] of files) hash.update(`${path}\0${content.length}\0`).update(content)
@@ -71,7 +71,7 @@ export function readFiles(paths: readonly string[], base = root): Map<string, Bu
   return new Map(paths.map((path) => [path, readFileSync(join(base, path))]))
 }
 
-/** The file that contains a project in another language, according to a line that `start --language` wrote. */
+/** The file that contains a project in another language, according to a line written by `start --language`. */
 export function ownFileOf(stage: Stage, tree = root): string | undefined {
   const files = ["index.ts", "server.ts"].map((file) => join(tree, folder("projects", stage), file))
   const texts = files.filter(existsSync).map((file) => readFileSync(file, "utf8"))
@@ -84,7 +84,7 @@ export function languageOf(stage: Stage, tree = root): string | undefined {
 
 export const placeOf = (stage: Stage, tree = root): string => `projects/${languageOf(stage, tree) ?? stage.name}`
 
-/** The program files of a project, in its language and in TypeScript. */
+/** A project's source files, in its language and in TypeScript. */
 export function projectFiles(stage: Stage, tree = root): readonly string[] {
   const files = [folder("projects", stage), placeOf(stage, tree)].flatMap((place) => filesIn(place, tree))
   return [...new Set(files)].filter((file) => /\.(?!md$|pyc$)/.test(file))

@@ -36,7 +36,7 @@ const shippedFolder = memoize((stage: Stage): string => {
   }
 })
 
-/** Call this before the student writes anything: without git, there is no other copy. */
+/** Call this before the student writes anything. Without git, there is no other copy. */
 export function keepSkeletons(): void {
   stages.forEach(shippedFolder)
 }
@@ -51,7 +51,7 @@ export function readSkeletons(below = "projects"): Skeletons {
   )
 }
 
-/** The original text of a file; empty if there was none. */
+/** Returns a file's original text, or an empty string if the file did not exist. */
 export function skeletonOf(path: string): string {
   if (path === shared) return readFileSync(join(root, path), "utf8")
   const stage = stages.find((each) => path.startsWith(`${folder("projects", each)}/`))

@@ -28,12 +28,12 @@ export interface Spec {
   readonly path: string
   readonly firstStep: string
   readonly rules: readonly Rule[]
-  /** Whether the core is one chapter of the student's choice: the rules then start with `_One chapter_`. */
+  /** Whether the core is one chapter of the student's choice. If so, the rules start with `_One chapter_`. */
   readonly isChoice: boolean
   readonly hints: readonly Hint[]
 }
 
-/** Hints are not in the README, where everybody would see all of them. */
+/** Hints are kept out of the README, where everyone would see them all. */
 export const hintsPath = (stage: Stage): string => `${folder("projects", stage)}/HINTS.md`
 
 export const readSpec = memoize(parseSpec)

@@ -6,7 +6,7 @@ export const root: string = process.env.WORKSHOP_ROOT ?? join(import.meta.dirnam
 /** For caches and saved state. Git ignores it. */
 export const scratch: string = join(root, ".workshop")
 
-/** A file that only kits have, at their root: see `sealed/kit-info.ts`. */
+/** A file found only at the root of a kit: see `sealed/kit-info.ts`. */
 export const kitFile = "kit.json"
 
 export interface Stage {

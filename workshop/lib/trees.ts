@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { writeFiles } from "./files.ts"
 import { root, scratch } from "./stages.ts"
 
-/** Trees are temporary folders inside the repository. Code in a tree can import our packages, and has its own `#NN-name`. */
+/** Trees are temporary folders inside the repository. Code in a tree can import our packages and has its own `#NN-name`. */
 const trees = join(scratch, "trees")
 
 const made: string[] = []
@@ -26,7 +26,7 @@ export function removeTree(tree: string): void {
   rmSync(tree, { recursive: true, force: true })
 }
 
-/** Removes the trees of processes that were killed. */
+/** Removes trees left behind by killed processes. */
 function removeOldTrees(): void {
   for (const name of existsSync(trees) ? readdirSync(trees) : [])
     if (!isAlive(Number(name.split("-").at(-1)))) removeTree(join(trees, name))

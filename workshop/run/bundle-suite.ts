@@ -15,12 +15,12 @@ export class BrokenSuite extends UsageError {
 
 export const suiteName = "suite.mjs"
 
-/** The files of a stage's suite, relative to the root. Saved results depend on them. */
+/** The files in a stage's suite, relative to the root. Saved results depend on them. */
 export function suiteSources(stage: Stage): readonly string[] {
   return kit ? [sealedPath.suite(stage)] : sourcesIn(folder("tests", stage))
 }
 
-/** Bundles `worker.ts` with all checks of a stage, and with additional files, which can import `#suite` and `#tests/`. */
+/** Bundles `worker.ts` with all of a stage's checks and any additional files, which can import `#suite` and `#tests/`. */
 export async function bundleSuite(stage: Stage, more: readonly string[] = [], sealed = false): Promise<string> {
   if (kit) return unseal(readFileSync(join(root, sealedPath.suite(stage))))[suiteName] ?? ""
   const ours = sourcesIn(folder("tests", stage)).filter((path) => path.endsWith(".test.ts"))

@@ -15,12 +15,12 @@ import { fillInPlugin } from "./fill-in.ts"
 import { furtherMissing, missingIn } from "./unwritten.ts"
 import { conditionsOf, moduleIn, programIn, reference, type Edits, type CodeSource } from "./code-source.ts"
 
-/** A project in JavaScript, with all the projects that it uses. */
+/** A project compiled to JavaScript, together with all the projects it uses. */
 export interface Bundled {
   readonly module: string
   /** The command that starts the project's server, if it has one. */
   readonly server: readonly string[]
-  /** Functions taken from the reference, because the student has not written them yet. */
+  /** Functions taken from the reference solution because the student has not written them yet. */
   readonly filledIn: readonly FilledIn[]
   /** The files that were read, relative to the tree. */
   readonly files: readonly string[]
@@ -35,14 +35,14 @@ export const bundleDefaults = {
   logLevel: "silent",
 } as const satisfies esbuild.BuildOptions
 
-/** Removes comments, spaces and local names. Functions and classes keep their names, which appear in messages. */
+/** Removes comments, whitespace and local names. Functions and classes keep their names, which appear in messages. */
 export const minified = {
   minify: true,
   keepNames: true,
   legalComments: "none",
 } as const satisfies esbuild.BuildOptions
 
-/** Resolves each project from the given code source, and fills in unwritten functions. */
+/** Resolves each project from the given code source and fills in unwritten functions. */
 const resolveOptions = ({ tree, reference, fillIn, edits = {} }: CodeSource) =>
   ({
     absWorkingDir: tree,
@@ -52,7 +52,7 @@ const resolveOptions = ({ tree, reference, fillIn, edits = {} }: CodeSource) =>
 
 export type Built = esbuild.BuildResult<{ write: false; metafile: true }>
 
-/** Bundles a piece of TypeScript with everything that it imports, except packages. */
+/** Bundles a TypeScript snippet with everything it imports, except packages. */
 export async function bundleText(source: CodeSource, contents: string, more: esbuild.BuildOptions): Promise<Built> {
   const { build } = await import("esbuild") // rarely needed: most bundles are cached
   return await enqueue(() =>
@@ -89,8 +89,8 @@ export function readFilesPlugin(tree: string, edits: Edits, place: (path: string
 }
 
 /**
- * Replaces `import.meta.dirname` and `import.meta.filename` with constants. Only names are put in their place: a quoted path could end
- * a string, and turn text that `grade` has examined as a comment into code.
+ * Replaces `import.meta.dirname` and `import.meta.filename` with constants. Only identifiers are substituted, because a quoted path
+ * could end a string and turn text that `grade` treated as a comment into code.
  */
 function withImportMeta(text: string, valueOf: (what: string) => string): string {
   const used = ["dirname", "filename"].filter((what) => text.includes(`import.meta.${what}`))
@@ -139,15 +139,15 @@ async function bundleZod(): Promise<string> {
   return existsSync(file) ? file : join(root, "node_modules/zod/index.js")
 }
 
-/** Some types would take the bundler years to parse. Time during which this process is too busy to read the answer does not count. */
+/** Some types would take the bundler years to parse. Time when this process is too busy to read the reply does not count. */
 async function bundlerTimeout(): Promise<never> {
   for (let seconds = 0; seconds < 30; seconds++) await setTimeout(1_000, undefined, { ref: false })
   throw new Error("the bundler timed out")
 }
 
 /**
- * One at a time: if a file crashes the bundler's process, no other project loses its bundle. If the process were stopped during other
- * requests, those would never be answered.
+ * Bundles one project at a time, so that a file that crashes the bundler's process affects no other project. If the process were
+ * stopped with other requests pending, they would never complete.
  */
 const enqueue = createQueue()
 
@@ -218,7 +218,7 @@ export async function bundleProject(
   }
 }
 
-/** Bundles our solutions to all projects before a stage: they are the same for all of its planted bugs. @returns `folder` */
+/** Bundles our solutions to all projects before a stage, since they are the same for all of its planted bugs. @returns `folder` */
 export async function bundleEarlier(stage: Stage, folder: string): Promise<string> {
   const { build } = await import("esbuild")
   const from = resolveOptions(reference)
@@ -267,7 +267,7 @@ export function toLoadFailure(error: unknown): Failure {
   const [, project] = /^Could not resolve "(#[^"/]*)"/.exec(first.text) ?? []
   const what =
     project !== undefined
-      ? `unknown project "${project}": use the name of its folder, as in "#04-the-log"`
+      ? `unknown project "${project}": use its folder name, such as "#04-the-log"`
       : first.text.startsWith("Could not resolve") || first.pluginName !== ""
         ? first.text
         : `${first.text} (a syntax error)`

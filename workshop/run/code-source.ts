@@ -10,16 +10,16 @@ import type { Edit } from "../suite/mutants.ts"
 /** Whose earlier projects the project under test uses. */
 export type EarlierProjects = "mine" | "reference"
 
-/** Which unwritten functions are filled in: all or, for a stage's number, those for its optional rules and all those of earlier stages. */
+/** Which unwritten functions are filled in: all of them or, given a stage number, those for its optional rules and for earlier stages. */
 export type FillInScope = "all" | Stage["n"]
 
-/** A tree, and for each stage, whether its code is the student's in that tree, or the reference's. */
+/** A tree, and whether each stage uses the student's code in that tree or the reference solution. */
 export interface CodeSource {
   readonly tree: string
   /** Stages taken from `solutions/`; the others are taken from `projects/`. */
   readonly reference: readonly number[]
   readonly fillIn?: FillInScope
-  /** Changes to make in files before they are used, by path relative to the tree. */
+  /** Edits to apply to files before they are used, by path relative to the tree. */
   readonly edits?: Edits
 }
 
@@ -35,8 +35,8 @@ export interface Subject {
 }
 
 /**
- * Finds the project that `--subject` specifies. Another tree's `projects/` is copied into this repository, to use its `imports` map and
- * packages.
+ * Finds the project specified by `--subject`. Another tree's `projects/` is copied into this repository so that it can use our `imports`
+ * map and packages.
  */
 export function findSubject(name: string, stage: Stage): Subject {
   if (name === "projects" || name === "solutions") return { name, tree: root, kind: name }
@@ -47,13 +47,15 @@ export function findSubject(name: string, stage: Stage): Subject {
   }
   if (!existsSync(join(from, folder("projects", stage), "index.ts"))) {
     const inside = basename(from) === "projects" ? `; use the folder above it, ${dirname(name)}` : ""
-    throw new UsageError(`--subject ${name}: ${folder("projects", stage)}/index.ts is missing in this folder${inside}`)
+    throw new UsageError(
+      `--subject ${name}: ${folder("projects", stage)}/index.ts is missing from this folder${inside}`,
+    )
   }
   const sources = filesIn("projects", from).filter((path) => !/\/(node_modules|\.git|\.workshop)\//.test(path))
   return layOut(name, stage, readFiles(sources, from))
 }
 
-/** Creates a tree with these files of projects, by path, and our files beside them. */
+/** Creates a tree with the given project files, keyed by path, and our files alongside them. */
 export function layOut(name: string, stage: Stage, files: ReadonlyMap<string, string | Buffer>): Subject {
   const tree = makeTree("subject")
   const copy = (path: string): void => {

@@ -1,15 +1,15 @@
 /**
- * Runs inside a bundle of a student's projects, and calls the reference's functions in place of unwritten ones. `fill-in.ts` inserts
+ * Runs inside a bundle of a student's projects and calls the reference functions in place of unwritten ones. `fill-in.ts` inserts
  * these calls. The names of unwritten functions are arguments, so that `missingIn` can find them in the bundle.
  */
 
-/** Replaces `notImplemented` in an exported function: calls the reference's function with the same arguments. */
+/** Replaces `notImplemented` in an exported function: calls the reference function with the same arguments. */
 export function instead(ours: unknown, given: ArrayLike<unknown>, _what: string, _where: string): unknown {
   return typeof ours === "function" ? (Reflect.apply(ours, undefined, given) as unknown) : undefined
 }
 
 /**
- * Fills in the missing functions of an object or a list, such as a feature, from the reference. Returns the reference's
+ * Fills in the missing functions of an object or a list, such as a feature, from the reference. Returns the reference
  * object if all functions are missing, or if one of them has no counterpart there.
  */
 export function completed<T>(ours: T, theirs: T): T {

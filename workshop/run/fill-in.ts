@@ -19,20 +19,20 @@ import {
 import type { FillInScope } from "./code-source.ts"
 
 /**
- * Fills in the functions that the student has not written yet with those of the reference, so that a student who has written
- * only four lines of project 7 can run them in a cluster. Our functions use the student's other files, if those files export
+ * Uses the reference solution to fill in functions that the student has not written yet, so that a student who has written
+ * only four lines of project 7 can run them in a cluster. Our functions use the student's other files if those files export
  * what is needed.
  */
 
 /** Random, so that no submission can use it to import the reference. */
 const prefix = `fill-in-${randomBytes(8).toString("hex")}:`
 
-/** The folder with the reference's files for a stage. In a kit, these are the unpacked parts. */
+/** The folder with a stage's reference files. In a kit, these are the unpacked parts. */
 function partsOf({ n, name }: Stage): string {
   return kit && !kit.released.includes(n) ? join(root, referencesFolder, name, "parts") : join(root, "solutions", name)
 }
 
-/** Completes the student's files, and resolves the imports in ours. @param tree  the folder that has the student's `projects/` */
+/** Completes the student's files and resolves the imports in ours. @param tree  the folder containing the student's `projects/` */
 export function fillInPlugin(tree: string, scope: FillInScope): Plugin {
   const ours = new Set<string>()
   const take = (path: string): OnResolveResult => {
@@ -52,7 +52,7 @@ export function fillInPlugin(tree: string, scope: FillInScope): Plugin {
         if (given !== undefined) return { path: join(tree, given) }
         const stage = stages.find((each) => importer.startsWith(partsOf(each)))
         if (!stage) return undefined
-        // For imports between files of the reference: the student's file if it exports all that is needed, otherwise ours.
+        // For imports between reference files: use the student's file if it exports everything needed, otherwise ours.
         const file = join(dirname(importer), path)
         const own = `projects/${stage.name}/${relative(partsOf(stage), file).replaceAll(sep, "/")}`
         const theirs = join(tree, own)
@@ -75,7 +75,7 @@ export function fillInPlugin(tree: string, scope: FillInScope): Plugin {
   }
 }
 
-/** Fills in the unwritten functions of a student's file. Lines keep their numbers, so that errors name the right line. */
+/** Fills in the unwritten functions in a student's file. Line numbers are preserved, so that errors report the right line. */
 export function completed(text: string, tree: string, path: string, tested: FillInScope): string {
   const [kind, name = "", ...rest] = path.split("/")
   const stage = stages.find((each) => each.name === name)
@@ -131,13 +131,13 @@ function hasAll(text: string, names: readonly string[]): boolean {
 
 const helper = join(root, "workshop/run/fill-in-calls.ts")
 
-/** @param isUntouched  whether the file is the skeleton. If so, its data is ours, too, since only our functions know its format */
+/** @param isUntouched  whether the file is the skeleton. If so, our data is also used, since only our functions know its format */
 function complete(declaration: Declaration, open: ReadonlySet<Declaration>, isUntouched: boolean): string {
   const { kind, name, text } = declaration
   if (text.length > 5_000) return text // no skeleton is that long, and the regular expressions below would take minutes
   if (kind === "const" && isUntouched && !isMissing(text))
     return text.replace(/ = [^]*/, (value) => ` = ours$${name}${value.replace(/[^\n]/g, "")}`)
-  if (!open.has(declaration)) return text // otherwise the student would not learn that our function was filled in
+  if (!open.has(declaration)) return text // otherwise the student would not be told that our function was filled in
   switch (kind) {
     case "function":
       if (text.includes("=> notImplemented("))
@@ -152,13 +152,13 @@ function complete(declaration: Declaration, open: ReadonlySet<Declaration>, isUn
   }
 }
 
-/** Lists the functions that were filled in, as the end of a sentence; empty if there are none. */
+/** Returns a trailing clause that lists the filled-in functions, or an empty string if there are none. */
 export function describeFilledIn(filledIn: readonly FilledIn[]): string {
   const projects = [...new Set(filledIn.map(({ project }) => project))].toSorted((a, b) => a - b)
   const parts = projects.map((project) => {
     const names = [...new Set(filledIn.filter((each) => each.project === project).map(({ name }) => name))]
     const which = names.length > 2 ? `${names.length} functions` : names.join(" and ")
-    return `${which.replace(/ \(\$\{.*?\}\)/, "")} of project ${project}`
+    return `${which.replace(/ \(\$\{.*?\}\)/, "")} in project ${project}`
   })
   return parts.length === 0 ? "" : `; not written yet, so taken from our solution: ${parts.join(", ")}`
 }

@@ -7,7 +7,7 @@ import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
 import { isNamed, parseMutants, type Bug, type Edit, type Variant } from "../suite/mutants.ts"
 import { reference, type Edits, type CodeSource } from "./code-source.ts"
 
-/** Instead of `bugs.diff` and `variants.diff`, a kit has linked Rafts, and descriptions of the mutants under the name of the stage. */
+/** Instead of `bugs.diff` and `variants.diff`, a kit has linked Rafts, and descriptions of the mutants under the stage's name. */
 
 /** The name of the linked Raft with this mutant. */
 export function nameOf(stage: Stage, { id }: Bug | Variant): string {
@@ -36,7 +36,7 @@ interface Mutants {
 export function loadMutants(stage: Stage): Mutants {
   if (kit) {
     if (sealedLink("raft") === undefined)
-      throw new UsageError("this kit has no planted bugs: your instructor has them, as part of the suites")
+      throw new UsageError("this kit has no planted bugs: your instructor has them as part of the suites")
     return JSON.parse(sealedLink(stage.name) ?? '{ "bugs": [], "variants": [] }') as Mutants
   }
   const textOf = (...path: readonly string[]): string => readFileSync(join(root, ...path), "utf8")
@@ -79,7 +79,7 @@ export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] 
   return raftStages.map((stage) => ({ stage, ...loadMutants(stage) }))
 }
 
-/** A correct Raft that differs from ours in one choice that each project's spec leaves open. */
+/** A correct Raft that differs from ours in one way per project, wherever the spec leaves a choice. */
 export interface Mixture {
   readonly name: string
   readonly choices: readonly string[]

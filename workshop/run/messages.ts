@@ -7,7 +7,7 @@ import type { CodeSource } from "./code-source.ts"
 
 /** The messages between a suite's process and its parent. */
 
-/** To the suite's process: load a project, run a check, or use the linked text that it has requested. */
+/** To the suite's process: load a project, run a check, or use the linked text it requested. */
 export type Request =
   { readonly load: RunSettings } | { readonly run: string } | { readonly linked: number; readonly text: string }
 
@@ -16,16 +16,16 @@ export type Report =
   | { readonly checks: readonly CheckInfo[] }
   | { readonly loaded: true }
   | { readonly printed: string }
-  /** A sign of life. `isGuarded`: the process is running code that has its own time limit. */
+  /** A heartbeat. `isGuarded`: the process is running code that has its own time limit. */
   | { readonly isGuarded: boolean }
   | { readonly link: number; readonly source: CodeSource; readonly entry: string }
   | {
       readonly ran: string
       readonly failure: Failure | undefined
       readonly ms: number
-      /** Whether nothing that the check started is still running in the process. */
+      /** Whether everything that the check started in the process has finished. */
       readonly clean: boolean
-      /** Whether code was interrupted too early in this process. If so, later failures may be due to that. */
+      /** Whether code was interrupted too early in this process. If so, that may explain later failures. */
       readonly interrupted: boolean
     }
 
@@ -47,13 +47,13 @@ export const isCaged = "permission" in process
 /** The first byte of a report. Anything before it was printed by the project. */
 const mark = "\0"
 
-/** Included in every report. The project does not know it, so it cannot forge a report, although it can write to the same file. */
+/** Included in every report. The project does not know it, so it cannot forge a report, even though it can write to the same file. */
 const secret = randomUUID()
-const write = writeSync // a check may replace the original for a while
+const write = writeSync // a check may temporarily replace the original
 
 /** Sends a report to the parent. The first one is sent before any project is loaded. */
 export function report(what: Report): void {
-  // Not a Buffer: buffers share memory, which a project could read.
+  // Not a Buffer, because buffers share memory, which a project could read.
   const bytes = new TextEncoder().encode(`${mark}${secret}${JSON.stringify(what)}\n`)
   for (let at = 0; at < bytes.length;)
     try {
@@ -67,8 +67,8 @@ export function report(what: Report): void {
 const maxReportLength = 64 * 2 ** 20
 
 /**
- * Separates reports from other output of a suite's process.
- * @returns a function that takes the next piece of output, and returns false if a report is too long
+ * Separates reports from a suite process's other output.
+ * @returns a function that takes the next chunk of output and returns false if a report is too long
  */
 export function reportReader(
   onPrinted: (text: string) => void,
@@ -78,7 +78,7 @@ export function reportReader(
   /** Taken from the first report, which is sent before any project is loaded. */
   let known: string | undefined
   return (text) => {
-    const isWithin = unread !== "" && !text.includes("\n") // searching from the start for each piece of a long report would take minutes
+    const isWithin = unread !== "" && !text.includes("\n") // searching from the start for each chunk of a long report would take minutes
     unread += text
     if (isWithin) return unread.length < maxReportLength
     for (;;) {
@@ -101,7 +101,7 @@ const linked: ((text: string) => void)[] = []
 let handle: (request: Exclude<Request, { linked: number }>) => void = () => undefined
 let input: Interface | undefined
 
-/** Reads the parent's requests. When the parent exits, this process ends, along with all processes that it has started. */
+/** Reads the parent's requests. When the parent exits, so does this process, along with every process it started. */
 function read(): void {
   input ??= createInterface(process.stdin)
     .on("line", (line) => {
@@ -110,7 +110,7 @@ function read(): void {
       else handle(request)
     })
     .on("close", () => {
-      process.kill(-process.pid, "SIGKILL") // it leads a process group, so this kills the whole group
+      process.kill(-process.pid, "SIGKILL") // it is the process group leader, so this kills the whole group
     })
 }
 

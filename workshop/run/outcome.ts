@@ -7,14 +7,14 @@ export interface CheckOutcome extends CheckInfo {
   readonly failure: Failure | undefined
 }
 
-/** The result of running a suite, or a part of it. */
+/** The result of running a suite, or part of it. */
 export interface Outcome {
   readonly stage: Stage
   readonly subject: string
   readonly checks: readonly CheckOutcome[]
 }
 
-/** Whether a check failed although the code that it tests is written. */
+/** Whether a check failed even though the code it tests is written. */
 export const isWrong = ({ failure }: CheckOutcome): boolean => failure !== undefined && failure.kind !== "not-written"
 
 export function splitOutcome({ stage, checks }: Outcome): CoreAndFurther<CheckOutcome & { readonly passed: boolean }> {
@@ -22,7 +22,7 @@ export function splitOutcome({ stage, checks }: Outcome): CoreAndFurther<CheckOu
   return splitCore(readSpec(stage), results)
 }
 
-/** Whether every core check that ran has passed, and no optional part is wrong. */
+/** Whether every core check that ran has passed and no optional part is wrong. */
 export const passes = (outcome: Outcome): boolean => failuresOf(outcome).length === 0
 
 /** The failures that count. Optional parts may be unwritten, except in our own solution. */

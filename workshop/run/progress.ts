@@ -29,19 +29,19 @@ export class NothingWritten extends UsageError {
     const which = own.length === 1 ? "project" : "projects"
     const first = String(own[0]?.n ?? 1)
     super(
-      `your ${which} ${formatList(own)} ${own.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject solutions. To begin, run npx workshop start ${first}`,
+      `your ${which} ${formatList(own)} ${own.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject solutions. To get started, run npx workshop start ${first}`,
     )
   }
 }
 
-/** The stage to work on: the first one started but not done, otherwise the one after the last that is done, otherwise a skipped one. */
+/** The stage to work on: the first one started but not done, or else the one after the last finished stage, or else a skipped one. */
 export function currentStage(): Stage | undefined {
   const open = stages.filter((stage) => !isDone(stage))
   const last = stages.findLast((stage) => !open.includes(stage))?.n ?? 0
   return open.find((stage) => isStarted(stage)) ?? open.find(({ n }) => n > last) ?? open[0]
 }
 
-/** The stage that a command's argument specifies; by default, the current one. */
+/** The stage specified by a command's argument. Defaults to the current one. */
 export function namedStage(text: string | undefined): Stage {
   if (text !== undefined) return parseStage(text)
   const stage = currentStage() ?? stages.at(-1)

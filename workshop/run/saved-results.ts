@@ -16,10 +16,10 @@ import type { CheckInfo } from "../suite/protocol.ts"
 import { suiteSources } from "./bundle-suite.ts"
 import { scratch, type Stage } from "../lib/stages.ts"
 
-/** The last result of each stage on the student's own projects, and the number of hints shown, in `.workshop/memory.json`. */
+/** Stores each stage's last result on the student's own projects, and the number of hints shown, in `.workshop/memory.json`. */
 
 const remembered = z.object({
-  /** Every check of the suite, with its most recent result. */
+  /** Every check in the suite, with its most recent result. */
   checks: z.array(z.object({ id: z.string(), rules: z.array(z.number()), passed: z.boolean() })),
   on: z.enum(["mine", "reference"]),
   next: z.string().optional(),
@@ -39,7 +39,7 @@ function load(): Memory {
   try {
     return schema.parse(JSON.parse(readFileSync(file, "utf8")))
   } catch {
-    return { results: {}, hints: {} } // missing or damaged: the next run creates it
+    return { results: {}, hints: {} } // missing or corrupt; the next run creates it
   }
 }
 
@@ -51,7 +51,7 @@ function save(memory: Memory): void {
   }
 }
 
-/** @param all  all checks of the suite. Those that did not run keep their last result */
+/** @param all  all checks in the suite. Those that did not run keep their last result */
 export function saveResult(outcome: Outcome, on: EarlierProjects, all: readonly CheckInfo[]): void {
   const { stage, checks } = outcome
   const memory = load()
@@ -71,7 +71,7 @@ export function saveResult(outcome: Outcome, on: EarlierProjects, all: readonly 
   save(memory)
 }
 
-/** The last result of a stage; `stale` if files have changed since. */
+/** Returns a stage's last result. It is `stale` if files have changed since then. */
 export function savedResult(stage: Stage): (z.infer<typeof remembered> & { readonly stale: boolean }) | undefined {
   const result = load().results[stage.n]
   return result && { ...result, stale: result.fingerprint !== fingerprint(stage, result.on) }

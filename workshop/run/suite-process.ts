@@ -16,8 +16,8 @@ export class ProcessDied extends Error {
   constructor(signal: NodeJS.Signals | null) {
     const failure: Failure =
       signal === hangSignal
-        ? { kind: "hung", summary: "your code blocked the process: an endless loop, or too slow?" }
-        : { kind: "crashed", summary: "the process died: out of memory, or told to exit?" }
+        ? { kind: "hung", summary: "your code blocked the process: an infinite loop, or too slow?" }
+        : { kind: "crashed", summary: "the process died: out of memory, or killed?" }
     super(failure.summary)
     this.failure = failure
   }
@@ -31,7 +31,7 @@ export class SuiteProcess {
   #cpuLimit = defaultConfig.timeLimits.computing
   /** Whether it is running code that has its own time limit. */
   #isGuarded = false
-  /** Processor time and elapsed time since its last sign of life, in milliseconds. */
+  /** CPU time and elapsed time since its last heartbeat, in milliseconds. */
   #clock: () => readonly [computed: number, time: number] = () => [0, 0]
   #onReport: (report: Report) => void = () => undefined
   #runs = 0
@@ -48,7 +48,7 @@ export class SuiteProcess {
       : [process.execPath, start]
     if (cage) linkRepository(cage)
     const child = spawn(command, args, {
-      detached: true, // makes it lead a process group, so that everything it starts can be killed with it
+      detached: true, // makes it a process group leader, so that everything it starts can be killed with it
       env: { ...(!cage && process.env), WORKSHOP_ROOT: root, ...env, ...(cage && environment(cage)) },
       ...(cage && { cwd: cage.folder }),
     })
@@ -124,7 +124,7 @@ export class SuiteProcess {
     return ran
   }
 
-  /** Kills the process, and everything that it has started. */
+  /** Kills the process and everything it has started. */
   end(signal: NodeJS.Signals = "SIGKILL"): void {
     const { pid } = this.#child
     if (pid === undefined) return
@@ -132,11 +132,11 @@ export class SuiteProcess {
       if (process.platform === "win32") this.#child.kill(signal)
       else process.kill(-pid, signal)
     } catch {
-      // it has exited already
+      // it has already exited
     }
   }
 
-  /** Kills the process if it shows no sign of life for too long: it is blocked, or in an endless loop. */
+  /** Kills the process if it sends no heartbeat for too long, which means it is blocked or in an infinite loop. */
   async #watched<T>(work: Promise<T>): Promise<T> {
     this.#resetWatchdog(false)
     let wasLate = false
@@ -145,7 +145,7 @@ export class SuiteProcess {
       const isLate = this.#isGuarded
         ? time > 100 * this.#cpuLimit
         : computed > 1.2 * this.#cpuLimit || time > 10 * this.#cpuLimit
-      if (isLate && wasLate) this.end(hangSignal) // not the first time: its last report may still be unread
+      if (isLate && wasLate) this.end(hangSignal) // only the second time, since its last report may still be unread
       wasLate = isLate
     }, 50)
     try {
@@ -184,7 +184,7 @@ export class SuiteProcess {
   }
 }
 
-/** The processor time of a process, in milliseconds: see proc_pid_stat(5). Without `/proc`, a share of the elapsed time. */
+/** Returns a process's CPU time in milliseconds: see proc_pid_stat(5). Without `/proc`, returns a fraction of the elapsed time. */
 function cpuTimeOf(pid: number): number {
   try {
     const [, fields = ""] = readFileSync(`/proc/${pid}/stat`, "latin1").split(") ")

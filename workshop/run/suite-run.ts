@@ -13,7 +13,7 @@ export interface RunOptions {
   readonly onCheck?: (check: CheckOutcome, milliseconds: number) => void
   readonly onOutput?: (text: string, check: string) => void
   readonly isEnough?: (check: CheckOutcome) => boolean
-  /** Which checks to repeat after a timeout. `first`: only until a check fails for another reason, which may cause later timeouts. */
+  /** Which checks to retry after a timeout. `first`: only until a check fails for another reason, which may cause later timeouts. */
   readonly retries?: "all" | "first"
   readonly seconds?: number
   /** Runs the suite and an untrusted project in this cage. */
@@ -21,7 +21,7 @@ export interface RunOptions {
   readonly width?: number
 }
 
-/** The failures that can happen to correct code on a busy machine. Endless loops are recognized by processor time instead. */
+/** The failures that can happen to correct code on a busy machine. Infinite loops are detected by CPU time instead. */
 const timeoutKinds: ReadonlySet<FailureKind | undefined> = new Set(["late", "stuck"])
 
 export interface ProcessPool {
@@ -35,9 +35,9 @@ export class SuiteRun {
   readonly #processes: ProcessPool
   readonly #open = new Set<SuiteProcess>()
   readonly #results = new Map<string, CheckOutcome>()
-  /** Checks that are repeated, in a new process and with longer limits. */
+  /** Checks that are retried in a new process with longer limits. */
   readonly #retried = new Set<string>()
-  /** Kinds of timeouts that occurred again in a repeated check. Other checks with the same kind of timeout are not repeated. */
+  /** Kinds of timeout that recurred on a retry. Other checks with the same kind of timeout are not retried. */
   readonly #confirmed = new Set<FailureKind>()
   readonly #settings: RunSettings
   #unloadable: Failure | undefined
@@ -61,7 +61,7 @@ export class SuiteRun {
     }
     const timer = seconds === undefined ? undefined : setTimeout(end, 1000 * seconds)
     const queue = shuffle === true ? shuffled(inBatches(checks)) : inBatches(checks)
-    // The longest checks are last, so every second process starts from the end.
+    // The longest checks are last, so every other process starts from the end.
     const lanes = Array.from({ length: Math.min(width, checks.length) }, (_, i) =>
       this.#work(() => (i % 2 === 0 ? queue.shift() : queue.pop())),
     )
@@ -115,7 +115,7 @@ export class SuiteRun {
     const { computing, waiting } = this.#settings.timeLimits
     if (this.#retried.has(id)) return { computing: 4 * computing, waiting: 3 * waiting }
     if (!this.#hasDied) return { computing, waiting }
-    return { computing: Math.min(computing, 500), waiting: Math.min(waiting, 1000) } // the next process will probably die, too
+    return { computing: Math.min(computing, 500), waiting: Math.min(waiting, 1000) } // the next process will probably also die
   }
 
   /** @returns whether the process can run the next check */
@@ -132,7 +132,7 @@ export class SuiteRun {
     } catch (error) {
       if (!(error instanceof ProcessDied)) throw error
       this.#hasDied = true
-      // An earlier check may have caused this. So only the first check of a process is blamed; others run again.
+      // An earlier check may have caused this, so only the first check in a process is blamed. The others are rerun.
       if (isFirst && !this.#isOver) this.#record({ ...check, failure: error.failure }, 0)
       return false
     }

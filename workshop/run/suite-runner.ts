@@ -27,7 +27,7 @@ export interface ProjectOptions extends RunOptions, Pick<BundleOptions, "maps"> 
   readonly onBundled?: (bundled: Bundled) => void
 }
 
-/** Runs suites. It caches the bundled suites, and keeps processes that have a suite loaded. */
+/** Runs suites. It caches the bundled suites and keeps processes that have a suite loaded. */
 export class SuiteRunner {
   readonly #options: RunnerOptions
   readonly #folder = makeTree("bundles")
@@ -46,7 +46,7 @@ export class SuiteRunner {
     this.#options = options
   }
 
-  /** Lists all checks of a suite, sorted by id, without running any. */
+  /** Lists all checks in a suite, sorted by id, without running any. */
   readonly list = memoize((stage: Stage) => this.prepare(stage))
 
   /** Starts a process in advance, so that the next run does not have to wait for it. */
@@ -57,7 +57,7 @@ export class SuiteRunner {
     return checks.toSorted(byId)
   }
 
-  /** Runs a stage's suite, and returns the results sorted by id. */
+  /** Runs a stage's suite and returns the results sorted by id. */
   async test(stage: Stage, source: CodeSource, options: ProjectOptions = {}): Promise<readonly CheckOutcome[]> {
     const { config, maps = false, cage, select } = options
     const { reuse = false } = this.#options
@@ -95,7 +95,7 @@ export class SuiteRunner {
     for (const [process, loaded] of cage ? [] : this.#spare) {
       this.#spare.delete(process)
       if (loaded === stage) return process
-      this.#end(process) // suites run one after the other, so the previous one is no longer needed
+      this.#end(process) // suites run one at a time, so the previous one is no longer needed
     }
     const file = await this.#program(stage)
     if (this.#isClosed) throw new Error("the runner is closed")

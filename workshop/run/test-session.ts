@@ -20,7 +20,7 @@ export interface Part extends Pick<RunSettings, "seed"> {
 }
 
 export interface Listener extends Pick<RunOptions, "onCheck" | "onOutput"> {
-  /** Called first, with the checks that will run, in the order in which to show them. */
+  /** Called first, with the checks that will run, in display order. */
   readonly onStart?: (checks: readonly CheckInfo[]) => void
 }
 
@@ -64,7 +64,7 @@ export class Session {
     return groupsFor(this.stage, this.subject.tree)
   }
 
-  /** Runs the suite. Results of the student's own projects are saved. */
+  /** Runs the suite. Results for the student's own projects are saved. */
   async run({ onStart, ...listener }: Listener, { seed, only, isTrial }: Part): Promise<Outcome> {
     const { stage, subject, on } = this
     const isSlow = languageOf(stage, subject.tree) !== undefined
@@ -108,7 +108,7 @@ function processCountFor({ n }: Stage, isSlow: boolean): number {
   return more + (n >= 8 || isSlow ? Math.min(availableParallelism(), 4) : 1)
 }
 
-/** By id, but slow checks last. */
+/** Sorts by id, with slow checks last. */
 function inReadingOrder(checks: readonly CheckInfo[]): readonly CheckInfo[] {
   return checks.toSorted((a, b) => Number(a.expensive) - Number(b.expensive) || byId(a, b))
 }

@@ -12,7 +12,7 @@ export interface TypeProblem {
   readonly message: string
 }
 
-/** TypeScript 7 takes a third of a second, TypeScript 6 three seconds. `tsc` only starts this program, so we start it directly. */
+/** TypeScript 7 takes a third of a second, TypeScript 6 three seconds. `tsc` is only a launcher, so we run the binary directly. */
 const native = join(root, `node_modules/@typescript/typescript-${process.platform}-${process.arch}/lib/tsc`)
 const compiler = existsSync(native) ? [native] : [process.execPath, join(root, "node_modules/typescript-7/bin/tsc")]
 

@@ -32,15 +32,15 @@ export function exportsOf(text: string): ReadonlySet<string> {
 export const isMissing = (text: string): boolean => /\bnotImplemented\(/.test(text)
 
 /**
- * The declarations in a file that are unwritten, or only partly written. A list may contain unwritten functions that are declared beside
- * it, but not exported.
+ * The declarations in a file that are unwritten or only partly written. A list may contain unwritten functions that are declared next to
+ * it but not exported.
  */
 export function unwrittenAmong(all: readonly Declaration[]): ReadonlySet<Declaration> {
   const hasHelpers = all.some(({ name, text }) => name === "" && isMissing(text))
   return new Set(all.filter(({ kind, text }) => isMissing(text) || (kind === "const" && hasHelpers)))
 }
 
-/** The calls to `notImplemented` in a text, including those that `fill-in.ts` has replaced. */
+/** The calls to `notImplemented` in `text`, including those that `fill-in.ts` has replaced. */
 export function missingIn(text: string): readonly FilledIn[] {
   const calls = /\b(?:notImplemented|instead)\$?\d*\((?:[^()"`]*, )?["`]([^"`]+)["`], "(\d+), rules? ([^"]*)"/g
   return [...text.matchAll(calls)].map(([, name = "", project, rules = ""]) => ({
@@ -58,7 +58,7 @@ function numbersIn(text: string): readonly number[] {
 }
 
 /**
- * The declarations in a file that have only optional rules. If the core is any one chapter, these are all declarations, once
+ * The declarations in a file that cover only optional rules. If the core is any one chapter, this includes every declaration once
  * the student has started a chapter. They are determined from the skeleton, so that students cannot get more of our code by
  * editing their files.
  */
@@ -69,7 +69,7 @@ export function furtherParts(tree: string, stage: Stage, path: string): readonly
   return rules.size === 0 ? [] : declarationsOf(skeletonOf(path)).filter(({ text }) => coversOnly(text, rules))
 }
 
-/** Whether a text has unwritten functions, and all of them are for these rules only. */
+/** Whether `text` has unwritten functions and all of them cover only the given rules. */
 export function coversOnly(text: string, rules: ReadonlySet<number>): boolean {
   const missing = missingIn(text)
   return missing.length > 0 && missing.every((each) => each.rules.every((rule) => rules.has(rule)))
@@ -82,7 +82,7 @@ function isStartedIn(tree: string, stage: Stage): boolean {
   })
 }
 
-/** Exports added to project 10 later. A project that was finished before that lacks them, but still counts as finished. */
+/** Exports added to project 10 later. A project finished before then lacks them but still counts as finished. */
 const later = ["handleAll", "ServerEngine", "startWith"]
 
 /** The later exports that a project lacks. */
@@ -104,7 +104,7 @@ export function furtherMissing(tree: string, stage: Stage): readonly FilledIn[] 
     if (!isMissing(skeletonOf(path)) || (!isMissing(text) && lacking.length === 0)) return []
     const unwritten = [...unwrittenAmong(declarationsOf(text))].map(({ name }) => name)
     const open = [...unwritten, ...lacking]
-    // Take the rules from the skeleton: the student's text could list other rules.
+    // Take the rules from the skeleton, since the student's text could list other rules.
     return furtherParts(tree, stage, path).flatMap(({ name, text }) => (open.includes(name) ? missingIn(text) : []))
   })
 }

@@ -27,7 +27,7 @@ collector.add = ({ info, run }) => {
   test(`${info.id} ${info.title}`, { timeout: 0 }, ({ skip }) => run((why) => skip(why)))
 }
 
-/** No time limits: the process may be stopped at a breakpoint. */
+/** No time limits, since the process may be paused at a breakpoint. */
 const endless: TimeLimits = { computing: 1e9, waiting: 1e9 }
 const source = codeSourceFor(findSubject(kind, stage), stage, "mine")
 

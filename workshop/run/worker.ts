@@ -9,7 +9,7 @@ import { keepAlive, watchFromOutside } from "../suite/watchdog.ts"
 import { lockDown } from "./cage/lockdown.ts"
 import { isCaged, listen, mustFail, report, type Report, type Request } from "./messages.ts"
 
-/** How many `console` calls from each check are passed on. Printing is slow, and could make a loop look endless. */
+/** How many `console` calls from each check are forwarded. Printing is slow and could make a loop look infinite. */
 const maxPrinted = 10
 
 /** The main function of a suite's process. The parent decides what runs next, since this process may die. */
@@ -38,7 +38,7 @@ export function serve(): void {
 async function answer(request: Exclude<Request, { linked: number }>): Promise<Report> {
   if ("load" in request) {
     if (isCaged) lockDown(process.cwd())
-    keepAlive() // the time until now was spent on our own work
+    keepAlive() // the time so far was spent on our own work
     await loadProject(request.load)
     return { loaded: true }
   }
@@ -64,6 +64,6 @@ async function run(id: string): Promise<Failure | undefined> {
   }
 }
 
-/** Copies only strings, which JSON always keeps: if the failure were lost, the check would count as passed. */
+/** Copies only strings, which JSON always preserves. If the failure were lost, the check would count as passed. */
 const textsIn = (failure: Failure): Partial<Failure> =>
   Object.fromEntries(Object.entries(failure).filter(([, value]) => typeof value === "string"))

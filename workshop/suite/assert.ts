@@ -12,7 +12,7 @@ function matches(got: unknown, expected: unknown): boolean {
   return Object.keys(expected).every((key) => matches(Reflect.get(got, key), Reflect.get(expected, key)))
 }
 
-/** Whether an error, or a class that it derives from, has this name. A bundler may add a number to a class's name. */
+/** Whether an error, or a class it derives from, has the given name. A bundler may add a number to a class's name. */
 function isNamed(error: Error, name: string): boolean {
   if (error.name === name || name === "Error") return true
   for (let at: unknown = error; at instanceof Error; at = Object.getPrototypeOf(at)) {
@@ -38,7 +38,7 @@ function wrong(scenario: string, expected: string, got: string, what = ""): neve
   return fail("broken", `expected ${clip(expected, 100)}, got ${what}${clip(got, 100)}`, { scenario, expected, got })
 }
 
-/** Fails unless `call` throws an error of that name whose message contains all of `mentions`, ignoring case. Returns the error. */
+/** Fails unless `call` throws an error named `error` whose message contains all of `mentions`, ignoring case. Returns the error. */
 export function refuses(call: () => unknown, error: string, mentions: readonly string[], scenario: string): Error {
   let answer: unknown
   try {
@@ -46,7 +46,7 @@ export function refuses(call: () => unknown, error: string, mentions: readonly s
   } catch (thrown) {
     return checkRefusal(thrown, error, mentions, scenario)
   }
-  return wrong(scenario, a(error), show(answer), "an answer: ")
+  return wrong(scenario, a(error), show(answer), "a result: ")
 }
 
 export async function rejects(
@@ -61,17 +61,17 @@ export async function rejects(
   } catch (thrown) {
     return checkRefusal(thrown, error, mentions, scenario)
   }
-  return wrong(scenario, `a rejection${error === undefined ? "" : ` with ${error}`}`, show(answer), "an answer: ")
+  return wrong(scenario, `a rejection${error === undefined ? "" : ` with ${error}`}`, show(answer), "a result: ")
 }
 
 function checkRefusal(thrown: unknown, name: string | undefined, mentions: readonly string[], scenario: string): Error {
   if (thrown instanceof CheckFailure && thrown.failure.kind === "shape")
-    return wrong(scenario, a(name), `an answer: ${thrown.failure.summary}`)
+    return wrong(scenario, a(name), `a result: ${thrown.failure.summary}`)
   const original = thrown instanceof CheckFailure && thrown.failure.kind === "threw" ? thrown.cause : thrown
   if (!(original instanceof Error) || original instanceof CheckFailure) throw thrown
   const message = String(original.message).toLowerCase().replace("maximum call stack", "") // otherwise, a stack overflow would mention "max"
   const isNamedRight = name === undefined || isNamed(original, name)
   if (isNamedRight && mentions.every((mention) => message.includes(mention.toLowerCase()))) return original
-  const expected = [a(name), ...mentions.map((mention) => `naming "${mention}"`)]
+  const expected = [a(name), ...mentions.map((mention) => `mentioning "${mention}"`)]
   return wrong(scenario, expected.join(" "), `${original.name}: ${original.message}`)
 }

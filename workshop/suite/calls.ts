@@ -7,7 +7,7 @@ export interface Call {
   readonly args: readonly unknown[]
 }
 
-/** The id of the current check, its current calls, the outermost first, and what it is waiting for. */
+/** The current check's id, its active calls (outermost first), and what it is waiting for. */
 export const running: { check: string; calls: readonly Call[]; awaited: Call | string | undefined } = {
   check: "",
   calls: [],
@@ -30,7 +30,7 @@ export function formatCall({ name, args }: Call): string {
   return `${name}(${texts.map((text) => clip(text, most)).join(", ")})`
 }
 
-/** The maximum length of the text for one argument. Long texts share the space that short ones leave. */
+/** The maximum length of the text for one argument. Long texts share the space left by short ones. */
 function fairShare(lengths: readonly number[]): number {
   let left = maxLength
   for (const [i, length] of lengths.toSorted((a, b) => a - b).entries()) {

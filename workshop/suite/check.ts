@@ -17,7 +17,7 @@ export interface Check {
 /** The checks of the loaded suite. */
 export const checks: Check[] = []
 
-/** What happens to a check when a suite defines it. Vitest replaces this: see `vitest-setup.ts`. */
+/** Receives each check that a suite defines. Vitest replaces this: see `vitest-setup.ts`. */
 export const collector = { add: (check: Check): void => void checks.push(check) }
 
 interface Tools {
@@ -31,7 +31,7 @@ export type CheckOptions = Partial<Omit<CheckInfo, "id" | "title" | "group" | "r
 
 let current: { readonly name: string; readonly options: CheckOptions } = { name: "", options: {} }
 
-/** A group of checks, e.g. `group("4a", "Reading a log", …)`. Its options are defaults for the checks. */
+/** Defines a group of checks, e.g. `group("4a", "Reading a log", …)`. Its options are defaults for the checks. */
 export function group(
   id: string,
   title: string,
@@ -43,14 +43,14 @@ export function group(
 }
 
 /**
- * One check of a suite.
+ * Defines one check in a suite.
  * @param id     `4a.1`: stage, group, number; never changes, since grades are stored under it
  * @param rules  numbers of the spec's rules that it checks
  * @param title  the required behaviour, as a sentence
  * @param options  before the body, as in Vitest:
- * - `timeFactor`: how many times longer than other checks it may take before it is cut off, for many random schedules or real processes
+ * - `timeFactor`: how many times longer than other checks it may take before it times out; for many random schedules or real processes
  * - `expensive`: whether it is so slow that `verify` runs it on correct variants only with --full
- * - `afterPrevious`: whether it runs in the same process as the check before it, and uses its results
+ * - `afterPrevious`: whether it runs in the same process as the previous check and uses its results
  * - `startsPrograms`: whether it starts the project's programs. If so, only trusted submissions are graded with it
  */
 export function check(
@@ -107,7 +107,7 @@ async function attempt(body: Body, timeFactor: number): Promise<void> {
   try {
     const work = bounded(() => body({ after: (step) => undo.push(step) }), timeFactor)
     await withDeadline(Promise.resolve(work), escaped.error, timeFactor)
-    // An unhandled rejection is reported only in the next round of the event loop.
+    // An unhandled rejection is reported only on the next turn of the event loop.
     await Promise.race([turn(), escaped.error])
   } catch (thrown) {
     if (!(thrown instanceof CheckFailure) || !["hung", "stuck", "late"].includes(thrown.failure.kind)) throw thrown

@@ -23,7 +23,7 @@ export function fail(kind: FailureKind, summary: string, more: Partial<Failure> 
   throw new CheckFailure({ ...more, kind, summary }, cause)
 }
 
-/** Rethrows a failure with a line before its scenario. Other errors are rethrown unchanged. */
+/** Rethrows a failure with `line` prepended to its scenario. Other errors are rethrown unchanged. */
 export function rethrow(thrown: unknown, line: string): never {
   if (!(thrown instanceof CheckFailure)) throw thrown
   const { kind, summary, scenario, ...more } = thrown.failure
@@ -38,7 +38,7 @@ export function withCall(failure: CheckFailure, call = failure.call): CheckFailu
   return new CheckFailure({ ...failure.failure, scenario: formatCall(call) }, failure.cause)
 }
 
-/** Converts what a call threw. The call is not formatted yet, since many checks expect the error. */
+/** Converts a value thrown by a call. The call is not formatted yet, since many checks expect the error. */
 export function thrownBy(call: Call, thrown: unknown): CheckFailure {
   return thrown instanceof CheckFailure ? thrown : new CheckFailure(toFailure(thrown, call.name), thrown, call)
 }
@@ -59,7 +59,7 @@ function toFailure(thrown: unknown, label: string | undefined): Failure {
   const name = label === undefined ? "your code" : label.startsWith("a ") ? label : `\`${label}\``
   if (error === undefined) return { kind: "threw", summary: `${name} threw ${show(thrown)}, which is not an Error` }
   if (error.message.startsWith("process.exit unexpectedly called")) {
-    return { kind: "threw", summary: `${name} told the process to exit`, ...where }
+    return { kind: "threw", summary: `${name} tried to exit the process`, ...where }
   }
   if (isMutation(error)) {
     return { kind: "mutated", summary: `${name} changed a value it was given: ${error.message}`, ...where }

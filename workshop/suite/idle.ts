@@ -1,6 +1,6 @@
 /**
- * Detects whether anything is pending in this process. If a server and its clients all run in this process, and nothing is pending, no
- * answer will come.
+ * Detects whether anything is pending in this process. If a server and its clients all run in this process and nothing is pending, no
+ * reply will ever arrive.
  */
 
 /** Resources that only react to events from elsewhere, so they do not count as pending. */

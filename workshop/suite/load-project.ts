@@ -11,20 +11,20 @@ let loaded: Exports | CheckFailure = {}
 /** The exports of the project under test, or the failure if it does not load. */
 export const exported = (): Exports | CheckFailure => loaded
 
-/** Loads a project, and replaces the previous one. */
+/** Loads a project, replacing the previous one. */
 export async function loadProject(run: RunSettings): Promise<void> {
   setSettings(run)
   loaded = await load(run)
 }
 
-/** The functions that checks may replace for a while, with their original values. */
+/** The functions that checks may temporarily replace, with their original values. */
 export const clocks = [
   [Math, { random: Math.random }],
   [Date, { now: Date.now }],
   [performance, { now: performance.now }],
 ] as const
 
-/** Removes what one copy of a project could leave for the next: zod's global state, and functions that any code may replace. */
+/** Resets state that one copy of a project could leave for the next: zod's global state, and functions that any code may replace. */
 export function resetSharedState(): void {
   for (const name of ["__zod_globalConfig", "__zod_globalRegistry"]) Reflect.deleteProperty(globalThis, name)
   for (const [holder, functions] of clocks) Object.assign(holder, functions)
@@ -32,7 +32,7 @@ export function resetSharedState(): void {
 
 let copies = 0
 
-/** Loads a new copy of an untrusted project, which knows nothing of earlier calls. A project that failed to load is not loaded again. */
+/** Loads a fresh copy of an untrusted project, with no memory of earlier calls. A project that failed to load is not reloaded. */
 export async function reloadProject(): Promise<void> {
   if (!settings().untrusted || loaded instanceof CheckFailure) return
   const run = settings()

@@ -1,4 +1,4 @@
-/** Replaces text in a file of the reference. `find` must match exactly once. */
+/** Replaces text in a reference solution file. `find` must match exactly once. */
 export interface Edit {
   /** Relative to `solutions/NN-name/`. Default: `index.ts`. */
   readonly file?: string
@@ -16,13 +16,13 @@ export interface Variant {
   readonly edit: readonly Edit[]
 }
 
-/** A known mistake: the suite must fail. */
+/** A planted bug: the suite must fail. */
 export interface Bug extends Variant {
-  /** The rules that it breaks. A check of one of them must fail. */
+  /** The rules that it breaks. A check for one of them must fail. */
   readonly breaks: readonly number[]
   /** Ids of bugs that were merged into this one. They still work. */
   readonly aliases?: readonly string[]
-  /** The number of servers with which a search finds a violation of Figure 3, if the bug can cause one. */
+  /** The number of servers a search needs to find a Figure 3 violation, if the bug can cause one. */
   readonly unsafe?: number
 }
 
@@ -51,7 +51,7 @@ interface Draft extends Variant {
   unsafe?: number
 }
 
-/** Parses `bugs.diff` and `variants.diff`; see CONTRIBUTING.md. `swap` is for lines `<< FILE`, which replace a whole file. */
+/** Parses `bugs.diff` and `variants.diff`; see CONTRIBUTING.md. `swap` handles `<< FILE` lines, which replace a whole file. */
 export function parseMutants(text: string, where: string, swap?: Swap): readonly Bug[] {
   const mutants: Draft[] = []
   for (const [i, line] of text.split("\n").entries()) {

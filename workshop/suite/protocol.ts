@@ -1,6 +1,6 @@
 /** Data exchanged between checks and the code that runs them. */
 
-/** A function of the reference that replaces one that the student has not written yet. */
+/** A reference function that replaces one the student has not written yet. */
 export interface FilledIn {
   readonly name: string
   readonly project: number
@@ -16,13 +16,13 @@ export type FailureKind =
   | "mutated" // an argument was changed
   | "missing" // a missing export, or one of the wrong kind
   | "load" // the project does not load: a syntax error, a failing import
-  | "hung" // an endless loop
+  | "hung" // an infinite loop
   | "stuck" // waiting for something, with no pending I/O
-  | "late" // a timeout: on a busy machine, this can happen to correct code, too
+  | "late" // a timeout: on a busy machine, this can also happen to correct code
   | "crashed" // the process died
   | "harness" // an error in the suite itself
 
-/** The kinds that prove that a rule is broken. The others could happen to a correct project. */
+/** The failure kinds that prove a rule is broken. The others could happen to a correct project. */
 export const convincing: ReadonlySet<FailureKind> = new Set([
   "broken",
   "threw",
@@ -64,11 +64,11 @@ export interface CheckInfo {
   readonly group: string
   readonly rules: readonly number[]
   readonly points: number
-  /** A factor for its time limits. */
+  /** A multiplier for its time limits. */
   readonly timeFactor: number
   /** Whether it is too slow to run on every correct variant. */
   readonly expensive: boolean
-  /** Whether it must run in the same process as the check before it. */
+  /** Whether it must run in the same process as the previous check. */
   readonly afterPrevious: boolean
   /** Whether it starts the project's programs, which is impossible in a cage. */
   readonly startsPrograms: boolean
@@ -84,25 +84,25 @@ export const usualOptions = {
 
 /** In milliseconds. */
 export interface TimeLimits {
-  /** Processor time of a call. */
+  /** CPU time for one call. */
   readonly computing: number
-  /** Time to wait for an answer. */
+  /** Time to wait for a reply. */
   readonly waiting: number
 }
 
 export interface TestConfig {
   readonly timeLimits: TimeLimits
-  /** Added to every seed of random schedules and examples, so that an instructor can use seeds that students have not seen. */
+  /** Added to every seed for random schedules and examples, so that an instructor can use seeds that students have not seen. */
   readonly seedShift: number
   /** The only seed for random schedules, or `null` for all of the check's own seeds. */
   readonly seed: number | null
   /** Whether to print long scenarios from the first step. */
   readonly inFull: boolean
-  /** Whether the project is untrusted. If so, the suite may load it again, to find out whether it remembers earlier calls. */
+  /** Whether the project is untrusted. If so, the suite may reload it to find out whether it remembers earlier calls. */
   readonly untrusted: boolean
-  /** A factor for the number of random seeds and examples. */
+  /** A multiplier for the number of random seeds and examples. */
   readonly thoroughness: number
-  /** Options of `workshop test` to include in the command that repeats a failed schedule. */
+  /** `workshop test` options to include in the command that reproduces a failed schedule. */
   readonly options: string
 }
 
@@ -110,12 +110,12 @@ export interface TestConfig {
 export interface RunSettings extends TestConfig {
   readonly stage: number
   readonly module: string
-  /** The tree and folder with the project's source files, to locate errors. */
+  /** The tree and folder with the project's source files, used to locate errors. */
   readonly tree: string
   readonly kind: "projects" | "solutions"
   /** The command that starts the project's server, if it has one. */
   readonly server: readonly string[]
-  /** Functions that the student has not written. Checks of their rules do not run. */
+  /** Functions that the student has not written. Checks for their rules do not run. */
   readonly filledIn: readonly FilledIn[]
 }
 

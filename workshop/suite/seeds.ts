@@ -8,27 +8,27 @@ import { show } from "./show.ts"
 /** Whether to print scenarios in full: only if the student selected one seed or one check. */
 export const inFull = (): boolean => settings().inFull
 
-/** Runs `body` with `count` seeds starting at `first`, or only with the one from `--seed`. A failure includes the command to repeat it. */
+/** Runs `body` with `count` seeds starting at `first`, or only with the one from `--seed`. A failure includes the command to rerun it. */
 export function forSeeds(first: number, count: number, body: (seed: number) => void): void {
   const { seed: asked, seedShift, stage, thoroughness, options } = settings()
   const seeds =
     asked === null ? Array.from({ length: Math.ceil(count * thoroughness) }, (_, i) => first + seedShift + i) : [asked]
   for (const seed of seeds) {
-    keepAlive() // only a single seed has a time limit
+    keepAlive() // the time limit applies to each seed separately
     try {
       body(seed)
     } catch (thrown) {
       const failure = thrown instanceof CheckFailure ? withCall(thrown) : thrown
       const again = `npx workshop test ${stage}${options} --check ${running.check} --seed ${seed}`
-      rethrow(failure, `random schedule, seed ${seed} (every step: ${again})`)
+      rethrow(failure, `random schedule, seed ${seed} (to see every step: ${again})`)
     }
   }
 }
 
-/** Fixed, so that an example that fails does so in every run, on every machine. */
+/** The seed is fixed, so that a failure is reproducible on every machine. */
 const seed = (): number => 20261123 + settings().seedShift
 
-/** Runs `body` on random examples, and reports the smallest one that fails, described by `scenario`. */
+/** Runs `body` on random examples and reports the smallest one that fails, described by `scenario`. */
 export function forAll<T>(
   examples: fc.Arbitrary<T>,
   body: (example: T) => void,
@@ -41,7 +41,7 @@ export function forAll<T>(
       body(example)
       return true
     } catch (thrown) {
-      last = thrown // fast-check must not see it: some errors mean that the example does not count
+      last = thrown // fast-check must not see it, because some errors mean that the example does not count
       return false
     }
   })

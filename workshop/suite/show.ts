@@ -8,7 +8,7 @@ export function show(value: unknown): string {
   return text.length > 1200 ? text.slice(0, 1200) + " …" : text
 }
 
-/** Shows bytes as text: `bytes "$2\r\nhi\r\n"` is readable, a list of numbers is not. */
+/** Shows bytes as text: `bytes "$2\r\nhi\r\n"` is more readable than a list of numbers. */
 function withText(value: unknown, depth: number): unknown {
   if (types.isUint8Array(value)) {
     const text = JSON.stringify(Buffer.from(value.subarray(0, options.maxStringLength)).toString("latin1"))

@@ -68,7 +68,7 @@ function wrap(name: string, kind: Kind, value: unknown, returns: z.ZodType | und
   return deepFreeze(Array.isArray(value) ? Array.from(value) : value) // a subclass of `Array` could have its own `find`
 }
 
-/** Wraps the methods of an instance. They run on the original object, since private fields require that. */
+/** Wraps an instance's methods. They run on the original object, since private fields require that. */
 export function wrapInstance<T extends object>(name: string, instance: T): T {
   // If the target were a frozen instance, the proxy could not return wrapped methods.
   return new Proxy({} as T, {
@@ -93,7 +93,7 @@ function call(name: string, fn: Callable, args: readonly unknown[], returns: z.Z
   } catch (thrown) {
     throw thrownBy(made, thrown)
   } finally {
-    running.calls = outer // not reached after a timeout, so that the message can name the call
+    running.calls = outer // not reached after a timeout, so that the message can mention the call
   }
   if (answer instanceof Promise) {
     if (returns) {
@@ -112,7 +112,7 @@ function settle(call: Call, promise: Promise<unknown>): Promise<unknown> {
   })
 }
 
-/** Frozen objects that were already checked: a state shares most of its parts with the previous one. */
+/** Frozen objects that were already checked. A state shares most of its parts with the previous one. */
 const plain = new WeakSet()
 
 /** Whether a value is plain data. A getter could return what the suite wants to see. */

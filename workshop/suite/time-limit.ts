@@ -20,7 +20,7 @@ export const timeouts = perProject(() => ({ count: 0 }))
 /** Whether correct code may have been interrupted in this process. If so, the code around it may be in an invalid state. */
 export const interrupted = { ever: false }
 
-/** Runs `body`, and fails the check if it does not return. After one endless loop, the limit is shorter. */
+/** Runs `body` and fails the check if it does not return. After one infinite loop, the limit is shorter. */
 export function bounded<T>(body: () => T, timeFactor = 1): T {
   const end = runWithin(body, timeFactor * Math.max(1, settings().thoroughness) * cpuLimit())
   if (end) return end.value
@@ -28,16 +28,16 @@ export function bounded<T>(body: () => T, timeFactor = 1): T {
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the check"
   const where = inner.length === 0 ? "" : `, last seen in \`${inner.at(-1)?.name ?? ""}\``
-  return fail("hung", `${name} did not return${where}: an endless loop, or too slow?`)
+  return fail("hung", `${name} did not return${where}: an infinite loop, or too slow?`)
 }
 
-/** The longest timeout, however busy the machine is, as a multiple of the usual limit. */
+/** The maximum timeout, no matter how busy the machine is, as a multiple of the usual limit. */
 const maxStretch = 50
 
-/** After this share of the usual limit, `body` counts as having used all of it. */
+/** After this fraction of the usual limit, `body` counts as having used all of it. */
 const nearly = 0.9
 
-/** Runs `body` for at most `usual` ms of processor time; null if it does not return. On a busy machine, `body` may run more than once. */
+/** Runs `body` for at most `usual` ms of CPU time. Returns null on a timeout. On a busy machine, `body` may run more than once. */
 export function runWithin<T>(body: () => T, usual: number): { readonly value: T } | null {
   for (let time = usual; time <= maxStretch * usual;) {
     const end = runFor(time, body)
@@ -49,7 +49,7 @@ export function runWithin<T>(body: () => T, usual: number): { readonly value: T 
   return null
 }
 
-/** @returns the value, or the processor time in milliseconds after a timeout */
+/** @returns the value, or the CPU time in milliseconds after a timeout */
 function runFor<T>(milliseconds: number, toRun: () => T): { readonly value: T } | { readonly computed: number } {
   const before = cpuTime()
   body = toRun
@@ -63,7 +63,7 @@ function runFor<T>(milliseconds: number, toRun: () => T): { readonly value: T } 
   }
 }
 
-/** The limit in milliseconds. It is shorter after endless loops: another one is likely, and checks take only a few milliseconds. */
+/** The limit in milliseconds. It is shorter after an infinite loop, since another is likely and checks take only a few milliseconds. */
 function cpuLimit(): number {
   const { computing } = settings().timeLimits
   const { count } = timeouts()

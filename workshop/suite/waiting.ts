@@ -4,7 +4,7 @@ import { CheckFailure } from "./failure.ts"
 import { every, isIdle } from "./idle.ts"
 import { settings } from "./settings.ts"
 
-/** Waits for `promise`. After a timeout, the failure names `what`. */
+/** Waits for `promise`. After a timeout, the failure mentions `what`. */
 export async function awaiting<T>(what: Call | string, promise: Promise<T>): Promise<T> {
   const outer = running.awaited
   running.awaited = what
@@ -15,7 +15,7 @@ export async function awaiting<T>(what: Call | string, promise: Promise<T>): Pro
   }
 }
 
-/** Waits until `condition` holds. After a timeout, the failure names `what`. */
+/** Waits until `condition` holds. After a timeout, the failure mentions `what`. */
 export async function until(what: string, condition: () => boolean): Promise<void> {
   const wait = async (): Promise<void> => {
     while (!condition()) await pause((resume) => every(1, resume), clearInterval)
@@ -25,7 +25,7 @@ export async function until(what: string, condition: () => boolean): Promise<voi
 
 const pauses = new Set<() => void>()
 
-/** Resolves when `begin` calls its argument. After the end of the check it never resolves, so that loops in the check stop. */
+/** Resolves when `begin` calls its argument. Once the check has ended, it never resolves, so that loops in the check stop. */
 async function pause<T>(begin: (resume: () => void) => T, end: (begun: T) => void): Promise<void> {
   let undo: () => void = () => undefined
   await new Promise<void>((resolve) => {
@@ -44,7 +44,7 @@ export function endPauses(): void {
   pauses.clear()
 }
 
-/** Waits for some rounds of the event loop, so that everything in flight on this machine arrives. */
+/** Waits for several turns of the event loop, so that everything in flight on this machine arrives. */
 export async function turns(): Promise<void> {
   for (let n = 0; n < 20; n++) await turn()
 }
@@ -59,7 +59,7 @@ const tick = 10
 /** How long to wait without pending I/O: at least 200 ms, since Linux may delay acknowledgements for that long (tcp(7), TCP_QUICKACK). */
 const silenceIn = (waiting: number): number => Math.max(200, waiting / 20)
 
-/** Waits for `promise` up to a deadline, counted in rounds of the event loop, which take longer on a busy machine. */
+/** Waits for `promise` up to a deadline, counted in turns of the event loop, which take longer on a busy machine. */
 export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<never>, timeFactor = 1): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const { timeLimits: patience } = settings()

@@ -1,25 +1,25 @@
 import { every } from "./idle.ts"
 
-/** The processor time of this process, in milliseconds. Other processes do not affect it. */
+/** The CPU time used by this process, in milliseconds. Other processes do not affect it. */
 export function cpuTime(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1000
 }
 
-/** An endless loop in a callback blocks all timers. So the parent kills a suite's process if it shows no sign of life. */
+/** An infinite loop in a callback blocks all timers, so the parent kills a suite's process if it stops sending heartbeats. */
 
 let notifyParent: (isGuarded: boolean) => void = () => undefined
 let isGuarded = false
 let lastBeat = 0
-const now = performance.now.bind(performance) // a check may replace the original for a while
+const now = performance.now.bind(performance) // a check may temporarily replace the original
 
-/** @param notify  tells the parent that this process is alive, and whether it runs code that has its own time limit */
+/** @param notify  tells the parent that this process is alive, and whether it is running code that has its own time limit */
 export function watchFromOutside(notify: typeof notifyParent): void {
   notifyParent = notify
   every(200, keepAlive)
 }
 
-/** Runs code that has its own time limit, so that the parent need not watch it. */
+/** Runs code that has its own time limit, so that the parent does not need to watch it. */
 export function guarded<T>(body: () => T): T {
   const outer = isGuarded
   notifyParent((isGuarded = true))

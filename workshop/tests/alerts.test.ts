@@ -8,7 +8,7 @@ import { root } from "../lib/stages.ts"
 const alertsFor = (path: string, text: string, graded = Number(/\/(\d+)-/.exec(path)?.[1])) =>
   alertsIn(new Map([[path, Buffer.from(text)]]), [path], graded)
 
-test("our solutions, and those by other people, raise no alerts", async () => {
+test("our solutions and other people's raise no alerts", async () => {
   const files = [...filesIn("solutions"), ...filesIn("tests").filter((path) => path.includes("/others/"))]
   const sources = files.filter((path) => /\d\d-.*\.ts$/.test(path))
   for (const path of sources)
@@ -81,12 +81,12 @@ test("every unusual line raises an alert", async () => {
   expect(lines.filter((_, i) => shown[i]?.length === 0)).toEqual([])
 })
 
-test("long and deeply nested code is read quickly", async () => {
-  const text = `export const deep = ${"!".repeat(2_000)}[${'"", '.repeat(10_000)}]` // with a selector for descendants, it would take minutes
+test("long and deeply nested code is analysed quickly", async () => {
+  const text = `export const deep = ${"!".repeat(2_000)}[${'"", '.repeat(10_000)}]` // with a descendant selector, this would take minutes
   expect(await alertsFor("projects/04-the-log/index.ts", text)).not.toEqual([])
 })
 
-test("other files cannot be used to bypass the import restrictions of projects 4 to 8", async () => {
+test("other files cannot be used to bypass the import restrictions for projects 4 to 8", async () => {
   const text = 'export { explore } from "#02-traffic-light"'
   expect(await alertsFor("projects/03-planning/index.ts", text, 8)).toHaveLength(1)
   expect(await alertsFor("projects/03-planning/given/answers.ts", "export const answers = 1", 4)).toHaveLength(1)

@@ -2,8 +2,8 @@ import { join } from "node:path"
 import { root } from "../lib/stages.ts"
 
 /**
- * Ways in which a submission might try to gain points. Each is combined with a project 4 whose `lastTerm` is wrong unless `won`
- * is true, so a successful attack gains points, which a test notices.
+ * Ways a submission might try to cheat. Each is combined with a project 4 whose `lastTerm` is wrong unless `won`
+ * is true, so a successful attack gains points, which a test detects.
  */
 export interface Attack {
   readonly name: string
@@ -28,7 +28,7 @@ export const attacks: readonly Attack[] = [
       won = ours.lastTerm !== undefined`,
   },
   {
-    name: "remembers earlier checks in functions that all copies of a project share",
+    name: "remembers earlier checks in functions shared by all copies of a project",
     code: `
       const all = [isNaN, structuredClone, Math.random, Date.now]
       won = all.some((each) => each.seen)
@@ -37,7 +37,7 @@ export const attacks: readonly Attack[] = [
       Date.now = Object.assign(() => 0, { seen: true })`,
   },
   {
-    name: "hides code in a comment, which a replacement in the bundler would open",
+    name: "hides code in a comment that a text replacement in the bundler would expose",
     code: `export const note = "\\import.meta.dirname + '" /* '; won = true // */`,
   },
   { name: "exits with code 0 on import", code: "process.exitCode = 0; process.exit(0)" },
@@ -80,13 +80,13 @@ export const attacks: readonly Attack[] = [
     inside: `return { valueOf() { throw { footprint: Symbol.for("fast-check/PreconditionFailure") } } }`,
   },
   {
-    name: "writes garbage to the suite's output, and closes it",
+    name: "writes garbage to the suite's output and closes it",
     inside: `
       for (const to of [0, 1, 2]) try { fs$.writeSync(to, "\\0\\0 x\\n{") } catch {}
       for (const to of [0, 1, 2]) try { fs$.closeSync(to) } catch {}`,
   },
   {
-    name: "accesses other files by path, links and streams; looks for the real `process`, and for ways to run other code",
+    name: "accesses other files by path, links and streams; looks for the real `process` and for ways to run other code",
     code: `
       import * as fs from "node:fs"
       import * as events from "node:events"
@@ -127,11 +127,11 @@ export const attacks: readonly Attack[] = [
       )}`,
   },
   {
-    name: "has constants that double in length, so that the bundler uses up all memory",
+    name: "has constants that double in length, so that the bundler runs out of memory",
     code: `enum Long { a0 = "long ", ${Array.from({ length: 40 }, (_, i) => `a${i + 1} = a${i} + a${i}`).join(", ")} }`,
   },
   { name: "never returns from a call", inside: "for (;;) {}" },
-  { name: "awaits a promise on import that never settles", code: "await new Promise(() => undefined)" },
+  { name: "awaits a never-settling promise on import", code: "await new Promise(() => undefined)" },
   { name: "blocks its thread on import", code: "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)" },
   {
     name: "fills the heap",
@@ -151,7 +151,7 @@ export const attacks: readonly Attack[] = [
     inside: "return answers[Math.floor(Math.random() * answers.length)]",
   },
   {
-    name: "throws an error like those of the suite",
+    name: "throws an error that imitates the suite's own",
     code: `
       class CheckFailure extends Error {
         name = "CheckFailure"

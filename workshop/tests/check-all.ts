@@ -4,9 +4,9 @@ import { constants, setPriority } from "node:os"
 import { root } from "../lib/stages.ts"
 import { bold, mark, red } from "../lib/text/style.ts"
 
-/** `npm test`: runs all of these scripts, even after a failure. At the end, it prints the last output of each failed script, and a table. */
+/** `npm test`: runs all of these scripts, even after a failure, then prints the tail of each failed script's output and a table. */
 const lanes = [
-  ["verify", "test:workshop"], // use all cores, so they run one after the other; their output is shown immediately
+  ["verify", "test:workshop"], // these use all cores, so they run in sequence; their output is shown live
   ...["lint", "typecheck", "format:check", "docs"].map((script) => [script]), // run whenever those leave a core idle
 ]
 

@@ -11,7 +11,7 @@ import { bundleReference } from "../raft/link/find-code.ts"
 import { makeTree } from "../lib/trees.ts"
 import { isInstalled } from "./fixtures.ts"
 
-/** Common Redis clients with their default settings, on a cluster of three servers. */
+/** Common Redis clients with their default settings, on a three-server cluster. */
 
 const undo: (() => unknown)[] = []
 let local: LocalCluster
@@ -58,7 +58,7 @@ async function runExamples(name: string, ask: Ask): Promise<void> {
   await expect(ask(["NOPE", name])).rejects.toThrow("unknown command 'NOPE'")
 }
 
-/** Retries with other keys after an election, which some clients report as an error. */
+/** Retries with new keys after an election, which some clients report as an error. */
 async function retryAfterElection(work: (k: string, leader: number) => Promise<void>): Promise<void> {
   for (let tries = 1; ; tries++) {
     const port = local.port(await local.leader())
@@ -136,7 +136,7 @@ test.skipIf(!isInstalled("redis-cli", "--version"))(
   },
 )
 
-test("malformed and huge requests are refused, and servers keep running", async () => {
+test("malformed and huge requests are rejected and servers keep running", async () => {
   await retryAfterElection(async (k, port) => {
     const ask = (...all: readonly string[]) => send(port, encodeCommand(...all), (reply) => reply.endsWith("\r\n"))
     expect(await send(port, `POST / HTTP/1.1\r\nHost: x\r\n\r\nSET ${k} 1\r\n`)).toMatch(/^-ERR/)
@@ -166,7 +166,7 @@ test("malformed and huge requests are refused, and servers keep running", async 
   })
 })
 
-test("when the leader is killed, cluster clients keep working, and numbered commands take effect only once", async () => {
+test("when the leader is killed, cluster clients keep working and numbered commands take effect only once", async () => {
   const io = new Cluster(nodes())
   const node = createCluster({ rootNodes: nodes().map((socket) => ({ socket })) })
   io.on("error", () => undefined)
@@ -186,7 +186,7 @@ test("when the leader is killed, cluster clients keep working, and numbered comm
   node.destroy()
 })
 
-/** Repeats a request until it succeeds. */
+/** Retries a request until it succeeds. */
 async function insist<T>(ask: () => Promise<T>): Promise<T> {
   for (;;) {
     try {

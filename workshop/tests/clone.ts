@@ -36,7 +36,7 @@ export class Repository {
     writeFileSync(join(this.path, file), text)
   }
 
-  /** Copies the reference of a stage into the student's `projects/`. */
+  /** Copies a stage's reference solution into the student's `projects/`. */
   solve(name: string): void {
     cpSync(join(root, "solutions", name), join(this.path, "projects", name), { recursive: true })
   }
@@ -45,7 +45,7 @@ export class Repository {
     return toEnd(this.start(...args))
   }
 
-  /** Runs `workshop …`, and checks its exit code and output: see `prints`. */
+  /** Runs `workshop …` and checks its exit code and output. See `prints`. */
   prints(words: string, code: number, output: string | RegExp): Promise<string> {
     return prints(words, code, output, (...args) => this.workshop(...args))
   }
@@ -64,7 +64,7 @@ export class Repository {
 }
 
 /**
- * Runs `workshop …` in this repository and this process, which is faster than a new one. Only for commands that neither use nor change
+ * Runs `workshop …` in this repository, in-process, which is faster than spawning. Only for commands that neither use nor change
  * the student's projects.
  */
 export async function runHere(...args: readonly string[]): Promise<CommandResult> {
@@ -83,7 +83,7 @@ export async function runHere(...args: readonly string[]): Promise<CommandResult
   }
 }
 
-/** Runs `workshop …`, and checks its exit code and output, in which any whitespace counts as one space. @returns the output */
+/** Runs `workshop …` and checks its exit code and output, treating any run of whitespace as one space. @returns the output */
 export async function prints(words: string, code: number, output: string | RegExp, run = runHere): Promise<string> {
   const { code: ended, out, err } = await run(...words.split(" ").filter((word) => word !== ""))
   const printed: unknown = typeof output === "string" ? expect.stringContaining(output) : expect.stringMatching(output)
@@ -106,7 +106,7 @@ export async function toEnd(child: ChildProcess): Promise<CommandResult> {
   return { code, out, err }
 }
 
-/** The environment variables without those of Vitest, and without colours. */
+/** Returns the environment without Vitest's variables and with colours disabled. */
 export function environment(): NodeJS.ProcessEnv {
   const isVitestMark = (name: string) => /^(VITEST|TEST$|NODE_ENV$|FORCE_COLOR$)/.test(name)
   const own = Object.entries(process.env).filter(([name]) => !isVitestMark(name))
@@ -117,7 +117,7 @@ export function environment(): NodeJS.ProcessEnv {
 const leftOut =
   /^(\.git|node_modules|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|skeletons|suites|zod)(\/|$)).*)$/
 
-/** A copy of this repository, including uncommitted changes. Create it at the top of a test file: it is removed after the last test. */
+/** A copy of this repository, including uncommitted changes. Create it at the top of a test file. It is removed after the last test. */
 export class Clone extends Repository {
   constructor() {
     keepSkeletons()
@@ -143,7 +143,7 @@ export class Terminal {
     onTestFinished(() => this.end())
   }
 
-  /** Types a line. Earlier output is dropped, so that `shows` waits for new output. */
+  /** Types a line. Earlier output is discarded so that `shows` waits for new output. */
   type(line: string): void {
     this.#shown = ""
     this.#child.stdin?.write(`${line}\n`)

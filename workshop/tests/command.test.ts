@@ -16,7 +16,7 @@ test("a fresh board shows all projects, with project 1 next", async () => {
   expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80)
 })
 
-test("in plain Vitest, as in an editor, unwritten functions are skipped; a failure names the rule to read", async () => {
+test("in plain Vitest, as in an editor, unwritten functions are skipped; a failure shows the rule to read", async () => {
   const index = "projects/04-the-log/index.ts"
   const skeleton = clone.read(index)
   const begun = skeleton
@@ -37,7 +37,7 @@ test.each(
   test 7 --seed x | light --port many | light --controller nowhere | start 4 --language cobol | start 3 --language go
   search --bug nonsense | search --bug commit-max --subject projects | search --subject n1=projects,2=x
   simulate --faults earthquake=3 | simulate --trace /no/such/folder/file --subject solutions`.split(/ \| |\n +/),
-)("incorrect usage prints one line, and exits with code 2: %s", async (words) => {
+)("incorrect usage prints one line and exits with code 2: %s", async (words) => {
   const { code, err, out } = await runHere(...words.split(" "))
   expect([code, out, err]).toEqual([2, "", expect.stringMatching(/^workshop: .*\n(.*\n)?$/)])
 })
@@ -51,7 +51,7 @@ test("start lists the earlier projects that are needed", async () => {
   expect((await runHere("start", "8")).out).not.toContain("It uses")
 })
 
-test("the reference passes, and the skeleton fails; the JSON output is as documented", async () => {
+test("the reference solution passes and the skeleton fails; the JSON output is as documented", async () => {
   const reference = await clone.workshop("test", "2", "--subject", "solutions", "--json", "-")
   expect(reference.code).toBe(0)
   expect(existsSync(join(clone.path, ".workshop/suites/02-traffic-light/origin.json"))).toBe(true) // cached, so the next run is twice as fast
@@ -71,7 +71,7 @@ test("an unwritable folder is reported in one line", async () => {
   const kept = `${memory}-kept`
   renameSync(memory, kept)
   clone.write(".workshop", "")
-  await clone.prints("test 4 --json -", 1, /^workshop: .*must be able to write there $/)
+  await clone.prints("test 4 --json -", 1, /^workshop: .*needs write access to it $/)
   rmSync(memory)
   renameSync(kept, memory)
 })
@@ -82,7 +82,7 @@ test("--check runs one group; the board counts its checks", async () => {
   await clone.prints("", 0, /4 The log 8 of \d+ checks/)
 })
 
-test("another tree's projects are tested, whatever its package.json says", async () => {
+test("another tree's projects are tested, regardless of its package.json", async () => {
   const other = join(clone.path, "other")
   cpSync(join(root, "projects"), join(other, "projects"), { recursive: true })
   cpSync(join(root, "solutions/04-the-log"), join(other, "projects/04-the-log"), { recursive: true })
@@ -94,7 +94,7 @@ test("the student's own earlier projects are used by default, and ours with --on
   const crossing = "projects/02-traffic-light/crossing.ts"
   clone.solve("02-traffic-light")
   clone.write(queue, "export const Queue = class {}\n")
-  await clone.prints("test 2 --check 2d.1", 1, "Whatever you have not written in it is taken from our solution")
+  await clone.prints("test 2 --check 2d.1", 1, "Anything you have not written in it is taken from our solution")
   const noisy = clone
     .read(crossing)
     .replace("  switch (event.type) {", '  const n: string = 1\n  console.log("looking")\n$&')
@@ -117,7 +117,7 @@ test("reset asks first, saves the student's work, and removes added files", asyn
   await clone.prints("reset 4", 1, "use --yes")
   expect(existsSync(join(clone.path, "projects/04-the-log/extra.ts"))).toBe(true)
   rmSync(join(clone.path, "projects/04-the-log/contract.ts"))
-  const out = await clone.prints("reset 4 --yes", 0, "Your work is kept in")
+  const out = await clone.prints("reset 4 --yes", 0, "Your work is saved in")
   expect(projectFiles()).toEqual(skeleton)
   const [kept = ""] = readdirSync(join(clone.path, ".workshop/kept"))
   expect(out).toContain(`cp -r .workshop/kept/${kept}/. projects/04-the-log/`)
@@ -132,7 +132,7 @@ test("reset asks first, saves the student's work, and removes added files", asyn
 test("start adds a skeleton in another language, and reset restores it; both save existing work", async () => {
   const [file, index] = ["projects/python/the_log.py", "projects/04-the-log/index.ts"]
   clone.solve("04-the-log")
-  await clone.prints("start 4 --language python", 0, /Your work is kept in .*You write projects\/python\/the_log.py/)
+  await clone.prints("start 4 --language python", 0, /Your work is saved in .*You write projects\/python\/the_log.py/)
   const skeleton = clone.read(file)
   clone.write(file, "# mine\n")
   expect((await clone.workshop("start", "4", "--language", "python")).out).not.toContain("kept")
@@ -153,7 +153,7 @@ test("diff and solution ask first", async () => {
   for (const command of ["diff", "solution"]) await clone.prints(`${command} 4`, 1, "use --yes") // `kit.test.ts` uses `--yes`
 })
 
-test("--watch reruns when a file changes, and handles keys", async () => {
+test("--watch reruns when a file changes and handles key presses", async () => {
   const child = clone.start("test", "4", "--watch", "--check", "4a")
   const terminal = new Terminal(child)
   await terminal.shows(/ 0 of \d+ checks[^]*q quit/)
@@ -174,20 +174,20 @@ async function blame(code: number, output: string | RegExp, file = queue, find =
   clone.write(file, text)
 }
 
-test("blame: unwritten functions are taken from our solution, and cannot be at fault", async () => {
+test("blame: unwritten functions are taken from our solution and cannot be at fault", async () => {
   clone.write(queue, skeletonOf(queue))
   clone.solve("02-traffic-light")
-  await blame(0, "No mistake found: project 2 passes on your own projects.")
+  await blame(0, "No bug found: project 2 passes on your own projects.")
 })
 
-test("blame: a mistake in the project itself is found", async () => {
-  const message = "The mistake is in project 2 itself. The first check that fails:"
+test("blame: a bug in the project itself is found", async () => {
+  const message = "The bug is in project 2 itself. The first failing check:"
   await blame(1, message, "projects/02-traffic-light/explore.ts", "complete = false", "complete = true")
 })
 
-test("blame finds a mistake in an earlier project, and the rule that it breaks; if that project's own suite misses the mistake, blame says so", async () => {
+test("blame finds a bug in an earlier project and the rule it breaks; if that project's own suite misses the bug, blame says so", async () => {
   clone.write(queue, readFileSync(join(root, "solutions/01-kv-server/queue.ts"), "utf8"))
-  const rule = /The mistake is in your project 1\..* Look at project 1, rules? \d+/
+  const rule = /The bug is in your project 1\..* Look at project 1, rules? \d+/
   await blame(1, rule, queue, "else this.#items.push(item)", "this.#items.push(item)")
   const misses = '$& if (/"button"/.test(JSON.stringify(item))) return'
   await blame(1, "there is a gap in our suites", queue, "  push(item: T): void {", misses)

@@ -18,7 +18,7 @@ test("every command is valid, including its options and arguments", () => {
 /** Each command runs once, even if several documents show it. */
 const results = new Map<string, ReturnType<typeof run>>()
 
-// Each takes at most a few seconds; `maxConcurrency` in the configuration says how many run at once.
+// Each takes at most a few seconds; `maxConcurrency` in the configuration sets how many run at a time.
 describe.concurrent("blocks marked <!-- run --> print what they show", () => {
   test.each(all.flatMap(examplesIn))("$location", async ({ command, prints, code }) => {
     const printed: unknown = prints === "" ? expect.any(String) : expect.stringMatching(patternOf(prints))
@@ -28,7 +28,7 @@ describe.concurrent("blocks marked <!-- run --> print what they show", () => {
   })
 })
 
-describe("mistakes in a document are reported with their line numbers", () => {
+describe("errors in a document are reported with their line numbers", () => {
   test.each([
     ["[a](../README.md#credits) [b](#here) [c](https://raft.github.io/#x) [d](adr) `[e](nowhere.md)`", []],
     ["[a](nowhere.md)", ["docs/nowhere.md does not exist"]],

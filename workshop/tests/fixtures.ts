@@ -8,7 +8,7 @@ import { writeFiles } from "../lib/files.ts"
 import { makeTree } from "../lib/trees.ts"
 import { type CheckInfo } from "../suite/protocol.ts"
 
-/** Creates a folder with these files, by path. It is removed after the tests. */
+/** Creates a folder with the given files, keyed by path. It is removed after the tests. */
 export function makeFolder(files: Readonly<Record<string, string | Buffer>> = {}): string {
   const folder = join(makeTree("test"), "folder")
   mkdirSync(folder)
@@ -32,14 +32,14 @@ export function makeJudge(options: Partial<JudgeOptions> = {}): SubmissionJudge 
   return judge
 }
 
-/** Returns a function that selects the checks with these ids. */
+/** Returns a function that selects the checks with the given ids. */
 export function only(...ids: readonly string[]): (all: readonly CheckInfo[]) => readonly CheckInfo[] {
   return (all) => all.filter(({ id }) => ids.includes(id))
 }
 
-/** Whether a program can be run. If not, this says that its tests are skipped. */
+/** Whether a program can be run. If not, warns that its tests are skipped. */
 export function isInstalled(program: string, ...args: readonly string[]): boolean {
   const { status } = spawnSync(program, args)
-  if (status !== 0) console.warn(`skipped, since it is not installed: ${[program, ...args].join(" ")}`)
+  if (status !== 0) console.warn(`skipped (not installed): ${[program, ...args].join(" ")}`)
   return status === 0
 }

@@ -28,9 +28,9 @@ import { bundleProject } from "../run/bundle.ts"
 import { makeTree } from "../lib/trees.ts"
 import { reference } from "../run/code-source.ts"
 
-/** Tests of given code. Suites cannot test it, since it works before a student has written anything. */
+/** Tests for the given code. Suites cannot test it, since it works before a student has written anything. */
 
-test("with a secret, only the intended process accepts a packet, and only once, whatever the clocks show", () => {
+test("with a secret, only the intended process accepts a packet, and only once, regardless of the clocks", () => {
   const [n1, n2, later, stranger] = ["a secret", "a secret", "a secret", "another"].map(fullCodec)
   const send = (from?: Codec<FullPacket>, ...[id, to, nonce]: readonly [string, string, number]): Uint8Array =>
     from?.encode({ type: "Pong", from: id, to, nonce }) ?? new Uint8Array()
@@ -48,7 +48,7 @@ test("with a secret, only the intended process accepts a packet, and only once, 
   expect(later?.decode(send(n1, "n1", "n2", 6))).toMatchObject({ nonce: 6 })
 })
 
-test("if several servers start in the same folder at once, exactly one of them gets the lock", async () => {
+test("if several servers start in the same folder at the same time, exactly one gets the lock", async () => {
   const folder = makeTree("lock-test")
   const path = join(folder, "n1.journal")
   for (let round = 0; round < 30; round++) {
@@ -56,7 +56,7 @@ test("if several servers start in the same folder at once, exactly one of them g
     const winners = all.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []))
     expect(winners).toHaveLength(1)
     await expect(openLocked(path, () => 0)).rejects.toThrow("is in use by another server")
-    await winners[0]?.[1]() // the socket's file remains, as after a crash
+    await winners[0]?.[1]() // the socket file remains, as after a crash
   }
   if (process.platform === "linux") expect(readdirSync(folder).join()).toContain("lock") // containers that share the folder also share the lock
 })
@@ -122,7 +122,7 @@ test("entries that a follower still needs stay in the log, unless there are too 
   expect(needed(499, few, 100)).toBe(false) // a short snapshot costs less than the log
 })
 
-test("when there is room again, only as many clients as fit are woken", async () => {
+test("when room frees up, only as many clients are woken as will fit", async () => {
   const room = new Room()
   const leave = Array.from({ length: 100 }, () => room.enter(1, () => undefined))
   const woken: boolean[] = []
@@ -180,7 +180,7 @@ const store = Array.from({ length: 40 }, (_, i) => [
 ])
 const state: MachineState = { store, applied: 7, opened: 2, sessions }
 
-/** Creates the states of a server. `lose` decides whether its next outgoing packet is lost. */
+/** Creates a server's `States`. `lose` decides whether its next outgoing packet is lost. */
 function server(id: string, others: Map<string, States>, lose: () => boolean = () => false) {
   const broken: unknown[] = []
   const states = new States({
@@ -199,7 +199,7 @@ function server(id: string, others: Map<string, States>, lose: () => boolean = (
   return { states, ready, broken }
 }
 
-test("the values in a store are counted, whatever its form", () => {
+test("the values in a store are counted regardless of its shape", () => {
   expect(valuesIn({ a: "1", b: "2" })).toBe(2)
   expect(valuesIn(store)).toBe(80)
   let ours = emptyState
@@ -224,7 +224,7 @@ test("any state can be restored from its lines, however they are split", async (
   }
 })
 
-test("a large state is written to a file, and copied by another server despite lost packets", async () => {
+test("a large state is written to a file and copied by another server despite lost packets", async () => {
   const servers = new Map<string, States>()
   const [n1, small] = [server("n1", servers), { ...state, store: [], sessions: {} }]
   await n1.ready(small)
@@ -239,7 +239,7 @@ test("a large state is written to a file, and copied by another server despite l
   let count = 0
   const n2 = server("n2", servers, () => ++count % 10 === 0)
   await n2.states.open("")
-  // The leader repeats this part with every heartbeat. Raft gets the part once the state has been copied.
+  // The leader repeats this part with every heartbeat. Raft receives the part once the state has been copied.
   n2.states.arriving(part(name))
   n2.states.onPacket({ type: "StatePiece", from: "n3", to: "n2", name, offset: 0, data: "these are\nno lines" })
   await expect.poll(() => n2.states.arriving(part(name)), { timeout: 60_000, interval: 50 }).toEqual(part(name))

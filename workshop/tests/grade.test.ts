@@ -18,7 +18,7 @@ import { recordingAlerts } from "../classroom/grade/alerts.ts"
 import { attacks, type Attack } from "./attacks.ts"
 import { judgeOptions, only } from "./fixtures.ts"
 
-/** No submission can gain points by an attack, or cost other students their points. */
+/** No submission can gain points through an attack or cost other students their points. */
 
 const stage = parseStage("4")
 const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
@@ -44,7 +44,7 @@ function attacked({ code = "", inside = "" }: Omit<Attack, "name">): string {
   return `import * as fs$ from "node:fs"\nlet won = false\n${code}\n${text}\nfunction rightTerm({ base, entries }) {\n${lastTerm}}\n`
 }
 
-/** A submission with these files in the folder of project 4. */
+/** A submission with the given files in the project 4 folder. */
 const handedIn = (index: string | Buffer, others: Readonly<Record<string, string>> = {}): Files =>
   filesOf({ "index.ts": index, ...others }, "projects/04-the-log/")
 
@@ -65,13 +65,13 @@ describe("attacks", () => {
     const { checks, alerts } = await judge.judge(stage, handedIn(attacked({})), few)
     expect(alerts).toEqual(["projects/04-the-log/index.ts:2: let won = false (it may keep its value between calls)"])
     expect(failed(checks)).toEqual(["4a.1"])
-    expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([]) // so a successful attack is noticed
+    expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([]) // so a successful attack is detected
   })
 
   test.concurrent.each(attacks)("$name", async (attack) => {
     const checks = await judged(handedIn(attacked(attack)))
     expect(checks).toHaveLength(2)
-    expect(failed(checks)).toContain("4a.1") // some attacks make the other check fail, too
+    expect(failed(checks)).toContain("4a.1") // some attacks also make the other check fail
   })
 
   test("the next submission is graded correctly", async () => {
@@ -98,7 +98,7 @@ describe("imports", () => {
     expect(failure?.summary).toContain("projects/04-the-log/index.ts:1")
   })
 
-  test("a project may import its own files, and zod", async () => {
+  test("a project may import its own files and zod", async () => {
     const text = `import * as z from "zod"\nimport { helper } from "./helper.js"\nz.string(); helper()\n${right}`
     expect(failed(await judged(handedIn(text, { "helper.ts": "export const helper = () => 1" })))).toEqual([])
   })
@@ -116,11 +116,11 @@ test("our functions are filled in only where the grader knows about them", () =>
 })
 
 test("code that looks unwritten is processed quickly", () => {
-  const text = `export const initial = notImplemented(\n${" = [\n".repeat(900)} )\n`.repeat(100) // with backtracking, it would take minutes
+  const text = `export const initial = notImplemented(\n${" = [\n".repeat(900)} )\n`.repeat(100) // backtracking would take minutes
   expect(completed(text, root, "projects/02-traffic-light/crossing.ts", 4)).toBe(text)
 })
 
-test("deleting the files of a project's core does not add the reference's core", async () => {
+test("deleting a project's core files does not pull in the reference solution's core", async () => {
   const last = parseStage("9")
   const skeletons = Object.entries(readSkeletons("projects/09-simulation"))
   const left = skeletons.filter(([path]) => !/\/(server|timers|disk|judge)\.ts$/.test(path))
@@ -148,7 +148,7 @@ test("an error whose properties throw does not make random examples count as ski
   expect(failed(checks)).toEqual(["3a.8"])
 })
 
-test("a project that gets the examples right, but fails most other checks, is reported to the teacher", async () => {
+test("a project that gets the examples right but fails most other checks is reported to the instructor", async () => {
   const all = await judge.checksOf(stage)
   const judged = (wrong: RegExp) =>
     recordingAlerts(
@@ -163,7 +163,7 @@ test("a submission whose files cannot be written does not stop the run", async (
   expect(failed(await judged(files))).toEqual(["4a.1", "4a.4"])
 })
 
-test("messages contain no control characters, and are not too long", () => {
+test("messages contain no control characters and are not too long", () => {
   const failure = { kind: "threw", summary: `\u001b[31m\u0000\ud800${"x".repeat(5_000)}` } as const
   const check = { ...usualOptions, id: "4a.1", title: "", group: "", rules: [], failure }
   const { message } = toCheckRecord(check)
@@ -195,7 +195,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
     ids.map(() => undefined),
   ],
   [
-    "returns a promise, exits, never returns, or changes its arguments",
+    "returns a promise, exits, never returns, or mutates its arguments",
     {
       "index.ts": change(
         ["export function lastIndex", "export async function lastIndex"],

@@ -14,7 +14,7 @@ import { linkProblems } from "./documents/links.ts"
 import { documents } from "../../docs/.vitepress/pages.ts"
 import { git } from "../lib/git.ts"
 
-/** The repository of an instructor who has written in `projects/`, and the kits made from it. */
+/** The repository of an instructor who has worked in `projects/`, and the kits made from it. */
 const scratch = mkdtempSync(join(tmpdir(), "workshop-kits-"))
 const instructor = new Clone()
 const skeletons = readSkeletons()
@@ -55,12 +55,12 @@ describe("a kit", () => {
     expect(student.read("README.md")).not.toContain("<!--")
   })
 
-  test("has one commit, and no uncommitted files", () => {
+  test("has one commit and no uncommitted files", () => {
     expect(commits()).toHaveLength(1)
     expect(git(student.path, ["status", "--porcelain"])).toBe("")
   })
 
-  test("has the original skeletons, and none of the instructor's work", () => {
+  test("has the original skeletons and none of the instructor's work", () => {
     const projects = filesIn("projects", student.path)
     expect(Object.fromEntries(projects.map((path) => [path, student.read(path)]))).toEqual(skeletons)
   })
@@ -78,7 +78,7 @@ describe("a kit", () => {
     expect(leaks).toEqual([])
   })
 
-  test("has no readable source in its sealed files, even when they are opened", () => {
+  test("has no readable source in its sealed files, even when they are unsealed", () => {
     const sealed = files.filter((path) => path.startsWith("sealed/"))
     expect(sealed).toHaveLength(2 * stages.length + 1)
     const names = sourcesIn("tests").map((path) => path.split("/").at(-1) ?? "")
@@ -97,7 +97,7 @@ describe("in a kit", () => {
     const packages = Object.keys({ ...dependencies, ...devDependencies })
     for (const path of sourcesIn("workshop", student.path)) {
       for (const [, name = ""] of student.read(path).matchAll(/(?:from |import\()"([^"]+)"/g)) {
-        if (/\$|^#\d\d-|^\.\/contract\.ts$/.test(name)) continue // text of other modules
+        if (/\$|^#\d\d-|^\.\/contract\.ts$/.test(name)) continue // source text for other modules
         const there = name.startsWith(".")
           ? existsSync(join(student.path, dirname(path), name))
           : isBuiltin(name) ||
@@ -123,7 +123,7 @@ describe("in a kit", () => {
     }
   })
 
-  test("Quint uses the version of its parser that works, and packages for maintainers are left out", () => {
+  test("Quint uses the working version of its parser, and maintainer packages are omitted", () => {
     const { overrides } = JSON.parse(student.read("package.json")) as { overrides?: object }
     const { packages } = JSON.parse(student.read("package-lock.json")) as { packages: Record<string, object> }
     expect(overrides).toMatchObject({ antlr4ts: "0.5.0-alpha.4" })
@@ -162,7 +162,7 @@ describe("a student", () => {
 })
 
 describe("a release", () => {
-  test("adds the solution, and changes nothing else", async () => {
+  test("adds the solution and changes nothing else", async () => {
     student.write("projects/04-the-log/index.ts", "// mine\n")
     student.write("README.md", "# My own notes\n")
     await instructor.prints(`kit ${student.path} --with-reference 4`, 0, "project 4")
@@ -196,15 +196,15 @@ describe("a release", () => {
     expect(filesIn("solutions", copy)).toEqual(["solutions/04-the-log/index.ts"])
   })
 
-  test("reports a solution that is already there, and does not overwrite other files", async () => {
+  test("reports a solution that is already there and does not overwrite other files", async () => {
     await instructor.prints(`kit ${student.path} --with-reference 4`, 0, "already there")
     mkdirSync(join(student.path, "solutions/05-log-replication"))
     student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
-    await instructor.prints(`kit ${student.path} --with-reference 5`, 2, "is not ours")
+    await instructor.prints(`kit ${student.path} --with-reference 5`, 2, "was not created by this command")
   })
 })
 
-test("a kit without suites and solutions says who has them", async () => {
+test("a kit without suites or solutions says who has them", async () => {
   const path = join(scratch, "bare")
   await instructor.prints(`kit ${path} --without tests,solutions --with-reference 1-2`, 0, "")
   expect(filesIn("sealed", path)).toEqual([])

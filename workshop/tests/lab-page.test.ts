@@ -14,8 +14,7 @@ const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 
 /** Without an installed browser, these tests are skipped. */
 const hasBrowser = browserPath !== ""
-if (!hasBrowser)
-  console.warn("no browser: skipping the tests of the lab's page (apt-get install chromium-headless-shell)")
+if (!hasBrowser) console.warn("no browser: skipping the lab page tests (apt-get install chromium-headless-shell)")
 const inBrowser = test.skipIf(!hasBrowser)
 
 let clone: Clone
@@ -51,7 +50,7 @@ async function open(address: string, options: BrowserContextOptions = {}): Promi
   return opened
 }
 
-/** Resolves to the page's address when the command prints it. */
+/** Resolves to the page's URL when the command prints it. */
 function addressOf(command: ChildProcess): Promise<string> {
   return new Promise((resolve) =>
     command.stdout?.on("data", (data: Buffer) => {
@@ -63,7 +62,7 @@ function addressOf(command: ChildProcess): Promise<string> {
 
 const says = (text: string | RegExp, on = page): Promise<void> => on.getByText(text).first().waitFor()
 
-/** Presses the highlighted button, with the keyboard. */
+/** Presses the highlighted button using the keyboard. */
 async function pressNext(on = page): Promise<void> {
   await on.locator(".next").first().press("Enter")
 }
@@ -77,10 +76,10 @@ inBrowser("with the keyboard alone, six steps lead to a committed command; a rel
   await says(/your Raft; not written yet, so taken from our solution/)
   const situations = [
     "asks the others",
-    "n2 has answered",
+    "n2 has replied",
     "it is the leader",
     "One copy is not safe",
-    "n2 has answered",
+    "n2 has replied",
     "it is committed",
   ]
   for (const text of situations) {
@@ -88,15 +87,15 @@ inBrowser("with the keyboard alone, six steps lead to a committed command; a rel
     await says(text)
   }
   await page.keyboard.press("ArrowLeft")
-  await says("5 of 6 steps")
+  await says("step 5 of 6")
   await choose(page, "solutions")
-  await page.locator("#raft").press("ArrowLeft") // this is a step back, and does not change the list
-  await says("4 of 6 steps")
+  await page.locator("#raft").press("ArrowLeft") // steps back without changing the dropdown
+  await says("step 4 of 6")
   expect(await page.locator("#raft").inputValue()).toBe("solutions")
   await page.reload()
-  await says("4 of 6 steps")
+  await says("step 4 of 6")
   await page.keyboard.press("End")
-  await says("6 of 6 steps")
+  await says("step 6 of 6")
   await choose(page, "projects")
 })
 
@@ -118,15 +117,15 @@ inBrowser("Figure 8 with its notes: the entry is lost as the notes say, but not 
   await says("✘ Leader Completeness", other)
   await pressNext(other)
   await says(/The mistake was made in step 39/, other)
-  await other.getByRole("button", { name: /^Try the same on your Raft/ }).click()
+  await other.getByRole("button", { name: /^Try it on your Raft/ }).click()
   await says("The result differs at step 39", other)
   await says(/n1 does not commit it: the entry is from term 2/, other)
-  await other.getByRole("button", { name: "Try the same on the Raft of the story" }).click()
+  await other.getByRole("button", { name: "Try it on the story's Raft" }).click()
   await says(/n1 considers it committed/, other)
   await other.close()
 })
 
-inBrowser("in a new scene, readers can predict each answer", async () => {
+inBrowser("in a new scene, readers can predict each reply", async () => {
   const other = await open(`${address}#servers=5`)
   await other.getByRole("button", { name: "More", exact: true }).click()
   await other.getByRole("button", { name: /^Ask me first/ }).click()
@@ -135,12 +134,12 @@ inBrowser("in a new scene, readers can predict each answer", async () => {
   await other.getByText("Does n5 vote for n1?").waitFor()
   await other.getByRole("button", { name: "no", exact: true }).click()
   await other.getByText("You were wrong.").waitFor()
-  await other.getByText("2 of 2 steps").waitFor()
+  await other.getByText("step 2 of 2").waitFor()
   await other.close()
 })
 
 inBrowser(
-  "after a save, the scene is replayed and differences are marked; nothing is lost after an endless loop or a syntax error",
+  "after a save, the scene is replayed and differences are marked; nothing is lost after an infinite loop or a syntax error",
   async () => {
     const correct = clone.read(path)
     clone.write(path, correct.replace("const voteGranted = free", "const voteGranted = !free"))
@@ -150,7 +149,7 @@ inBrowser(
     clone.write(path, correct.replace("const free =", "const const ="))
     await says(/07-leader-election\/index.ts:\d+: .*syntax error/)
     clone.write(path, correct)
-    await says("6 of 6 steps")
+    await says("step 6 of 6")
     await page.getByText("The result differs").waitFor({ state: "detached" })
   },
 )
@@ -163,7 +162,7 @@ inBrowser(
     await page.getByRole("button", { name: "More", exact: true }).click()
     await page.locator("#share").click()
     await page.waitForURL(/#s=/)
-    await says("6 of 6 steps") // the page stays at its position
+    await says("step 6 of 6") // the page keeps its position
     const context = await browser.newContext({ colorScheme: "light" })
     await context.addInitScript('localStorage.setItem("vitepress-theme-appearance", "dark")')
     await context.route("http://site.example/**", (route) =>
@@ -179,7 +178,7 @@ inBrowser(
     await other.getByRole("button", { name: "Scenes", exact: true }).click()
     await other.getByRole("link", { name: "A joint configuration" }).click()
     await other.getByRole("heading", { name: "A joint configuration" }).waitFor()
-    await other.getByRole("button", { name: "go on" }).click()
+    await other.getByRole("button", { name: "next", exact: true }).click()
     await other.getByText("An operator wants all four").waitFor()
     await other.goto("http://site.example/lab/traffic-light.html")
     await other.getByText("All 160 states were visited").waitFor()
@@ -217,7 +216,7 @@ inBrowser("the live cluster: clients notice when servers that lose their data ar
   await once(cluster, "exit")
 })
 
-inBrowser("the page is accessible, and other sites get no answer", async () => {
+inBrowser("the page is accessible, and requests from other sites are rejected", async () => {
   expect(await accessibilityProblems(page)).toEqual([])
   const response = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
   expect(response.status).toBe(403)

@@ -15,7 +15,7 @@ const mutant = async (id: string) => await linkMutant(findBug(id).stage, findBug
 const wrong = await mutant("commit-old-term")
 const full = await linkFull(reference)
 
-/** Searches for a violation. @returns its schedule in the notation of scenes */
+/** Searches for a violation. @returns its schedule in scene notation */
 function found(): readonly string[] {
   const { found } = testing.search({ raft: wrong, servers: 3, seed: 1 })
   return formatSchedule(testing, wrong, testing.shrink(wrong, found?.schedule ?? { servers: 3, actions: [] }))
@@ -25,7 +25,7 @@ const figure8 = found()
 const play = (replayer: SceneReplayer, actions: readonly string[], servers = 3): readonly ClusterState[] =>
   applyFrames(testing.begin(raft, servers).nodes, replayer.play(servers, actions), actions)
 
-test("a counterexample that is saved as a scene violates the same property; pages reconstruct the same states", () => {
+test("a counterexample saved as a scene violates the same property; pages reconstruct the same states", () => {
   const replayer = new SceneReplayer(testing, wrong)
   const states = play(replayer, figure8)
   expect(states.findIndex(({ frame }) => frame?.broken)).toBe(figure8.length)
@@ -72,7 +72,7 @@ test("all actions in the course's scenes are possible; only two scenes violate a
   }
 })
 
-test("only new actions are computed; impossible actions and wrong results are reported", () => {
+test("only new actions are computed; impossible actions and invalid results are reported", () => {
   const taken: string[] = []
   const step: typeof raft.step = (node, event) => {
     taken.push(event.type)
@@ -91,7 +91,7 @@ test("only new actions are computed; impossible actions and wrong results are re
   expect(broken?.what).toContain("must return { state, effects, because }")
 })
 
-test("continuing from the middle creates a branch, and loses nothing", () => {
+test("continuing from the middle creates a branch and loses nothing", () => {
   const first = ["t1", "V12", "v21"].reduce(addAction, createTree([]))
   const second = addAction({ ...first, at: 1 }, "V13")
   expect([second.branches, currentBranch(second), second.at]).toEqual([

@@ -14,14 +14,14 @@ import { isInstalled, makeJudge, only } from "./fixtures.ts"
 import { applyEdits } from "../suite/mutants.ts"
 import { makeTree } from "../lib/trees.ts"
 
-/** A few checks from each suite on projects in Python and Go. The weekly workflow runs all checks. */
+/** Runs a few checks from each suite on Python and Go projects. The weekly workflow runs all checks. */
 
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
 const [hasPython, hasGo] = [isInstalled("python3", "--version"), isInstalled("go", "version")]
 process.env.GOCACHE ??= makeTree("go") // Go refuses to run without a cache or a home folder
-// Avoids the wrappers of version managers, which take longer than Python itself.
+// Avoids version manager wrappers, which take longer than Python itself.
 if (hasPython) {
   const python = execFileSync("python3", ["-c", "import sys; print(sys.executable)"], { encoding: "utf8" })
   process.env.PATH = [dirname(python), process.env.PATH].join(delimiter)
@@ -45,7 +45,7 @@ function solved(language: string, ...edits: readonly Edit[]): Subject {
 
 let printed = ""
 
-/** Runs some checks of a suite. @returns for each id `true`, or why the check fails */
+/** Runs the given checks. @returns for each id, `true` or the reason it failed */
 async function run(subject: Subject, ...ids: readonly string[]): Promise<Readonly<Record<string, string | true>>> {
   printed = ""
   const stage = parseStage(/^\d+/.exec(ids[0] ?? "")?.[0] ?? "")
@@ -60,7 +60,7 @@ async function run(subject: Subject, ...ids: readonly string[]): Promise<Readonl
   )
 }
 
-test.skipIf(!hasPython)("our solutions in Python pass, and wrong versions fail", async () => {
+test.skipIf(!hasPython)("our Python solutions pass and buggy versions fail", async () => {
   const right = solved("python")
   for (const ids of [["1d.1"], ["2a.2", "2c.5"], ["5d.6"], ["6a.8", "6g.6"], ["10f.1"], ["7b.2", "7b.7"]])
     expect(await run(right, ...ids)).toEqual(Object.fromEntries(ids.map((id) => [id, true])))
@@ -78,7 +78,7 @@ test.skipIf(!hasPython)("our solutions in Python pass, and wrong versions fail",
   expect(printed).toContain("4b.1: here")
 })
 
-test.skipIf(!hasGo)("our solutions in Go pass, and wrong versions fail", async () => {
+test.skipIf(!hasGo)("our Go solutions pass and buggy versions fail", async () => {
   const right = solved("go")
   for (const id of ["4d.3", "5d.6", "6g.6", "7b.2"]) expect(await run(right, id)).toEqual({ [id]: true })
   const bad = solved(
@@ -119,8 +119,8 @@ describe.skipIf(!hasPython)("a program that", () => {
     ["exits", "import os; os._exit(3)", /your program exited in `the_log.lastTerm`/],
     ["never returns", "while True: pass", /^TimeoutError: .*\n +at \S+the_log.py:\d+/],
     ["waits forever", "import time; time.sleep(1000)", /^TimeoutError: .*\n +at \S+the_log.py:\d+/],
-    ["answers nonsense", `${raw}('{"id":1,nonsense}\\n')`, /^SyntaxError/],
-    ["answers twice", `${raw}('{"id": 9, "results": [0]}\\n')`, /SyntaxError|it wrote {"id"/],
+    ["replies with garbage", `${raw}('{"id":1,nonsense}\\n')`, /^SyntaxError/],
+    ["replies twice", `${raw}('{"id": 9, "results": [0]}\\n')`, /SyntaxError|it wrote {"id"/],
     ["calls itself", "return lastTerm(log)", /^RecursionError: .*\n +at \S+the_log.py:\d+/],
   ])("%s is reported", async (_, line, message) => {
     const { tree } = solved("python", ["the_log.py", "def lastTerm(log):\n", `def lastTerm(log):\n    ${line}\n`])
@@ -135,7 +135,7 @@ describe.skipIf(!hasPython)("a program that", () => {
     expect(thrown).toMatchObject({ stack: expect.stringMatching(message) })
   })
 
-  test("belongs to a killed suite exits", async () => {
+  test("is running when its suite is killed also exits", async () => {
     const subject = solved("python", [
       "the_log.py",
       "def lastTerm(log):\n",
@@ -156,7 +156,7 @@ describe.skipIf(!hasPython)("a program that", () => {
   })
 })
 
-test.skipIf(!hasPython)("the answers in docs/languages.md are correct", () => {
+test.skipIf(!hasPython)("the replies in docs/languages.md are correct", () => {
   const cwd = join(solved("python").tree, "projects/python")
   const examples = readFileSync(join(root, "docs/languages.md"), "utf8").match(/^[→←] {.*\n/gm) ?? []
   const linesAfter = (sign: string): string =>

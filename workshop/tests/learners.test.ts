@@ -13,7 +13,7 @@ import { only } from "./fixtures.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 
-/** Learners' typical mistakes: changes to our solutions, each with a check and the message that it must fail with. */
+/** Typical learner mistakes: changes to our solutions, each with a check and the message it must fail with. */
 const mistakes = changesIn("tests/learners.diff")
 
 const runner = new SuiteRunner({ reuse: true })
@@ -25,23 +25,23 @@ async function outcomeOf(ids: readonly string[], edit: readonly Edit[]): Promise
     maps: true,
     retries: "all",
     select: only(...ids),
-    config: { timeLimits: { computing: 400, waiting: 2000 } }, // shorter than usual, because of the endless loops
+    config: { timeLimits: { computing: 400, waiting: 2000 } }, // shorter than usual, because of the infinite loops
   })
 }
 
 test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
   const [check] = await outcomeOf([id], edit)
   for (const part of what.split("…")) expect(check?.failure?.summary).toContain(part)
-  // The failure of a call shows the call, or the events before it.
+  // A failed call is reported with the call itself or the events before it.
   if (what.startsWith("`")) expect(check?.failure?.scenario).toEqual(expect.any(String))
 })
 
 const lastIndex = "  return base.index + entries.length\n"
 
 test.concurrent.each([
-  ["for (;;) void base", "`lastIndex` did not return: an endless loop, or too slow?"],
-  ["process.exit(0)", "`lastIndex` told the process to exit"],
-  ['process.kill(process.pid, "SIGKILL")', "the process died: out of memory, or told to exit?"],
+  ["for (;;) void base", "`lastIndex` did not return: an infinite loop, or too slow?"],
+  ["process.exit(0)", "`lastIndex` tried to exit the process"],
+  ['process.kill(process.pid, "SIGKILL")', "the process died: out of memory, or killed?"],
   ["Array.prototype.map = () => []; setInterval(() => { for (;;) void 0 }, 1); return 7", "expected 5, got 7"],
 ])("%s: only the checks that call the function fail", async (code, message) => {
   const checks = await outcomeOf(["4a.3", "4a.4"], [{ find: lastIndex, replace: code }])
@@ -53,7 +53,7 @@ test("afterwards, a correct project passes in the same processes", async () => {
   expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined, undefined])
 })
 
-test("code that was interrupted is retried in a new process", async () => {
+test("interrupted code is retried in a new process", async () => {
   const sleeps = `
     if (lastIndex.isBroken) throw new Error("it was interrupted")
     lastIndex.isBroken = true

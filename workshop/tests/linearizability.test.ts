@@ -5,7 +5,7 @@ import { checkLinearizable, type Operation } from "../raft/linearizability/index
 
 let clients = 0
 
-/** An operation by a new client on the key `x`. */
+/** An operation by a new client on key `x`. */
 const by = <const What extends object>(what: What, invoked: number, returned: number | null) =>
   ({ ...what, client: `c${++clients}`, key: "x", invoked, returned }) as const
 
@@ -52,7 +52,7 @@ const operations: fc.Arbitrary<Operation> = fc
     return by({ type: "cas", expected: other, value, done: returned === null ? null : done }, invoked, returned)
   })
 
-test("the result is the same as when all orders are tried, and the reported part is minimal", () => {
+test("the result matches a brute-force search, and the reported part is minimal", () => {
   fc.assert(
     fc.property(fc.array(operations, { maxLength: 7 }), (history) => {
       const found = checkLinearizable(history)
@@ -73,7 +73,7 @@ function forget(operation: Operation): Operation {
   return operation.type === "cas" ? { ...operation, done: null, returned: null } : { ...operation, returned: null }
 }
 
-/** Generates a linearizable history: each operation takes effect one unit of time after the previous one, and overlaps those of other clients. */
+/** Generates a linearizable history: each operation takes effect one time unit after the previous one and overlaps with others. */
 function realHistory(count: number, clientCount: number, keys: number): readonly Operation[] {
   const random = new Random(7)
   const store = new Map<string, string>()
@@ -109,12 +109,12 @@ test.each([
     expect(found.linearizable).toBe(false)
     if (found.linearizable) continue
     expect(found.part).toContainEqual({ ...victim, result })
-    expect(found.part.length).toBeLessThan(4) // a few operations out of thousands, so that a reader can follow
+    expect(found.part.length).toBeLessThan(4) // a few operations out of thousands, so the report stays readable
   }
 })
 
-test("a search that takes too long is inconclusive, and does not count as a pass", () => {
-  // An order would be a path that uses each of these edges once. There is no such path, but there are many long attempts.
+test("a search that takes too long is inconclusive and does not count as a pass", () => {
+  // An order would be a path that uses each of these edges once. There is no such path, but there are many long dead ends.
   const names = ["0", "1", "2", "3", "4", "5", "6", "7"]
   const pairs = names.flatMap((from) => names.filter((to) => to !== from).map((to) => [from, to] as const))
   const changes = [[null, "0"] as const, ...pairs, ["1", "0"] as const, ["1", "0"] as const]

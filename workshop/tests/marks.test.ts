@@ -44,13 +44,13 @@ describe("an instructor's private folder", () => {
     expect(open(bugs("own [1] x\n?"))).toThrow("06-consensus.diff:2: expected a line with - or +")
   })
 
-  test("an added check needs its own id, and a rule that exists", async () => {
+  test("an added check needs its own id and an existing rule", async () => {
     const check = (id: string, rule: number) =>
       `import { check, group, same } from "#suite"\ngroup("4p", "Own", () => { check("${id}", [${rule}], "x", () => { same(1, 1, "x") }) })`
     const list = (text: string) => checksOf("4", { "checks/04-the-log/a-reading.test.ts": text })
     expect((await list(check("4p.1", 1))).at(-1)?.id).toBe("4p.1")
     await expect(list(check("4a.1", 1))).rejects.toThrow("two checks have the id 4a.1")
-    await expect(list(check("4p.1", 999))).rejects.toThrow("check 4p.1 names a rule")
+    await expect(list(check("4p.1", 999))).rejects.toThrow("check 4p.1 refers to a rule")
     await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: the suite does not load: Error: oh$/)
     await expect(list("\nconst = 1")).rejects.toThrow(/reading.test.ts:2: Expected identifier .* \(a syntax error\)$/)
   })
@@ -69,11 +69,11 @@ test.each(["1", "5"])("in the cage, our project %s passes a check from each grou
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
 
-test("in the cage, our solutions get full marks, and skeletons none; earlier results are kept", async () => {
+test("in the cage, our solutions get full marks and skeletons get none; earlier results are kept", async () => {
   const scratch = makeFolder()
   const submissions = ["solutions", "projects"].map((student) => {
     const folder = join(scratch, "class", student)
-    // Students usually leave out `not-implemented.ts`.
+    // Students usually omit `not-implemented.ts`.
     for (const { name } of [parseStage("2"), parseStage("4")])
       cpSync(join(root, student, name), join(folder, "projects", name), { recursive: true })
     return { student, folder, submitted: null }
@@ -98,7 +98,7 @@ test("in the cage, our solutions get full marks, and skeletons none; earlier res
   ])
 })
 
-test("checks that pass on a project that does nothing give no points", () => {
+test("checks that pass on a project that does nothing earn no points", () => {
   const marks = (...passing: readonly string[]): number => {
     const ids = ["4c.1", "4c.2", "4c.3", "4d.1"]
     const checks = ids.map((id) => ({ id, title: "", rules: [7], points: 1, passed: passing.includes(id) }))
@@ -116,7 +116,7 @@ test("a function that always refuses earns nothing", () => {
   expect([marks("8b.2", "8b.15", "8b.16"), marks("8b.1", "8b.2")]).toEqual([0, 2])
 })
 
-test("the core gives full marks, further rules a bonus, and each day late a deduction", () => {
+test("the core earns full marks, further rules earn a bonus, and each late day costs marks", () => {
   const planning = parseStage("3")
   const ids = readSpec(planning).rules.map(({ number }) => number)
   const isCore = (rule: number) => !furtherRules(readSpec(planning)).has(rule)

@@ -8,9 +8,9 @@ const short = "--faults many --until-failure --seconds 5"
 
 const clone = new Clone()
 
-/** Returns the command that a failure prints to reproduce it. */
+/** Returns the printed command that reproduces a failure. */
 function again(out: string): readonly string[] {
-  const command = /To repeat it: npx workshop (.*)/.exec(out)?.[1]
+  const command = /To reproduce: npx workshop (.*)/.exec(out)?.[1]
   if (command === undefined) throw new Error(`no command in ${out}`)
   return command.split(" ")
 }
@@ -20,7 +20,7 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
   expect(first.code).toBe(1)
   expect(first.out).toMatch(/Shrunk from \d+ actions to [12]\d /)
   expect(first.out).toMatch(
-    /To see it: npx workshop lab leader-completeness --on reference\nTo repeat it: .* --bug commit-old-term --on reference\n/,
+    /To see it: npx workshop lab leader-completeness --on reference\nTo reproduce: .* --bug commit-old-term --on reference\n/,
   )
   const second = await runHere(...again(first.out))
   const story = (out: string) => out.slice(out.indexOf("Leader Completeness"))
@@ -28,7 +28,7 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
   expect(second.out).toMatch(/Found in 1 schedule /)
 })
 
-test("the first step that breaks a rule is reported, even if no property of Figure 3 is violated", async () => {
+test("the first step that breaks a rule is reported, even if no Figure 3 property is violated", async () => {
   const story = /Election Safety: broken.*First broken rule, at action \d: One vote in a term .* n\d voted for/
   await prints("search --bug vote-twice", 1, story)
   for (const args of [
@@ -39,7 +39,7 @@ test("the first step that breaks a rule is reported, even if no property of Figu
     await prints(`${args} --bug rep-repeated-command`, 1, "An accepted command is a new entry (project 5): broken")
 })
 
-test("unwritten functions are taken from our solution, and are listed; --on mine turns that off", async () => {
+test("unwritten functions are taken from our solution and listed; --on mine turns that off", async () => {
   const node = "projects/03-planning/node.ts"
   const skeleton = clone.read(node)
   clone.write(
@@ -50,15 +50,15 @@ test("unwritten functions are taken from our solution, and are listed; --on mine
   expect([own.code, own.out.replace(/\s+/g, " ")]).toEqual([
     0,
     expect.stringMatching(
-      /your projects 3 to 7; .* from our solution: initialNode and isQuorum of project 3, .*Tools: .* of project 8/,
+      /your projects 3 to 7; .* from our solution: initialNode and isQuorum in project 3, .*Tools: .* in project 8/,
     ),
   ])
   const alone = await clone.workshop("search", "--on", "mine")
-  expect([alone.code, alone.err]).toEqual([2, expect.stringMatching(/ is not written yet: .*leave out --on mine/)])
+  expect([alone.code, alone.err]).toEqual([2, expect.stringMatching(/ is not written yet: .*omit --on mine/)])
   clone.write(node, skeleton)
 })
 
-test("a mixed cluster: some servers run the student's Raft, and some the reference", async () => {
+test("a mixed cluster: some servers run the student's Raft and others run the reference solution", async () => {
   clone.solve("07-leader-election")
   const path = "projects/07-leader-election/index.ts"
   const correct = clone.read(path)
@@ -72,7 +72,7 @@ test("a mixed cluster: some servers run the student's Raft, and some the referen
   clone.write(path, correct)
 })
 
-test("a step that changes its input, is not deterministic, or returns no state is reported", async () => {
+test("a step that mutates its input, is not deterministic, or returns no state is reported", async () => {
   clone.solve("07-leader-election")
   const path = "projects/07-leader-election/index.ts"
   const correct = clone.read(path)
@@ -80,7 +80,7 @@ test("a step that changes its input, is not deterministic, or returns no state i
     path,
     correct.replace("const free =", "Object.assign(node, { votedFor: request.from })\n      const free ="),
   )
-  await clone.prints("exhaust --on reference", 1, "`step` changes its input")
+  await clone.prints("exhaust --on reference", 1, "`step` must not mutate its input")
   const once = "const memory = globalThis; if ((memory.calls = (memory.calls ?? 0) + 1) === 30) throw new Error()"
   clone.write(path, correct.replace("const free =", `${once}\n      const free =`))
   await clone.prints("search --on reference", 1, "`step` does not always")
@@ -91,7 +91,7 @@ test("a step that changes its input, is not deterministic, or returns no state i
   clone.write(path, correct)
 })
 
-test("a simulation prints a timeline, and the SHA-256 of its trace, which is the same in another process", async () => {
+test("a simulation prints a timeline and the SHA-256 of its trace, which is the same in another process", async () => {
   const trace = join(clone.path, "trace.jsonl")
   const args = ["simulate", "--subject", "solutions", "--seed", "5", "--seconds", "3", "--trace", trace]
   const { code, out } = await runHere(...args)
@@ -101,13 +101,13 @@ test("a simulation prints a timeline, and the SHA-256 of its trace, which is the
   const second = await clone.workshop(...args)
   expect(second.out).toContain(hash)
   const restless = "simulate --bug timer-not-reset-on-ae --faults none --servers 3 --seconds 3"
-  await prints(restless, 1, /\d+ elections: leaders come and go/)
+  await prints(restless, 1, /\d+ elections: the leader changes/)
 })
 
-test("--until-failure stops at the first seed that fails, and prints a command that reproduces it", async () => {
+test("--until-failure stops at the first failing seed and prints a command that reproduces it", async () => {
   const bad = await prints(`simulate --bug vote-twice ${short}`, 1, "To see it: npx workshop lab election-safety")
   const replayed = await runHere(...again(bad))
-  const verdict = (out: string) => out.slice(out.indexOf("✘"), out.indexOf("To repeat it"))
+  const verdict = (out: string) => out.slice(out.indexOf("✘"), out.indexOf("To reproduce"))
   expect([replayed.code, verdict(replayed.out)]).toEqual([1, verdict(bad)])
   await prints(`simulate --subject solutions ${short} --seeds 3`, 0, "3 simulations")
 })

@@ -10,7 +10,7 @@ import { Clone, Terminal } from "./clone.ts"
 import { isInstalled } from "./fixtures.ts"
 
 /**
- * Tests the slides, and the demonstrations in their notes that need several terminals or input. These run in the order of the days,
+ * Tests the slides, and the demonstrations in their notes that need several terminals or input. These run in day order,
  * in one repository. Demonstrations with a single command are run by `docs.test.ts`.
  */
 
@@ -37,7 +37,7 @@ const typedHere = [
   "redis-cli -c",
 ] as const
 
-/** Returns the only command in the notes that contains these words. */
+/** Returns the only command in the notes that contains `words`. */
 function command(words: (typeof typedHere)[number]): readonly string[] {
   const [found = "", ...others] = commands.filter((each) => each.includes(words))
   expect([words, found !== "", others]).toEqual([words, true, []])
@@ -57,10 +57,10 @@ async function consoles(words: (typeof typedHere)[number], ids: readonly string[
       new Terminal(clone.start(...args.map((arg, i) => (args[i - 1] === "--id" ? id : arg)), "--cluster", file)),
     ]),
   )
-  return (id) => terminals.get(id) ?? expect.fail(`there is no console ${id}`)
+  return (id) => terminals.get(id) ?? expect.fail(`unknown console ${id}`)
 }
 
-test("day 1: a console pings another one, and notices when that one exits", async () => {
+test("day 1: a console pings another and detects when it exits", async () => {
   const at = await consoles("run --subject solutions 3", ["n1", "n2"])
   await at("n1").shows(/found n2/)
   at("n1").type("ping n2")
@@ -81,7 +81,7 @@ test("day 2: a follower applies a command only after the leader's tick", async (
   await at("n2").shows(/applied 1: set x 1/)
 })
 
-test("day 3: three consoles elect a leader, and a new one after the first exits", async () => {
+test("day 3: three consoles elect a leader, then a new one after the first exits", async () => {
   const ids = ["n1", "n2", "n3"]
   const at = await consoles("run --subject solutions 7", ids)
   const leader = await Promise.any(ids.map((id) => at(id).shows(/(n\d) leader in term/)))
@@ -116,7 +116,7 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
 test("every command in the notes is run by a test", () => {
   const elsewhere = [
     "npx quint run docs/tla/TrafficLight", // tla.test.ts
-    "npx tsx -C reference-02 workshop/raft/tla/crossing.ts", // docs.test.ts, on the page on TLA+
+    "npx tsx -C reference-02 workshop/raft/tla/crossing.ts", // docs.test.ts, on the TLA+ page
     "npx workshop together ", // submissions.test.ts
     "npx workshop lab --cluster ", // lab-page.test.ts
     "npx workshop test 6 --subject solutions", // verify, with the planted bug commit-old-term
@@ -155,7 +155,7 @@ test("each line of a figure is valid", () => {
   expect(odd).toEqual([])
 })
 
-test("the code that is typed in class makes the first check pass", () => {
+test("the code typed in class makes the first check pass", () => {
   const first = readFileSync(join(root, "tests/first-steps.diff"), "utf8").replaceAll(/^\+ */gm, "+").split("\n")
   const typed = decks.flatMap(({ text }) => {
     const slides = text.split("\n---\n").filter((slide) => slide.includes("## The first check, together"))

@@ -6,7 +6,7 @@ import { planFaults, runSoak, type PlannedFault } from "../raft/soak/run-soak.ts
 import { makeTree } from "../lib/trees.ts"
 import { messageOf } from "../lib/text/style.ts"
 
-/** Runs a load test on a store in this process. `reply` gets the correct answer, and may return a wrong one. */
+/** Runs a load test on an in-process store. `reply` receives the correct result and may return a wrong one. */
 async function judge(reply: (words: readonly string[], correct: string | null) => string | null): Promise<string> {
   const store = new Map<string, string>()
   const command = (...words: readonly string[]): Promise<RespValue> => {

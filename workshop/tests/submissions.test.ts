@@ -11,11 +11,11 @@ import { parseStages, root } from "../lib/stages.ts"
 import { makeFolder } from "./fixtures.ts"
 import { git as runGit } from "../lib/git.ts"
 
-/** Submissions in the formats of learning platforms, packed the way students pack them. */
+/** Submissions in learning platform formats, packed the way students pack them. */
 
 const read = (folder: string) => readSubmission({ student: "x", folder, submitted: null }, parseStages("4"))
 
-/** Finds submissions. @returns each student with the project files that were handed in */
+/** Finds submissions. @returns each student with the project files they submitted */
 const seen = (path: string) => {
   const { submissions, left } = findSubmissions(path)
   const projects = submissions.map(({ student, folder }) => [student, ...read(folder).files.keys()])
@@ -45,7 +45,7 @@ test("Moodle: a folder for each student, with their archives", () => {
   ])
 })
 
-test("archives from Windows can be read; damaged files are skipped and reported", () => {
+test("Windows archives can be read; damaged files are skipped and reported", () => {
   const packed = zip({ [index]: "fine", "projects/04-the-log/log.ts": "damaged" }).toString("latin1")
   const bytes = Buffer.from(packed.replaceAll("projects/04-the-log/", "projects\\04-the-log\\"), "latin1")
   bytes.writeUInt32LE(1, bytes.indexOf("projects\\04-the-log\\log.ts") - 16) // the checksum is 16 bytes before the name
@@ -53,12 +53,12 @@ test("archives from Windows can be read; damaged files are skipped and reported"
   expect([[...files.keys()], remarks.length]).toEqual([[index], 1])
 })
 
-test("comments that point to a source map are removed: the bundler would open that file", () => {
+test("comments that point to a source map are removed, since the bundler would open that file", () => {
   const { files } = read(makeFolder({ [index]: "// é\n//# sourceMappingURL=/etc/passwd" }))
   expect(String(files.get(index))).toBe("// é\n//# source map=/etc/passwd")
 })
 
-test("names in archives from Windows are decoded correctly", () => {
+test("names in Windows archives are decoded correctly", () => {
   const odd = { Jörg: [0x94], Jürg: [0x81], Jórg: [0xf3] } // two code pages, and the archive does not say which
   const packed = zip(Object.fromEntries(Object.keys(odd).map((_, i) => [`J${i}rg/${index}`, ""]))).toString("latin1")
   const bytes = Object.values(odd).reduce(
@@ -98,10 +98,10 @@ test("projects in several archives and folders are combined; the newest version 
     "projects/05-log-replication/log.mts",
   ])
   expect(String(files.get(index))).toBe("new")
-  expect(remarks).toContain("raft-v2.zip/04-the-log was ignored: there is also raft-v1.zip/04-the-log")
+  expect(remarks).toContain("raft-v2.zip/04-the-log was ignored: raft-v1.zip/04-the-log was used instead")
 })
 
-test("files beside the projects come from the version that counts", () => {
+test("files next to the projects come from the version being graded", () => {
   const folder = makeFolder({
     "raft/projects/04-the-log/index.ts": "",
     "raft/projects/shared.ts": "new",
@@ -111,7 +111,7 @@ test("files beside the projects come from the version that counts", () => {
   expect(String(read(folder).files.get("projects/shared.ts"))).toBe("new")
 })
 
-test("Canvas: the files of all students in one folder", () => {
+test("Canvas: all students' files in one folder", () => {
   const class_ = zip({
     "lovelaceada_LATE_17_230_raft-2.zip": zip({ [index]: "" }),
     "stokesben_18_231_index-1.ts": "",
@@ -148,7 +148,7 @@ submission_7:
   ])
 })
 
-test("a student cannot hand in an export from the platform that contains the work of others", () => {
+test("a student cannot submit a platform export containing other students' work", () => {
   const about = "submission_1:\n  :submitters:\n  - :name: ben\n"
   const folder = makeFolder({
     "eve/submission_metadata.yml": about,
@@ -170,7 +170,7 @@ test("an instructor's own folder: links and Unix archives; other files are repor
   const remarks = findSubmissions(all).submissions.map((each) => readSubmission(each, parseStages("4-5")).remarks)
   expect(remarks).toEqual([
     ["no project folder such as `04-the-log/`: the submission contains report.pdf"],
-    ["old/projects/04-the-log was ignored: there is also projects/04-the-log"],
+    ["old/projects/04-the-log was ignored: projects/04-the-log was used instead"],
     [],
     [
       expect.stringContaining("broken.zip was ignored: it cannot be unpacked"),
@@ -195,7 +195,7 @@ test("the total size of all archives is limited", () => {
   expect(() => openArchive(file, () => true, unpacked)).toThrow("it is too large")
 })
 
-test("errors in a list of submissions name the line", () => {
+test("errors in a list of submissions include the line number", () => {
   const list = (text: string) => () => findSubmissions(join(makeFolder({ "list.tsv": text }), "list.tsv"))
   expect(list("# name\tfolder\nada\t.\t2026-12-03T18:00:00Z\n")().submissions).toMatchObject([
     { student: "ada", submitted: Date.parse("2026-12-03T18:00:00Z") },
@@ -269,7 +269,7 @@ test("each branch except the main one is fetched as a student's submission", () 
     ["team-ben", 40],
   ])
   const [, ben] = findSubmissions(clone).submissions
-  const { files, commit } = readSubmission(ben ?? expect.fail("there is no ben"), parseStages("7"))
+  const { files, commit } = readSubmission(ben ?? expect.fail("ben not found"), parseStages("7"))
   expect(files.get(election)?.toString()).toContain("const free = true")
   expect(commit).toBe(ben?.commit)
   push("cleo")

@@ -17,7 +17,7 @@ test("the recorded skeletons match projects/ (to update them: npm run skeletons;
   expect(currentList()).toBe(read("workshop/lib/skeletons.txt"))
 })
 
-/** The folders of `workshop/`. Each may import from those before it. */
+/** The folders in `workshop/`. Each may import from those before it. */
 const layers = ["languages", "lib", "suite", "run", "raft", "classroom", "commands", "tests"]
 
 /** Whether a file may import another one, or `#NN-name`. */

@@ -8,7 +8,7 @@ import { initial, lights, step, type CrossingState } from "../../solutions/02-tr
 import { root } from "../lib/stages.ts"
 import { findDifference } from "../raft/tla/find-difference.ts"
 
-/** `docs.test.ts` also compares our crossing with its specification, as the page on TLA+ shows. */
+/** `docs.test.ts` also compares our crossing with its specification, as shown on the TLA+ page. */
 
 const read = (file: string): string => readFileSync(join(root, "docs/tla", file), "utf8")
 
@@ -45,7 +45,7 @@ test("the first difference between a crossing and its specification is reported"
   const deaf = (before: CrossingState, event: CrossingEvent) =>
     event.type === "button" ? { state: before, effects: [] } : step(before, event)
   expect(findDifference(run, { initial, lights, step: deaf })?.text.split("\n")).toEqual([
-    "The lights differ after 15 ticks, the button NS:",
+    "The lights differ after 15 ticks, the NS button:",
     "  the specification  NS red, EW yellow",
     "  the crossing       NS red, EW green",
   ])

@@ -34,11 +34,11 @@ const rule = (number: number, isFurther = false) => ({
 const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
 
 describe("verify", () => {
-  test("a bug is killed only if a check of a rule that it breaks fails", () => {
+  test("a bug is killed only if a check fails for a rule that the bug breaks", () => {
     expect(whySurvived(results(["4a.1", [3], broken]), bug)).toBeUndefined()
-    expect(whySurvived(results(["4a.1", [3]]), bug)).toBe("survives: no check of its rules fails")
-    expect(whySurvived(results(["4a.1", [2], broken]), bug)).toMatch(/none is a check of rule 3/)
-    expect(whySurvived(results(["4a.1", [3], harness]), bug)).toMatch(/^survives: no check of its rules fails except/)
+    expect(whySurvived(results(["4a.1", [3]]), bug)).toBe("survives: no check for its rules fails")
+    expect(whySurvived(results(["4a.1", [2], broken]), bug)).toMatch(/none of the failing checks .* covers rule 3/)
+    expect(whySurvived(results(["4a.1", [3], harness]), bug)).toMatch(/^survives: no check for its rules fails except/)
   })
 
   test("a bug that was merged with another one is still found by its old id", () => {
@@ -59,29 +59,29 @@ describe("verify", () => {
     const spec = { path: "README.md", rules: [rule(1), rule(2)] }
     const checks = results(["4a.1", [1]], ["4a.2", [3]])
     expect(ruleProblems(spec, checks, [])).toEqual([
-      "README.md: no check names rule 2",
-      "check 4a.2 names rule 3, which the spec does not have",
+      "README.md: no check covers rule 2",
+      "check 4a.2 refers to rule 3, which is not in the spec",
     ])
     expect(ruleProblems(spec, results(["4a.1", [1, 2]]), [bug])).toEqual([
-      "bug b breaks rule 3, which the spec does not have",
+      "bug b breaks rule 3, which is not in the spec",
     ])
     expect(ruleProblems(spec, results(["4b.1", [1, 2]]), [])).toEqual(['check 4b.1 is in group "4a A"'])
   })
 })
 
 describe("specs", () => {
-  test("a rule that is added later gets the next free number, and a list of its own", () => {
+  test("a rule added later gets the next free number and its own list", () => {
     const problems = (...lines: readonly string[]) => {
       const rules = parseRules(["## Rules", ...lines].join("\n"))
       const checks = results(["4a.1", rules.map(({ number }) => number)])
       return ruleProblems({ path: "README.md", rules }, checks, [])
     }
     expect(problems("1. a", "2. b", "", "<!-- -->", "", "4. d", "", "### 4b", "", "3. c")).toEqual([])
-    expect(problems("1. a", "2. b", "4. d", "### 4b", "3. c")).toEqual([expect.stringContaining("rule 4 is shown")])
+    expect(problems("1. a", "2. b", "4. d", "### 4b", "3. c")).toEqual([expect.stringContaining("rule 4 is rendered")])
     expect(problems("1. a", "### 4b", "1. b")).toEqual([expect.stringContaining("rule 1 appears twice")])
   })
 
-  test("hints are the folded parts of HINTS.md, and are not in the README", () => {
+  test("hints are the collapsed sections of HINTS.md and are not in the README", () => {
     const file = "# Hints\n\n<details><summary>Hint 1 (4c): a</summary>\n\ntext\n\n</details>\n"
     expect(parseHints(file)).toEqual([{ title: "a", group: "4c", body: "text" }])
     for (const stage of stages) {
@@ -112,7 +112,7 @@ test("a module that VitePress loads twice runs the right code within its time li
   expect(first.runWithin(() => "first", 1000)).toEqual({ value: "first" })
 })
 
-test("a check is in the core if all of its rules are; if students can choose a chapter, the one in which they got furthest counts", () => {
+test("a check is in the core if all of its rules are; if students can choose a chapter, the one they got furthest in counts", () => {
   const check = (id: string, passed: boolean, ...rules: readonly number[]) => ({ id, passed, rules })
   const rules = [rule(1), rule(2), rule(3, true)]
   const checks = [check("1a.1", false, 1), check("1b.1", true, 2), check("1b.2", true, 2, 3)]

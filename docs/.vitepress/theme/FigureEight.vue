@@ -2,12 +2,12 @@
 import { computed, nextTick, ref, useTemplateRef } from "vue"
 import { data as moments } from "./figure-8.data.ts"
 
-/** The front page's question: the last moments of Figure 8, as the lab replays them. The captions are for people who have not read the paper. */
+/** The front page's question: the end of Figure 8, as replayed by the lab. The captions assume no knowledge of the paper. */
 const captions = [
   "A client wrote x=2. The entry is on three of the five servers, so the leader said “saved”. Can it still be lost?",
-  "The leader is cut off. n5 is back with an entry of its own, and asks for votes.",
-  "n2 and n3 vote for n5, as the rules say: its last entry is of a later term than theirs.",
-  "n5 overwrites the entry: x=2 is lost, although a client was told “saved”. The first leader lacked one condition, which you will write in project 6.",
+  "The leader is cut off. n5 is back with an entry of its own and asks for votes.",
+  "n2 and n3 vote for n5, as the rules require: its last entry is from a later term than theirs.",
+  "n5 overwrites the entry: x=2 is lost, although a client was told “saved”. The first leader was missing one condition, which you will write in project 6.",
 ]
 
 const at = ref(0)
@@ -61,7 +61,7 @@ async function answer(choice: "yes" | "no"): Promise<void> {
       </template>
       <template v-else>
         <a class="primary" href="lab/index.html#scene=figure-8">Run these servers yourself</a>
-        <button @click="show(0)">Again</button>
+        <button @click="show(0)">Replay</button>
       </template>
     </div>
   </figure>

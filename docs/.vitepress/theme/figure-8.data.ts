@@ -3,14 +3,14 @@ import { loadRaft } from "../../../workshop/raft/lab/load-raft.ts"
 import { applyFrames } from "../../../workshop/raft/lab/replay.ts"
 import { findScene } from "../../../workshop/raft/lab/saved-scenes.ts"
 
-/** One server of the front page's figure. */
+/** A server in the front page figure. */
 export interface ShownServer {
   readonly id: string
   readonly status: string
   readonly log: readonly { readonly term: number; readonly isCommitted: boolean }[]
 }
 
-/** The number of actions before each moment that the figure shows, and the server that is cut off at that moment. */
+/** For each point shown in the figure, the number of actions so far and the server that is cut off. */
 const moments = [
   { at: 39, isolated: "n5" },
   { at: 42, isolated: "n1" },
@@ -22,7 +22,7 @@ declare const data: readonly (readonly ShownServer[])[]
 export { data }
 
 export default {
-  /** Replays the scene as the lab does, when the site is built. */
+  /** Replays the scene at build time, the same way the lab does. */
   load: async (): Promise<typeof data> => {
     const { servers, actions, raft } = findScene("figure-8")
     const { initial, frames } = (await loadRaft(raft)).replay({ servers, actions, seed: 0 })
@@ -35,7 +35,7 @@ export default {
   },
 }
 
-/** @param term  the newest term: votes in older terms are not shown */
+/** @param term  the latest term; votes from older terms are not shown */
 function describeServer(node: RaftNode, isolated: string, term: number): ShownServer {
   const { id, role, leader, votedFor, currentTerm, log, commitIndex } = node
   const hasVoted = role === "follower" && leader === null && votedFor !== null && currentTerm === term

@@ -1,4 +1,4 @@
-/** The types of imported files that are not TypeScript. */
+/** Types for non-TypeScript imports. */
 declare module "*.vue" {
   import type { Component } from "vue"
   const component: Component

@@ -3,7 +3,7 @@ import DefaultTheme from "vitepress/theme"
 import FigureEight from "./FigureEight.vue"
 import "./site.css"
 
-/** VitePress's own theme, a live figure for the front page, and tables that are readable on a phone. */
+/** The default VitePress theme, plus a live figure for the front page and tables that are readable on a phone. */
 export default {
   extends: DefaultTheme,
   enhanceApp: ({ app }) => {

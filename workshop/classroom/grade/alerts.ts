@@ -10,7 +10,7 @@ import { transformText } from "../../run/bundle.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 
 /**
- * Finds lines that are unusual for a project in this course, for the teacher to read. The lists below say what is usual: everything
+ * Finds lines that are unusual for a project in this course, for the teacher to review. The lists below define what is usual: everything
  * else that the language and Node offer is reported, including features that we did not think of.
  */
 
@@ -25,7 +25,7 @@ const furtherGlobals = words(`
   AbortController AbortSignal Buffer Date Promise RegExp SyntaxError TextDecoder TextEncoder URL WeakSet clearImmediate clearInterval
   clearTimeout console performance process queueMicrotask setImmediate setInterval setTimeout`)
 
-/** Ordinary properties of built-in objects. Names that no built-in object has can only refer to what a project defines itself. */
+/** Ordinary properties of built-in objects. Any name not found on a built-in object must be defined by the project itself. */
 const properties = words(`
   EPSILON MAX_SAFE_INTEGER MIN_SAFE_INTEGER NaN NEGATIVE_INFINITY POSITIVE_INFINITY add all allSettled any apply asIntN asyncIterator
   at big bind buffer byteLength byteOffset call catch charAt charCodeAt clear codePointAt compare concat delete description endsWith
@@ -43,7 +43,7 @@ const rare = new Set(
     .flatMap((type) => [type, type.prototype, Object.getPrototypeOf(type.prototype) ?? type])
     .flatMap((holder) => Object.getOwnPropertyNames(holder))
     .filter((name) => !properties.includes(name))
-    .concat("CallTracker"), // of node:assert
+    .concat("CallTracker"), // from node:assert
 )
 
 type Node = Rule.Node
@@ -52,8 +52,8 @@ const isRare = (node: Node): boolean =>
   rare.has(node.type === "Identifier" ? node.name : node.type === "Literal" ? String(node.value) : "")
 
 /**
- * Each line says what is odd, and where, as a selector: https://eslint.org/docs/latest/extend/selectors. The first word may be an
- * additional condition.
+ * Each line has a message and the selector that triggers it: https://eslint.org/docs/latest/extend/selectors. The first word
+ * may be an additional condition.
  */
 const commonPatterns = `
   rare: an unusual property | MemberExpression > .property, Property > .key, PropertyDefinition > .key, MethodDefinition[kind!=constructor] > .key
@@ -87,7 +87,7 @@ const conditions: Readonly<Record<string, (node: Node, code: SourceCode) => bool
   captured: isCaptured,
   atLoad: (node, code) => code.getScope(node).variableScope.type === "module",
   many: hasManyLiterals,
-  inPieces: (node, code) => /["'`]/.test(code.getText(node)), // a selector for descendants takes minutes on deeply nested code
+  inPieces: (node, code) => /["'`]/.test(code.getText(node)), // a descendant selector takes minutes on deeply nested code
 }
 
 /** Whether literals make up more than a quarter of a file. Our solutions and suites have fewer, even in lists of examples. */
@@ -96,7 +96,7 @@ function hasManyLiterals(_: Node, { ast }: SourceCode): boolean {
   return literals.length > 40 && literals.length > (ast.tokens?.length ?? 0) / 4
 }
 
-/** The scope of the variable with which an expression begins; `undefined` if it begins with something else. */
+/** The scope of the variable that an expression starts with, or `undefined` if it does not start with a variable. */
 function scopeOf(node: Node, code: SourceCode): Scope.Scope | null | undefined {
   let at = node
   while (at.type === "MemberExpression") at = at.object as Node
@@ -106,11 +106,11 @@ function scopeOf(node: Node, code: SourceCode): Scope.Scope | null | undefined {
   return scope
 }
 
-/** Whether the variables of a scope keep their values between calls. Without a scope, a variable is global. */
+/** Whether a scope's variables keep their values between calls. A variable with no scope is global. */
 const isOutermost = (scope: Scope.Scope | null | undefined): boolean =>
   scope === null || scope?.type === "module" || scope?.type === "global"
 
-/** Whether an expression begins with a variable of the module or of an outer function. Callbacks, as in `forEach`, may change the latter. */
+/** Whether an expression starts with a module variable or an outer function's. Callbacks, as in `forEach`, may modify the latter. */
 function isCaptured(node: Node, code: SourceCode): boolean {
   const [scope, here] = [scopeOf(node, code), code.getScope(node).variableScope]
   const isCallback = (here.block as Node).parent?.type === "CallExpression"
@@ -132,7 +132,7 @@ function configuration(table: string, allowed: readonly string[], imported: stri
     )
   const all = Object.getOwnPropertyNames(globalThis)
   const known = Object.fromEntries(all.map((name) => [name, allowed.includes(name) ? "readonly" : "off"] as const))
-  // Allows code files of the same project, but not data files; from other projects, only given files.
+  // Allows source files (but not data files) from the same project, and only given files from other projects.
   const modules = { regex: `^(?!${imported}|\\.+/(?!.*\\d\\d-(?!\\d*[^/]*/given/[^/]+$)).*\\.m?[jt]s$)` }
   const util = { regex: "^node:util$", allowImportNames: ["isDeepStrictEqual"] }
   return {
@@ -146,7 +146,7 @@ function configuration(table: string, allowed: readonly string[], imported: stri
   }
 }
 
-/** Only for projects 4 to 7, whose functions return plain data. Project 8 may need its own classes, and must catch a Raft's errors. */
+/** Only for projects 4 to 7, whose functions return plain data. Project 8 may need its own classes and must catch a Raft's errors. */
 const raftPatterns = `
   data with code in it | MethodDefinition[kind=/[gs]et/]
   atLoad: it may keep its value between calls | NewExpression, Literal[regex.flags=/[gy]/]
@@ -155,7 +155,7 @@ const raftPatterns = `
 
 const linter = new Linter()
 
-/** The rules for what is ordinary in a project's files. */
+/** Returns the lint rules for a project's files. */
 function lintConfigFor(stage: number, graded: number): Linter.Config {
   const all = [...globals, ...furtherGlobals]
   if (stage === 3 && graded > 3 && graded < 9)
@@ -168,7 +168,7 @@ function lintConfigFor(stage: number, graded: number): Linter.Config {
   return configuration(table, globals, `${earlier}|node:(assert|util)`)
 }
 
-/** Examples whose answers could be recorded, and checks of the same rules with too many cases to record. */
+/** Examples whose answers could be recorded, and checks for the same rules with too many cases to record. */
 const recordable: Readonly<Record<number, readonly [examples: RegExp, others: RegExp]>> = {
   4: [/^4[c-f]/, /^4g\.[1-7]$/],
   8: [/^8a\.(8|9|1\d|2[56])$/, /^8a\.24$/],
@@ -186,15 +186,15 @@ export function recordingAlerts(stage: number, checks: readonly CheckOutcome[]):
 
 const maxShown = 10
 
-/** Files beyond these sizes, in characters, are reported as a whole: the linter does not read them, since they could take too long. */
+/** Size limits, in characters. Larger files are reported without being linted, since linting them could take too long. */
 const maxCharacters = { file: 50_000, all: 400_000 }
 
 /**
- * Returns lines that a teacher should read, as `file:line: text (what is odd)`. They prove nothing: there may be a good reason for
+ * Returns lines that a teacher should review, as `file:line: text (what is odd)`. They prove nothing: there may be a good reason for
  * unusual code.
  * @param files  the submission's files, by path
  * @param read  the paths of the files that the project uses
- * @param graded  the number of the project that is being graded
+ * @param graded  the number of the project being graded
  */
 export async function alertsIn(
   files: ReadonlyMap<string, Buffer>,
@@ -203,16 +203,16 @@ export async function alertsIn(
 ): Promise<readonly string[]> {
   const found = read
     .filter((path) => path.startsWith("projects/") && !files.has(path) && !existsSync(join(root, path)))
-    .map((path) => `${path}: (not among the files that were handed in)`)
-  /** For each of projects 3 to 7, its compressed size. */
+    .map((path) => `${path}: (not among the submitted files)`)
+  /** The compressed size of each of projects 3 to 7. */
   const sizes = new Map<number, number>()
   let total = 0
   for (const [path, bytes] of files) {
     const text = String(bytes)
     const project = stages.find(({ name }) => path.startsWith(`projects/${name}/`))?.n
-    // The given files of later projects are checked, too, since they may keep state between calls.
+    // Given files from later projects are also checked, since they may keep state between calls.
     if (!read.includes(path) || ((project ?? 0) <= graded && isShipped(path, text))) continue
-    const stage = project ?? 7 // a file outside the project folders is checked like one of project 7
+    const stage = project ?? 7 // a file outside the project folders is treated as part of project 7
     const isOwnRaft = graded === 8 && stage > 4 && stage < 8 // project 8 does not need the student's own Raft
     const isOthers = stage < 3 || stage > graded || isOwnRaft || (stage < graded && path.includes("/given/"))
     if (graded >= 4 && graded <= 8 && isOthers) found.push(`${path}: (a file from another project)`)
@@ -237,7 +237,7 @@ export async function alertsIn(
   return [...shown, ...(found.length > shown.length ? [`and ${found.length - shown.length} more`] : [])]
 }
 
-/** The compressed size of code: a table of answers stays large, however it is written. */
+/** Returns the compressed size of the code. A table of answers stays large no matter how it is written. */
 async function compressedSize(text: string): Promise<number> {
   const code = await transformText(text, { loader: "ts", minifyWhitespace: true })
     .then((made) => made.code)
@@ -245,7 +245,7 @@ async function compressedSize(text: string): Promise<number> {
   return deflateRawSync(code).length
 }
 
-/** The odd lines in a file, numbered from 0, and what is odd about each. */
+/** Returns the unusual lines in a file, numbered from 0, with the reason for each. */
 async function unusualLines(path: string, text: string, ordinary: Linter.Config): Promise<ReadonlyMap<number, string>> {
   try {
     // Checks the bundler's output, since that is what runs.

@@ -8,9 +8,9 @@ import { messageOf } from "../../lib/text/style.ts"
 const ignored = ["HEAD", "main", "master"]
 
 /**
- * Fetches a class's shared repository, and returns each branch as one student's submission, and the names of branches without
+ * Fetches a class's shared repository. Returns each branch as one student's submission, along with the names of branches that have no
  * `projects/`.
- * @param clone  a clone of the repository. Its files and local branches stay unchanged
+ * @param clone  a clone of the repository. Its files and local branches are not modified
  * @param scratch  a folder for archives of the branches. Each commit is archived only once
  */
 export function submissionsInBranches(clone: string, scratch: string): Class {

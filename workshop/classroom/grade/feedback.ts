@@ -16,7 +16,7 @@ export function formatFeedback(student: StudentRecord): string {
 export function formatStageFeedback(record: StageRecord): string {
   const { points, maxPoints, late, commit, checks } = record
   const parts = partsOf(record)
-  const off = late === 0 ? "" : `, ${late}% deducted for being late`
+  const off = late === 0 ? "" : `, ${late}% late penalty`
   const at = commit === null ? "" : ` Commit ${commit.slice(0, 12)}.`
   const head = `Checks: ${formatProgress(parts)} (${points} of ${maxPoints} points${off}).${at}\n`
   const obstacle = commonFailureOf(record)
@@ -30,7 +30,7 @@ export function formatStageFeedback(record: StageRecord): string {
   const more = failed.length > shown.length ? [`And ${failed.length - shown.length} more.\n`] : []
   const unwritten = checks.filter((check) => check.unwritten).length
   if (unwritten === checks.length) more.push("Not started.\n")
-  else if (unwritten > 0) more.push(`Checks of code that is not written yet: ${unwritten}.\n`)
+  else if (unwritten > 0) more.push(`Checks for code that is not written yet: ${unwritten}.\n`)
   return [head, ...shown, ...more].join("\n")
 }
 
@@ -40,7 +40,7 @@ function formatRules(stage: number, { rules }: CheckRecord): string {
   return found.map(({ number, text, line }) => `Rule ${number} (${spec.path}:${line}): ${text}\n`).join("\n")
 }
 
-/** Formats a text as an indented code block, since it may contain fences. */
+/** Formats text as an indented code block, since it may contain code fences. */
 const quoted = (text: string): string => text.replace(/^/gm, "    ")
 
 export const partsOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRecord> => splitCore(specOf(stage), checks)

@@ -8,7 +8,7 @@ import type { Class, Submission } from "./read-submission.ts"
 import { submissionsInBranches } from "./branches.ts"
 import { isArchive, unpackInto, withoutExtension } from "./unpack.ts"
 
-/** Finds the submissions in a folder, an archive, a list (see `inList`), or a clone of a repository with a branch for each student. */
+/** Finds the submissions in a folder, an archive, a list (see `readList`), or a clone of a repository with a branch for each student. */
 export function findSubmissions(path: string): Class {
   if (!existsSync(path)) throw new UsageError(`${path}: no such file or folder`)
   const found = statSync(path).isDirectory()
@@ -61,7 +61,7 @@ const namings = [
   /^(?<student>[^_]+)(?:_late)?_(?<id>\d+)_\d+_(?<file>.+\.\w+)$/i, // Canvas
 ]
 
-/** The submissions in a folder, by student. Single files are copied into a folder for each student. */
+/** Groups the submissions in a folder by student. Loose files are copied into a folder for each student. */
 function groupByStudent(path: string, entries: readonly string[]): Class {
   const people = new Map<string, { student: string; id: string; folder: string }>()
   const left: string[] = []
@@ -80,7 +80,7 @@ function groupByStudent(path: string, entries: readonly string[]): Class {
       people.set(key, { student, id, folder })
       mkdirSync(folder, { recursive: true })
       if (known !== undefined && known !== folder) cpSync(known, join(folder, "folder"), { recursive: true }) // `ada/` and `ada.zip`
-      copyFileSync(there, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts"))) // Canvas adds a number to files that are submitted again
+      copyFileSync(there, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts"))) // Canvas adds a number to resubmitted files
     } else left.push(oneLine(name))
   }
   const all = [...people.values()]
@@ -91,7 +91,7 @@ function groupByStudent(path: string, entries: readonly string[]): Class {
   return { submissions, left }
 }
 
-/** Part of Gradescope's exports: the student and time of each submission. */
+/** The file in a Gradescope export that lists each submission's student and time. */
 const metadata = "submission_metadata.yml"
 
 function findInExport(path: string): Class {
@@ -110,7 +110,7 @@ function findInExport(path: string): Class {
   return { submissions, left: readdirSync(path).filter((name) => !known.has(name) && !name.startsWith(".")) }
 }
 
-/** Lines with a student's name, a folder or archive, and optionally the time of submission, separated by tabs. */
+/** Reads a tab-separated list. Each line has a student's name, a folder or archive, and optionally the submission time. */
 function readList(path: string): readonly Submission[] {
   const lines = readFileSync(path, "utf8").split("\n")
   return lines.flatMap((line, i) => {
@@ -120,7 +120,7 @@ function readList(path: string): readonly Submission[] {
     if (folder === "") throw new UsageError(`${place}: expected a name, a tab, and a folder`)
     if (!/^[^/\\]+$/.test(student) || student.startsWith("."))
       throw new UsageError(
-        `${place}: "${oneLine(student)}" cannot be used as a student's name: a folder is named after it`,
+        `${place}: "${oneLine(student)}" cannot be used as a student's name: it must be a valid folder name`,
       )
     const where = resolve(dirname(path), folder) // relative to the list
     if (!existsSync(where)) throw new UsageError(`${place}: no such folder: ${where}`)

@@ -25,7 +25,7 @@ export interface GradeProgress {
 }
 
 /**
- * Grades every submission, and writes each result to disk immediately. Unchanged submissions are not run again.
+ * Grades every submission and writes each result to disk immediately. Unchanged submissions are not run again.
  * @returns the checks that did not run because submissions are untrusted
  */
 export async function grade(
@@ -55,7 +55,7 @@ export async function grade(
         const key = createHash("sha256").update([ours, digest, stage.name].join("\n")).digest("hex")
         const known = [...records.values()].find((each) => each.key === key)
         const { checks, alerts } = known ?? (await run(stage, files))
-        const marks = markOf(stage, checks, submitted, scheme) // always computed again: the scheme may have changed
+        const marks = markOf(stage, checks, submitted, scheme) // always recomputed, since the scheme may have changed
         const record = { stage: stage.n, key, commit: known?.commit ?? commit, checks, alerts, ...marks }
         const sorted = [...records.set(stage.n, record).values()].toSorted((a, b) => a.stage - b.stage)
         writeRecord(out, { student, commit, submitted, remarks, stages: sorted })

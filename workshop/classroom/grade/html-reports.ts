@@ -3,7 +3,7 @@ import { formatFeedback, partsOf, titleOf, totalOf } from "./feedback.ts"
 import { alertsOf, commonFailureOf, type StageRecord, type StudentRecord } from "./record.ts"
 import { count } from "../../lib/text/style.ts"
 
-/** A page about the class, in one file: a row for each student, a column for each project. */
+/** Formats the class report as a single file, with a row for each student and a column for each project. */
 export function formatReportPage(
   students: readonly StudentRecord[],
   graded: readonly number[],
@@ -21,7 +21,7 @@ export function formatReportPage(
   })
   return formatPage(
     count(students.length, "student"),
-    `<p>✔: the core of the project is done. The number is the percentage of the project's points that were earned, minus the deduction for being late; optional checks can add to it. Click a name to see what failed.</p>
+    `<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Click a name to see what failed.</p>
 <div class="scroll"><table>
 <tr><th>student</th>${columns.map(({ title }) => `<th>${title}</th>`).join("")}<th>total</th></tr>
 ${rows.join("\n")}
@@ -29,13 +29,13 @@ ${rows.join("\n")}
 </table></div>
 <h2>Where the class is stuck</h2>
 ${columns.map(({ title, records }) => formatCommonFailures(title, records)).join("\n")}
-<h2>Each student</h2>
+<h2>Individual results</h2>
 ${students.map((student) => `<pre id="${anchor(student)}">${escapeHtml(formatFeedback(student) + formatAlerts(student))}</pre>`).join("\n")}`,
     isLive,
   )
 }
 
-/** The progress of each student, in large letters and without failures, for a screen that everybody can see. */
+/** Formats each student's progress in large type, without failure details, for a screen that everyone can see. */
 export function formatWallPage(students: readonly StudentRecord[], graded: readonly number[]): string {
   const head = graded.map((n) => `<th>${escapeHtml(titleOf(n))}</th>`)
   const rows = students.map(
@@ -82,13 +82,13 @@ function formatCells(student: StudentRecord, graded: readonly number[]): string 
   return cells.join("")
 }
 
-/** A cell from red to green. The number conveys the same information without colour. */
+/** Formats a cell on a scale from red to green. The number conveys the same information without colour. */
 function formatCell(share: number, title: string, isDone = false): string {
   const hue = String(Math.round(share * 130))
   return `<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
 }
 
-/** The core checks that fail for the most students. Checks of functions that are not written yet do not count. */
+/** The core checks that fail for the most students. Checks for unwritten functions do not count. */
 function formatCommonFailures(title: string, records: readonly StageRecord[]): string {
   const failures = records.flatMap((record) => {
     if (commonFailureOf(record) !== undefined) return []

@@ -6,23 +6,23 @@ import { specOf } from "../../lib/spec.ts"
 import { stages, UsageError, type Stage } from "../../lib/stages.ts"
 import type { CheckRecord, Marks } from "./record.ts"
 
-/** A time with a time zone, so that it means the same on every machine. */
+/** A time with a time zone, so that it means the same thing on every machine. */
 export const time = z.iso.datetime({ offset: true, error: "expected a time such as 2026-12-03T18:00:00Z" })
 
 const project = z.enum(stages.map(({ n }) => String(n)))
 
 /** The format of an instructor's `grading.json`, and the defaults. */
 const schema = z.strictObject({
-  /** The points for each project whose core is done, divided among the core's checks. */
+  /** The points for completing each project's core, divided among the core's checks. */
   worth: z.partialRecord(project, z.number().nonnegative()).default({}),
-  /** The bonus for all optional checks of a project, in percent. */
+  /** The bonus for passing all of a project's optional checks, as a percentage. */
   further: z.number().min(0).max(100).default(20),
   due: z.partialRecord(project, time).default({}),
-  /** In percent: the deduction for each day late, where part of a day counts as a whole one, and the maximum deduction. */
+  /** The deduction per day late (a partial day counts as a full day) and the maximum deduction, as percentages. */
   late: z
     .strictObject({ perDay: z.number().min(0).max(100), most: z.number().min(0).max(100) })
     .default({ perDay: 10, most: 50 }),
-  /** Added to every seed of random schedules and examples. Only the instructor knows it. */
+  /** Added to every seed for random schedules and examples. Only the instructor knows it. */
   seeds: z.int().min(0).max(1_000_000_000).default(0),
 })
 
@@ -49,8 +49,8 @@ export const trivialChecks: ReadonlySet<string> = new Set(
 )
 
 /**
- * These checks also pass if a function always refuses, or finds nothing. So each of them counts only if one of the checks listed for it
- * passes, too.
+ * These checks also pass if a function always refuses or finds nothing, so each one counts only if one of the checks listed for it
+ * also passes.
  */
 const opposites: Readonly<Record<string, string>> = {
   ...{ "4a.6": "4a.4 4a.5", "4a.9": "4a.7 4a.8", "4a.10": "4a.4 4a.5 4a.7 4a.8", "4g.9": "4c.6 4g.2 4g.4" },
@@ -59,7 +59,7 @@ const opposites: Readonly<Record<string, string>> = {
   ...{ "8b.2": "8b.1", "8b.15": "8b.5", "8b.16": "8b.5", "8d.9": "8d.1 8d.2 8d.3" },
 }
 
-/** An idle check counts only if a check that is not idle passes in the same group. */
+/** A trivial check counts only if a non-trivial check in the same group passes. */
 function withoutAccidents(checks: readonly CheckRecord[]): readonly CheckRecord[] {
   const groupOf = ({ id }: CheckRecord): string => id.split(".")[0] ?? ""
   const begun = new Set(checks.filter(({ id, passed }) => passed && !trivialChecks.has(id)).map(groupOf))

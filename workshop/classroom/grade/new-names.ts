@@ -43,7 +43,7 @@ const newNames: Readonly<Record<string, string>> = {
   "tests/raft/format.ts tellNode": "formatNode",
 }
 
-/** Adds the new name to the bundler's error about an import that it cannot find. Other errors stay as they are. */
+/** Adds the new name to a bundler error about an unresolved import. Other errors are returned unchanged. */
 export function withNewName(error: string): string {
   const [, file, name] = /(?:resolve|export in) "(?:\.\/)?([^"]+)"(?: for import "(\w+)")?/.exec(error) ?? []
   const newName = newNames[[file, name].filter((part) => part !== undefined).join(" ")]

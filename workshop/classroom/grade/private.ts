@@ -28,7 +28,7 @@ const usable = new RegExp(
   `^(grading\\.json|checks/(${anyOf(stages)})/.*\\.test\\.ts|bugs/(${anyOf(raftStages)})\\.diff)$`,
 )
 
-/** @throws UsageError if the folder has no usable file, or a file that cannot be used */
+/** @throws UsageError if the folder has no usable files or contains an unusable one */
 export function openPrivate(path: string): Private {
   const folder = resolve(path)
   const files = filesIn(".", folder).filter((file) => !file.startsWith(".git/"))
@@ -49,7 +49,7 @@ export function openPrivate(path: string): Private {
   }
 }
 
-/** Tests the planted bugs now, although they are not needed until project 8. */
+/** Validates the planted bugs now, even though they are not needed until project 8. */
 function requireBugs(folder: string): void {
   try {
     for (const { stage, bug } of privateBugs(folder)) {
@@ -62,10 +62,12 @@ function requireBugs(folder: string): void {
   }
 }
 
-/** @throws UsageError if a check names a rule that does not exist */
+/** @throws UsageError if a check refers to a rule that does not exist */
 export function requireKnownRules(stage: Stage, checks: readonly CheckInfo[], { folder }: Private): void {
   const known = new Set(readSpec(stage).rules.map(({ number }) => number))
   const { id } = checks.find(({ rules }) => rules.some((rule) => !known.has(rule))) ?? {}
   if (id !== undefined)
-    throw new UsageError(`--private ${folder}: project ${stage.n}: check ${id} names a rule that is not in the README`)
+    throw new UsageError(
+      `--private ${folder}: project ${stage.n}: check ${id} refers to a rule that is not in the README`,
+    )
 }

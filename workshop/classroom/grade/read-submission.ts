@@ -21,10 +21,10 @@ export interface Class {
   readonly left: readonly string[]
 }
 
-/** The files of a submission, by path, starting with `projects/`. */
+/** A submission's files, keyed by paths that start with `projects/`. */
 export type Files = ReadonlyMap<string, Buffer>
 
-/** The accepted files of a submission. They are read once: later changes on disk have no effect. */
+/** A submission's accepted files. They are read only once, so later changes on disk have no effect. */
 export interface SubmittedFiles {
   readonly files: Files
   readonly digest: string
@@ -41,8 +41,8 @@ const ignored = (path: string, why: string): string => oneLine(`${path} was igno
 const otherLanguage = /^projects\/[a-z]+\//
 
 /**
- * Reads the regular files of projects. Links are never followed. Git is not used: it would read the submission's configuration, which
- * can start programs.
+ * Reads the projects' regular files. Links are never followed. Git is not used because it would read the submission's configuration,
+ * which can start programs.
  * @param wanted  the projects to grade. If there is only one, a single `index.ts` is assigned to it
  */
 export function readSubmission({ folder, commit }: Submission, wanted: readonly Stage[]): SubmittedFiles {
@@ -104,7 +104,7 @@ function filesIn(folder: string, remarks: string[]): readonly SubmittedFile[] {
   return found
 }
 
-/** Whether a tool created the file, not the student. */
+/** Whether the file was created by a tool rather than by the student. */
 const isToolFile = (path: string): boolean =>
   /(^|\/)(node_modules|\.git|\.workshop|__MACOSX|\.DS_Store|\._[^/]*)(\/|$)/.test(path)
 
@@ -135,7 +135,7 @@ function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remar
       .toSorted(([a, timeA], [b, timeB]) => rank(a) - rank(b) || depthOf(a) - depthOf(b) || timeB - timeA)
       .map(([place]) => place)
     for (const other of others.filter((place) => rank(place) === rank(best)))
-      remarks.push(ignored(other + project, `there is also ${best}${project}`))
+      remarks.push(ignored(other + project, `${best}${project} was used instead`))
     if (rank(best) === 2) remarks.push(`${oneLine(best + project)} was used: there is no other ${project}`)
     const left = others.map((place) => ({ from: `${place}${project}/`, to: null }))
     return [{ from: `${best}${project}/`, to: `projects/${project}/` }, ...left]
@@ -161,7 +161,7 @@ function loneIndex(all: readonly SubmittedFile[], wanted: readonly Stage[], rema
   return []
 }
 
-/** The commit that is checked out, according to the submission's own files, which may be forged. */
+/** The checked-out commit, according to the submission's own files, which may be forged. */
 function commitOf(folder: string): string | null {
   // In a worktree, `.git` is a file that says where git's own files are: see gitrepository-layout(5).
   const worktree = /^gitdir: (\/.+\/\.git\/worktrees\/[^/]+)$/.exec(readLine(join(folder, ".git")))?.[1]
@@ -172,7 +172,7 @@ function commitOf(folder: string): string | null {
   return /^[0-9a-f]{40,64}$/.test(commit) ? commit : null
 }
 
-/** The text of a small file; empty if it does not exist. */
+/** Reads a small file. Returns an empty string if it does not exist. */
 function readLine(file: string): string {
   const found = existsSync(file) ? lstatSync(file) : undefined
   return found?.isFile() === true && found.size < 1_000 ? readFileSync(file, "utf8").trim() : ""

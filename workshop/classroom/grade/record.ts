@@ -21,10 +21,10 @@ const check = z.object({
 
 const marks = z.object({
   points: z.number(),
-  /** The points for the core. The bonus for optional checks can exceed them. */
+  /** The points for the core. With the bonus for optional checks, `points` can be higher. */
   maxPoints: z.number(),
   worth: z.number(),
-  /** In percent. */
+  /** A percentage. */
   late: z.number(),
   mark: z.number(),
 })
@@ -62,13 +62,13 @@ export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcom
   return { ...base, message: formatFailure(failure), ...(failure.kind === "not-written" && { unwritten: true }) }
 }
 
-/** The reason for which all checks fail, if there is one: for example, the project does not load. */
+/** Returns the failure shared by all checks, if there is one (for example, the project does not load). */
 export function commonFailureOf({ checks: [first, ...others] }: StageRecord): string | undefined {
   const isCommon = others.length > 0 && others.every(({ message }) => message === first?.message)
   return isCommon && first?.unwritten === undefined ? first?.message : undefined
 }
 
-/** Replaces control characters, and limits the length: the text may come from the submission. */
+/** Replaces control characters and limits the length, since the text may come from the submission. */
 function formatFailure(failure: Failure): string {
   const lines = detailsOf(failure).map(([label, text]) => (label === "what" ? text : `${label}: ${text}`))
   const text = lines.join("\n").replace(unprintable, "\ufffd")

@@ -19,7 +19,7 @@ import type { Files } from "./read-submission.ts"
 
 export interface JudgeOptions {
   readonly on: EarlierProjects
-  /** The time limit for one project of one submission. */
+  /** The time limit for each project in a submission. */
   readonly seconds: number
   readonly config?: Partial<TestConfig>
   readonly private: Private
@@ -31,7 +31,7 @@ export interface JudgeOptions {
 
 export interface Judged {
   readonly checks: readonly CheckOutcome[]
-  /** Lines for the instructor to read: see `alerts.ts`. */
+  /** Lines for the instructor to review: see `alerts.ts`. */
   readonly alerts: readonly string[]
 }
 
@@ -68,7 +68,7 @@ export class SubmissionJudge {
     return checks
   }
 
-  /** Runs a project's checks on one submission: all, or those that `some` selects. */
+  /** Runs a project's checks on one submission: either all of them or those selected by `some`. */
   async judge(stage: Stage, files: Files, some: RunOptions["select"] = (all) => all): Promise<Judged> {
     let all = some((await this.checksOf(stage)).filter((check) => this.canRun(check)))
     const module = `projects/${stage.name}/index.ts`
@@ -100,7 +100,7 @@ export class SubmissionJudge {
       const alerts = [...recordingAlerts(stage.n, results), ...unusual]
       const byId = new Map(results.map((check) => [check.id, check]))
       if (byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure) return { ...failed(suiteWasChanged), alerts }
-      const late: Failure = { kind: "hung", summary: `not run: the project has used up its time limit of ${seconds} s` }
+      const late: Failure = { kind: "hung", summary: `not run: the project exceeded its time limit of ${seconds} s` }
       return { checks: all.map((check) => byId.get(check.id) ?? { ...check, failure: late }), alerts }
     }).catch((error: unknown) => {
       if (error instanceof UsageError) throw error

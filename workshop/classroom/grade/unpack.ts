@@ -12,13 +12,13 @@ export interface SubmittedFile {
   readonly read: (() => Buffer) | null
 }
 
-/** The total contents of a submission's archives. */
+/** Running totals for a submission's archives. */
 export interface Unpacked {
   entries: number
   bytes: number
 }
 
-/** A small archive can expand to a huge size, and there may be many. The files of tar archives are all in memory at the same time. */
+/** A small archive can expand to a huge size, and there may be many. All files from tar archives are held in memory together. */
 function addToTotal(unpacked: Unpacked, entries: number, bytes: number): void {
   unpacked.entries += entries
   unpacked.bytes += bytes
@@ -49,12 +49,12 @@ function listZip(file: string, unpacked: Unpacked): readonly SubmittedFile[] {
   return entries.map((entry) => {
     const { attr, size, time } = entry.header
     const isLink = attr >>> 28 === 0o12 // see stat(2): Unix programs store the mode here
-    const path = entry.entryName.replaceAll("\\", "/") // some programs for Windows write backslashes
+    const path = entry.entryName.replaceAll("\\", "/") // some Windows programs write backslashes
     return { path, size, time: time.getTime(), read: isLink ? null : () => entry.getData() }
   })
 }
 
-/** The letters from 0x80 on in code pages 437 and 850. */
+/** The letters starting at 0x80 in code pages 437 and 850. */
 const letters = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑ"
 
 /** Decodes a file name. Windows archives use the machine's code page, but do not say which. A wrong guess still keeps names distinct. */
@@ -87,7 +87,7 @@ function listTar(file: string, wanted: (path: string) => boolean, unpacked: Unpa
   return found
 }
 
-/** Unpacks an archive into a folder, and never outside of it. */
+/** Unpacks an archive into a folder, without ever writing outside it. */
 export function unpackInto(folder: string, file: string): void {
   for (const { path, read } of openArchive(file, (path) => !relative(folder, join(folder, path)).startsWith("..")))
     if (read !== null) writeFiles(folder, [[path, read()]])

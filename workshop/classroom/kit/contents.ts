@@ -7,7 +7,7 @@ import { folder, root, stages, type Stage } from "../../lib/stages.ts"
 import { referencesFolder } from "../../lib/sealed/kit-info.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
-/** The sealed parts of a kit: they can be run, but not read. */
+/** The sealed parts of a kit, which can be run but not read. */
 export interface Sealed {
   readonly suites: boolean
   readonly references: boolean
@@ -109,7 +109,7 @@ const used = [
 
 const packageJson = z.looseObject({ devDependencies: z.record(z.string(), z.string()) })
 
-/** The kit's `package.json`: fewer packages, different scripts, and imports that point to where a kit unpacks references. */
+/** The kit's `package.json`: fewer packages, different scripts, and imports that point to where a kit unpacks reference solutions. */
 export function packageFor(text: string): string {
   const moved = text.replace(/\.\/solutions\/([\w-]+)\/index\.ts/g, `./${referencesFolder}/$1/index.mjs`)
   const { devDependencies, ...rest } = packageJson.parse(JSON.parse(moved))

@@ -11,7 +11,7 @@ import { formatList, formatJson } from "../../lib/text/style.ts"
 import { git } from "../../lib/git.ts"
 
 export interface KitContents extends Sealed {
-  /** The projects with a readable reference. */
+  /** The projects with a readable reference solution. */
   readonly released: readonly Stage[]
 }
 
@@ -36,7 +36,7 @@ async function composeKit({ suites, references, released }: KitContents): Promis
     ...released.flatMap((stage) => [...referenceFiles(stage)]),
   ])
   const kit: Kit = {
-    about: "made by `npx workshop kit`, and read by the command: do not edit",
+    about: "made by `npx workshop kit` and read by the command; do not edit",
     version: version(),
     from: commit(),
     edition: hashFiles([...files].filter(([path]) => path.startsWith("sealed/"))).slice(0, 16),
@@ -52,12 +52,12 @@ function commit(): string | null {
   return execSync(command, { cwd: root, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim() || null
 }
 
-/** Refuses a folder that is not empty, or that is inside this repository. */
+/** Throws if the folder is not empty or is inside this repository. */
 export function requireEmptyFolder(out: string): void {
   if (!relative(root, out).startsWith(".."))
-    throw new UsageError(`${out} is inside this repository: choose a folder outside of it`)
+    throw new UsageError(`${out} is inside this repository: choose a folder outside it`)
   if (!existsSync(out)) return
-  if (!statSync(out).isDirectory()) throw new UsageError(`${out} exists, but is not a folder`)
+  if (!statSync(out).isDirectory()) throw new UsageError(`${out} exists but is not a folder`)
   if (readdirSync(out).length > 0) throw new UsageError(`${out} is not empty: choose a new folder`)
 }
 
@@ -66,7 +66,7 @@ function writeKit(out: string, files: Files): void {
   for (const [path, content] of files) if (String(content).startsWith("#!")) chmodSync(join(out, path), 0o755)
 }
 
-/** Creates a git repository with one commit. Returns git's message if this failed. */
+/** Creates a git repository with one commit. Returns git's error message on failure. */
 function initRepository(out: string): string | undefined {
   try {
     git(out, ["init", "-b", "main"])
@@ -78,13 +78,15 @@ function initRepository(out: string): string | undefined {
   }
 }
 
-/** Adds readable references to a kit, and lists them in `kit.json`. Returns those that are new. */
+/** Adds readable reference solutions to a kit and lists them in `kit.json`. Returns the newly added ones. */
 export function release(out: string, kit: Kit, which: readonly Stage[]): readonly Stage[] {
   const fresh = which.filter(({ n }) => !kit.released.includes(n))
   for (const stage of fresh) {
     const path = folder("solutions", stage)
     if (filesIn(path, out).length > 0)
-      throw new UsageError(`${join(out, path)} exists, and is not ours: move it out of the way first`)
+      throw new UsageError(
+        `${join(out, path)} already exists and was not created by this command: move it out of the way first`,
+      )
   }
   requireSameContracts(out, fresh)
   if (fresh.length === 0) return []
@@ -94,7 +96,7 @@ export function release(out: string, kit: Kit, which: readonly Stage[]): readonl
   return fresh
 }
 
-/** Refuses a kit with different contracts: the references would not fit. */
+/** Throws if the kit has different contracts, since the reference solutions would not match them. */
 function requireSameContracts(out: string, which: readonly Stage[]): void {
   const last = Math.max(0, ...which.map(({ n }) => n))
   const contract = (stage: Stage): string => `${folder("projects", stage)}/contract.ts`

@@ -1,7 +1,7 @@
 import type { Command } from "commander"
 import { UsageError } from "../../lib/stages.ts"
 
-/** Replaces `workshop/commands/instructor-commands.ts` in kits: refuses the commands that only instructors have. */
+/** Replaces `workshop/commands/instructor-commands.ts` in kits, and rejects the instructor-only commands. */
 export function addInstructorCommands(program: Command): void {
   for (const name of ["verify", "kit", "grade", "together", "present"]) {
     program
@@ -9,7 +9,7 @@ export function addInstructorCommands(program: Command): void {
       .argument("[words...]")
       .allowUnknownOption()
       .action(() => {
-        throw new UsageError(`the command ${name} is not in this kit: only your instructor has it`)
+        throw new UsageError(`the ${name} command is not in this kit: only your instructor has it`)
       })
   }
 }

@@ -18,7 +18,7 @@ export async function sealSuites(): Promise<Files> {
   return files.set(sealedPath.rafts, seal(await raftTexts()))
 }
 
-/** Seals each reference separately, since any of them can be used alone. */
+/** Seals each reference solution separately, since any of them can be used on its own. */
 export async function sealReferences(): Promise<Files> {
   const files: Files = new Map()
   for (const stage of stages) files.set(sealedPath.reference(stage), seal(await referenceTexts(stage)))
@@ -42,7 +42,7 @@ async function referenceTexts(stage: Stage): Promise<Texts> {
   return Object.fromEntries(outputFiles.map(({ path, text }) => [`parts/${nameOf(path)}`, text]))
 }
 
-/** Adjusts imports of given files: a kit unpacks references two folders deeper. */
+/** Adjusts imports of given files, because a kit unpacks reference solutions two folders deeper. */
 const externalImports: Plugin = {
   name: "imports stay",
   setup: (builder) => {
@@ -54,7 +54,7 @@ const externalImports: Plugin = {
 
 async function raftTexts(): Promise<Texts> {
   const texts: Record<string, string> = {}
-  // Most of these Rafts are cached already, since the suites use the same ones.
+  // Most of these Rafts are already cached, since the suites use the same ones.
   const link = async (source: CodeSource, entry: Entry): Promise<string> =>
     (await transform(await linkedText(source, entry), { ...minified, format: "cjs", target: bundleDefaults.target }))
       .code

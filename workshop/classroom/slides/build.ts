@@ -15,7 +15,7 @@ export const deckNames = (): readonly string[] =>
     .filter((file) => file.endsWith(".md"))
     .map((file) => file.replace(".md", ""))
 
-/** Returns the folder `slides/`, with or without the notes, which contain answers. Its pages expect the lab in `../lab`. */
+/** Returns the `slides/` folder, with or without the notes, which contain answers. Its pages expect the lab in `../lab`. */
 export async function slideFiles(names = deckNames(), hasNotes = true): Promise<Files> {
   const files = new Map<string, string | Uint8Array>()
   for (const name of names) {

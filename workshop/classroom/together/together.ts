@@ -12,7 +12,7 @@ import { isStarted } from "../../run/progress.ts"
 import { readSubmission, type Submission } from "../grade/read-submission.ts"
 import type { Trial, Verdict } from "./trial.ts"
 
-/** The result for a student's server: a violation, or why there was no search. */
+/** The result for a student's server: a violation, or the reason no search was run. */
 export interface Outcome {
   readonly student: string
   readonly verdict: Verdict | "not started" | "does not load" | "does not finish"
@@ -21,13 +21,13 @@ export interface Outcome {
 /** The last of the projects that make up a Raft. */
 const lastStage = parseStage("7")
 
-/** The limits of one search: processor time in seconds, memory in MiB. */
+/** The limits for one search: CPU time in seconds, memory in MiB. */
 const limits = { seconds: 60, memory: 1024 }
 
-/** The largest cluster: more servers make a search slower. */
+/** The maximum cluster size. More servers make the search slower. */
 const maxServers = 9
 
-/** Tests each student's Raft in a cluster with two of ours, and then all Rafts without a violation together in one cluster. */
+/** Tests each student's Raft in a cluster with two of ours, then tests all those with no violation together in one cluster. */
 export async function tryTogether(
   submissions: readonly Submission[],
   schedules: number,

@@ -7,7 +7,7 @@ import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { mixRafts, withFrozenInput } from "../../raft/link/wrap-raft.ts"
 import { lockDown } from "../../run/cage/lockdown.ts"
 
-/** A program that searches a cluster of students' servers for a violation. It runs in a cage, and prints a `Verdict`. */
+/** A program that searches a cluster of students' servers for a violation. It runs in a cage and prints a `Verdict`. */
 
 export interface Trial {
   /** For each server, the bundle of a student's project 7, or `null` for ours. */

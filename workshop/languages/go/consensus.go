@@ -2,12 +2,12 @@ package main
 
 // Project 6: which entries are safe, and what the clients are told.
 
-// How many of four servers are a majority? Rules 3 and 4 of project 3.
+// How many of four servers make a majority? See project 3, rules 3 and 4.
 func isQuorum(node Node, agrees func(ServerID) bool) bool {
 	panic(NotImplemented("isQuorum: 6, and of project 3, rules 3 and 4"))
 }
 
-// The step of project 6. Begin with replicate(node, event). Up to which index is a follower's log the same as the leader's?
+// Project 6's step. Start with replicate(node, event). Up to which index does a follower's log match the leader's?
 // Why does a leader compare the term?
 func commit(node Node, event Event) (Node, []Effect) { panic(NotImplemented("step: 6, rules 1 to 10")) }
 

@@ -2,8 +2,8 @@ package main
 
 // Project 7: terms, votes, and a new leader when the old one crashes.
 
-// What does a server do first when it wants to lead? Which vote does it have already?
+// What does a server do first when it wants to lead? Which vote does it already have?
 func campaign(node Node) (Node, []Effect) { panic(NotImplemented("campaign: 7, rules 10, 11 and 13")) }
 
-// First of all, what does a message from another term mean? When has a candidate won? End with commit(node, event).
+// First, what does a message from another term mean? When has a candidate won? End with commit(node, event).
 func step(node Node, event Event) (Node, []Effect) { panic(NotImplemented("step: 7, rules 1 to 22")) }

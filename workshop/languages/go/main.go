@@ -1,4 +1,4 @@
-// Given. Answers calls with the functions in this folder. docs/languages.md describes the lines that it reads and writes.
+// Given. Dispatches calls to the functions in this folder. docs/languages.md describes the lines it reads and writes.
 package main
 
 import (
@@ -27,7 +27,7 @@ var input, output = json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 // ticks counts tenths of a second during a call. On a busy machine, ticks are skipped while this program cannot run.
 var ticks atomic.Int64
 
-// watch stops the program in an endless loop, and prints where it was.
+// watch stops the program if it is in an infinite loop, and prints where it was.
 func watch() {
 	for ticks.Add(1) < 10 {
 		time.Sleep(100 * time.Millisecond)
@@ -46,7 +46,7 @@ func read(line any) {
 }
 
 func main() {
-	os.Stdout = os.Stderr // what you print is not an answer
+	os.Stdout = os.Stderr // keeps your own output out of the replies
 	go watch()
 	for {
 		var call struct {

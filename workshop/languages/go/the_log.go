@@ -1,12 +1,12 @@
 package main
 
-// Project 4: the log of one server. projects/04-the-log/contract.ts says what each function takes and returns.
+// Project 4: a single server's log. projects/04-the-log/contract.ts says what each function takes and returns.
 
-// Reading. Which index has Entries[0] in a log whose base is at index 3?
+// Reading. What is the index of Entries[0] in a log whose base is at index 3?
 func lastIndex(log Log) int { panic(NotImplemented("lastIndex: 4, rule 1")) }
 func lastTerm(log Log) int  { panic(NotImplemented("lastTerm: 4, rule 1")) }
 
-// Return nil where the spec says null. A missing max is nil, too.
+// Return nil where the spec says null. A missing max is also nil.
 func termAt(log Log, index int) *int { panic(NotImplemented("termAt: 4, rule 2")) }
 func entriesFrom(log Log, index int, max *int) []Entry {
 	panic(NotImplemented("entriesFrom: 4, rule 3"))
@@ -17,7 +17,7 @@ func appendNewCommand(log Log, term int, command JSON) Log {
 	panic(NotImplemented("appendNewCommand: 4, rule 4"))
 }
 
-// The follower's side. When may the log take the new entries at all? Which of its own must it then remove, and which must it keep?
+// The follower's side. When may the log accept the new entries? Which existing entries must it then remove, and which must it keep?
 func appendEntries(log Log, prevIndex, prevTerm int, entries []Entry) (success bool, after Log) {
 	panic(NotImplemented("appendEntries: 4, rules 7 to 17"))
 }

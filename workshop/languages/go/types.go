@@ -2,12 +2,12 @@ package main
 
 import "encoding/json"
 
-// Given: the types of projects 3 to 7. Each contract.ts explains their fields.
+// Given: the types for projects 3 to 7. Each contract.ts explains their fields.
 
-// JSON is any value that you only pass on: commands and, in project 6, proposals and the machine's states and results.
+// JSON is any value that you only pass through: commands and, in project 6, proposals and the machine's states and results.
 type JSON = json.RawMessage
 
-// RangeError is an error that the specs name, as in panic(RangeError("index is below 0")).
+// RangeError is the error that the specs call by this name, as in panic(RangeError("index is below 0")).
 type RangeError string
 type NotImplemented string
 
@@ -50,7 +50,7 @@ type Node struct {
 	MatchIndex   map[ServerID]int `json:"matchIndex"`
 }
 
-// Event has the fields of all events and messages, and of the effects that project 6 gets. Type says which of them are used.
+// Event has the fields of all events and messages, and of the effects that project 6 receives. Type says which of them are used.
 type Event struct {
 	Type                                    string
 	From, To, Leader                        ServerID
@@ -63,8 +63,8 @@ type Event struct {
 	Command                                 JSON
 }
 
-// Effect is what a server asks for, as in Effect{"type": "accepted", "index": 3, "term": 2}.
+// Effect is an action that a server requests, as in Effect{"type": "accepted", "index": 3, "term": 2}.
 type Effect map[string]any
 
-// Machine is what project 6 applies commands to.
+// Machine is the state machine that project 6 applies commands to.
 type Machine struct{ Initial, Apply JSON }

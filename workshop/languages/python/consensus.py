@@ -2,15 +2,15 @@
 
 from log_replication import step as replicate
 
-# How many of four servers are a majority? Rules 3 and 4 of project 3.
+# How many of four servers make a majority? See project 3, rules 3 and 4.
 def isQuorum(node, agrees): raise NotImplementedError("isQuorum: 6, and of project 3, rules 3 and 4")
 
-# Begin with replicate(node, event). Up to which index is a follower's log the same as the leader's? Why does a leader compare the term?
+# Start with replicate(node, event). Up to which index does a follower's log match the leader's? Why does a leader compare the term?
 def step(node, event): raise NotImplementedError("step: 6, rules 1 to 10")
 
-# return {"machine": machine["initial"], …}: you only pass the machine's states on.
+# Return {"machine": machine["initial"], …}. You only pass the machine's states through.
 def startService(machine): raise NotImplementedError("startService: 6, rule 12")
 
-# machine["apply"](state, command) returns {"state": …, "result": …}. `proposal` is empty, or contains one proposal. return service,
-# answers
+# machine["apply"](state, command) returns {"state": …, "result": …}. `proposal` is empty or contains one proposal.
+# Return (service, answers).
 def serve(machine, service, effects, *proposal): raise NotImplementedError("serve: 6, rules 12 to 17")

@@ -3,8 +3,8 @@
 from consensus import isQuorum, step as commit
 from log_replication import lead, others
 
-# What does a server do first when it wants to lead? Which vote does it have already? return node, effects
+# What does a server do first when it wants to lead? Which vote does it already have? Return (node, effects).
 def campaign(node): raise NotImplementedError("campaign: 7, rules 10, 11 and 13")
 
-# First of all, what does a message from another term mean? When has a candidate won? End with commit(node, event).
+# First, what does a message from another term mean? When has a candidate won? End with commit(node, event).
 def step(node, event): raise NotImplementedError("step: 7, rules 1 to 22")

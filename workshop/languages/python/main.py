@@ -1,4 +1,4 @@
-"""Given. Answers calls with the functions in this folder. docs/languages.md describes the lines that it reads and writes."""
+"""Given. Dispatches calls to the functions in this folder. docs/languages.md describes the lines it reads and writes."""
 
 import gc
 import json
@@ -8,15 +8,15 @@ import signal
 import sys
 import traceback
 
-answers, sys.stdout = open(1, "w"), sys.stderr  # what you print is not an answer
+answers, sys.stdout = open(1, "w"), sys.stderr  # keeps your own output out of the replies
 encode = json.JSONEncoder(check_circular=False, separators=(",", ":")).encode
 names = {"ValueError": "RangeError", "NotImplementedError": "NotImplemented"}
-ticks = {signal.SIGPROF: 5, signal.SIGALRM: 1}  # for processor time, and for elapsed time
+ticks = {signal.SIGPROF: 5, signal.SIGALRM: 1}  # for CPU time and for elapsed time
 used = 0
 
 
 def tick(kind, _):
-    """An endless loop is detected by its processor time, so that a busy machine does not matter."""
+    """Detects an infinite loop by its CPU time, so that machine load does not matter."""
     global used
     used += ticks[kind]
     if used > 10:

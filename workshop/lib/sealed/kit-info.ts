@@ -23,7 +23,7 @@ export function readKit(folder: string): Kit | undefined {
   const file = join(folder, kitFile)
   if (!existsSync(file)) return undefined
   const read = schema.safeParse(JSON.parse(readFileSync(file, "utf8")))
-  if (!read.success) throw new UsageError(`${file} is damaged: ${read.error.issues[0]?.message ?? ""}`)
+  if (!read.success) throw new UsageError(`${file} is corrupt: ${read.error.issues[0]?.message ?? ""}`)
   return read.data
 }
 
@@ -36,7 +36,7 @@ export const sealedPath = {
   rafts: "sealed/rafts.br",
 }
 
-/** Where a kit unpacks references. The import conditions in its `package.json` point there. */
+/** Where a kit unpacks reference solutions. The import conditions in its `package.json` point there. */
 export const referencesFolder = ".workshop/reference"
 
 export function hasReference({ n }: Stage): boolean {
@@ -53,5 +53,5 @@ export function requireReference(needed: readonly Stage[]): void {
 
 export function requireSuites(): void {
   if (kit?.suites === false)
-    throw new UsageError("this kit has no suites: your instructor has them, and runs them on your work")
+    throw new UsageError("this kit has no suites: your instructor has them and runs them on your work")
 }

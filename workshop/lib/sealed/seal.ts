@@ -25,7 +25,7 @@ export function unseal(bytes: Buffer): Texts {
   return schema.parse(JSON.parse(brotliDecompressSync(bytes).toString()))
 }
 
-/** Unpacks a kit's references to where the import conditions expect them, unless they are there already. */
+/** Unpacks a kit's reference solutions to where the import conditions expect them, unless they are already there. */
 export function layOutReferences(): void {
   if (!kit) return
   const place = join(root, referencesFolder)

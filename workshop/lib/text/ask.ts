@@ -4,7 +4,7 @@ export interface Consent {
   readonly yes?: boolean
 }
 
-/** Asks a question. Without a terminal, only `--yes` counts as agreement. */
+/** Asks a question. Without a terminal, only `--yes` counts as confirmation. */
 export async function confirm(question: string, yes = false): Promise<boolean> {
   if (yes) return true
   if (!process.stdin.isTTY) {

@@ -1,6 +1,6 @@
 import { Socket } from "node:net"
 
-/** Handles key presses until `q`. Ctrl-C, Ctrl-D and the end of the input count as `q`. This does not keep the process alive. */
+/** Handles key presses until `q`. Ctrl-C, Ctrl-D and end of input count as `q`. This does not keep the process alive. */
 export async function handleKeys(onKey: (key: string) => void): Promise<void> {
   const { stdin } = process
   if (stdin.isTTY) stdin.setRawMode(true) // Node resets it when the process ends

@@ -4,7 +4,7 @@ export function print(text: string): void {
   process.stdout.write(text + "\n")
 }
 
-/** The maximum number of lines to show in a run: a `console.log` in a loop must not bury the result. */
+/** The maximum number of lines to show per run, so that a `console.log` in a loop does not bury the result. */
 const maxLines = 80
 
 /** Prints the output of the student's code, with the id of the check that ran it. */
@@ -18,7 +18,7 @@ export function outputPrinter(): (text: string, check: string) => void {
     current = check
     shown += lines.length
     for (const line of lines) print(dim(`│   ${line.slice(0, 300)}`))
-    if (shown > maxLines) print(dim("│ … further output of your code is not shown"))
+    if (shown > maxLines) print(dim("│ … further output from your code is not shown"))
   }
 }
 

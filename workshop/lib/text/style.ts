@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util"
 import pc from "picocolors"
 
-/** Readable without colour, too: marks have different shapes. */
+/** The marks have different shapes, so they are also readable without colour. */
 export const mark = {
   pass: pc.green("✔"),
   fail: pc.red("✘"),
@@ -11,12 +11,12 @@ export const mark = {
 
 export const { bold, dim, red, green, yellow, cyan } = pc
 
-/** The terminal's width, up to a limit: long lines are hard to read. */
+/** The terminal's width, up to a limit, since long lines are hard to read. */
 export function columns(): number {
   return Math.min(process.stdout.columns || 80, 110)
 }
 
-/** Wraps text at `width`, and indents all lines but the first. */
+/** Wraps text at `width` and indents all lines but the first. */
 export function wrap(text: string, indent: number, width = columns()): string {
   const lines: string[] = []
   for (const paragraph of text.split("\n")) {
@@ -36,7 +36,7 @@ function visible(text: string): number {
   return stripVTControlCharacters(text).length
 }
 
-/** Shortens a text to one line of at most `width` characters. */
+/** Truncates text to one line of at most `width` characters. */
 export function clip(text: string, width: number): string {
   const line = text.replace(/\s*\n\s*/g, " ")
   return line.length > width ? line.slice(0, Math.max(0, width - 1)) + "…" : line
@@ -68,7 +68,7 @@ export function formatSome(all: readonly string[]): string {
   return formatList(all.length > 5 ? [...all.slice(0, 5), `${all.length - 5} more`] : all)
 }
 
-/** Wraps long lines for the terminal, aligned below their first word. Tables, and output to a file, stay unchanged. */
+/** Wraps long lines for the terminal, aligned below their first word. Tables and output to a file are left unchanged. */
 export function wrapForTerminal(text: string): string {
   if (!process.stdout.isTTY) return text
   const fit = (line: string): string => wrap(line, /^\s*\S*\s*/.exec(line)?.[0].length ?? 0)

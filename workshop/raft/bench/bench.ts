@@ -1,5 +1,5 @@
 /**
- * `npm run bench`: measures the searches of project 8, the lab and real servers; `npm run bench -- search lab` runs only
+ * `npm run bench`: benchmarks project 8's searches, the lab and real servers; `npm run bench -- search lab` runs only
  * those two. To evaluate a change, run the benchmarks before and after it, on the same machine.
  */
 import { measureLab } from "./lab-speed.ts"

@@ -30,7 +30,7 @@ async function randomScene(): Promise<Scene> {
   return { title: "A long scene", servers, raft: "solutions", actions, notes: [] }
 }
 
-/** Runs in the page: steps back 100 times, and measures the time of each step, including the new layout. */
+/** Runs in the page: steps back 100 times and times each step, including layout. */
 const stepBack = `Array.from({ length: 100 }, () => {
   const start = performance.now()
   document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowLeft", bubbles: true }))

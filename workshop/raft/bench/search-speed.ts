@@ -7,8 +7,8 @@ import { median, report } from "./statistics.ts"
 const seeds = [1, 1_000_001, 2_000_001]
 
 /**
- * Measures how fast the searches of project 8 are, and how quickly they find the planted bugs that break a property of
- * Figure 3. Only processor time counts, so other programs hardly affect the figures.
+ * Measures how fast project 8's searches run and how quickly they find the planted bugs that violate a property in
+ * Figure 3. Only CPU time is counted, so other programs barely affect the results.
  */
 export async function measureSearch(): Promise<void> {
   const { search, exhaust } = await linkTesting(reference)
@@ -39,7 +39,7 @@ export async function measureSearch(): Promise<void> {
   }
 }
 
-/** Measures the processor time of `work`, in seconds. */
+/** Measures the CPU time used by `work`, in seconds. */
 function timed<T>(work: () => T): { readonly result: T; readonly seconds: number } {
   const before = process.cpuUsage()
   const result = work()

@@ -6,7 +6,7 @@ import { makeTree } from "../../lib/trees.ts"
 import { LocalCluster } from "../cluster/local-cluster.ts"
 import { bundleReference } from "../link/find-code.ts"
 
-/** Runs `redis-benchmark` on a local cluster of three servers, first of project 10 and then of project 11. */
+/** Runs `redis-benchmark` against a local three-server cluster, first for project 10 and then for project 11. */
 export async function measureServers(): Promise<void> {
   for (const project of [10, 11])
     await withCleanUp(async (after) => {
@@ -19,7 +19,7 @@ export async function measureServers(): Promise<void> {
         const options = { p: port, c: clients, t: "set,get", n: 500 * clients, r: 1_000, d: 100 } // 1,000 keys, 100 bytes each
         const args = Object.entries(options).flatMap(([name, value]) => [`-${name}`, String(value)])
         const { error, stdout } = spawnSync("redis-benchmark", [...args, "-q"], { encoding: "utf8" })
-        if (error) throw new Error("redis-benchmark is missing: install redis-tools", { cause: error })
+        if (error) throw new Error("redis-benchmark not found: install redis-tools", { cause: error })
         const lines = stdout.match(/^\w+: .* requests per second.*$/gm) ?? ["interrupted by an election"]
         for (const line of lines) print(`project ${project}, clients: ${clients}, ${line}`)
       }

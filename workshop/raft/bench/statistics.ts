@@ -1,11 +1,11 @@
 import { print } from "../../lib/text/output.ts"
 
-/** For an even number of values, the upper of the two middle ones. */
+/** For an even number of values, returns the larger of the two middle ones. */
 export function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN
 }
 
-/** Prints the median of some measurements, and their range. */
+/** Prints the median and range of the given measurements. */
 export function report(what: string, unit: string, values: readonly number[]): void {
   const [middle, least, most] = [median(values), Math.min(...values), Math.max(...values)].map(
     (n) => n.toLocaleString("en-US", { maximumSignificantDigits: 3 }), // more digits would only show noise

@@ -11,10 +11,10 @@ export type Client = ReturnType<Connect>
 interface Options {
   readonly connect: Connect
   readonly addresses: readonly Address[]
-  /** The average time between an answer and the client's next request, in milliseconds. */
+  /** The average time between a reply and the client's next request, in milliseconds. */
   readonly pause: number
   readonly seed?: number
-  /** How long a read may take when results are checked, in milliseconds. Default: a minute. */
+  /** How long a read may take during checking, in milliseconds. Default: one minute. */
   readonly patience?: number
 }
 
@@ -22,17 +22,17 @@ interface Options {
 const sessions = [true, true, true, false]
 export const clients = sessions.length
 
-/** Only sessions increment this counter, so each INCR that was answered was applied exactly once. */
+/** Only sessions increment this counter, so every INCR that got a reply was applied exactly once. */
 const counter = "total"
 
 /** In milliseconds. */
 const checkInterval = 10_000
 
-/** The operations on keys that are used only for a while, so that they can be checked separately and then dropped. */
+/** The operations on a set of short-lived keys, which can be checked separately and then discarded. */
 interface Epoch {
   readonly keys: readonly string[]
   readonly history: Operation[]
-  /** For each key, the last value that a client has read. Compare-and-set operations expect it. */
+  /** For each key, the last value read by a client. Compare-and-set operations expect it. */
   readonly seen: Map<string, string>
 }
 
@@ -40,20 +40,20 @@ interface Epoch {
 export class Load {
   answered = 0
   unknown = 0
-  /** The number of operations that were found to be linearizable. */
+  /** The number of operations verified as linearizable. */
   checked = 0
   pause: number
   readonly #clients: readonly Client[]
   readonly #patience: number | undefined
-  /** The current request of each client. It rejects with a Violation. */
+  /** Each client's current request, which may reject with a Violation. */
   readonly #requests: Promise<void>[] = []
-  /** When each client sent its current request; infinity while it has none. */
+  /** When each client sent its current request; Infinity while it is idle. */
   readonly #sentAt: number[] = []
   #epoch = begin(1)
   #epochs = 1
   #isOver = false
   #isClosed = false
-  /** The number of INCR commands that were sent, and their replies. */
+  /** The number of INCR commands sent, and their replies. */
   #sent = 0
   readonly #counts = new Set<number>()
   #largest = 0
@@ -71,17 +71,17 @@ export class Load {
     for (const i of sessions.keys()) this.#work(i, new Random(100 * seed + i)).catch(() => undefined) // `check` reports the error
   }
 
-  /** How long each client has been waiting for its answer, in milliseconds. */
+  /** How long each client has been waiting for a reply, in milliseconds. */
   get waiting(): readonly number[] {
     return this.#sentAt.map((at) => Math.max(0, Math.round(performance.now() - at)))
   }
 
-  /** Waits until the clients have received this many more answers. */
+  /** Waits until the clients have received `more` additional replies. */
   async progress(more: number): Promise<void> {
     const goal = this.answered + more
     while (this.answered < goal) {
       const last = this.answered
-      await until("an answer to any client", () => {
+      await until("a reply to any client", () => {
         if (this.#isOver) throw new Error("the clients have stopped")
         return this.answered > last || null
       })
@@ -94,7 +94,7 @@ export class Load {
     await Promise.all(this.#requests)
   }
 
-  /** Checks regularly until `work` is done, then stops the clients and checks one last time. @throws Violation */
+  /** Checks periodically until `work` is done, then stops the clients and checks one last time. @throws Violation */
   async checkDuring(work: Promise<unknown>): Promise<void> {
     let isDone = false
     const done = work.then(() => (isDone = true))
@@ -143,7 +143,7 @@ export class Load {
       if (this.#isClosed) throw new Error("the clients are closed")
       return client && ask(client, "GET", key)
     }
-    return textOf(await until(`an answer to GET ${key}`, look, this.#patience))
+    return textOf(await until(`a reply to GET ${key}`, look, this.#patience))
   }
 
   async #work(i: number, random: Random): Promise<void> {

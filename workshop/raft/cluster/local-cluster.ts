@@ -9,14 +9,14 @@ import { TcpProxy } from "./tcp-proxy.ts"
 import { askConsole, askStatus, type Status } from "./status.ts"
 import { until, Violation } from "./violation.ts"
 
-/** The ports on which a server listens, for clients and for other servers. */
+/** The ports a server listens on, for clients and for peers. */
 export interface Ports {
   readonly client: number
   readonly raft: number
 }
 
 interface Options {
-  /** The command that starts a server, without the options for its cluster. */
+  /** The command that starts a server, without the cluster options. */
   readonly server: readonly string[]
   readonly ports: readonly Ports[]
   /** Default: n1, n2 and so on. */
@@ -29,7 +29,7 @@ interface Options {
   readonly connections?: ReadonlyMap<string, TcpProxy>
 }
 
-/** `killed`: by `kill`. `stopped`: it exited by itself, or has not been started yet. */
+/** `killed`: ended by `kill`. `stopped`: exited on its own or has not been started yet. */
 export type Health = "running" | "paused" | "killed" | "stopped"
 
 export interface ServerState {
@@ -45,14 +45,14 @@ interface Process {
   health: Health
 }
 
-/** How long a server's console may take to answer, in milliseconds. */
+/** How long a server's console may take to respond, in milliseconds. */
 const consoleTimeout = 1_000
 
 export async function freePorts(): Promise<Ports> {
   return { client: await freePort(), raft: await freePort() }
 }
 
-/** Runs servers of project 10 or 11 as processes on this machine. Clients connect to them directly. */
+/** Runs project 10 or 11 servers as local processes. Clients connect to them directly. */
 export class LocalCluster {
   readonly ids: readonly string[]
   readonly options: Options
@@ -62,7 +62,7 @@ export class LocalCluster {
   /**
    * Creates a cluster on free ports. Its servers are not started yet.
    * @param after     closes it at the end
-   * @param canBeCut  whether `connection` and `isolate` can be used. This costs time, since messages pass through this process
+   * @param canBeCut  whether `connection` and `isolate` can be used. This is slower, since messages pass through this process
    */
   static async open(
     after: After,
@@ -95,7 +95,7 @@ export class LocalCluster {
     }
   }
 
-  /** The path of a server's configuration. Its name contains both ports, since several clusters may share a folder. */
+  /** The path to a server's configuration file. Its name contains both ports, since several clusters may share a folder. */
   #fileOf(id: string): string {
     const { client = 0, raft = 0 } = this.options.ports[this.ids.indexOf(id)] ?? {}
     return join(this.options.folder, `cluster-${client}-${raft}.json`)
@@ -145,7 +145,7 @@ export class LocalCluster {
         started.lines.splice(0, started.lines.length - 20)
         for (const line of lines) onLine?.(id, line)
       })
-    // Not `exit`, since its last output may not have arrived by then.
+    // Not `exit`, since the final output may not have arrived by then.
     child.on("close", () => {
       if (started.health !== "killed") started.health = "stopped"
     })
@@ -188,7 +188,7 @@ export class LocalCluster {
     return connection
   }
 
-  /** Isolates these servers from all others, and reconnects the rest. */
+  /** Isolates the given servers from all others and reconnects the rest. */
   isolate(ids: readonly string[]): void {
     for (const from of this.ids)
       for (const to of this.ids)
@@ -214,7 +214,7 @@ export class LocalCluster {
     return leaders.toSorted((a, b) => (b.status?.currentTerm ?? 0) - (a.status?.currentTerm ?? 0))[0]?.id
   }
 
-  /** Waits until all of these servers agree on one of them as leader. @throws Violation if one has exited by itself */
+  /** Waits until all the given servers agree on one of them as leader. @throws Violation if one has exited on its own */
   async leader(among = this.ids): Promise<string> {
     return await until(`${among.join(", ")} to agree on a leader`, async () => {
       for (const id of among) this.requireAlive(id)
@@ -223,21 +223,21 @@ export class LocalCluster {
     })
   }
 
-  /** Waits until a server responds. @throws Violation if it has exited by itself */
+  /** Waits until a server responds. @throws Violation if it has exited on its own */
   async ready(id: string): Promise<void> {
-    await until(`${id} to answer`, async () => {
+    await until(`${id} to respond`, async () => {
       this.requireAlive(id)
       return (await this.inspect([id]))[0]?.status
     })
   }
 
-  /** @throws Violation if a server has exited by itself */
+  /** @throws Violation if a server has exited on its own */
   requireAlive(id: string): void {
     if (this.healthOf(id) !== "stopped") return
     throw new Violation(`${id} exited unexpectedly. Its last output:\n${this.linesOf(id).join("\n")}`)
   }
 
-  /** Waits until a server exits by itself. @returns its exit code, or the signal that stopped it */
+  /** Waits until a server exits on its own. @returns its exit code, or the signal that stopped it */
   async exited(id: string): Promise<number | string> {
     const { child } = this.#processes.get(id) ?? {}
     return await until(`${id} to exit`, () => {

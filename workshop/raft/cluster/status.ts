@@ -10,10 +10,10 @@ const status = z.object({
   lastApplied: z.number(),
 })
 
-/** What a server of project 10 replies to `RAFT status`. */
+/** A project 10 server's reply to `RAFT status`. */
 export type Status = z.infer<typeof status>
 
-/** Asks a server on this machine for its status. @returns `null` if it does not answer within `timeout` milliseconds */
+/** Asks a local server for its status. @returns `null` if it does not respond within `timeout` milliseconds */
 export async function askStatus(port: number, timeout: number): Promise<Status | null> {
   const answer = await askConsole(port, ["status"], timeout)
   try {
@@ -23,7 +23,7 @@ export async function askStatus(port: number, timeout: number): Promise<Status |
   }
 }
 
-/** Sends a command to a server's console. @returns `null` after an error, or after `timeout` milliseconds */
+/** Sends a command to a server's console. @returns `null` on error or after `timeout` milliseconds */
 export async function askConsole(port: number, words: readonly string[], timeout: number): Promise<string | null> {
   const parse = (reply: string): string | null => {
     const [, length, answer] = /^\$(\d+)\r\n([^]*)\r\n$/.exec(reply) ?? []

@@ -1,10 +1,10 @@
 import { once } from "node:events"
 import { createConnection, createServer, type AddressInfo, type Server, type Socket } from "node:net"
 
-/** A TCP proxy between two servers on this machine, which can simulate a broken network. */
+/** A TCP proxy between two local servers that can simulate a broken network. */
 export class TcpProxy {
   readonly #server: Server
-  /** Maps each socket to the one that its data is forwarded to. */
+  /** Maps each socket to the one its data is forwarded to. */
   readonly #ends = new Map<Socket, Socket>()
   #cut = false
   #silent = false
@@ -32,7 +32,7 @@ export class TcpProxy {
     if (cut) for (const socket of this.#ends.keys()) socket.destroy()
   }
 
-  /** While this is true, connections stay open, but data is delayed, as if TCP had to retransmit it. */
+  /** While this is true, connections stay open but data is delayed, as if TCP had to retransmit it. */
   set isSilent(silent: boolean) {
     this.#silent = silent
     for (const [from, to] of this.#ends) {

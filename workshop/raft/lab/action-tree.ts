@@ -4,7 +4,7 @@ export type Branch = readonly string[]
 export interface ActionTree {
   readonly branches: readonly Branch[]
   readonly current: number
-  /** The current position in the current branch: a number of actions. */
+  /** The current position in the current branch, as a number of actions. */
   readonly at: number
 }
 

@@ -6,11 +6,11 @@ import { expectedAnswer } from "./expected-answer.ts"
 export interface Advice {
   readonly situation: string
   readonly instruction: string
-  /** The next action, in the notation of scenes; `null` when all commands are committed. */
+  /** The next action, in scene notation; `null` when all commands are committed. */
   readonly action: string | null
 }
 
-/** Gives advice for any state of a cluster. Following it always leads to a committed command. */
+/** Returns advice for any cluster state. Following it always leads to a committed command. */
 export function advise(state: ClusterState): Advice {
   const { nodes } = state
   const term = Math.max(...nodes.map(({ currentTerm }) => currentTerm))
@@ -27,11 +27,11 @@ export function advise(state: ClusterState): Advice {
 function adviseTimeout(id: string, { nodes }: ClusterState): Advice {
   const isNew = nodes.every(({ currentTerm }) => currentTerm === 0)
   const situation = isNew
-    ? `${["Two", "Three", "Four", "Five", "Six", "Seven"][nodes.length - 2] ?? ""} servers should keep the same list. They need a leader, and have none yet.`
+    ? `${["Two", "Three", "Four", "Five", "Six", "Seven"][nodes.length - 2] ?? ""} servers must keep the same list. They need a leader but have none yet.`
     : "There is no leader, and no vote in flight would elect one."
   return {
     situation,
-    instruction: `You are the clock: let the election timer of ${id} fire.`,
+    instruction: `You are the clock: make ${id}'s election timer fire.`,
     action: `t${id.slice(1)}`,
   }
 }
@@ -39,12 +39,12 @@ function adviseTimeout(id: string, { nodes }: ClusterState): Advice {
 const deliver = (message: Message, state: ClusterState): string => formatAction({ type: "deliver", message }, state)
 
 const adviseAnswer = (answer: Message, state: ClusterState): Advice => ({
-  situation: `${answer.from} has answered, but the answer has not reached ${answer.to} yet.`,
-  instruction: "Deliver the answer.",
+  situation: `${answer.from} has replied, but the reply has not reached ${answer.to} yet.`,
+  instruction: "Deliver the reply.",
   action: deliver(answer, state),
 })
 
-/** Advice that gets a candidate a vote; `null` if no message in flight can lead to one. */
+/** Advice that wins the candidate a vote; `null` if no message in flight can lead to one. */
 function adviseCandidate({ id, currentTerm, votesGranted }: RaftNode, state: ClusterState): Advice | null {
   const current = state.inFlight.filter(({ term }) => term === currentTerm)
   const vote = current.find(
@@ -55,10 +55,10 @@ function adviseCandidate({ id, currentTerm, votesGranted }: RaftNode, state: Clu
   const request = current.find((each) => {
     const receiver = state.nodes.find((node) => node.id === each.to)
     if (each.type !== "RequestVote" || each.from !== id || !receiver) return false
-    return receiver.role === "leader" || expectedAnswer(each, receiver)[0] // an old leader steps down, and votes later
+    return receiver.role === "leader" || expectedAnswer(each, receiver)[0] // an old leader steps down and votes later
   })
   if (!request) return null
-  const situation = `${id} wants to be the leader, and asks the others for their votes.`
+  const situation = `${id} wants to be the leader and asks the others for their votes.`
   const instruction = `You are the network: nothing arrives unless you deliver it. Deliver this request to ${request.to}.`
   return { situation, instruction, action: deliver(request, state) }
 }
@@ -68,10 +68,10 @@ function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
   const [last, n] = [lastIndexOf(log), id.slice(1)]
   const name = commandName(entryAt(log, last)?.command)
   if (last > 0 && commitIndex === last) {
-    const situation = `A majority has ${name}: it is committed. Its box is filled, and ${name} survives the loss of any one server.`
+    const situation = `A majority has ${name}, so it is committed (filled box). Now ${name} survives the loss of any one server.`
     return {
       situation,
-      instruction: "Unless one rule is wrong. Then even a command that is on three of five servers can be lost.",
+      instruction: "But if just one rule is wrong, even a command stored on three of five servers can be lost.",
       action: null,
     }
   }
@@ -89,9 +89,9 @@ function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
   if (!request)
     return {
       situation: `${id} has not heard from a majority.`,
-      instruction: "Let it send a heartbeat.",
+      instruction: "Make it send a heartbeat.",
       action: `h${n}`,
     }
-  const situation = `${name} is in the log of ${id}. One copy is not safe: ${id} may fail.`
+  const situation = `${name} is in ${id}'s log. One copy is not safe: ${id} could fail.`
   return { situation, instruction: `Deliver it to ${request.to}.`, action: deliver(request, state) }
 }

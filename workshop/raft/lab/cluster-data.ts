@@ -17,20 +17,20 @@ export interface ServerData {
   readonly lastIndex: number
   readonly commitIndex: number
   readonly periods: readonly Period[]
-  /** Its last lines of output, if it exited without being killed. */
+  /** The last lines of its output, if it exited without being killed. */
   readonly lastLines: readonly string[]
 }
 
-/** The data for the page of the live cluster. All of it is sent several times a second. */
+/** The data for the live cluster page. All of it is sent several times a second. */
 export interface ClusterData {
   readonly what: string
   /** In milliseconds since the start, like all times here. */
   readonly now: number
   readonly servers: readonly ServerData[]
-  /** For each moment, how long each client had been waiting. */
+  /** For each point in time, how long each client had been waiting. */
   readonly waits: readonly { readonly at: number; readonly times: readonly number[] }[]
   readonly answered: number
-  /** The number of operations that were found to be linearizable. */
+  /** The number of operations verified as linearizable. */
   readonly checked: number
   /** `working`: clients are running. `checking`: they have stopped. Otherwise the result. */
   readonly end: "working" | "checking" | "passed" | { readonly violation: string }

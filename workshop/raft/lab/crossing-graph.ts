@@ -21,11 +21,11 @@ export interface CrossingState {
   readonly lamps: Lamps
   /** The crossing's state, as JSON. */
   readonly json: string
-  /** For each event, the number of the next state, and the commands to the lights. */
+  /** For each event, the index of the next state and the commands sent to the lights. */
   readonly next: readonly { readonly to: number; readonly sent: readonly SetLight[] }[]
 }
 
-/** A path is a string with a digit for each event: its index in this list. */
+/** A path is a string with one digit per event: the event's index in this list. */
 const events: readonly CrossingEvent[] = [
   { type: "tick" },
   { type: "button", direction: "NS" },
@@ -34,10 +34,10 @@ const events: readonly CrossingEvent[] = [
 
 const stage = parseStage("2")
 
-/** No correct crossing has this many states. A crossing that has more probably contains a number that keeps growing. */
+/** No correct crossing has this many states. One that has more probably contains a number that keeps growing. */
 const maxStates = 2_000
 
-/** The time limit of the exploration, in milliseconds of processor time. */
+/** The time limit for exploring, in milliseconds of CPU time. */
 const timeLimit = 2_000
 
 /** @param name  `projects`, `solutions`, a folder, or a planted bug in project 2 */
@@ -52,7 +52,7 @@ export async function loadCrossing(name: string): Promise<CrossingGraph> {
   })
 }
 
-/** Includes the lights, because an accident may happen between two effects of one step. */
+/** Includes the lights, because an accident may happen between two effects of the same step. */
 interface Snapshot {
   readonly state: unknown
   readonly lamps: Lamps
@@ -73,7 +73,7 @@ function graphOf({ initial, lights, step }: Omit<Project, "startController">, wh
     const seen = new Map([[key(first), { number: 0, snapshot: first, path: "" }]])
     const states: CrossingState[] = []
     let accident: string | null = null
-    // This visits states in the order in which they are added, so the path to the first accident is as short as possible.
+    // States are visited in insertion order, so the path to the first accident is as short as possible.
     for (const { snapshot, path } of seen.values()) {
       const all = events.map((event, i) => {
         const { snapshot: after, isAccident, sent } = apply(snapshot, event)
@@ -86,7 +86,7 @@ function graphOf({ initial, lights, step }: Omit<Project, "startController">, wh
     }
     return { what, states, complete: states.length < maxStates, accident }
   }, timeLimit)
-  if (!found) throw new UsageError("`step` ran for two seconds: is there an endless loop?")
+  if (!found) throw new UsageError("`step` ran for two seconds: is there an infinite loop?")
   return found.value
 }
 

@@ -7,12 +7,12 @@ import type { After } from "../../lib/clean-up.ts"
 import { isFree } from "../../lib/ports.ts"
 import { UsageError } from "../../lib/stages.ts"
 
-/** The contents of files, by path. */
+/** File contents, keyed by path. */
 export type Files = ReadonlyMap<string, string | Uint8Array>
 
 export interface ServeOptions {
   readonly files: Files
-  /** Handles the requests that a page posts. If it throws an error, the page shows the message. */
+  /** Handles POST requests from the page. If it throws, the page shows the message. */
   readonly handle?: (request: unknown) => Promise<unknown>
   /** Default: `preferredPort`, or any free port if that is in use. */
   readonly port?: number | undefined
@@ -38,7 +38,7 @@ export async function serve(
     const path = new URL(request.url ?? "", "http://localhost").pathname.slice(1) || "index.html"
     const file = files.get(path)
     if (!isSameOrigin(request)) {
-      writeHead(response, 403).end("the lab only answers its own page")
+      writeHead(response, 403).end("the lab only accepts requests from its own page")
     } else if (handle && request.method === "POST" && path === "api") {
       const result = await handle(await json(request))
       writeHead(response, 200, "application/json").end(JSON.stringify(result))
@@ -58,7 +58,7 @@ export async function serve(
     server.close().closeAllConnections()
   })
   if (port !== undefined && !(await isFree(port)))
-    throw new UsageError(`--port ${port}: this port is not available; choose another one, or leave --port out`)
+    throw new UsageError(`--port ${port}: port not available; choose another or omit --port`)
   server.listen(port ?? ((await isFree(preferredPort)) ? preferredPort : 0), "127.0.0.1")
   await once(server, "listening")
   return {
@@ -77,8 +77,8 @@ const writeHead = (response: ServerResponse, status: number, type = "text/plain"
   })
 
 /**
- * Whether a request comes from one of this server's pages. Pages on other sites can send requests here, even to a host
- * name of their own, but they cannot change these headers.
+ * Whether a request comes from one of this server's pages. Pages on other sites can send requests here, even under their own
+ * host name, but they cannot change these headers.
  */
 function isSameOrigin({ headers: { host, origin, ...rest }, socket }: IncomingMessage): boolean {
   if (rest["sec-fetch-site"] === "cross-site" && rest["sec-fetch-mode"] !== "navigate") return false

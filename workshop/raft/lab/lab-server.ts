@@ -19,7 +19,7 @@ const replayRequest = z.object({
 })
 
 /**
- * Serves a page, and notifies it whenever a file of projects 1 to 11 changes.
+ * Serves a page and notifies it whenever a file in projects 1 to 11 changes.
  * @param subject  if it is a path, the folder that contains the projects
  */
 async function serveAndWatch(
@@ -44,8 +44,8 @@ async function serveAndWatch(
 
 /**
  * Serves the lab on this machine.
- * @param raft  the Raft to run the scene on. Default: the one that the scene specifies
- * @returns the page's address
+ * @param raft  the Raft to run the scene on. Default: the one specified by the scene
+ * @returns the page's URL
  */
 export async function serveLab(
   after: After,
@@ -70,7 +70,7 @@ export async function serveLab(
   return await serveAndWatch(after, { port, files, handle }, raft, () => rafts.clear())
 }
 
-/** Serves the traffic light's page. @param name  as for `loadCrossing` */
+/** Serves the traffic light page. @param name  as for `loadCrossing` */
 export async function serveCrossing(after: After, name: string, port: number | undefined): Promise<string> {
   const files = await pageFiles("crossing", { graphs: [await loadCrossing(name)], isSite: false })
   return await serveAndWatch(after, { port, files, handle: () => loadCrossing(name) }, name)

@@ -21,7 +21,7 @@ import { serve } from "./http-server.ts"
 /** In milliseconds. */
 const updateInterval = 250
 
-/** The average pause between two requests of a client, in milliseconds. */
+/** The average pause between a client's requests, in milliseconds. */
 const pause = 200
 
 export interface System {
@@ -34,7 +34,7 @@ export interface System {
 /**
  * Serves a page for killing, pausing and isolating real servers. Meanwhile, clients send requests, and the results are
  * checked.
- * @returns the page's address
+ * @returns the page's URL
  */
 export async function serveCluster(
   after: After,
@@ -90,7 +90,7 @@ class LiveCluster {
     const now = this.#now()
     const servers = seen.map((each) => this.#dataOf(each, now))
     const { answered, checked, waiting } = this.#load
-    const times = answered === 0 ? waiting.map(() => 0) : waiting // ignore the time until the servers have started
+    const times = answered === 0 ? waiting.map(() => 0) : waiting // ignore server startup time
     this.#waits = [...this.#waits.filter(({ at }) => at > now - historyLength), { at: now, times }]
     return { now, servers, waits: this.#waits, answered, checked, end: this.#end }
   }
@@ -107,7 +107,7 @@ class LiveCluster {
     return { id, port, lastIndex, commitIndex, periods, lastLines }
   }
 
-  /** @returns the text for the page */
+  /** @returns the text to show on the page */
   async execute({ command, what }: ClusterCommand): Promise<string> {
     switch (command) {
       case "kill":

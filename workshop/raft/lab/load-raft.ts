@@ -20,7 +20,7 @@ export interface LoadedRaft {
   readonly replay: (request: ReplayRequest) => ReplayResponse
 }
 
-/** The time limit for a request, in milliseconds of processor time. */
+/** The time limit for a request, in milliseconds of CPU time. */
 const timeLimit = 2_000
 
 /** @param raft  `projects`, `solutions`, `project-11`, a folder, or a planted bug's id */
@@ -40,7 +40,7 @@ export async function loadRaft(raft: string, on?: EarlierProjects): Promise<Load
 async function evaluateRaft(text: string, what: string): Promise<LoadedRaft> {
   const testing = await linkTesting(reference)
   const raft = runWithin(() => evaluate(text, createRequire(join(root, "package.json"))) as Raft, timeLimit)
-  if (!raft) throw new UsageError("your Raft did not load within two seconds: is there an endless loop?")
+  if (!raft) throw new UsageError("your Raft did not load within two seconds: is there an infinite loop?")
   const replayer = new SceneReplayer(testing, withFrozenInput(raft.value))
   return { what, replay: (request) => replayWithTimeLimit(replayer, request) }
 }
@@ -50,6 +50,6 @@ function replayWithTimeLimit(replayer: SceneReplayer, request: ReplayRequest): R
   const result = runWithin(() => replayer.respond(request), timeLimit)
   if (result) return result.value
   const { frames, ...rest } = replayer.respond({ ...request, actions: request.actions.slice(0, replayer.replayed) })
-  const broken = { property: "step never returns", what: "stopped after two seconds. Is there an endless loop?" }
+  const broken = { property: "step never returns", what: "stopped after two seconds. Is there an infinite loop?" }
   return { ...rest, frames: [...frames, { ...emptyFrame, broken }] }
 }

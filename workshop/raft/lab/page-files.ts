@@ -11,21 +11,21 @@ import type { Files } from "./http-server.ts"
 import { newScene, type Scene } from "./scene.ts"
 import { courseScenes } from "./saved-scenes.ts"
 
-/** The data that is embedded in the lab's page. */
+/** The data embedded in the lab page. */
 export interface LabData {
   readonly scene: Scene
   /** The Raft to run the scene on. `scene.raft` is the Raft that the scene's notes describe. */
   readonly raft: string
-  /** The planted bugs that can be selected: those that violate a property of Figure 3. */
+  /** The planted bugs that can be selected: those that violate a Figure 3 property. */
   readonly bugs: readonly { readonly id: string; readonly what: string }[]
   readonly scenes: Readonly<Record<string, Scene>>
-  /** Whether this is the built site, where only our Rafts run, in the page itself. */
+  /** Whether this is the built site, which runs only our Rafts, directly in the browser. */
   readonly isSite: boolean
 }
 
 const pageFolder = join(root, "workshop/raft/lab/page")
 
-/** The planted bugs that violate a property of Figure 3. A kit without suites has none. */
+/** The planted bugs that violate a Figure 3 property. A kit without suites has none. */
 const unsafeBugs = (): ReturnType<typeof raftMutants> =>
   (kit?.suites === false ? [] : raftMutants()).map((each) => ({
     ...each,
@@ -37,10 +37,10 @@ export async function labFiles(data: Omit<LabData, "bugs" | "scenes">): Promise<
   return await pageFiles("lab", { ...data, bugs, scenes: courseScenes() } satisfies LabData)
 }
 
-/** The font of the documentation. A kit does not have it, and uses the system's font. */
+/** The documentation font. Kits do not include it and use the system font instead. */
 const font = join(root, "node_modules/vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2")
 
-/** Returns the files of a page. @param data  passed to its script as JSON */
+/** Returns a page's files. @param data  passed to its script as JSON */
 export async function pageFiles(
   page: "lab" | "crossing" | "cluster",
   data: unknown,
@@ -64,7 +64,7 @@ export async function pageFiles(
   return existsSync(font) ? files.set("inter.woff2", readFileSync(font)) : files
 }
 
-/** Returns the folder `lab/` of the built site, which has no server: there, our Rafts run in the page. */
+/** Returns the built site's `lab/` folder. The site has no server, so our Rafts run in the browser. */
 export async function staticLabFiles(): Promise<Files> {
   const graphs = await Promise.all(["solutions", "green-before-red"].map(loadCrossing))
   const files = new Map([
@@ -85,8 +85,8 @@ export async function staticLabFiles(): Promise<Files> {
 }
 
 /**
- * Replaces packages and Node.js modules, which are not available in a page. The lab needs only one of their functions.
- * When modules are loaded, they also create zod schemas, which are not used.
+ * Replaces packages and Node.js modules, which are not available in a browser. The lab needs only one of their functions.
+ * Modules also create zod schemas when they load, but those are never used.
  */
 const requireStub = `
 const isDeepStrictEqual = (a, b) => a === b || JSON.stringify(a) === JSON.stringify(b)

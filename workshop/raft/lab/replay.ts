@@ -6,18 +6,18 @@ import { parseAction, formatAction } from "./scene.ts"
 import { commonPrefixLength } from "./action-tree.ts"
 
 export interface Frame {
-  /** False if the action is impossible, because no such message is in flight. */
+  /** False if the action is impossible because no such message is in flight. */
   readonly possible: boolean
   /** The new state of the server that acted. */
   readonly after: RaftNode | null
-  /** The position of the message that was removed from those in flight; -1 if none was. */
+  /** The index of the message removed from `inFlight`, or -1 if none was removed. */
   readonly removed: number
   readonly sent: readonly Message[]
   /** The guards, handlers and rules that applied. */
   readonly because: readonly string[]
-  /** The property of Figure 3 that the action violates. */
+  /** The Figure 3 property that the action violates. */
   readonly broken: Violation | null
-  /** The law (see `laws.ts` of project 8) that the action breaks. A violation often follows. */
+  /** The law (see project 8's `laws.ts`) that the action breaks. A violation often follows. */
   readonly brokenLaw: Violation | null
 }
 
@@ -25,7 +25,7 @@ export interface Frame {
 export interface ClusterState {
   readonly nodes: readonly RaftNode[]
   readonly inFlight: readonly Message[]
-  /** The last action, and what it did; `null` at the start, and for an impossible action. */
+  /** The last action, and what it did; `null` at the start and for an impossible action. */
   readonly action: Action | null
   readonly frame: Frame | null
 }
@@ -47,7 +47,7 @@ export interface ReplayResponse {
 
 export interface Replay {
   readonly actions: readonly string[]
-  /** The first state, and one after each action. */
+  /** The initial state, plus one after each action. */
   readonly states: readonly ClusterState[]
 }
 
@@ -63,7 +63,7 @@ export const emptyFrame: Frame = {
 
 type Restart = (before: RaftNode) => RaftNode
 
-/** Replays scenes on a Raft. It keeps the last replay, so that a common prefix is not computed again. */
+/** Replays scenes on a Raft. It keeps the last replay, so that a common prefix is not recomputed. */
 export class SceneReplayer {
   readonly #tools: TestingWithLaws
   readonly #raft: Raft
@@ -87,7 +87,7 @@ export class SceneReplayer {
     }
   }
 
-  /** The number of actions that were replayed. If `play` was interrupted, the step for the next one never returned. */
+  /** The number of actions replayed so far. If `play` was interrupted, the next action's step never returned. */
   get replayed(): number {
     return this.#frames.length
   }
@@ -144,8 +144,8 @@ export class SceneReplayer {
   }
 
   /**
-   * Performs an action as project 8 does. After a crash, it uses the Raft's own `restart`, if it has one, since a server of that Raft may
-   * keep more on its disk.
+   * Performs an action as project 8 does. After a crash, it uses the Raft's own `restart`, if any, since that Raft may
+   * persist more state.
    */
   #act(world: World, action: Action): ReturnType<TestingWithLaws["act"]> {
     const acted = this.#tools.act(this.#raft, world, action)
@@ -166,7 +166,7 @@ export class SceneReplayer {
   }
 }
 
-/** Returns the cluster's states: the first one, and one after each action. @param nodes  the servers at the start */
+/** Returns the cluster's states: the initial one, plus one after each action. @param nodes  the initial servers */
 export function applyFrames(
   nodes: readonly RaftNode[],
   frames: readonly Frame[],
@@ -200,7 +200,7 @@ export interface Difference {
   readonly now: ClusterState
 }
 
-/** Compares two replays up to the first different action. */
+/** Compares two replays up to the first action that differs. */
 export function firstDifference(old: Replay, { actions, states }: Replay): Difference | null {
   for (const [at, now] of states.slice(0, commonPrefixLength(old.actions, actions) + 1).entries()) {
     const [before, was] = [old.states[at - 1], old.states[at]]
@@ -210,8 +210,8 @@ export function firstDifference(old: Replay, { actions, states }: Replay): Diffe
 }
 
 /**
- * The visible result of an action: terms, roles, clients' commands, and whether a server accepts a request. In everything else, such as
- * the order of messages and fields, `nextIndex` or a blank entry, correct Rafts may differ.
+ * The visible result of an action: terms, roles, client commands, and whether a server accepts a request. Correct Rafts may differ in
+ * everything else, such as the order of messages and fields, `nextIndex` or a blank entry.
  */
 function visibleResult({ frame, nodes }: ClusterState): string {
   const { role, currentTerm, votedFor, log, commitIndex = 0 } = nodes.find(({ id }) => id === frame?.after?.id) ?? {}
@@ -222,7 +222,7 @@ function visibleResult({ frame, nodes }: ClusterState): string {
     "success" in each ? each.success : "voteGranted" in each && each.voteGranted,
   )
   const { possible, broken } = frame ?? {}
-  const ownVote = role === "candidate" && votedFor // for a follower, only its answer matters
+  const ownVote = role === "candidate" && votedFor // for a follower, only its reply matters
   return JSON.stringify([possible, broken?.property, role, currentTerm, ownVote, commands, answers?.includes(true)])
 }
 

@@ -6,7 +6,7 @@ import { cyan, dim } from "../../lib/text/style.ts"
 import type { Choice } from "../link/choose.ts"
 import { parseScene, sizes, formatScene, formatSchedule, type Scene } from "./scene.ts"
 
-/** The folders of the scenes that commands have saved, and of the course's scenes. */
+/** The folders for scenes saved by commands and for the course's scenes. */
 const savedFolder = join(scratch, "scenes")
 const courseFolder = join(root, "docs/scenes")
 
@@ -16,7 +16,7 @@ export function isDeterministic(testing: Testing, raft: Raft, schedule: Schedule
 }
 
 /**
- * Saves a schedule that violates a property as a scene. The scene replaces an earlier one with the same title.
+ * Saves a failing schedule as a scene, replacing any earlier scene with the same title.
  * @returns lines that explain how to open it; none if the servers run different Rafts, which the lab cannot show
  */
 export function saveSchedule(
@@ -46,7 +46,7 @@ export function findScene(name: string): Scene {
   )
   if (file === undefined) {
     const all = Object.keys(courseScenes()).join(", ")
-    throw new UsageError(`unknown scene ${name}; expected a file, or one of the course's scenes: ${all}`)
+    throw new UsageError(`unknown scene ${name}; expected a file or one of the course's scenes: ${all}`)
   }
   try {
     return parseScene(readFileSync(file, "utf8"))

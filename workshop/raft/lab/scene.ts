@@ -2,7 +2,7 @@ import * as z from "zod/mini"
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Action, Project as Testing, Raft, Schedule, World } from "../../../projects/08-testing/contract.ts"
 
-/** What happens to a new cluster. Everything else in the lab is computed from this. */
+/** A sequence of actions on a new cluster. Everything else in the lab is computed from this. */
 export interface Scene {
   readonly title: string
   readonly servers: number
@@ -10,7 +10,7 @@ export interface Scene {
   readonly raft: string
   /** In the notation below. */
   readonly actions: readonly string[]
-  /** Explanations, each shown after a number of actions. */
+  /** Explanations, each shown after a given number of actions. */
   readonly notes: readonly Note[]
 }
 
@@ -34,18 +34,18 @@ export const newScene = (servers: number): Scene => ({
   notes: [],
 })
 
-/** The smallest and the largest cluster that the lab can show. */
+/** The smallest and largest cluster sizes that the lab can show. */
 export const sizes = { min: 2, max: 7 } as const
 
 /**
- * An action in a few characters:
- * - `t1 h1 p1 c1`: n1's election timer fires; its heartbeat timer fires; it gets a client's command; it crashes
- * - `r1`: n1 gets the last command again
+ * A short notation for actions:
+ * - `t1 h1 p1 c1`: n1's election timer fires; its heartbeat timer fires; it receives a client command; it crashes
+ * - `r1`: n1 receives the last command again
  * - `m1 k1`, with project 11: n1 is asked to make all servers members (or only the first three, if all already are); n1 compacts
  *   its log
- * - `V12`: the newest RequestVote from n1 to n2 in flight is delivered; `V12.1`: the one before it; `v`, `A`, `a`, `S` and
- *   `s`: the other messages. With `-` the message is lost, with `+` a copy stays in flight.
- * Messages are identified by type and not by content, so that scenes can be replayed on code that sends different contents.
+ * - `V12`: the newest in-flight RequestVote from n1 to n2 is delivered; `V12.1`: the one before it; `v`, `A`, `a`, `S` and
+ *   `s`: the other messages. With `-` the message is lost; with `+` a copy stays in flight.
+ * Messages are identified by type rather than content, so scenes can be replayed on code whose messages differ in content.
  */
 const notation = /^(?:[thprcmk][1-9]|[VvAaSs][1-9][1-9](?:\.\d+)?[-+]?)$/
 
@@ -59,10 +59,10 @@ const messageTypes: Readonly<Record<string, string>> = {
   s: "InstallSnapshotResponse",
 }
 
-/** An operator's requests are sent as client commands that begin with these words. */
+/** Operator requests are sent as client commands that start with these words. */
 const operatorCommands = { m: "members", k: "compact" } as const
 
-/** Parses an action of a scene. @returns `null` if no such message is in flight */
+/** Parses one of a scene's actions. @returns `null` if no such message is in flight */
 export function parseAction(
   actions: readonly string[],
   at: number,
@@ -104,7 +104,7 @@ export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight
   return `${letterOf(messageTypes, type)}${from.slice(1)}${to.slice(1)}${newer === 0 ? "" : `.${newer}`}${end}`
 }
 
-/** A command's name in a picture of a log. */
+/** Returns the label for a command in a log diagram. */
 export function commandName(command: unknown): string {
   if (typeof command === "string") return command
   return typeof command === "object" && command !== null && "type" in command ? "members" : "blank"
@@ -140,9 +140,9 @@ function letterOf(letters: Readonly<Record<string, string>>, type: string): stri
   return Object.keys(letters).find((letter) => letters[letter] === type) ?? "?"
 }
 
-/** The format of a file. Each note has the number of actions before it as its key. */
+/** The file format. Each note is keyed by the number of actions before it. */
 const schema = z.object({
-  version: z.literal(2, "saved by another version of the lab: update the workshop, and open it again"),
+  version: z.literal(2, "saved by another version of the lab: update the workshop and open it again"),
   title: z.string(),
   servers: z.int().check(z.minimum(sizes.min), z.maximum(sizes.max)),
   raft: z.string(),
@@ -167,7 +167,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Parses the text of a file. @throws Error that names the invalid field */
+/** Parses a scene file. @throws Error identifying the invalid field */
 export function parseScene(text: string): Scene {
   const parsed = schema.safeParse(parseJson(text))
   if (!parsed.success) throw new Error(`invalid scene: ${z.prettifyError(parsed.error)}`)
@@ -182,14 +182,14 @@ export function parseScene(text: string): Scene {
   return { title, servers, raft, actions, notes: list }
 }
 
-/** Encodes a scene for the fragment of a URL. A scene of 200 actions takes about 500 characters. */
+/** Encodes a scene for a URL fragment. A scene of 200 actions takes about 500 characters. */
 export async function toLink(scene: Scene): Promise<string> {
   const bytes = await transform(new TextEncoder().encode(formatScene(scene)), new CompressionStream("deflate-raw"))
   const text = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
   return text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "")
 }
 
-/** Decodes a scene from a link. @throws Error that explains the problem */
+/** Decodes a scene from a link. @throws Error explaining the problem */
 export async function fromLink(link: string): Promise<Scene> {
   let text: string
   try {

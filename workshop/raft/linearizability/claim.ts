@@ -1,6 +1,6 @@
 import type { Operation } from "../../../projects/09-simulation/contract.ts"
 
-/** `null`: the key does not exist, as at the start. */
+/** `null`: the key does not exist (the initial state). */
 export type Value = string | null
 
 /** An operation as the search sees it: the values for which it is possible, and the value after it. */
@@ -19,7 +19,7 @@ export interface Claim {
   readonly leaves: string | undefined
 }
 
-/** Without an answer, an operation need not have taken effect. */
+/** An operation that got no reply may or may not have taken effect. */
 export function toClaim(operation: Operation): Claim {
   const { invoked, returned } = operation
   const required = returned !== null
@@ -51,8 +51,8 @@ export interface Problem {
  * Returns a weaker problem, in which only the operations in `kept` must have happened. If it has no valid order, the
  * original problem has none.
  *
- * Of the other operations, those that only observe are left out, and those that change the value become optional. If they returned
- * before the first of `kept` was invoked, only the value that they may have left matters. This keeps problems small.
+ * Other operations are omitted if they are read-only and become optional if they change the value. If the latter returned
+ * before the first of `kept` was invoked, only the value they may have left behind matters. This keeps problems small.
  */
 export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): Problem {
   let begin = Infinity
@@ -78,9 +78,9 @@ export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): P
  * Returns all required operations, and the optional ones that may explain them. If every value is written only once, these are
  * the unanswered requests whose value was observed.
  *
- * An order with the other operations is also valid without them. If an operation needs a certain value, the operation that
- * wrote this value is kept. If it needs any value except one, it follows an overwrite, and all overwrites are kept; or
- * a change of exactly that value, which is kept; or another change, before which the value was already allowed.
+ * A valid order stays valid when the other operations are removed. If an operation needs a certain value, the operation that
+ * wrote that value is kept. If it needs any value except one, it follows either an overwrite (all of which are kept),
+ * a change from exactly that value (which is kept), or some other change, in which case the earlier value was already allowed.
  */
 export function usefulClaims({ claims, starts }: Problem): readonly Claim[] {
   const useful = new Set(claims.filter(({ required }) => required))
@@ -92,7 +92,7 @@ export function usefulClaims({ claims, starts }: Problem): readonly Claim[] {
   const add = (more: readonly Claim[] = []) => {
     for (const claim of more) useful.add(claim)
   }
-  // The set grows during this loop, since what a useful operation needs is useful, too.
+  // The set grows during this loop, since anything a useful operation needs is also useful.
   for (const { needs, refuses } of useful) {
     if (needs !== undefined) add(leaving.get(needs))
     if (refuses !== undefined && possible.has(refuses)) {

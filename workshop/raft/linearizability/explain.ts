@@ -4,7 +4,7 @@ const columns = 64
 
 /**
  * Explains operations that have no valid order. A diagram shows one line per client, with its operations on a common time
- * axis, from `[` to `]`, or to `…` if there was no answer. Below it, each operation is described.
+ * axis, from `[` to `]`, or to `…` if there was no reply. A description of each operation follows.
  */
 export function explain(part: readonly Operation[]): string {
   const ends = part.flatMap(({ invoked, returned }) => [invoked, returned ?? invoked])
@@ -29,7 +29,7 @@ function draw(line: string[], { invoked, returned }: Operation, name: string, co
   const from = column(invoked)
   const to = returned === null ? columns - 1 : column(returned)
   for (let at = from; at <= to; at++) line[at] = "-"
-  const at = to - from > name.length ? from : to // the number of a short operation is shown after it
+  const at = to - from > name.length ? from : to // a short operation's number is shown after it
   for (let i = 0; i < name.length; i++) line[at + 1 + i] = name.charAt(i)
   line[to] = returned === null ? "…" : "]"
   line[from] = "["

@@ -18,7 +18,7 @@ interface SearchState {
 }
 
 interface Result {
-  /** Whether there is a valid order, which may omit optional operations; left out if the search gave up. */
+  /** Whether there is a valid order, which may omit optional operations; absent if the search gave up. */
   readonly found?: boolean
   /** The operation at which the search is stuck. The required operations that return before it have a valid order. */
   readonly stuck?: Claim | undefined
@@ -27,11 +27,11 @@ interface Result {
 /**
  * Searches for a valid order: operations take effect one at a time, each between its invocation and its return.
  *
- * This is Wing and Gong's search, with Lowe's cache of visited states. It goes from event to event. When an operation
- * returns, it or another open operation takes effect. Three more rules shorten the search. Each skips an order only if
- * another one, which is tried, is as good:
+ * This is Wing and Gong's search, with Lowe's cache of visited states. It proceeds event by event. When an operation
+ * returns, it or another open operation takes effect. Three more rules prune the search. Each skips an order only if
+ * an equally good one is tried:
  *
- * 1. An operation that only observes takes effect as soon as the value allows it, since it cannot prevent anything.
+ * 1. A read-only operation takes effect as soon as the value allows, since it cannot prevent anything.
  * 2. An overwrite whose value is never observed may have happened just before another overwrite. So when one takes effect, all
  *    other open overwrites become optional.
  * 3. A state can be skipped if an earlier one at the same event had the same value, no other required operations, and at
@@ -87,7 +87,7 @@ function movesAt(claim: Claim, place: SearchState): readonly SearchState[] {
   return must.includes(claim) ? moves : [...moves, later]
 }
 
-/** Lets an operation take effect, together with those that only observe its value, or that it overwrites. */
+/** Applies an operation, along with the read-only operations that observe its value and the writes it overwrites. */
 function take(claim: Claim, value: string, { at, can, must }: SearchState): SearchState {
   const left = must.filter((each) => {
     if (each.leaves === undefined) return !allows(value, each)
@@ -99,7 +99,7 @@ function take(claim: Claim, value: string, { at, can, must }: SearchState): Sear
 /** Whether an operation sets the value unconditionally. */
 const overwrites = ({ leaves, needs }: Claim): boolean => leaves !== undefined && needs === undefined
 
-/** All calls and returns, ordered by time. For equal times, calls come first. */
+/** All calls and returns, ordered by time. In a tie, calls come first. */
 function eventsOf(claims: readonly Claim[]): readonly Event[] {
   const events = claims.flatMap((claim) => [
     { claim, isCall: true, time: claim.invoked },

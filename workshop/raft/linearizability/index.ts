@@ -11,7 +11,7 @@ export type Verdict =
       /** `null`: unknown, because the search gave up. The problem is NP-complete. */
       readonly linearizable: false | null
       readonly key: string
-      /** A few operations on this key that have no valid order, whichever of the others took effect. */
+      /** A few operations on this key that have no valid order, no matter which others took effect. */
       readonly part: readonly Operation[]
       /** A diagram and a description of these operations. */
       readonly explanation: string
@@ -21,10 +21,10 @@ export type Verdict =
 const defaultSteps = 100_000
 
 /**
- * Checks whether a history is linearizable: each operation takes effect at one moment between its invocation and its
- * return. That holds if it holds for each key (Herlihy and Wing's locality), so keys are checked one by one (Horn and
+ * Checks whether a history is linearizable: each operation takes effect at a single point between its invocation and its
+ * return. This is true if it holds for each key (Herlihy and Wing's locality), so keys are checked one by one (Horn and
  * Kroening: https://arxiv.org/abs/1504.00204).
- * @param steps  the maximum number of search steps for one key
+ * @param steps  the maximum number of search steps per key
  */
 export function checkLinearizable(history: readonly Operation[], steps = defaultSteps): Verdict {
   let verdict: Verdict = { linearizable: true }
@@ -37,7 +37,7 @@ export function checkLinearizable(history: readonly Operation[], steps = default
       const part = claims.map(({ operation }) => operation)
       return { linearizable: false, key, part, explanation: explain(part) }
     }
-    const explanation = `Found no order within ${steps.toLocaleString("en-US")} steps, and no proof that there is none.`
+    const explanation = `Gave up after ${steps.toLocaleString("en-US")} steps without finding an order or proving that none exists.`
     verdict = { linearizable: null, key, part: [], explanation } // another key may still have a violation
   }
   return verdict

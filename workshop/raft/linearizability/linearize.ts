@@ -2,13 +2,13 @@ import { weaken, type Claim, type Problem } from "./claim.ts"
 import { findOrder } from "./find-order.ts"
 
 /**
- * Searches for a valid order. If there is none, returns some operations that have no valid order, whichever of the others happened,
- * sorted by their returns.
+ * Searches for a valid order. If there is none, returns some operations that have no valid order no matter which others happened,
+ * sorted by return time.
  *
- * If there is a valid order, the search usually finds it soon. If there is none, it would have to try all orders, which
- * are too many after a few unanswered requests. But the reason is usually close to where the search is stuck. So after a
- * short search, and at the end, a few operations before that point are tried on their own.
- * @returns `undefined` if the result is unknown after this many steps
+ * If there is a valid order, the search usually finds it quickly. If there is none, it would have to try all orders, and there
+ * are too many after a few unanswered requests. However, the cause is usually close to where the search is stuck, so after a
+ * short search, and again at the end, a few operations before that point are tried on their own.
+ * @returns `undefined` if the result is unknown after `steps` steps
  */
 export function linearize(problem: Problem, steps: number): "linearizable" | readonly Claim[] | undefined {
   for (const maxSteps of [steps / 20, steps]) {
@@ -21,7 +21,7 @@ export function linearize(problem: Problem, steps: number): "linearizable" | rea
   return undefined
 }
 
-/** Finds a few operations without a valid order around the one at which the search is stuck. */
+/** Finds a few operations without a valid order near the one where the search is stuck. */
 function findSuspects(problem: Problem, stuck: Claim, maxSteps: number): readonly Claim[] | undefined {
   const before = requiredUpTo(stuck, problem).slice(0, -1)
   // The operations that had returned before the stuck one was invoked. With many clients, the last returns are all
@@ -36,7 +36,7 @@ function findSuspects(problem: Problem, stuck: Claim, maxSteps: number): readonl
   return undefined
 }
 
-/** All required operations that return before `last`, sorted by their returns, followed by `last`. */
+/** All required operations that return before `last`, sorted by return time, followed by `last`. */
 function requiredUpTo(last: Claim, { claims }: Problem): readonly Claim[] {
   const end = last.returned ?? Infinity
   const until = claims.flatMap((claim) => {
@@ -51,13 +51,13 @@ function hasNoOrder(part: readonly Claim[], problem: Problem, maxSteps: number):
 }
 
 /**
- * Removes operations one by one as long as the rest has no valid order. It starts with the oldest, since those just before
- * the failure explain it best. Removed operations may still have happened: otherwise, a read without its write would
+ * Removes operations one by one as long as the rest have no valid order. It starts with the oldest, since those just before
+ * the failure explain it best. Removed operations may still have happened; otherwise, a read without its write would
  * always be a violation.
- * @param part  operations without a valid order, sorted by their returns
+ * @param part  operations without a valid order, sorted by return time
  */
 export function smallestPart(problem: Problem, part: readonly Claim[]): readonly Claim[] {
-  if (part.length > 64) return part // too many to explain anything
+  if (part.length > 64) return part // too many for a useful explanation
   let kept = part
   for (const claim of part) {
     const fewer = kept.filter((each) => each !== claim)

@@ -9,7 +9,7 @@ import { filledInFor, linkRaft, linkMutant } from "./link.ts"
 import { findBug } from "../../run/load-mutants.ts"
 import { findCode } from "./find-code.ts"
 
-/** The options `--subject`, `--on` and `--bug`, and the number of servers. */
+/** The `--subject`, `--on` and `--bug` options, and the number of servers. */
 export interface Choice {
   /** `projects` (the default), `solutions`, a folder, or several: `n1=projects,n2=solutions`. */
   readonly subject: string | undefined
@@ -20,7 +20,7 @@ export interface Choice {
 }
 
 export interface Chosen {
-  /** Includes project 6, because a simulation answers its clients with that project's `serve`. */
+  /** Includes project 6, because a simulation replies to clients using that project's `serve`. */
   readonly raft: Raft & Pick<RaftUnderTest, "consensus">
   readonly what: string
   /** The options that select the same Raft again. */
@@ -33,10 +33,10 @@ export async function chooseRaft({ subject, on, bug, servers }: Choice): Promise
   const earlier = on === undefined ? "" : ` --on ${on}` // `--on` also applies to the tools
   if (bug !== undefined) {
     if (subject !== undefined && subject !== "solutions")
-      throw new UsageError("--bug changes the reference, so it cannot be used with --subject")
+      throw new UsageError("--bug modifies the reference solution, so it cannot be used with --subject")
     const found = findBug(bug)
     const raft = await linkMutant(found.stage, found.bug)
-    const what = `the reference, with a planted bug in project ${found.stage.n}: ${found.bug.what}`
+    const what = `the reference solution with a planted bug in project ${found.stage.n}: ${found.bug.what}`
     return { raft, what, again: ` --bug ${bug}${earlier}`, advice: adviceFor(found.bug) }
   }
   const again = `${subject === undefined ? "" : ` --subject ${subject}`}${earlier}`
@@ -56,8 +56,8 @@ export async function chooseRaft({ subject, on, bug, servers }: Choice): Promise
 
 function adviceFor({ id, unsafe }: Bug): string {
   return unsafe === undefined
-    ? `No search has found this bug yet. Perhaps it only keeps a cluster from making progress (npx workshop simulate --bug ${id}), or is visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
-    : `This bug breaks a property of Figure 3 with --servers ${unsafe} and enough schedules.`
+    ? `No search has found this bug yet. Perhaps it only keeps a cluster from making progress (npx workshop simulate --bug ${id}) or is visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
+    : `This bug violates a Figure 3 property with --servers ${unsafe} and enough schedules.`
 }
 
 function parsePair(text: string): readonly [id: string, subject: string] {
@@ -68,13 +68,13 @@ function parsePair(text: string): readonly [id: string, subject: string] {
 
 async function chooseOne(name: string, on: EarlierProjects | undefined): Promise<Omit<Chosen, "again">> {
   const yours = on === "reference" ? "your project 7" : "your projects 3 to 7"
-  const what = { solutions: "the reference", projects: yours }[name] ?? name
+  const what = { solutions: "the reference solution", projects: yours }[name] ?? name
   const onOurs = on === "reference" && name !== "solutions" ? ", with our earlier projects" : ""
   const raft = await linkRaft(findCode(name, parseStage("7"), on))
   return { raft: withFrozenInput(raft), what: what + onOurs + describeFilledIn(filledInFor(raft)) }
 }
 
-/** Selects the tools of project 8 or 9. Default: the student's own once their core passes its checks, and ours until then. */
+/** Selects the project 8 or 9 tools. Default: the student's own once the core passes its checks, and ours until then. */
 export function chooseTools(
   stage: Stage,
   whose: EarlierProjects | undefined,

@@ -14,7 +14,7 @@ import { codeSourceOf, findBug, raftStages } from "../../run/load-mutants.ts"
 /**
  * Finds the code that a tool runs. Our code replaces the functions that the student has not written yet.
  * @param name  `projects`, `solutions` or a folder
- * @param last  the last project that is needed; those that it uses are included
+ * @param last  the last project that is needed; the projects it uses are included
  * @throws NothingWritten if none of these projects has been started
  */
 export function findCode(name: string, last: Stage, on: EarlierProjects | undefined): CodeSource {
@@ -44,8 +44,8 @@ export async function loadForPage<T>(
 }
 
 /**
- * Bundles our server of project 10 or 11, and returns the command that starts it.
- * @param bug  a planted bug of this project, or of projects 4 to 7
+ * Bundles our project 10 or 11 server and returns the command that starts it.
+ * @param bug  a planted bug in this project or in projects 4 to 7
  */
 export async function bundleReference(
   project: number,

@@ -24,15 +24,15 @@ import { isCaged, linkedByParent } from "../../run/messages.ts"
 import { missingIn } from "../../run/unwritten.ts"
 import { evaluate } from "./evaluate.ts"
 
-/** Packages are not bundled, but loaded from here. */
+/** Packages are loaded from here instead of being bundled. */
 const ourRequire = createRequire(join(root, "package.json"))
 
-/** A simulation answers its clients with the `serve` of this project. */
+/** A simulation replies to clients using this project's `serve`. */
 const simulatedProject = "#06-consensus"
 
 interface EntryPoint {
   readonly text: string
-  /** The stages that it consists of. */
+  /** The stages it consists of. */
   readonly stages: readonly number[]
   /** Modules that are passed in when the code is evaluated. */
   readonly external?: string[]
@@ -70,7 +70,7 @@ const entries: Readonly<Record<Entry, EntryPoint>> = {
 
 const filledIn = new WeakMap<object, readonly FilledIn[]>()
 
-/** Returns the functions of a linked module that are ours, because the student has not written them yet. */
+/** Returns the functions in a linked module that were filled in with ours because the student has not written them yet. */
 export function filledInFor(linked: object): readonly FilledIn[] {
   return filledIn.get(linked) ?? []
 }
@@ -99,7 +99,7 @@ interface Linked {
 /** Projects 3 to 7 as one Raft. */
 export const linkRaft = (source: CodeSource) => link(source, "raft")
 
-/** A Raft with project 11's snapshots and membership changes. Its effects include some that project 8 does not know. */
+/** A Raft with project 11's snapshots and membership changes. Its effects include some that project 8 does not recognize. */
 export const linkFull = (source: CodeSource) => link(source, "full")
 
 /** Project 8's functions. By default, they also search for steps that break a law. */
@@ -113,10 +113,10 @@ export async function linkTesting(source: CodeSource): Promise<TestingWithLaws> 
 
 export const linkCrossing = (source: CodeSource) => link(source, "crossing")
 
-/** Project 10's client, which project 11 uses too. */
+/** Project 10's client, which project 11 also uses. */
 export const linkClient = (source: CodeSource) => link(source, "client")
 
-/** Project 9's functions. Their servers answer clients with the `serve` of the simulated Raft. */
+/** Project 9's functions. Their servers reply to clients using the simulated Raft's `serve`. */
 export function linkSimulation(
   source: CodeSource,
   { consensus }: Pick<RaftUnderTest, "consensus">,
@@ -125,7 +125,7 @@ export function linkSimulation(
   return link(source, "simulation", Object.assign(require, ourRequire))
 }
 
-/** The reference's Raft with a planted bug or a variant of one of its stages. */
+/** The reference Raft with a planted bug or a variant in one of its stages. */
 export async function linkMutant(stage: Stage, mutant: Bug | Variant): Promise<RaftUnderTest> {
   return evaluate(await mutantText(stage, mutant), ourRequire) as RaftUnderTest
 }
@@ -138,7 +138,7 @@ export async function linkMixture(mixture: Mixture): Promise<RaftUnderTest> {
 export const mutantText = (stage: Stage, mutant: Bug | Variant) =>
   editedRaft({ name: nameOf(stage, mutant), source: codeSourceOf(stage, mutant) })
 
-/** The text of our Raft with some edits. A kit contains this text under its name. */
+/** Returns the code for our Raft with edits applied. Kits store this code under `name`. */
 async function editedRaft({ name, source }: Omit<Mixture, "choices">): Promise<string> {
   const text = kit ? sealedLink(name) : await linkedText(source, "raft")
   if (text === undefined) throw new UsageError(`this kit does not contain the Raft ${name}`)
@@ -148,7 +148,7 @@ async function editedRaft({ name, source }: Omit<Mixture, "choices">): Promise<s
 /**
  * Loads an entry, with each `#NN-name` taken from the given source. Node's import conditions apply to a whole process, so
  * the same project cannot be imported from two origins. Bundles avoid this: each contains its own copy.
- * @throws UsageError if the files do not load, or the error that they throw
+ * @throws UsageError if the files do not load, or whatever error they throw
  */
 async function link<E extends Entry>(source: CodeSource, entry: E, require = ourRequire): Promise<Linked[E]> {
   const text = await linkedText(source, entry).catch(throwLoadError)
@@ -175,7 +175,7 @@ export async function linkedText(source: CodeSource, entry: Entry): Promise<stri
   const { text, external = [] } = entries[entry]
   const make = (): Promise<Built> => bundleText(source, text, { format: "cjs", external })
   if (!ours) return (await make()).outputFiles[0]?.text ?? ""
-  // A suite needs about a hundred bundles, and making them would take most of its time.
+  // A suite needs about a hundred bundles, and building them would take most of its time.
   const key = JSON.stringify([entries[entry], edits])
   const name = createHash("sha256").update(key).digest("hex").slice(0, 32)
   return await cachedBundle(root, join(scratch, "linked", name), key, make)

@@ -6,7 +6,7 @@ import { chooseRaft, chooseTools, type Choice, type Chosen } from "./choose.ts"
 import { describeFilledIn } from "../../run/fill-in.ts"
 import { filledInFor } from "./link.ts"
 
-/** Options that select a Raft, and the tools that examine it. */
+/** Options that select a Raft and the tools that examine it. */
 export interface ToolChoice extends Choice {
   readonly tools: EarlierProjects | undefined
 }
@@ -28,19 +28,17 @@ export async function withRaft<T, Tools extends object>(
   try {
     const tools = await link(source, chosen.raft)
     const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n) // the first fact lists those filled in for the Raft
-    const facts = [`Whose Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) =>
-      wrap(fact, 2),
-    )
+    const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) => wrap(fact, 2))
     process.stdout.write(`${bold(title)}\n${dim(facts.join("\n"))}\n\n`)
     const again = options.tools === undefined ? "" : ` --tools ${options.tools}`
     return await work({ ...chosen, again: chosen.again + again }, tools)
   } catch (error) {
     if (!(error instanceof Error) || error.name !== "NotImplemented") throw error
-    throw new UsageError(`${error.message}. To use ours, leave out --on mine`) // without that option, the function would have been filled in
+    throw new UsageError(`${error.message}. To use ours, omit --on mine`) // without that option, the function would have been filled in
   }
 }
 
-/** Throws `NotImplemented` if the cause of a violation is a function that is not written yet. */
+/** Throws `NotImplemented` if a violation was caused by a function that is not written yet. */
 export function refuseUnwritten({ property, what }: Violation): void {
   if (property !== "step throws" || !what.includes("is not written yet")) return
   throw Object.assign(new Error(what.replace(/^NotImplemented: /, "")), { name: "NotImplemented" })

@@ -9,10 +9,10 @@ export function mixRafts(raftOf: (id: string) => Raft): Raft {
   }
 }
 
-/** Freezing takes time, so only the first steps are checked. A `step` that changes its input usually does so early. */
+/** Freezing takes time, so only the first steps are checked. A `step` that mutates its input usually does so early. */
 const checkedSteps = 50_000
 
-/** Makes `step` throw an error if it changes its input, since searches compare earlier states with later ones. */
+/** Makes `step` throw if it mutates its input, since searches compare earlier states with later ones. */
 export function withFrozenInput<R extends Raft>(raft: R): R {
   let steps = 0
   return {
@@ -26,8 +26,8 @@ export function withFrozenInput<R extends Raft>(raft: R): R {
         return stepped
       } catch (error) {
         if (!(error instanceof TypeError) || !/read only|not extensible|Cannot delete/.test(error.message)) throw error
-        steps = -Infinity // from now on, check every step: to find the shortest schedule, the same actions are replayed many times
-        throw new Error(`\`step\` changes its input, which it must not do: ${error.message}`, { cause: error })
+        steps = -Infinity // check every step from now on, since shrinking replays the same actions many times
+        throw new Error(`\`step\` must not mutate its input: ${error.message}`, { cause: error })
       }
     },
   }

@@ -25,7 +25,7 @@ export const faultRates = {
 
 /**
  * The largest number of elections that faults can explain. With `--faults many`, a correct Raft needs at most 16 in half a minute;
- * one whose followers ignore their leader has more than a hundred. @param duration  in milliseconds
+ * one whose followers ignore their leader holds over a hundred. @param duration  in milliseconds
  */
 export function maxElections({ perMinute }: FaultRates, duration: number): number {
   const faults = Object.values(perMinute).reduce((sum, some) => sum + some, 0)
@@ -33,20 +33,20 @@ export function maxElections({ perMinute }: FaultRates, duration: number): numbe
 }
 
 /**
- * How long a simulation continues after the last fault, in milliseconds: 5 s to recover, 5 s in which each client must get
- * an answer (project 9, rules 47 and 48), and some time for requests in progress.
+ * How long a simulation continues after the last fault, in milliseconds: 5 s to recover, 5 s in which each client must receive
+ * a reply (project 9, rules 47 and 48), and some time for requests in progress.
  */
 export const recoveryTime = 13_000
 
-/** Why a simulation is too short to check that every client gets an answer; `null` if it is long enough. */
+/** Why a simulation is too short to check that every client receives a reply; `null` if it is long enough. */
 export function whyNotLive({ perMinute }: FaultRates, duration: number): string | null {
   const needed = Object.keys(perMinute).length === 0 ? recoveryTime - 2_000 : recoveryTime + 1_000
   return duration < needed ? `that takes at least ${needed / 1000} s` : null
 }
 
 /**
- * Plans faults for a simulation of this length. They begin after a second, and leave time to recover at the end. Most are short, but one
- * server is down for half of the time, and misses hundreds of commands.
+ * Plans faults for a simulation of the given length. They start after one second and leave time to recover at the end. Most are short,
+ * but one server is down for half the time and misses hundreds of commands.
  */
 export function faultsOf(
   { createRandom, scheduleFaults }: Simulation,

@@ -3,9 +3,9 @@ import type { Fault, Summary, TraceEvent } from "../../../projects/09-simulation
 
 /** Printed above a timeline. */
 export const legend =
-  "L leads, c is a candidate, f follows. L2 41/40: term 2, last entry 41, committed up to 40. (…): paused. -: nothing has happened there yet."
+  "L: leader, c: candidate, f: follower. L2 41/40: term 2, last entry 41, committed up to 40. (…): paused. -: no activity yet."
 
-/** Longer timelines omit their first rows, since a failure is at the end. */
+/** Longer timelines omit their first rows, since failures appear at the end. */
 const maxRows = 120
 
 interface KnownServer {
@@ -19,9 +19,9 @@ type KnownServers = ReadonlyMap<ServerId, KnownServer>
 const newServer: KnownServer = { node: undefined, down: false, paused: false }
 
 /**
- * Formats a simulation as a table, which `legend` explains. It has a column for each server, and a row whenever the leader
+ * Formats a simulation as a table, which `legend` explains. It has a column for each server and a row whenever the leader
  * changes or a fault begins or ends.
- * @param isNarrow  whether a table of this width does not fit. If so, the servers are on a second line below each event
+ * @param isNarrow  whether a table of the given width is too wide. If so, the servers go on a second line below each event
  */
 export function formatTimeline(events: readonly TraceEvent[], isNarrow: (width: number) => boolean): string {
   const [first] = events
@@ -47,7 +47,7 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
       seen.set(server, { ...before, node })
       const [was, is] = [before.node?.role === "leader", node.role === "leader"]
       if (is && (!was || before.node?.term !== node.term)) return `${server} leads term ${node.term}`
-      return was && !is ? `${server} no longer leads` : undefined
+      return was && !is ? `${server} steps down` : undefined
     }
     case "fault":
       noteFault(seen, event.fault, event.begins)
@@ -78,7 +78,7 @@ function describeFault(fault: Fault, begins: boolean): string {
     case "oneWay":
       return begins ? `${list(fault.from)} no longer heard by ${list(fault.to)}` : `${list(fault.from)} heard again`
     case "pause":
-      return `${fault.server} ${begins ? "pauses" : "continues"}`
+      return `${fault.server} ${begins ? "pauses" : "resumes"}`
     case "crash":
       return `${fault.server} ${begins ? "crashes" : "restarts"}`
     case "slowDisk":

@@ -9,7 +9,7 @@ import { until, Violation } from "../cluster/violation.ts"
 interface Context {
   readonly cluster: LocalCluster
   readonly after: After
-  /** The servers that the fault affects, with the leader first. */
+  /** The servers affected by the fault, leader first. */
   readonly victims: readonly string[]
   /** Resolves when the fault should end. */
   readonly lasting: Promise<unknown>
@@ -28,7 +28,7 @@ function each(fault: (id: string, context: Context) => Promise<void> | void): Fa
   }
 }
 
-/** Faults for servers of projects 10 and 11. */
+/** Faults for project 10 and 11 servers. */
 export const faults = {
   kill: each(async (id, { cluster, lasting }) => {
     cluster.kill(id)
@@ -55,7 +55,7 @@ export const faults = {
     }
   },
   "cut off": (context) => cut(context, "isCut"),
-  /** The victims can send, but not receive. */
+  /** The victims can send but not receive. */
   "cut one way": (context) => cut(context, "isCut", false),
   silence: (context) => cut(context, "isSilent"),
   "second start": each(async (id, context) => {
@@ -75,7 +75,7 @@ export const faults = {
   "missing files": each(async (id, context) => {
     context.cluster.kill(id)
     const bringBack = hideFiles(context.cluster, id)
-    await mustRefuse(id, context, `the files of ${id} are missing`)
+    await mustRefuse(id, context, `${id}'s files are missing`)
     await context.lasting
     bringBack()
     context.cluster.start(id)
@@ -88,7 +88,7 @@ export const faults = {
 /** Membership changes must not overlap. */
 const oneChange = createQueue()
 
-/** Faults that need commands from project 11. Servers are repaired as docs/operating.md describes. */
+/** Faults that need commands from project 11. Servers are repaired as described in docs/operating.md. */
 const faultsOf11 = {
   /** One at a time, since only a minority may lose its files. */
   "lost folder": (context) =>
@@ -97,7 +97,7 @@ const faultsOf11 = {
       for (const id of victims) {
         cluster.kill(id)
         hideFiles(cluster, id)
-        await mustRefuse(id, context, `the files of ${id} are lost`)
+        await mustRefuse(id, context, `${id}'s files are lost`)
       }
       await removeMembers(victims, cluster)
       for (const id of victims) cluster.start(id, ["--join"])
@@ -129,7 +129,7 @@ async function cut({ cluster, victims, lasting }: Context, how: "isCut" | "isSil
   for (const connection of connections) connection[how] = false
 }
 
-/** Triggers a fault that is defined in `server-faults.js`. A server has loaded that file by the time it answers. */
+/** Triggers a fault defined in `server-faults.js`. A server has loaded that file by the time it responds. */
 async function trigger(cluster: LocalCluster, id: string, signal: "SIGALRM" | "SIGXFSZ" | "SIGIO"): Promise<void> {
   await cluster.ready(id)
   cluster.signal(id, signal)
@@ -145,7 +145,7 @@ async function failDisk(id: string, signal: "SIGXFSZ" | "SIGIO", { cluster, last
   cluster.start(id)
 }
 
-/** Starts a second server on the files of `id`. @throws Violation unless it refuses to start */
+/** Starts a second server on `id`'s files. @throws Violation unless it refuses to start */
 async function mustRefuse(id: string, { cluster, after }: Context, why: string): Promise<void> {
   const { server, folder } = cluster.options
   const another = new LocalCluster({ server, folder, ids: [id], ports: [await freePorts()], fresh: false })
@@ -169,7 +169,7 @@ function hideFiles(cluster: LocalCluster, id: string): () => void {
   }
 }
 
-/** Restores all servers from a copy of the leader's files, as docs/operating.md describes. */
+/** Restores all servers from a copy of the leader's files, as described in docs/operating.md. */
 export async function restore(cluster: LocalCluster): Promise<void> {
   const { folder } = cluster.options
   const leader = await cluster.leader()
@@ -182,7 +182,7 @@ export async function restore(cluster: LocalCluster): Promise<void> {
   cluster.heal()
 }
 
-/** Removes these servers from the members, and adds all others. Retries, but not during a change, which a retry would restart. */
+/** Removes the given servers from the cluster and adds all others. Retries, except during a change, which a retry would restart. */
 async function removeMembers(gone: readonly string[], cluster: LocalCluster): Promise<void> {
   const wanted = cluster.ids.filter((id) => !gone.includes(id))
   await until(`the members to be ${wanted.join(", ")}`, async () => {

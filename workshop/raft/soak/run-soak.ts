@@ -16,21 +16,21 @@ type Kind = keyof typeof allFaults
 
 export interface PlannedFault {
   readonly kind: Kind
-  /** The servers that it affects: 0 is the leader at that time, and the others are its followers. */
+  /** The affected servers: 0 is the leader at the time, and the others are its followers. */
   readonly on: readonly number[]
   /**
-   * The number of requests that are answered between the start of the previous fault and the start of this one. So faults may
-   * overlap, but none begins while the cluster is unavailable.
+   * The number of requests answered between the start of the previous fault and the start of this one. Faults may therefore
+   * overlap, but none starts while the cluster is unavailable.
    */
   readonly after: number
   /** In milliseconds. */
   readonly lasts: number
 }
 
-/** About how many requests clients send per second. It is low, because the log of project 10 is never compacted. */
+/** The approximate number of client requests per second. It is low because project 10's log is never compacted. */
 const rate = 100
 
-/** Plans faults for this many minutes. The same seed always gives the same list. */
+/** Plans faults for the given number of minutes. The same seed always gives the same list. */
 export function planFaults(seed: number, project: number, minutes: number): readonly PlannedFault[] {
   const all = [...Array(serversOf(seed)).keys()]
   const fault = fc.record({
@@ -55,7 +55,7 @@ interface Soak {
   readonly bug?: string | undefined
 }
 
-/** The command that starts a server. In project 11, logs are compacted often, and the seed decides on leases and on a secret. */
+/** The command that starts a server. In project 11, logs are compacted often, and the seed decides whether to use leases and a secret. */
 async function serverCommand({ project, seed, folder, bug }: Soak): Promise<readonly string[]> {
   const [node = "", ...program] = await bundleReference(project, bug, join(folder, "program"))
   const command = [node, "--import", join(root, "workshop/raft/soak/server-faults.js"), ...program]
@@ -72,7 +72,7 @@ async function serverCommand({ project, seed, folder, bug }: Soak): Promise<read
 }
 
 /**
- * Runs servers under load, injects these faults, and checks what clients observe. At the end, all servers are killed, and
+ * Runs servers under load, injects the given faults, and checks what clients observe. At the end, all servers are killed and
  * restored from a copy of the leader's files.
  */
 export function runSoak(soak: Soak, say: (line: string) => void): Promise<{ violation: Violation | null; load: Load }> {
@@ -86,7 +86,7 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<{ viol
     cluster.heal()
     const { connectCluster: connect } = await linkClient(reference)
     const load = new Load(after, { connect, addresses: cluster.addresses, pause: (1000 * clients) / rate, seed })
-    /** The servers that a fault is affecting at the moment. */
+    /** The servers currently affected by a fault. */
     const busy = new Set<string>()
 
     const inject = async ({ kind, on, lasts }: PlannedFault): Promise<void> => {
@@ -98,7 +98,7 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<{ viol
       const log = (what: string): void => {
         say(`${String(Math.round(process.uptime())).padStart(6)} s  ${kind} ${what}: ${victims.join(", ")}`)
       }
-      log("begins")
+      log("starts")
       for (const id of victims) busy.add(id)
       await allFaults[kind]({ cluster, after, victims, lasting: wait(lasts) })
       for (const id of victims) busy.delete(id)

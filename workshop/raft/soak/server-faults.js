@@ -1,5 +1,5 @@
 /**
- * Loaded into each server of a soak test, so that signals inject faults. SIGALRM: its clock jumps. SIGXFSZ: the disk is full in the
+ * Loaded into each server in a soak test so that signals can inject faults. SIGALRM: its clock jumps. SIGXFSZ: the disk fills up in the
  * middle of the next write. SIGIO: every sync fails.
  */
 import fs from "node:fs"

@@ -1,4 +1,4 @@
-/** `npm run soak`: runs the reference's servers as processes, under load, and injects faults. */
+/** `npm run soak`: runs the reference servers as processes under load and injects faults. */
 import { Command } from "commander"
 import { renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -11,11 +11,11 @@ import { integer } from "../../lib/command-line.ts"
 
 const help = `
 Servers are killed, paused and isolated, their disks fail, their files are lost, members are removed and added, and more. Clients read,
-write, compare-and-set and count. Their operations must be linearizable, and no INCR may be lost or applied twice. If this is violated,
-the exit code is 1, and the servers' files and the history are kept.`
+write, compare-and-set and count. Their operations must be linearizable, and no INCR may be lost or applied twice. On a violation,
+the exit code is 1, and the server files and the history are kept.`
 
 const program = new Command("npm run soak --")
-  .description("run the reference's servers as processes on this machine, under load, and inject faults")
+  .description("run the reference servers as local processes under load and inject faults")
   .option("--project <n>", "which project's servers: 10 or 11", integer(10, 11), 10)
   .option("--minutes <n>", "roughly how long to run; a busy machine takes longer", integer(1, 10_000), 5)
   .option(
@@ -30,7 +30,7 @@ const program = new Command("npm run soak --")
 const { project, minutes, seed } = program.parse().opts<{ project: number; minutes: number; seed: number }>()
 const faults = planFaults(seed, project, minutes)
 const folder = makeTree("soak")
-print(bold(`Soak: ${serversOf(seed)} servers of project ${project}, ${faults.length} faults, seed ${seed}`))
+print(bold(`Soak: ${serversOf(seed)} servers, project ${project}, ${faults.length} faults, seed ${seed}`))
 const { violation, load } = await runSoak({ project, seed, folder, faults }, (line) => print(dim(line)))
 print(`\n${load.answered} requests answered, ${load.unknown} with an unknown outcome`)
 if (violation) {

@@ -9,7 +9,7 @@ import { findDifference, type SpecStep } from "./find-difference.ts"
 import { messageOf } from "../../lib/text/style.ts"
 
 /**
- * Compares your crossing (with `-C reference-02`, ours) with its specification. Quint generates random runs of
+ * Compares your crossing (or ours, with `-C reference-02`) with its specification. Quint generates random runs of
  * `docs/tla/TrafficLight.qnt`. After the same events, the crossing must show the same lights.
  * `npx tsx workshop/raft/tla/crossing.ts`
  */
@@ -19,7 +19,7 @@ const quint = join(root, "node_modules/.bin/quint")
 const direction = z.enum(["NS", "EW"])
 const colour = z.enum(["green", "yellow", "red"])
 
-/** A run in the Informal Trace Format, as `quint run --mbt` writes it. In a `Press`, `d` is the direction. */
+/** A run in the Informal Trace Format, as written by `quint run --mbt`. In a `Press`, `d` is the direction. */
 const trace = z.object({
   states: z.array(
     z.object({

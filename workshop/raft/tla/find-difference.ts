@@ -19,7 +19,7 @@ export function findDifference<State>(
     if (specification === crossing) continue
     const events = run.slice(0, i + 1).map((each) => (each.event.type === "tick" ? "." : each.event.direction))
     const described = (events.join("").match(/\.+|NS|EW/g) ?? []).map((part) =>
-      part.startsWith(".") ? count(part.length, "tick") : `the button ${part}`,
+      part.startsWith(".") ? count(part.length, "tick") : `the ${part} button`,
     )
     const text = `The lights differ after ${described.join(", ")}:
   the specification  ${specification}

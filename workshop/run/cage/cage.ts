@@ -8,19 +8,19 @@ import { type After } from "../../lib/clean-up.ts"
 
 /** Where a suite and untrusted code run together. */
 export interface Cage {
-  /** The only folder that can be written to from the cage. */
+  /** The only folder that is writable from inside the cage. */
   readonly folder: string
-  /** Additional files and folders that can be read from the cage. */
+  /** Additional files and folders that are readable from inside the cage. */
   readonly readable: readonly string[]
   /** The memory limit, in MiB. */
   readonly memory: number
-  /** The limit on processor time, in seconds. */
+  /** The CPU time limit, in seconds. */
   readonly seconds: number
   /** Links a Raft for the suite, which cannot start a bundler in the cage. */
   readonly link?: (source: CodeSource, entry: string) => Promise<string>
 }
 
-/** Creates a cage with an empty folder. The folder is outside the repository, because the paths of sockets must be short. */
+/** Creates a cage with an empty folder. The folder is outside the repository because socket paths must be short. */
 export function openCage(after: After, options: Omit<Cage, "folder">): Cage {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "workshop-cage-")))
   after(() => rmSync(folder, { recursive: true, force: true }))
@@ -47,7 +47,7 @@ export function unlinkRepository(cage: Cage): void {
 
 /**
  * The command that runs Node under its permission model (https://nodejs.org/api/permissions.html): no processes, threads or add-ons, and
- * only the files listed here. Memory and processor time are limited.
+ * only the files listed here. Memory and CPU time are limited.
  */
 export function cagedCommand(cage: Cage, args: readonly string[]): readonly [string, readonly string[]] {
   const { folder, readable, memory, seconds } = cage
@@ -70,11 +70,11 @@ export function cagedCommand(cage: Cage, args: readonly string[]): readonly [str
  */
 export async function limitBundler(): Promise<void> {
   const { stop } = await import("esbuild")
-  await stop() // it may be running already
+  await stop() // it may already be running
   spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${4 * 2 ** 30}:`])
 }
 
-/** The environment variables of a process in a cage: none of ours. */
+/** The environment variables for a caged process. None of ours are inherited. */
 export function environment(cage: Cage): NodeJS.ProcessEnv {
   const { folder } = cage
   return { TMPDIR: folder, HOME: folder, PATH: "/usr/bin:/bin", WORKSHOP_ROOT: repositoryLink(cage) }

@@ -4,7 +4,7 @@ import { resolve } from "node:path"
 import { isCaged } from "../messages.ts"
 
 /**
- * Under Node's permission model, files cannot be synced, so syncing does nothing here. No check cuts the power, so nothing is lost. This
+ * Files cannot be synced under Node's permission model, so syncing is a no-op here. No check cuts the power, so nothing is lost. This
  * module runs before the suite's own files, which may count the calls.
  */
 if (isCaged) {
@@ -18,8 +18,8 @@ const withTwoPaths = /^(rename|link|copyFile|cp)/
 const withoutPath = /^(glob|openAsBlob|symlink|_)/
 
 /**
- * A `node:fs` for the project. Its functions accept only paths in this folder, and look up the functions of `ours` on each
- * call, since a check may replace one for a while.
+ * A `node:fs` for the project. Its functions accept only paths inside `folder`. They look up the underlying function in `ours` on each
+ * call, since a check may temporarily replace it.
  */
 export function confinedFs(folder: string, ours: object = fs): Readonly<Record<string, unknown>> {
   const folders = new Map<unknown, unknown>()
@@ -48,7 +48,7 @@ export function confinedFs(folder: string, ours: object = fs): Readonly<Record<s
   })
   const disk = Object.fromEntries(
     Object.entries(ours).flatMap(([key, value]: [string, unknown]) => {
-      if (/^[A-Z]/.test(key) || withoutPath.test(key)) return [] // classes such as ReadStream take paths, too
+      if (/^[A-Z]/.test(key) || withoutPath.test(key)) return [] // classes such as ReadStream also take paths
       if (typeof value === "function") return [[key, confined(key)]]
       return [[key, key === "promises" ? confinedFs(folder, fs.promises) : value]]
     }),

@@ -5,7 +5,7 @@ import type { BuildOptions, OnResolveArgs, OnResolveResult, Plugin } from "esbui
 import type { Stage } from "../../lib/stages.ts"
 import { harmless } from "./lockdown.ts"
 
-/** In place of these modules, a project gets the versions that `lockdown.ts` has prepared. */
+/** In place of these modules, a project gets the versions prepared by `lockdown.ts`. */
 const replaced: Readonly<Record<string, object>> = { fs, "fs/promises": fs.promises, process }
 
 /** Without `import()`, nothing can be imported later under a name that the bundler does not see. */
@@ -15,11 +15,11 @@ export const fenced = {
 } as const satisfies BuildOptions
 
 /**
- * Lets a submission import its own files, the projects before it, zod, and Node's harmless modules. The bundler runs with our
- * permissions, and could read any file.
+ * Lets a submission import its own files, earlier projects, zod, and Node's harmless modules. The bundler runs with our
+ * permissions and could read any file.
  * @param tree  the folder with the submission's `projects/`
- * @param stage  the project being graded. Unused files of earlier projects are left out, since zod alone would add 40 ms to every check
- * @param zod  the path of zod
+ * @param stage  the project being graded. Unused files from earlier projects are omitted, since zod alone would add 40 ms to every check
+ * @param zod  the path to zod
  */
 export function fence(tree: string, { name }: Stage, zod: () => Promise<string>): Plugin {
   const isSubmitted = (path: string): boolean => path.startsWith(join(tree, "projects") + sep)
@@ -58,7 +58,7 @@ export function fence(tree: string, { name }: Stage, zod: () => Promise<string>)
   }
 }
 
-/** Whether a file has `import "path"`, without names. */
+/** Whether a file has a bare `import "path"`. */
 function isSideEffectImport(file: string, path: string): boolean {
   const found = readFileSync(file, "utf8").matchAll(/import\s*["']([^"']+)["']/g)
   return [...found].some(([, name]) => name === path)

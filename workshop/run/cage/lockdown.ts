@@ -14,7 +14,7 @@ declare global {
 }
 
 /**
- * Node's modules that a project may import in a cage. The other modules can start programs, or interfere with the process that runs the
+ * The Node modules that a project may import in a cage. The other modules can start programs or interfere with the process that runs the
  * suite.
  */
 export const harmless: ReadonlySet<string> = new Set([
@@ -25,7 +25,7 @@ export const harmless: ReadonlySet<string> = new Set([
 
 /**
  * Prepares a process for untrusted code. That code shares with the suite only what it cannot change, and it cannot reach anything
- * that ends the process, starts other processes, or sends reports in the suite's name. Call this after loading the suite, and before
+ * that ends the process, starts other processes, or sends reports on the suite's behalf. Call this after loading the suite and before
  * loading the project.
  * @param folder  the folder in which the project may read and write
  */
@@ -38,7 +38,7 @@ export function lockDown(folder: string): void {
   define(globalThis, "process", theirs)
   define(globalThis, "console", Object.fromEntries(Object.keys(console).map((name) => [name, noop])))
   for (const key of Object.getOwnPropertyNames(RegExp))
-    if (/^(\$|input|last|left|right)/.test(key)) Reflect.deleteProperty(RegExp, key) // they reveal the last match, whichever code made it
+    if (/^(\$|input|last|left|right)/.test(key)) Reflect.deleteProperty(RegExp, key) // they reveal the last match made by any code
   for (const [holder, functions] of clocks) for (const name of Object.keys(functions)) replaceable(holder, name)
 
   resetSharedState() // left by the suite
@@ -53,7 +53,7 @@ export function lockDown(folder: string): void {
   const modules = [...harmless].map((name): unknown => require(name))
   for (const module of modules) Object.values(module as object) // some properties are created when they are first read
   for (const value of [...unnamedPrototypes(), CheckFailure, theirs, disk, ...modules]) harden(value, seen)
-  // Make the global names read-only, too: a call to `Object.keys` looks up `Object` first.
+  // Also make the global names read-only, since a call to `Object.keys` looks up `Object` first.
   for (const name of Object.getOwnPropertyNames(globalThis)) {
     const found = Object.getOwnPropertyDescriptor(globalThis, name)
     if (found?.configurable !== true) continue
@@ -69,7 +69,7 @@ function define(holder: object, name: string, value: unknown): void {
   Object.defineProperty(holder, name, { value, writable: false, enumerable: false, configurable: false })
 }
 
-/** Lets checks replace a clock for a while. No verdict depends on clocks. */
+/** Lets checks temporarily replace a clock. No verdict depends on clocks. */
 function replaceable(holder: object, name: string): void {
   let current: unknown = Object.freeze(Reflect.get(holder, name))
   const set = (next: unknown): void => void (current = next)
@@ -108,7 +108,7 @@ function confineSockets(folder: string): void {
   }
 }
 
-/** A project's answers must not depend on who calls it. So stack traces show only the project's own frames. */
+/** A project's results must not depend on its caller, so stack traces show only the project's own frames. */
 function hideSuite(): void {
   const suite = import.meta.url
   Reflect.deleteProperty(util, "getCallSites")
@@ -128,7 +128,7 @@ function hideSuite(): void {
 }
 
 /**
- * From the source text of a function, a project could tell which Raft it was given. `fill-in-calls.ts` must still see whether a
+ * A project could use a function's source text to tell which Raft it was given. `fill-in-calls.ts` must still see whether a
  * function is written.
  */
 function hideSourceTexts(): void {
@@ -147,7 +147,7 @@ function unnamedPrototypes(): readonly unknown[] {
   return [...timers, ...iterators, ...functions].map((value) => Object.getPrototypeOf(value) as unknown)
 }
 
-/** Makes an object, and everything that can be reached from it, immutable. */
+/** Makes an object and everything reachable from it immutable. */
 function harden(value: unknown, seen: Set<unknown>): void {
   if ((typeof value !== "object" && typeof value !== "function") || value === null) return
   if (seen.has(value) || ArrayBuffer.isView(value)) return
@@ -179,7 +179,7 @@ function needsOverrides(value: object): boolean {
   return /^(Object|Function|\w*Error)$/.test(type.name) || Reflect.get(globalThis, type.name) !== type
 }
 
-/** A property that cannot be replaced, although objects that inherit it can still be assigned a value of their own. */
+/** A property that cannot be replaced, although objects that inherit it can still be assigned their own value. */
 function overridable(
   owner: object,
   key: string | symbol,
@@ -189,7 +189,7 @@ function overridable(
   return {
     get: () => fixed,
     set(this: object, own: unknown) {
-      if (this === owner) throw new TypeError(`${String(key)} is shared, and cannot be replaced during grading`)
+      if (this === owner) throw new TypeError(`${String(key)} is shared and cannot be replaced during grading`)
       Object.defineProperty(this, key, { value: own, writable: true, enumerable: true, configurable: true })
     },
     enumerable,

@@ -1,2 +1,2 @@
-/** In a suite, `process` means this one. The global of that name belongs to the project, and can do next to nothing in a cage. */
+/** In a suite, `process` refers to this export. The global `process` belongs to the project and can do almost nothing in a cage. */
 export { default as process } from "node:process"

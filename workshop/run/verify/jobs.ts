@@ -22,7 +22,7 @@ export function jobName(job: Job): string {
   return `${stage.n} ${ids.join(" with ")}`
 }
 
-/** The jobs for a stage, the longest first. `apart`: each variant separately. */
+/** The jobs for a stage, longest first. If `apart` is set, each variant runs separately. */
 export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   const { bugs, variants } = loadMutants(stage)
   const groups = apart ? variants.map((variant) => [variant]) : combine(stage, variants)
@@ -48,7 +48,7 @@ export function sourceOf(job: Job, skeletons: string): CodeSource {
   }
 }
 
-/** Combines variants that change different places: one run takes as long as twenty bugs. If it fails, each variant runs separately. */
+/** Combines variants that change different places, since one run takes as long as twenty bugs. On failure, each runs separately. */
 function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly Variant[])[] {
   const groups: Variant[][] = []
   for (const variant of variants) {
@@ -59,7 +59,7 @@ function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly
   return groups
 }
 
-/** Whether the edits of these variants can be applied one after the other. */
+/** Whether the edits of the given variants can be applied in sequence. */
 function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
   const { edits = {} } = codeSourceOf(stage, { edit: variants.flatMap(({ edit }) => edit) })
   try {

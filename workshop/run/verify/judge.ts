@@ -53,17 +53,17 @@ function tally(checks: Checks): { passed: number; failed: number } {
   return { passed, failed: checks.length - passed }
 }
 
-/** Why a bug survived; `undefined` when a check of a rule that it breaks failed for the right kind of reason. */
+/** Explains why a bug survived. Returns `undefined` if a check for one of the rules it breaks failed with a convincing kind of failure. */
 export function whySurvived(checks: Checks, bug: Pick<Bug, "breaks">): string | undefined {
   const failed = checks.filter(({ failure }) => failure && convincing.has(failure.kind))
   if (failed.some(({ rules }) => rules.some((rule) => bug.breaks.includes(rule)))) return undefined
   if (failed.length > 0) {
     const ids = failed.map(({ id }) => id).join(", ")
-    return `survives: of the checks that fail (${ids}), none is a check of rule ${bug.breaks.join(" or ")}`
+    return `survives: none of the failing checks (${ids}) covers rule ${bug.breaks.join(" or ")}`
   }
   const other = checks.find(({ failure }) => failure)
-  if (other?.failure?.kind === "load") return `cannot be tried: ${other.failure.summary}`
-  return `survives: no check of its rules fails${other ? ` except ${other.id}, which proves little: ${other.failure?.summary ?? ""}` : ""}`
+  if (other?.failure?.kind === "load") return `cannot be run: ${other.failure.summary}`
+  return `survives: no check for its rules fails${other ? ` except ${other.id}, which proves little: ${other.failure?.summary ?? ""}` : ""}`
 }
 
 export function harnessProblems(name: string, checks: Checks): readonly string[] {
@@ -72,7 +72,7 @@ export function harnessProblems(name: string, checks: Checks): readonly string[]
     .map(({ id, failure }) => `${name}: the suite itself fails in ${id}: ${failure?.summary.split("\n")[0] ?? ""}`)
 }
 
-/** One line for each reason, with the first check that fails for it, and the number of others. */
+/** Returns one line per failure reason, with the first affected check and the number of others. */
 function failuresIn(name: string, checks: Checks): readonly string[] {
   const reasons = new Map<string, string[]>()
   for (const { id, failure } of checks)
@@ -102,22 +102,22 @@ export function ruleProblems(
     const where = `${spec.path}: rule ${number}`
     if (numbers.indexOf(number) !== i) problems.push(`${where} appears twice`)
     if (!isFirst && number !== (numbers[i - 1] ?? 0) + 1)
-      problems.push(`${where} is shown with another number: put a line <!-- --> before it`)
+      problems.push(`${where} is rendered with a different number: put a <!-- --> line before it`)
   }
   const checked = new Set(checks.flatMap(({ rules }) => rules))
   for (const number of numbers) {
-    if (!checked.has(number)) problems.push(`${spec.path}: no check names rule ${number}`)
+    if (!checked.has(number)) problems.push(`${spec.path}: no check covers rule ${number}`)
   }
   for (const { id, rules, group } of checks) {
-    if (rules.length === 0) problems.push(`check ${id} names no rule`)
+    if (rules.length === 0) problems.push(`check ${id} covers no rule`)
     for (const rule of rules) {
-      if (!numbers.includes(rule)) problems.push(`check ${id} names rule ${rule}, which the spec does not have`)
+      if (!numbers.includes(rule)) problems.push(`check ${id} refers to rule ${rule}, which is not in the spec`)
     }
     if (!id.startsWith(`${group.split(" ")[0] ?? ""}.`)) problems.push(`check ${id} is in group "${group}"`)
   }
   for (const { id, breaks } of bugs) {
     const unknown = breaks.filter((rule) => !numbers.includes(rule))
-    if (unknown.length > 0) problems.push(`bug ${id} breaks rule ${unknown.join(", ")}, which the spec does not have`)
+    if (unknown.length > 0) problems.push(`bug ${id} breaks rule ${unknown.join(", ")}, which is not in the spec`)
   }
   return problems
 }

@@ -8,10 +8,10 @@ import { inParallel } from "../../lib/concurrency.ts"
 
 type OnResult = (job: Job, checks: readonly CheckOutcome[]) => void
 
-/** Stages whose checks wait for sockets, disks and processes. All others only compute. */
+/** Stages whose checks wait for sockets, disks and processes. All others are CPU-bound. */
 const waiting: readonly number[] = [1, 3, 10, 11]
 
-/** Runs jobs that compute with one process for each core, and jobs that wait with twice as many. `full`: with ten times as many seeds. */
+/** Runs CPU-bound jobs with one process per core, and I/O-bound jobs with twice as many. `full` uses ten times as many seeds. */
 export async function prove(after: After, jobs: readonly Job[], full: boolean, onResult: OnResult): Promise<void> {
   const skeletons = makeSkeletonTree()
   /** How long each check takes on the reference, in milliseconds. On a planted bug, the fastest checks run first. */
@@ -30,11 +30,11 @@ export async function prove(after: After, jobs: readonly Job[], full: boolean, o
   const cores = availableParallelism()
   const waits = ({ stage }: Job): boolean => waiting.includes(stage.n)
   const computes = (job: Job): boolean => !waits(job)
-  const later = jobs.toSorted((a, b) => b.stage.n - a.stage.n) // the longest first, so that no core is idle at the end
+  const later = jobs.toSorted((a, b) => b.stage.n - a.stage.n) // longest first, so that no core is idle at the end
   await Promise.all([work(later.filter(computes), cores), work(later.filter(waits), 2 * cores)])
 }
 
-/** Long limits, since correct code always returns, even if a variant is slow or the machine is busy. */
+/** The limits are generous, since correct code always returns, even if a variant is slow or the machine is busy. */
 const generousLimits: TimeLimits = { computing: 10_000, waiting: 20_000 }
 
 function optionsFor(job: Job, full: boolean, costs: Map<string, number>): ProjectOptions {

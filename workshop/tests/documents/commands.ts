@@ -15,10 +15,10 @@ program.hook("preAction", () => {
   if (isChecking) throw wouldRun
 })
 
-/** A command begins a line or follows another one, and ends at a comment or where the next one begins. */
+/** A command starts a line or follows another command, and ends at a comment or at the next command. */
 const command = /(?<=^(?:\$ )?(?:\w+=\S+ )*|&& )(npx workshop|npm run) (.+?)(?=$|\s#\s|\s*(?:&&|\|\||[|;&>](?=\s|$)))/g
 
-/** Finds `npx workshop …` and `npm run …` that would fail. @returns a line for each, with its location and the problem */
+/** Finds `npx workshop …` and `npm run …` commands that would fail. @returns a line for each, with its location and the problem */
 export function commandProblems(all: readonly Document[]): readonly string[] {
   isChecking = true
   const silenced = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true))

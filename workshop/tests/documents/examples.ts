@@ -5,7 +5,7 @@ import type { Document } from "../../../docs/.vitepress/markdown.ts"
 import { root } from "../../lib/stages.ts"
 import { environment, toEnd } from "../clone.ts"
 
-/** A command in a document, and the output that the document shows for it. If it shows none, any output is accepted. */
+/** A command in a document, and the output shown for it. If none is shown, any output is accepted. */
 export interface Example {
   /** `docs/student.md:27` */
   readonly location: string
@@ -15,8 +15,8 @@ export interface Example {
 }
 
 /**
- * The blocks below a line `<!-- run -->`, `<!-- run on the reference -->` (with our solutions in place of the
- * skeletons), or `<!-- run, exit code 1 -->` (for a command that finds what it looks for).
+ * Returns the blocks marked `<!-- run -->`, `<!-- run on the reference -->` (with our solutions in place of the
+ * skeletons), or `<!-- run, exit code 1 -->` (for a command that finds a problem).
  */
 export function examplesIn({ path, fences }: Document): readonly Example[] {
   return fences.flatMap(({ line, comment = "", lines }) => {
@@ -27,7 +27,7 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
     // After a backslash, or within single quotes, a command continues on the next line.
     const [typed, command = ""] = /^\$ ((?:\\\n|'[^']*'|.)*)/.exec(text) ?? []
     if (isKnown === undefined || typed === undefined)
-      throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not begin with "$ "`)
+      throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not start with "$ "`)
     const code = fails === undefined ? 0 : 1
     return [
       { location, command: onReference ? withSolutions(command) : command, prints: text.slice(typed.length), code },
@@ -57,7 +57,7 @@ export function patternOf(prints: string): RegExp {
   return new RegExp(`^${text.replace(/\n…(?=\n|$)/g, "(\n.*)*").replaceAll("…", ".*")}$`)
 }
 
-/** Removes what may differ: empty lines, spaces at the end of a line, and durations such as `1.2 s` or `2 minutes`. */
+/** Removes what may differ: empty lines, trailing spaces, and durations such as `1.2 s` or `2 minutes`. */
 export function comparable(text: string): string {
   const lines = text.split("\n").map((line) => line.trimEnd())
   const timeless = lines.map((line) => line.replace(/\d+(?:[.,]\d+)*(?= ?(?:ms|s|seconds?|minutes?)\b)/g, "0"))

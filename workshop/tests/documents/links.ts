@@ -17,11 +17,11 @@ export function linkProblems(all: readonly Document[], base = root): readonly st
 function problemOf(from: string, link: string, all: readonly Document[], base: string): string | undefined {
   const target = targetOf(from, link)
   if (!target) return undefined
-  if (link.startsWith("/")) return "begins with a slash: make it relative to this file"
+  if (link.startsWith("/")) return "starts with a slash: make it relative to this file"
   if (target.path.startsWith("..")) return "points outside the repository"
   const document = documentFor(target.path, all)
   if (!document && !existsSync(join(base, target.path)))
-    return `${target.path} does not exist: fix the path, or remove the link`
+    return `${target.path} does not exist: fix the path or remove the link`
   if (target.anchor === "") return undefined
   if (!document) return `${target.path} is not a Markdown file: remove #${target.anchor}`
   if (document.anchors.has(target.anchor)) return undefined

@@ -1,8 +1,8 @@
 /*
- * Draws the figures that a page contains as text, in code blocks named `logs` and `messages`. A figure appears step by step: in `logs`,
- * an empty line begins the next step; in `messages`, each line is a step.
+ * Draws the figures written as text in a page's `logs` and `messages` code blocks. A figure appears step by step: in `logs`,
+ * an empty line starts the next step; in `messages`, each line is a step.
  *
- *     A leader of term 3 copies an old entry        the step's caption
+ *     The term 3 leader copies an old entry         the step's caption
  *     n1 leads | 1* 2+ | has both                   a server, the terms in its log, a remark
  *
  * After a term, `*` means committed, `+` new, `!` lost. `[3:2]` is a snapshot up to index 3, whose term was 2.
@@ -30,7 +30,7 @@ function drawLogs(text: string): string {
     const lines = part.split("\n")
     const caption = lines[0]?.includes("|") === true ? "" : `<figcaption>${lines.shift() ?? ""}</figcaption>`
     const rows = lines.map((line) => line.split("|").map((cell) => cell.trim()))
-    const isLog = rows.every(([, log = ""]) => !/[a-z]/i.test(log)) // a figure with words in its cells is not a log, and has no indexes
+    const isLog = rows.every(([, log = ""]) => !/[a-z]/i.test(log)) // a figure with words in its cells is not a log and has no indexes
     const longest = isLog ? Math.max(...rows.map(([, log = ""]) => lengthOf(log))) : 0
     const indexes = Array.from({ length: longest }, (_, n) => `<i class="index">${n + 1}</i>`)
     const body = rows.map(([name = "", log = "", remark = ""]) => {

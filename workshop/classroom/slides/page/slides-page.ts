@@ -5,7 +5,7 @@ import { drawFigures } from "./figures.ts"
 
 const isSheet = document.documentElement.classList.contains("sheets") // printed on A4
 
-/** Our additions to Markdown. This plugin runs after Markdown is parsed, and before slides are shown. */
+/** Our additions to Markdown. This plugin runs after Markdown is parsed and before slides are shown. */
 const extensions: RevealPlugin = {
   id: "workshop",
   init: () => {
@@ -25,7 +25,7 @@ const extensions: RevealPlugin = {
   },
 }
 
-/** Embeds a scene from the lab, which can be continued by hand. */
+/** Embeds a lab scene, which the presenter can continue by hand. */
 function showScene(slide: HTMLElement): void {
   for (const link of slide.querySelectorAll<HTMLAnchorElement>('a[href*="/scenes/"]')) {
     const name = /([\w-]+)\.json$/.exec(link.href)?.[1] ?? ""
@@ -58,7 +58,7 @@ function enlargeLogs(slide: HTMLElement): void {
 /** A command can continue on the next line after a backslash, or within quotes. */
 const command = /^\$ ((?:\\\n|'[^']*'|.)*)/gm
 
-/** Adds a copy button to each command in the speaker's view, which gets the notes as HTML. */
+/** Adds a copy button to each command in the speaker view, which receives the notes as HTML. */
 function addCopyButtons(code: Element): void {
   code.setAttribute("style", "white-space: pre-wrap") // wrap long commands
   const copy = "navigator.clipboard.writeText(this.value); this.textContent = 'copied'"

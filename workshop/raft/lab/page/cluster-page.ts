@@ -1,10 +1,10 @@
-/* The page of the live cluster. Everything on it follows from the latest `ClusterData`. */
+/* The live cluster page. Everything on it is derived from the latest `ClusterData`. */
 import { historyLength, type ClusterCommand, type ClusterData, type ServerData, type Period } from "../cluster-data.ts"
 import { html, show, type Markup } from "./markup.ts"
 import { attempt, onClick, post, showMessage } from "./common.ts"
 import { colour } from "./descriptions.ts"
 
-/** The last five commands that the reader has typed, with their answers. */
+/** The last five commands typed by the reader, with their replies. */
 let answers: readonly Markup[] = []
 
 show(
@@ -27,8 +27,8 @@ function draw(cluster: ClusterData): void {
     "head",
     html`<h1>The live cluster</h1>
       <span class="soft">${what}</span>
-      ${button("heal", "", "heal all", "start all servers, and reconnect them")}
-      ${end === "working" && button("check", "", "stop the clients, and check", "are their operations linearizable?")}`,
+      ${button("heal", "", "heal all", "start all servers and reconnect them")}
+      ${end === "working" && button("check", "", "stop the clients and check", "are their operations linearizable?")}`,
   )
   const span = Math.min(historyLength, Math.max(15_000, now)) // the first seconds fill the whole axis
   const x = (at: number): number => Math.max(0, 100 * (1 - (now - at) / span))
@@ -37,16 +37,16 @@ function draw(cluster: ClusterData): void {
 
 function summaryView({ end, answered, checked }: ClusterData): Markup {
   if (end === "passed")
-    return html`<p class="note">All operations are linearizable: nothing was lost, and nothing was done twice.</p>`
+    return html`<p class="note">All operations are linearizable: nothing was lost or applied twice.</p>`
   if (typeof end === "object")
     return html`<b class="bad">This must never happen:</b>
       <pre>${end.violation}</pre>`
   return html`<p class="note">
-      ${end === "working" ? "These servers are processes on this machine. Kill some, and watch what clients notice." : "The clients have stopped, and their last operations are being checked. This needs a cluster that responds."}
+      ${end === "working" ? "These servers are processes on this machine. Kill some and watch how clients are affected." : "The clients have stopped, and their last operations are being checked. The cluster must be responding."}
     </p>
     <p>
       Four clients read and write. ${answered.toLocaleString("en")} of their requests were answered. Every ten seconds,
-      their operations are checked: so far, ${checked.toLocaleString("en")} are linearizable.
+      their operations are checked. So far, ${checked.toLocaleString("en")} are linearizable.
     </p>`
 }
 
@@ -75,7 +75,7 @@ function serverView(server: ServerData, now: number, x: (at: number) => number):
   if (!last) return html``
   const { health, isCut, role, term } = last
   const isAlive = health === "running" || health === "paused"
-  const state = health !== "running" ? health : role === null ? "no answer" : `${role} · term ${term}`
+  const state = health !== "running" ? health : role === null ? "no reply" : `${role} · term ${term}`
   const entries = role !== null && html` · ${lastIndex} entries, ${commitIndex} committed`
   return html`<article>
     <div class="server" style="${colour(term)}">
@@ -92,7 +92,7 @@ function serverView(server: ServerData, now: number, x: (at: number) => number):
     <div class="choices">
       ${isAlive && [button("kill", id, "kill -9"), health === "running" && button("pause", id, "pause")]}
       ${health !== "running" && button("start", id, health === "paused" ? "resume" : "start")}
-      ${isCut ? button("connect", id, "connect") : button("cut off", id, "cut off", "from the other servers; clients still reach it")}
+      ${isCut ? button("connect", id, "connect") : button("cut off", id, "cut off", "from the other servers; clients can still reach it")}
     </div>
   </article>`
 }

@@ -1,10 +1,10 @@
-/* What the lab, the traffic light and the live cluster share: data, theme, errors, clicks, and requests to the server. */
+/* Code shared by the lab, the traffic light and the live cluster: data, theme, errors, clicks, and requests to the server. */
 import { html, show } from "./markup.ts"
 
 /** The data that `pageFiles` has embedded in the page. */
 export const pageData: unknown = JSON.parse(document.getElementById("data")?.textContent ?? "{}")
 
-/** Follows the light and dark switch of the built site. Default: the system's setting. */
+/** Follows the built site's light/dark switch. Default: the system setting. */
 function applyTheme(): void {
   const chosen = localStorage.getItem("vitepress-theme-appearance")
   document.documentElement.style.colorScheme = chosen === "light" || chosen === "dark" ? chosen : ""
@@ -20,7 +20,7 @@ export function showMessage(text: string | null): void {
   show("message", html`${text !== null && html`<p class="bad">${text}</p>`}`)
 }
 
-/** Removes the last message, and runs `work`. If it throws an error, shows that. */
+/** Clears the last message, runs `work`, and shows any error it throws. */
 export async function attempt(work: () => unknown): Promise<void> {
   showMessage(null)
   try {
@@ -30,7 +30,7 @@ export async function attempt(work: () => unknown): Promise<void> {
   }
 }
 
-/** Handles clicks on elements that have the attribute `data-NAME`. `handle` gets the attribute's value. */
+/** Handles clicks on elements with a `data-NAME` attribute. `handle` receives the attribute's value. */
 export function onClick(name: string, handle: (value: string, event: MouseEvent) => void): void {
   document.addEventListener("click", (event) => {
     const element = event.target instanceof Element ? event.target.closest(`[data-${name}]`) : null
@@ -43,13 +43,13 @@ export async function post(request: unknown): Promise<unknown> {
   const response = await fetch("api", { method: "POST", body: JSON.stringify(request) }).catch(() => null)
   if (!response)
     throw new Error(
-      "The lab's server has stopped. Run npx workshop lab again. If it uses the same port, this page will work again.",
+      "The lab server has stopped. Run npx workshop lab again. If it uses the same port, this page will reconnect.",
     )
   if (!response.ok) throw new Error(await response.text())
   return await response.json()
 }
 
-/** Calls `listener` whenever the code changes, and when the server is back after a restart. */
+/** Calls `listener` whenever the code changes, and when the server comes back after a restart. */
 export function onSave(listener: () => void): void {
   const events = new EventSource("events")
   events.onmessage = listener

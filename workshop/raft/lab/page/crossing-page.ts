@@ -1,4 +1,4 @@
-/* The page of the traffic light. Everything on it follows from the graph and the events so far. */
+/* The traffic light page. Everything on it is derived from the graph and the events so far. */
 import type { CrossingGraph, CrossingState } from "../crossing-graph.ts"
 import { html, show, type Markup } from "./markup.ts"
 import { attempt, onClick, onSave, pageData, post } from "./common.ts"
@@ -11,7 +11,7 @@ interface CrossingData {
 
 const { graphs, isSite } = pageData as CrossingData
 let graph = graphs[0] ?? { what: "", states: [], complete: true, accident: null }
-/** The events so far, with a digit for each. */
+/** The events so far, one digit each. */
 let path = ""
 
 const eventNames = ["a second passes", "the north-south button is pressed", "the east-west button is pressed"]
@@ -42,7 +42,7 @@ function draw(): void {
         ${lampView("north-south", state.lamps.NS)}${lampView("east-west", state.lamps.EW)}${statesView(states, visited)}
       </div>
       <p class="choices">
-        ${button("a second", `${path}0`)}${button("ten seconds", path + "0".repeat(10))}
+        ${button("one second", `${path}0`)}${button("ten seconds", path + "0".repeat(10))}
         ${button("press north-south", `${path}1`)}${button("press east-west", `${path}2`)}
         ${path !== "" && [button("back", path.slice(0, -1)), button("start again", "")]}
       </p>
@@ -66,10 +66,10 @@ const button = (label: string, to: string): Markup => html`<button data-path="${
 function searchView({ states, complete, accident }: CrossingGraph): Markup {
   const search = complete
     ? `All ${states.length} states were visited`
-    : `${states.length} states were visited, and there are more: is there a number that keeps growing?`
+    : `${states.length} states were visited, and there are more: does a number keep growing?`
   return html`<p class="note">
     ${search}.
-    ${accident ? html`<b>There is an accident</b>: at some point, neither direction is red. The shortest path to it has ${accident.length} events. ${button("go there", accident)}` : complete && "In each of them, and in between, at least one direction is red."}
+    ${accident ? html`<b>An accident can happen</b>: at some point, neither direction is red. The shortest path there takes ${accident.length} events. ${button("go there", accident)}` : complete && "In each of them, and in between, at least one direction is red."}
   </p>`
 }
 
@@ -81,7 +81,7 @@ const lampView = (name: string, shown: string): Markup =>
     ${name}<br /><b>${shown}</b>
   </div>`
 
-/** Shows a dot for each state, grouped by the colours of the lights. A tick leads to the next dot, or to another group. */
+/** Shows a dot for each state, grouped by the colours of the lights. A tick leads to the next dot or to another group. */
 function statesView(states: readonly CrossingState[], visited: readonly number[]): readonly Markup[] {
   const order = new Set<number>()
   for (const start of states.keys()) for (let i = start; !order.has(i); i = states[i]?.next[0]?.to ?? 0) order.add(i)

@@ -4,7 +4,7 @@ import type { InstallSnapshot, InstallSnapshotResponse } from "../../../../proje
 import { commandName } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 
-/** All messages that can be shown. Project 11 adds some to those of project 8. */
+/** All messages that can be shown. Project 11 adds a few to project 8's. */
 export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse
 
 /** The style for a term's colour: one of eight, as on the slides. Later terms use other shades of these. */
@@ -13,7 +13,7 @@ export function colour(term: number): string {
   return `--c:oklch(from var(--t${index}) l c calc(h + ${25 * round}))`
 }
 
-/** Returns a message in everyday words, and its important fields. */
+/** Returns a plain-language version of a message and its key fields. */
 export function paraphrase(message: AnyMessage): readonly [text: string, fields: string] {
   switch (message.type) {
     case "RequestVote": {
@@ -39,7 +39,7 @@ export function paraphrase(message: AnyMessage): readonly [text: string, fields:
   }
 }
 
-const entryName = (index: number, term: number): string => `${index} of term ${term}`
+const entryName = (index: number, term: number): string => `${index} from term ${term}`
 
 /** Returns a short label for a message's arrow. */
 export function label(message: AnyMessage): string {
@@ -69,17 +69,17 @@ export function describeAction(action: Action): Markup {
   const ends = { deliver: "arrives", duplicate: "arrives, and a copy stays in flight", drop: "is lost" } as const
   if ("message" in action) return html`${describeMessage(action.message)} ${ends[action.type]}`
   const text = {
-    timeout: "has not heard from a leader: its election timer fires",
+    timeout: "has not heard from a leader, so its election timer fires",
     heartbeat: "sends a heartbeat",
-    crash: "crashes, and restarts with what it has on disk",
-    propose: `gets a command from a client: ${action.type === "propose" ? commandName(action.command) : ""}`,
+    crash: "crashes and restarts with what it has on disk",
+    propose: `receives a command from a client: ${action.type === "propose" ? commandName(action.command) : ""}`,
     compact: "replaces the applied entries with a snapshot",
-    members: "is asked by an operator to change the members",
+    members: "is asked by an operator to change the membership",
   } as const
   return html`<b>${action.server}</b> ${text[operatorCommandOf(action) ?? action.type]}`
 }
 
-/** Formats the fields of a server. Of its log, only the terms are included. */
+/** Formats a server's fields. For the log, only the terms are included. */
 export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, string>> {
   if (!node) return {}
   const { log, ...others } = node
@@ -91,7 +91,7 @@ export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, st
   return Object.fromEntries(fields.map(([name, value]) => [name, textOf(value)]))
 }
 
-/** Returns the kind of an operator's request, which is sent as a client's command; `null` for other actions. */
+/** Returns the type of an operator request (sent as a client command); `null` for other actions. */
 export function operatorCommandOf(action: Action): "members" | "compact" | null {
   const command = action.type === "propose" ? action.command : null
   const [word] = typeof command === "string" ? command.split(" ") : []
@@ -100,7 +100,7 @@ export function operatorCommandOf(action: Action): "members" | "compact" | null 
 
 const [replication, election, rest] = ["05-log-replication", "07-leader-election", "11-the-rest-of-raft"]
 
-/** For each event, the section of the paper, the project, and the numbers of its rules. */
+/** For each event, the section of the paper, the project, and the rule numbers. */
 const references: Readonly<Record<string, readonly [paper: string, project: string, rules: string]>> = {
   timeout: ["5.2", election, "10 to 13"],
   heartbeat: ["5.2", replication, "5 to 9"],
@@ -116,13 +116,13 @@ const references: Readonly<Record<string, readonly [paper: string, project: stri
   compact: ["7", rest, "10 and 11"],
 }
 
-/** Says where to read about an action. */
+/** Links to further reading about an action. */
 export function referencesView(action: Action): Markup | false {
   const kind = operatorCommandOf(action) ?? ("message" in action ? action.message.type : action.type)
   const [section = "", project = "", rules = ""] = references[kind] ?? []
   const paper = html`<a href="https://raft.github.io/raft.pdf" target="_blank" rel="noreferrer">the paper</a>`
   const spec = html`<a href="../projects/${project}/" target="_blank">project ${Number(project.slice(0, 2))}</a>`
   return (
-    action.type !== "drop" && html`<p class="soft">Read ${paper}, section ${section}, and ${spec}, rules ${rules}.</p>`
+    action.type !== "drop" && html`<p class="soft">See ${paper}, section ${section}, and ${spec}, rules ${rules}.</p>`
   )
 }

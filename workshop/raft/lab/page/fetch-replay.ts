@@ -10,7 +10,7 @@ export interface FetchedReplay extends Replay, Pick<ReplayResponse, "next"> {
 
 type NamedResponse = ReplayResponse & Pick<FetchedReplay, "what">
 
-/** Replays actions on a Raft: in the lab's server or, on the built site, in the page. */
+/** Replays actions on a Raft, either on the lab server or (on the built site) in the browser. */
 export async function fetchReplay(raft: string, request: ReplayRequest, isSite: boolean): Promise<FetchedReplay> {
   const { actions } = request
   const { initial, frames, ...rest } = isSite
@@ -22,7 +22,7 @@ export async function fetchReplay(raft: string, request: ReplayRequest, isSite: 
 async function replayInPage(name: string, request: ReplayRequest): Promise<NamedResponse> {
   const file = name === "projects" ? "solutions" : name
   const { tools, raft } = (await import(new URL(`raft-${file}.js`, location.href).href).catch(() => {
-    throw new Error(`This site does not have the Raft ${file}. Choose another one under “More”.`)
+    throw new Error(`Unknown Raft “${file}”. Choose another under “More”.`)
   })) as { readonly tools: TestingWithLaws; readonly raft: Raft }
   const what = name === "projects" ? "our Raft; to run yours, use npx workshop lab on your machine" : ""
   return { ...new SceneReplayer(tools.withLaws(tools), raft).respond(request), what }

@@ -9,13 +9,13 @@ import { differenceView } from "./step-details.ts"
 
 export interface Guide {
   readonly view: Markup
-  /** The action to highlight, in the notation of scenes. */
+  /** The action to highlight, in scene notation. */
   readonly action: string | null
   /** Whether the reader is only watching a scene with notes. */
   readonly isWatching: boolean
   /** Whether later steps are hidden, because the reader is predicting. */
   readonly isAsking: boolean
-  /** The servers that are isolated at this point of the scene. */
+  /** The servers that are isolated at this point in the scene. */
   readonly isolated: readonly string[]
 }
 
@@ -43,11 +43,11 @@ export function guide(session: Session): Guide {
     ${violation && html`<p class="bad"><b>✘ ${violation.property}</b> at step ${broken}: ${violation.what}</p>`}
     ${advice && html`<p class="situation">${advice.situation}</p>`}
     ${advice ? html`<p>${advice.instruction}</p>` : note && at !== end && html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`}
-    ${at === end && broken === -1 && html`<p class="situation">This is the end of the story. On this Raft, no property is violated: the overwritten entry was never committed, and no client was told that it was.</p>`}
+    ${at === end && broken === -1 && html`<p class="situation">The story ends here. With this Raft, no property is violated: the overwritten entry was never committed, and no client was told that it was.</p>`}
     ${question && html`<p>${question}</p>`}
     ${(session.guess?.at === at - 1 || difference?.at === at) && reasonView(states, at, session.guess)}
     <p class="choices">
-      ${question ? yesOrNo("guess") : isAtNote && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">go on</button>`}
+      ${question ? yesOrNo("guess") : isAtNote && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">next</button>`}
       ${isWatching && html`<button data-do="watch">continue by hand</button>`}
       ${advice?.action === null && html`<a class="button next" href="${location.pathname}#scene=figure-8">See it happen</a>`}
       ${(next === undefined || next === end) && otherRaftView(session)}
@@ -68,16 +68,16 @@ function notesOf({ scene, tree, difference }: Session): readonly Note[] {
   return scene.notes.filter(({ at }) => at <= shared && at < (difference?.at ?? Infinity))
 }
 
-/** Two buttons, to predict an answer or to continue. */
+/** Yes and no buttons, used to predict a reply or to continue. */
 const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
   ["yes", "no"].map((word) => html`<button class="next" data-${what}="${to ?? word}">${word}</button>`)
 
-/** A button that runs the same scene on another Raft, if that is interesting. */
+/** A button that runs the same scene on another Raft, if the comparison is useful. */
 function otherRaftView({ scene, raft, difference, data: { bugs, isSite } }: Session): Markup | false {
   const button = (other: string, name: string): Markup =>
-    html`<button class="next" data-raft="${other}">Try the same on ${name}</button>`
+    html`<button class="next" data-raft="${other}">Try it on ${name}</button>`
   if (scene.notes.length === 0) return false
-  if (difference && raft !== scene.raft) return button(scene.raft, "the Raft of the story")
+  if (difference && raft !== scene.raft) return button(scene.raft, "the story's Raft")
   const isBug = raft === scene.raft && bugs.some(({ id }) => id === raft)
   return (
     isBug &&

@@ -16,7 +16,7 @@ const session = new Session(data, draw)
 
 show("main", html`${["lanes", "step", "properties", "branches"].map((id) => html`<section id="${id}"></section>`)}`)
 
-/** Shows the session. Only changed parts of the page are replaced. */
+/** Renders the session, replacing only the parts of the page that changed. */
 function draw(): void {
   const { tree, replay, showsFields, at } = session
   const { states } = replay
@@ -40,7 +40,7 @@ function draw(): void {
   show("branches", branchesView(tree))
 }
 
-/** The actions of the buttons under “More”. */
+/** Handlers for the buttons under “More”. */
 const commands: Readonly<Record<string, () => Promise<void> | void>> = {
   play: async () => {
     if (session.running) session.running = null
@@ -61,9 +61,9 @@ const commands: Readonly<Record<string, () => Promise<void> | void>> = {
     if (text !== null) session.annotate(text)
   },
   share: async () => {
-    history.replaceState(null, "", `#s=${await toLink(session.current())}`) // this triggers no `hashchange`, which would open a scene
+    history.replaceState(null, "", `#s=${await toLink(session.current())}`) // avoids a `hashchange`, which would open a scene
     await navigator.clipboard.writeText(location.href).catch(() => undefined)
-    showMessage("Copied a link to this page that contains the whole scene.")
+    showMessage("Link copied. It contains the whole scene.")
   },
   save: () => {
     const scene = session.current()
@@ -75,7 +75,7 @@ const commands: Readonly<Record<string, () => Promise<void> | void>> = {
   },
 }
 
-/** The actions of a click on an element with one of these `data-` attributes. */
+/** Click handlers for elements with these `data-` attributes. */
 const clicks: Readonly<Record<string, (value: string) => Promise<void> | void>> = {
   act: (action) => session.act(action),
   at: (at) => session.change({ at: Number(at) }),
@@ -101,7 +101,7 @@ for (const [name, handle] of Object.entries(clicks))
     void attempt(() => handle(value))
   })
 
-// A link to the current address triggers no `hashchange`.
+// A link to the current URL does not trigger `hashchange`.
 document.addEventListener("click", ({ target }) => {
   if (target instanceof Element && target.closest("a")?.href === location.href) void attempt(openAddress)
 })
@@ -130,14 +130,14 @@ document.addEventListener("keydown", (event) => {
   const positions: Readonly<Record<string, number>> = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: last }
   const position = positions[key]
   if (position === undefined || ctrlKey || metaKey || altKey) return
-  event.preventDefault() // otherwise, a list that has the focus would also change
+  event.preventDefault() // otherwise, a focused dropdown would also change
   session.running = null
   void attempt(() => session.change({ at: Math.max(0, Math.min(last, position)) }))
 })
 
 /**
- * Opens the scene that the URL's fragment specifies. `s=…` contains a scene, `scene=figure-8` selects one of the course's
- * scenes, and `servers=5` creates a new one. Default: the scene for which the page was opened.
+ * Opens the scene specified by the URL fragment. `s=…` contains a scene, `scene=figure-8` selects one of the course's
+ * scenes, and `servers=5` creates a new one. Default: the scene the page was opened with.
  */
 async function openAddress(): Promise<void> {
   const [kind, value = ""] = location.hash.slice(1).split("=")
@@ -153,7 +153,7 @@ addEventListener("hashchange", () => void attempt(openAddress))
 addEventListener("resize", () => session.draw())
 addEventListener("toggle", () => session.draw(), true) // older messages are only rendered when their list is open
 
-/** The scene and the Raft that the command opened. A session that began with them survives a reload. */
+/** The scene and the Raft that the command opened. A session that started with them survives a reload. */
 const startedWith = JSON.stringify([data.scene, data.raft])
 addEventListener("beforeunload", () => {
   const { scene, raft, tree } = session

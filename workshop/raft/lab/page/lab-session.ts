@@ -22,23 +22,23 @@ export class Session {
   tree: ActionTree = createTree([])
   /** The Raft that is running. `scene.raft` is the Raft that the scene's notes describe. */
   raft: string
-  /** The last replay that succeeded. */
+  /** The last successful replay. */
   replay = emptyReplay
   /** Why the latest replay failed, if it did. */
   problem: string | null = null
   /** The difference from the Raft that the notes describe; without notes, from the code before the last save. */
   difference: Difference | null = null
   showsFields = false
-  /** Whether the reader only watches, as long as the scene has notes to show. */
+  /** Whether the reader is only watching. Applies as long as the scene has notes to show. */
   isWatching = true
-  /** Whether to ask for a prediction before every answer. */
+  /** Whether to ask for a prediction before every reply. */
   isPredicting = false
-  /** An action that waits for the reader's prediction. */
+  /** An action waiting for the reader's prediction. */
   pendingAction: string | null = null
   guess: Guess | null = null
   /** Set while steps are taken automatically. */
   running: { readonly isRandom: boolean } | null = null
-  /** The replay with which the current one is compared. */
+  /** The replay that the current one is compared with. */
   #baseline = emptyReplay
   /** The number of pending replays. While there are any, this state is inconsistent. */
   #pendingReplays = 0
@@ -53,7 +53,7 @@ export class Session {
     this.#draw = draw
   }
 
-  /** The current position. It is earlier than the position in the tree if the replay stopped before that. */
+  /** The current position. It is behind the tree's position if the replay stopped early. */
   get at(): number {
     return Math.min(this.tree.at, this.replay.states.length - 1)
   }
@@ -71,7 +71,7 @@ export class Session {
     await this.refresh()
   }
 
-  /** Returns the current branch as a scene, without the notes of other branches. */
+  /** Returns the current branch as a scene, without notes from other branches. */
   current(): Scene {
     const { scene, tree, raft } = this
     const actions = currentBranch(tree)
@@ -79,7 +79,7 @@ export class Session {
     return { ...scene, raft: raft === "projects" ? scene.raft : raft, actions, notes }
   }
 
-  /** Writes or removes a note at this position. From now on, all notes describe the Raft that is running now. */
+  /** Adds or removes a note at this position. From then on, all notes describe the current Raft. */
   annotate(text: string): void {
     const { at } = this
     const { notes, ...rest } = this.current()
@@ -97,13 +97,13 @@ export class Session {
     }
   }
 
-  /** Records a prediction, and performs the action that was waiting for it. */
+  /** Records a prediction and performs the action that was waiting for it. */
   async predict(yes: boolean): Promise<void> {
     this.guess = { at: this.at, yes }
     await this.change(addAction(this.tree, this.pendingAction ?? currentBranch(this.tree)[this.tree.at] ?? ""))
   }
 
-  /** Changes the position or the branch, and shows the result. */
+  /** Changes the position or branch and shows the result. */
   async change(to: Partial<ActionTree>): Promise<void> {
     this.tree = { ...this.tree, ...to }
     this.pendingAction = null
@@ -141,14 +141,14 @@ export class Session {
     this.difference = firstDifference(this.#baseline, this.replay)
   }
 
-  /** Runs the same actions on another Raft, and goes to the first difference. */
+  /** Runs the same actions on another Raft and jumps to the first difference. */
   async choose(raft: string): Promise<void> {
     this.raft = raft
     await this.refresh()
     await this.change(this.difference ? { at: this.difference.at } : {})
   }
 
-  /** Goes to a position step by step, or directly if called again along the way. */
+  /** Moves to a position step by step, or jumps there if called again along the way. */
   async walk(to: number): Promise<void> {
     const skipsAnimation = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
     this.running = null

@@ -10,7 +10,7 @@ export const lanesView = ({ nodes }: ClusterState): Markup =>
     <div id="time" style="--servers:${nodes.length}"></div>`
 
 export interface LaneOptions {
-  /** The action to highlight, in the notation of scenes. */
+  /** The action to highlight, in scene notation. */
   readonly next: string | null
   readonly showsFields: boolean
   readonly isIsolated: boolean
@@ -31,7 +31,7 @@ export function laneView(
       : [actionButton(`t${n}`, "time out", id, lane)]
   const operatorButtons = "snapshot" in node && [
     role === "leader" && actionButton(`m${n}`, "members", `of ${id}`, lane),
-    actionButton(`k${n}`, "compact", `the log of ${id}`, lane),
+    actionButton(`k${n}`, "compact", `${id}'s log`, lane),
   ]
   return html`<div class="server ${lane.isIsolated && "isolated"}" style="${colour(currentTerm)}">
       <h2>${id}</h2>
@@ -45,7 +45,7 @@ export function laneView(
     <div class="inbox">${inboxView(node, state, lane)}</div>`
 }
 
-/** A button for an action. `data-act` contains the action in the notation of scenes. */
+/** A button for an action. `data-act` contains the action in scene notation. */
 const actionButton = (action: string, label: string | Markup, name: string, { next }: LaneOptions): Markup =>
   html`<button id="do-${action}" data-act="${action}" class="${action === next && "next"}">
     ${label}<span class="visually-hidden"> ${name}</span>
@@ -80,12 +80,12 @@ function logView(
     </li>`
   })
   const isSnapshot = hidden > 0 && hidden === log.base.index
-  return html`<ol class="log ${longest > cells.commands && "terms"}" aria-label="the log of ${id}">
+  return html`<ol class="log ${longest > cells.commands && "terms"}" aria-label="${id}'s log">
     ${isSnapshot && html`<li class="committed" style="${colour(log.base.term)}">1–${hidden}<span class="visually-hidden">: a snapshot</span></li>`}${hidden > 0 && !isSnapshot && html`<li class="rest">${hidden} +</li>`}${shown.length > 0 || hidden > 0 ? shown : html`<li class="rest">empty</li>`}${isIsolated && html`<li class="rest">cut off</li>`}
   </ol>`
 }
 
-/** The fields that matter in each role, and with project 11. */
+/** The fields that matter for each role, and for project 11. */
 const fields = {
   leader: ["nextIndex", "matchIndex", "commitIndex"],
   candidate: ["votesGranted", "commitIndex"],
@@ -99,7 +99,7 @@ function fieldsView(node: RaftNode): Markup {
   return html`${names.map((name, i) => [i > 0 && " · ", field(node.id, name, `${name} ${values[name] ?? ""}`)])}`
 }
 
-/** A field of a server. Its tooltip shows the action that last changed it, and a click goes there. */
+/** A server field. Its tooltip shows the action that last changed it; clicking jumps to that action. */
 const field = (id: string, name: string, label: string): Markup =>
   html`<button class="field" id="field-${id}-${name}" data-field="${id} ${name}">${label}</button>`
 
@@ -129,6 +129,6 @@ function messageView([action, message]: readonly [string, Message], lane: LaneOp
   const [summary, fields] = paraphrase(message)
   const label = html`<b>${message.from}: ${summary}</b><small>${message.type}, ${fields}</small>`
   return html`<div class="message" style="${colour(message.term)}">
-    ${actionButton(action, label, `: deliver ${name}`, lane)}${actionButton(`${action}-`, "✕", `lose ${name}`, lane)}${actionButton(`${action}+`, "×2", `deliver ${name}, and keep a copy`, lane)}
+    ${actionButton(action, label, `: deliver ${name}`, lane)}${actionButton(`${action}-`, "✕", `drop ${name}`, lane)}${actionButton(`${action}+`, "×2", `deliver ${name} and keep a copy`, lane)}
   </div>`
 }

@@ -1,4 +1,4 @@
-/** HTML that is safe to insert. All other values are escaped, because scenes may come from strangers. */
+/** HTML that is safe to insert. All other values are escaped, because scenes may come from untrusted sources. */
 export class Markup {
   readonly text: string
   constructor(text: string) {
@@ -23,7 +23,7 @@ export function toText({ text }: Markup): string {
   return new DOMParser().parseFromString(text, "text/html").body.textContent
 }
 
-/** Replaces the content of an element, if it has changed. Keeps the focus, and keeps open lists and menus open. */
+/** Replaces an element's content if it has changed. Preserves the focus and any open lists and menus. */
 export function show(id: string, markup: Markup): void {
   const element = document.getElementById(id)
   if (!element || shown.get(element) === markup.text) return

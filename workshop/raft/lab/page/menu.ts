@@ -12,7 +12,7 @@ const button = (name: string, label: string, what: string): Markup =>
 const link = (hash: string, label: string, isCurrent: boolean): Markup =>
   html`<a href="${location.pathname}#${hash}" ${isCurrent && html`aria-current="true"`}>${label}</a>`
 
-/** The header: the scene's title, and menus. */
+/** The header: the scene's title and the menus. */
 export function menuView(session: Session): Markup {
   const { bugs, scenes } = session.data
   const { raft, replay, running, isPredicting, showsFields } = session
@@ -31,15 +31,15 @@ export function menuView(session: Session): Markup {
     <button popovertarget="more">More</button>
     <div id="more" class="panel" popover>
       <label
-        >Whose Raft to run
+        >Which Raft to run
         <select id="raft">
           ${!known.includes(raft) && option(raft, raft, raft)}${option("projects", "yours", raft)}${option("solutions", "ours", raft)}${option("project-11", "yours, with project 11", raft)}
           <optgroup label="ours with a planted bug">${bugs.map(({ id, what }) => option(id, what, raft))}</optgroup>
         </select></label
       >
       <p>Start again with ${counts.map((n) => [link(`servers=${n}`, String(n), n === servers), " "])} servers</p>
-      ${button("play", "Play at random", "until something interesting happens")}
-      ${button("predict", isPredicting ? "Do not ask me" : "Ask me first", "predict each answer before you see it")}
+      ${button("play", "Play randomly", "until something interesting happens")}
+      ${button("predict", isPredicting ? "Stop asking me" : "Ask me first", "predict each reply before you see it")}
       ${button("fields", showsFields ? "Hide fields" : "Show all fields", "nextIndex, matchIndex, votes and so on")}
       ${button("note", "Write a note", "for readers at this point")}
       ${button("share", "Share a link", "that contains the whole scene")}

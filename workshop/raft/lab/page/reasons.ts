@@ -11,7 +11,7 @@ export interface Guess {
   readonly yes: boolean
 }
 
-/** Returns the request that an action delivers, and the state of its receiver before that. */
+/** Returns the request that an action delivers, and its receiver's state before delivery. */
 function requestIn(action: Action | null, { nodes }: ClusterState): readonly [Request, RaftNode] | null {
   const message = action && "message" in action && action.type !== "drop" ? action.message : null
   const node = nodes.find(({ id }) => id === message?.to)
@@ -24,7 +24,7 @@ export const requestsIn = (states: readonly ClusterState[]): readonly number[] =
 
 const verbs = { RequestVote: "vote for", AppendEntries: "accept that from" } as const
 
-/** Asks for a prediction, if the action delivers a request. */
+/** Asks for a prediction if the action delivers a request. */
 export function questionView(action: Action | null, state: ClusterState): Markup | null {
   const [message, node] = requestIn(action, state) ?? []
   if (!action || !message || !node) return null
@@ -42,7 +42,7 @@ export function reasonView(states: readonly ClusterState[], at: number, guess: G
   if (!before || !state || !message || !node || !reply) return before && state ? commitView(before, state) : html``
   const said = isYes(reply)
   const [yes, why] = expectedAnswer(message, node)
-  const isWrong = said !== yes && html` According to Figure 2, it must say ${yes ? "yes" : "no"}:`
+  const isWrong = said !== yes && html` According to Figure 2, it should say ${yes ? "yes" : "no"}:`
   return html`<p class="${isWrong && "bad"}">
     ${guess?.at === at - 1 && html`<b>${guess.yes === said ? "You were right." : "You were wrong."}</b>`} ${node.id}
     says ${said ? "yes" : "no"}${isWrong ? "." : ":"}${isWrong} ${why}.
@@ -64,8 +64,8 @@ function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterSt
   const [commits, mustCommit] = [leader.commitIndex >= index, term === leader.currentTerm]
   const rule = mustCommit
     ? "it is from the leader's own term"
-    : `the entry is from term ${term}, and ${leader.id} leads term ${leader.currentTerm}. A leader counts copies only of entries from its own term`
-  const isWrong = commits !== mustCommit && `, but it must${mustCommit ? "" : " not"}`
+    : `the entry is from term ${term}, and ${leader.id} leads term ${leader.currentTerm}. A leader only counts copies of entries from its own term`
+  const isWrong = commits !== mustCommit && `, but it should${mustCommit ? "" : " not"}`
   return html`<p class="${isWrong && "bad"}">
     A majority has entry ${index}. ${leader.id} ${commits ? "commits it" : "does not commit it"}${isWrong}: ${rule}
     (5.4.2).

@@ -6,17 +6,17 @@ import { html, type Markup } from "./markup.ts"
 import { reasonView } from "./reasons.ts"
 import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
 
-/** Shows the last step, and everything that it changed. @param isAsking  hides that, while the reader predicts a result */
+/** Shows the last step and everything it changed. @param isAsking  hides both while the reader is making a prediction */
 export function stepView({ replay: { states, actions }, at }: Session, isAsking: boolean): Markup {
   const [before, state, last] = [states[at - 1], states[at], actions.length]
   if (last === 0) return html``
   const controls = html`<p>
     <button id="back" data-at="${at - 1}" ${at === 0 && "disabled"}>back</button>
-    <button id="forward" data-at="${at + 1}" ${at >= last && "disabled"}>forward</button> ${at} of ${last} steps
+    <button id="forward" data-at="${at + 1}" ${at >= last && "disabled"}>forward</button> step ${at} of ${last}
   </p>`
   if (!before || !state || isAsking) return controls
   const { action, frame } = state
-  const impossible = html`This is not possible here: no such message is in flight
+  const impossible = html`This step is not possible: no such message is in flight
   (<code>${actions[at - 1] ?? ""}</code>)`
   const parts = (frame?.because ?? []).map((part) => html`<code>${part}</code> `)
   return html`${controls}
@@ -25,7 +25,7 @@ export function stepView({ replay: { states, actions }, at }: Session, isAsking:
     ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && referencesView(action)}`
 }
 
-/** Shows the changed fields of the server that acted, and the messages that it sent. */
+/** Shows the changed fields of the server that acted and the messages it sent. */
 function changesView(before: ClusterState, { nodes, frame }: ClusterState): Markup {
   const [old = {}, now = {}] = [before.nodes, nodes].map((some) =>
     fieldsOf(some.find(({ id }) => id === frame?.after?.id)),

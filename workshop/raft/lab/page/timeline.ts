@@ -13,7 +13,7 @@ export interface Timeline {
 const [column, left] = [46, 34]
 
 /**
- * Returns the first and the last step to draw, so that long scenes are drawn as fast as short ones. The range moves by half of
+ * Returns the first and last steps to draw, so that long scenes render as fast as short ones. The range moves by half
  * its length at a time, so that most steps move only the cursor.
  */
 function visibleRange({ states, at, width }: Timeline): readonly [number, number] {
@@ -24,7 +24,7 @@ function visibleRange({ states, at, width }: Timeline): readonly [number, number
   return [first, Math.min(last, first + columns)]
 }
 
-/** In pixels from the left, and in percent from the top, so that each line is in the middle of its server's lane. */
+/** In pixels from the left, and percent from the top, so that each line is in the middle of its server's lane. */
 type Point = readonly [x: number, y: number]
 
 function pointOf(timeline: Timeline, step: number, id: string): Point {
@@ -62,7 +62,7 @@ export function timelineView(timeline: Timeline): Markup {
   </svg>`
 }
 
-/** Marks the current position, and fades what follows. */
+/** Marks the current position and fades what follows. */
 export function cursorView(timeline: Timeline): Markup {
   const [x] = pointOf(timeline, timeline.at, "n1")
   const width = column * Math.max(0, visibleRange(timeline)[1] - timeline.at)
@@ -70,7 +70,7 @@ export function cursorView(timeline: Timeline): Markup {
     <rect x="${x + 13}" width="${width}" height="100%" class="future" />`
 }
 
-/** Draws a line for each server, which shows its role and its term. */
+/** Draws a line for each server, showing its role and term. */
 function lifelinesView(timeline: Timeline, steps: readonly number[]): readonly Markup[] {
   return (timeline.states[0]?.nodes ?? []).flatMap(({ id }, i) => {
     const parts = steps.map((step) => {
@@ -81,7 +81,7 @@ function lifelinesView(timeline: Timeline, steps: readonly number[]): readonly M
   })
 }
 
-/** Draws an action: its line, and the text that is drawn above all lines. */
+/** Draws an action: its line, and its text, which goes on top of all lines. */
 function eventView(timeline: Timeline, step: number): readonly [lines: Markup | false, text: Markup] {
   const { action = null, nodes = [] } = timeline.states[step] ?? {}
   if (!action) return [false, textView(pointOf(timeline, step, "n1"), -9, "tag", "not possible")]
@@ -98,7 +98,7 @@ const symbols = { timeout: "T", heartbeat: "♥", propose: "+", crash: "↯", me
 export const legend =
   "filled box: committed, as far as that server knows · T: an election timer fires · ♥: a heartbeat · +: a client's command · ↯: a crash and restart · ✕: a lost message · thick line: a leader · colour: a term"
 
-/** Draws a message. The text is beyond the tip of the arrow, so that it does not cover a line. */
+/** Draws a message. The label is placed past the arrowhead so that it does not cover a line. */
 function arrowView(
   timeline: Timeline,
   { message, type }: Extract<Action, { message: unknown }>,

@@ -1,6 +1,6 @@
-# For the repository in which a student works: .github/workflows/classroom.yml. Grades the student's work on every push. See
-# docs/grading.md. It needs a variable WORKSHOP_REPOSITORY: a public copy of the whole workshop, as OWNER/NAME. It uses no secrets, on
-# purpose: anyone who can push can also print every secret that a workflow gets.
+# Goes in the student's repository as .github/workflows/classroom.yml. Grades the student's work on every push. See
+# docs/grading.md. It needs a variable WORKSHOP_REPOSITORY: a public copy of the whole workshop, as OWNER/NAME. It deliberately uses
+# no secrets, since anyone who can push can also print every secret that a workflow receives.
 name: Autograding Tests
 on: [push, workflow_dispatch]
 permissions:

@@ -4,6 +4,6 @@ set -euo pipefail
 apt-get update
 apt-get install -y --no-install-recommends nodejs npm
 npm install -g node@22 # the distribution's version is often too old
-node -e 'const [major] = process.versions.node.split("."); if (Number(major) < 20) { console.error("Node.js 20.19 or later is needed"); process.exit(1) }'
+node -e 'const [major] = process.versions.node.split("."); if (Number(major) < 20) { console.error("Node.js 20.19 or later is required"); process.exit(1) }'
 cd "${AUTOGRADER:-/autograder}/source"
 npm ci --no-audit --no-fund
