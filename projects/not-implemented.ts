@@ -5,7 +5,7 @@ export class NotImplemented extends Error {
 
 /**
  * Throws `NotImplemented`.
- * @param what   the function, e.g. `lastIndex`
+ * @param what   the function's name, e.g. `lastIndex`
  * @param where  the project number and the rule numbers in its README, e.g. `4, rule 1`
  */
 export function notImplemented(what: string, where: string): never {

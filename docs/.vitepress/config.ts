@@ -13,9 +13,9 @@ import { scratch } from "../../workshop/lib/stages.ts"
 const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16" fill="none" stroke="#5672cd" stroke-width="1.5"><path d="M8 4 3.5 12M8 4l4.5 8"/><g fill="#5672cd"><circle cx="8" cy="4" r="2"/><circle cx="3.5" cy="12" r="2"/><circle cx="12.5" cy="12" r="2"/></g></svg>`
 
 /**
- * The documentation site. Documents are read from their original locations.
+ * The documentation site. Documents are read in place rather than copied.
  *
- * VitePress 2 is pinned to an alpha release. It shares its Vite version with Vitest and supports `base: "./"`. VitePress 1
+ * VitePress 2 is pinned to an alpha release. It uses the same Vite version as Vitest and supports `base: "./"`. VitePress 1
  * would install a second Vite, three versions older.
  */
 export default defineConfig({

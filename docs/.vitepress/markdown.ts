@@ -17,7 +17,7 @@ export interface Fence {
   readonly comment: string | undefined
 }
 
-/** The parts of a Markdown file that can be checked. */
+/** The parts of a Markdown file that tests can check. */
 export interface Document {
   /** Relative to the repository root. */
   readonly path: string

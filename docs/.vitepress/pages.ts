@@ -16,7 +16,7 @@ export function documents(base = root): readonly Document[] {
 
 /** The target of a link within the repository. */
 export interface Target {
-  /** Relative to the root, which is `.`. Never ends in a slash. */
+  /** Relative to the repository root, with no trailing slash. The root itself is `.`. */
   readonly path: string
   /** Without the `#`; empty if there is none. */
   readonly anchor: string
@@ -30,13 +30,13 @@ export function targetOf(from: string, link: string): Target | undefined {
   return { path, anchor: decodeURIComponent(anchor) }
 }
 
-/** The document for a path: the file itself, or a folder's README. */
+/** Returns the document at `path`, or its README if `path` is a folder. */
 export function documentFor(path: string, all: readonly Document[]): Document | undefined {
   const readme = join(path, "README.md")
   return all.find((each) => each.path === path || each.path === readme)
 }
 
-/** The files and folders that documents link to, excluding other documents. */
+/** Returns the files and folders that documents link to, excluding other documents. */
 export function linkedSources(base = root): readonly string[] {
   const all = documents(base)
   const targets = all.flatMap(({ path, links }) => links.flatMap(({ text }) => targetOf(path, text)?.path ?? []))

@@ -6,7 +6,7 @@ import { documentFor, targetOf } from "./pages.ts"
 type Markdown = Parameters<NonNullable<MarkdownOptions["config"]>>[0]
 type State = Parameters<Markdown["core"]["process"]>[0]
 
-/** The HTML elements that documents may use. Anything else in angle brackets is text: `<server>`. */
+/** The HTML elements that documents may use. Anything else in angle brackets, such as `<server>`, is treated as text. */
 const elements = new Set(
   [
     "a b br caption cite code col colgroup dd del details div dl dt em figcaption figure h1 h2 h3 h4 h5 h6 hr i img ins",
@@ -15,12 +15,12 @@ const elements = new Set(
   ].flatMap((names) => names.split(" ")),
 )
 
-/** The name of a file's page. VitePress treats `.md` and `.html` as its own, even in the middle of `PLAN.md.md`. */
+/** Returns the page name for a source file. VitePress treats `.md` and `.html` specially, even in the middle of `PLAN.md.md`. */
 export function sourceName(path: string): string {
   return path.replace(/\.(md|html)$/, "-$1")
 }
 
-/** A README becomes the page at its folder's URL. */
+/** Maps a README to its folder's index page. */
 export function rewrite(page: string): string {
   return page.replace(/(^|\/)README\.md$/, "$1index.md")
 }
@@ -56,7 +56,7 @@ export function markdownOptions(
   }
 }
 
-/** Vue compiles the HTML that Markdown produces. Unknown elements would become components, and `{{` would start an expression. */
+/** Escapes unknown elements and `{{` in the rendered HTML, which Vue would otherwise compile as components and expressions. */
 function escapeForVue({ renderer, utils }: Markdown): void {
   const braces = (html: string): string => html.replaceAll("{{", "&#123;&#123;")
   const html = (content: string): string =>
@@ -75,7 +75,7 @@ function escapeForVue({ renderer, utils }: Markdown): void {
   renderer.rules.html_inline = (tokens, index) => html(tokens[index]?.content ?? "")
 }
 
-/** Points links at a file's page or a folder's README. A paragraph that is just a link to a scene embeds the lab. */
+/** Rewrites links to files and folders so that they point to site pages. A scene link alone in its paragraph embeds the lab. */
 function linkToPages(
   { tokens }: State,
   from: string,
@@ -96,7 +96,7 @@ function linkToPages(
   }
 }
 
-/** A slide deck's page shows its text and notes. This adds a link that opens the presentation. */
+/** Adds a link that opens the presentation to a slide deck's page, which otherwise shows only the text and notes. */
 function linkToSlides(state: State, from: string): void {
   const name = /^docs\/days\/slides\/([\w-]+)\.md$/.exec(from)?.[1]
   if (name === undefined) return
@@ -104,7 +104,7 @@ function linkToSlides(state: State, from: string): void {
   state.tokens.unshift(htmlBlock(state, `<p>${link} (S opens the speaker view)</p>\n`))
 }
 
-/** The front page is the README, with a live figure as its picture. If the repository URL is known, the first commands clone it. */
+/** Makes the README the front page: replaces its picture with a live figure and adds `git clone` if the repository URL is known. */
 function makeFrontPage(state: State, repository: string | undefined): void {
   const picture = state.tokens.findIndex(({ children }) => children?.[0]?.attrGet("src")?.endsWith("docs/lab.png"))
   if (picture === -1) return // a kit has a different README
@@ -118,7 +118,7 @@ const htmlBlock = ({ Token }: State, content: string) => Object.assign(new Token
 
 const pathToRoot = (from: string): string => "../".repeat(from.split("/").length - 1)
 
-/** Returns the lab page that shows a file, if any. Readers can continue from there by hand. */
+/** Returns the lab page that shows the given file interactively, if there is one. */
 function labPage(path: string): string | undefined {
   if (path === "docs/traffic-light.png") return "traffic-light.html"
   const scene = /^docs\/scenes\/([\w-]+)\.json$/.exec(path)?.[1]

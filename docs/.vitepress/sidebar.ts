@@ -38,7 +38,7 @@ function projectItems(all: readonly Document[]): Item[] {
   })
 }
 
-/** Sidebar labels are HTML. */
+/** Escapes the title, because sidebar labels are rendered as HTML. */
 function item({ path, title }: Document): Item {
   return {
     text: title.replaceAll("&", "&amp;").replaceAll("<", "&lt;"),

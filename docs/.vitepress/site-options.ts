@@ -12,10 +12,10 @@ const audience = /--for[= ](\S+)/.exec(process.argv.join(" "))?.[1]
 if (audience !== undefined && audience !== "students")
   throw new Error(`--for ${audience}: unknown audience; expected students`)
 
-/** `npm run docs -- --for students`: without answers, solutions or instructor pages. */
+/** Whether to omit answers, solutions and instructor pages. Set by `npm run docs -- --for students`. */
 export const forStudents = audience === "students"
 
-/** The site's source folder. Students get the kit's documents, as listed in `contents.ts`. */
+/** The site's source folder. The student site uses the kit's documents, as listed in `contents.ts`. */
 export const base = forStudents ? writeStudentDocuments() : root
 
 function writeStudentDocuments(): string {
@@ -37,7 +37,7 @@ export const repository = webAddress(
     : `${process.env.GITHUB_SERVER_URL ?? ""}/${process.env.GITHUB_REPOSITORY}`,
 )
 
-/** Accepts remotes such as `git@example.org:ann/raft.git` and strips user names and tokens. */
+/** Converts a remote such as `git@example.org:ann/raft.git` to an HTTPS URL, removing any user name or token. */
 function webAddress(remote: string | null): string | undefined {
   const [, host, path] =
     /^(?:https?:\/\/|ssh:\/\/|(?=[^/]+@))(?:[^/@]*@)?([\w.-]+)(?::\d+)?[:/](\S+)$/.exec(remote?.trim() ?? "") ?? []

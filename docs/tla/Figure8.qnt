@@ -35,38 +35,38 @@ module Figure8 {
     Init
       .then(Elect("n1", "n3"))
       .then(Propose("n1", "x"))
-      .then(ElectionTimeout("n2")) // for term 1, which is n1's
+      .then(ElectionTimeout("n2")) // for term 1, which n1 has already won
       .then(Elect("n2", "n3"))
       .then(Propose("n2", "y"))
       .then(Restart("n1"))
-      .then(ElectionTimeout("n1")) // for term 2, which is n2's
+      .then(ElectionTimeout("n1")) // for term 2, which n2 has already won
       .then(Elect("n1", "n3"))
-      .then(SendEntries("n1", "n3")) // no entries, only a check that n3 has x
+      .then(SendEntries("n1", "n3")) // carries no entries; only checks whether n3 has x
       .then(Deliver(EntriesFor("n1", "n3")))
       .then(Deliver(Answer("n3", "n1", false, 0)))
-      .then(SendEntries("n1", "n3")) // x
+      .then(SendEntries("n1", "n3")) // carries x
       .then(Deliver(EntriesFor("n1", "n3")))
       .then(Deliver(Answer("n3", "n1", true, 1)))
       .expect(Set("n1", "n3").forall(i => log.get(i) == [{ term: 1, command: "x" }]))
 
-  // Even so, n1 must not commit it.
+  // Even so, n1 must not commit x.
   run mustWaitTest: bool = Prelude.then(AdvanceCommitIndex("n1", 1).fail())
 
-  // The reason: n2 can still win term 4 with n3's vote, because its last term is later.
+  // That is because n2, whose last entry has a later term, can still win term 4 with n3's vote.
   run canBeOverwrittenTest: bool =
     Prelude
       .then(Restart("n2"))
-      .then(ElectionTimeout("n2")) // for term 3, which is n1's
+      .then(ElectionTimeout("n2")) // for term 3, which n1 has already won
       .then(Elect("n2", "n3"))
       .expect(log.get("n2") == [{ term: 2, command: "y" }])
 
-  // Figure 3 holds whatever happens next: here, twenty random steps. Without the rule, x is committed and lost in some runs.
+  // Figure 3 still holds after twenty random steps. Without the rule, some runs commit x and then lose it.
   run staysSafeTest: bool =
     Prelude
       .then(20.reps(_ => step))
       .expect(ElectionSafety and LogMatching and LeaderCompleteness and StateMachineSafety)
 
-  // With an entry from its own term after x, n1 commits both. Then n2 cannot win, because n3 refuses.
+  // Once n1 replicates an entry from its own term after x, it commits both. Then n2 cannot win, because n3 refuses.
   run ownEntryFirstTest: bool =
     Prelude
       .then(Propose("n1", "z"))

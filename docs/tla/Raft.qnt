@@ -41,7 +41,7 @@ module Raft {
   // Every message ever sent. None is ever removed, so any may arrive late, twice, out of order, or never.
   var messages: Set[Message]
 
-  // ghostVars: no action depends on them. They record what the properties need.
+  // ghostVars: no action depends on them. They record the history that the properties need.
   var elections: Set[{ term: Term, leader: Server, log: Log }]
   var committed: Set[{ term: Term, index: Index, entry: Entry }]
 
@@ -52,7 +52,7 @@ module Raft {
 
   pure def LastTerm(l: Log): Term = if (length(l) == 0) 0 else l[length(l) - 1].term
 
-  // Whether the log l has an entry with term t at index n. Index 0 comes before all entries.
+  // Whether log l has an entry with term t at index n. Index 0 comes before all entries.
   pure def HasAt(l: Log, n: Index, t: Term): bool =
     if (n == 0) t == 0 else if (n > length(l)) false else l[n - 1].term == t
 
@@ -61,7 +61,7 @@ module Raft {
   // The entries of l at indexes m to n.
   pure def Part(l: Log, m: Index, n: Index): Log = if (m > n) [] else l.slice(m - 1, n)
 
-  // Steps 3 and 4 of the AppendEntries receiver: only a conflict removes anything.
+  // Steps 3 and 4 of the AppendEntries receiver: entries are removed only if there is a conflict.
   pure def Merge(l: Log, prev: Index, entries: Log): Log =
     if (1.to(length(entries)).forall(k => HasAt(l, prev + k, entries[k - 1].term))) l
     else Part(l, 1, prev).concat(entries)
@@ -130,7 +130,7 @@ module Raft {
 
   // ---- Actions a server takes on its own ----
 
-  // A crash and a restart: only the persistent state is kept.
+  // A crash followed by a restart. Only the persistent state is kept.
   action Restart(i: Server): bool = all {
     role' = role.set(i, "follower"),
     votesGranted' = votesGranted.set(i, Set()),
@@ -144,7 +144,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 7, campaign.
+  // Project 7, the campaign function.
   action ElectionTimeout(i: Server): bool = all {
     role.get(i) != "leader",
     currentTerm' = currentTerm.set(i, currentTerm.get(i) + 1),
@@ -176,7 +176,7 @@ module Raft {
     UnchangedLog,
   }
 
-  // Project 5, propose.
+  // Project 5, the propose handler.
   action Propose(i: Server, command: str): bool = all {
     role.get(i) == "leader",
     log' = log.set(i, log.get(i).append({ term: currentTerm.get(i), command: command })),
@@ -188,7 +188,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 5, heartbeatTimeout, for one follower; also the retry after a refusal.
+  // Project 5, the heartbeatTimeout handler, for one follower. Also models the retry after a refusal.
   action SendEntries(i: Server, j: Server): bool = all {
     i != j,
     role.get(i) == "leader",
@@ -215,7 +215,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 6, the advanceCommitIndex rule. Here it may advance to any allowed index, not just the largest.
+  // Project 6, the advanceCommitIndex rule. Here commitIndex may advance to any allowed index, not just the largest.
   action AdvanceCommitIndex(i: Server, n: Index): bool = all {
     role.get(i) == "leader",
     n > commitIndex.get(i),
@@ -332,7 +332,7 @@ module Raft {
     | _ => Never
   }
 
-  // Project 5: a success only raises the indexes; a refusal lowers nextIndex, but keeps it above matchIndex.
+  // Project 5: a success reply can only raise the indexes; a refusal lowers nextIndex but keeps it above matchIndex.
   action HandleAppendEntriesResponse(i: Server, m: Message): bool = match m {
     | AppendEntriesResponse(r) => {
         val j = r.from
@@ -355,7 +355,7 @@ module Raft {
     | _ => Never
   }
 
-  // For messages of other types: an action that is never enabled. Quint still requires a next value for each variable.
+  // An action that is never enabled, used for other message types. Quint still requires a next value for each variable.
   action Never: bool = all {
     false,
     messages' = messages,
@@ -428,7 +428,7 @@ module Raft {
   // No two different entries are ever considered committed at the same index.
   val StateMachineSafety = committed.forall(c => committed.forall(d => c.index == d.index implies c.entry == d.entry))
 
-  // A leader only ever adds to its log. This is about steps, so it is not an invariant: TLC checks it, `quint run` does not.
+  // A leader only appends to its log. This is a property of steps, so it is not an invariant: TLC checks it, `quint run` does not.
   temporal LeaderAppendOnly = always(Servers.forall(i =>
     (role.get(i) == "leader" and next(role).get(i) == "leader" and next(currentTerm).get(i) == currentTerm.get(i))
       implies Part(next(log).get(i), 1, length(log.get(i))) == log.get(i)))
@@ -437,7 +437,7 @@ module Raft {
 
   action init = Init
 
-  // The steps of Next that make progress. A run in which nothing goes wrong has only these.
+  // The steps of Next that make progress. A run in which nothing goes wrong takes only these steps.
   action Work: bool = any {
     nondet i = oneOf(Servers)
     BecomeLeader(i),

@@ -6,8 +6,8 @@ EXTENDS Naturals, FiniteSets, Sequences, TLC
 CONSTANTS
   Servers,   \* the voting servers
   Commands,  \* the commands clients may send
-  Nobody,    \* no server
-  MaxTerm,   \* the last three only limit what TLC explores: see Bounded
+  Nobody,    \* a value that stands for no server
+  MaxTerm,   \* these three constants only limit what TLC explores (see Bounded)
   MaxLog,
   MaxMessages
 
@@ -34,7 +34,7 @@ Max(a, b) == IF a > b THEN a ELSE b
 
 LastTerm(l) == IF Len(l) = 0 THEN 0 ELSE l[Len(l)].term
 
-\* Whether the log l has an entry with term t at index n. Index 0 comes before all entries.
+\* Whether log l has an entry with term t at index n. Index 0 comes before all entries.
 HasAt(l, n, t) ==
   IF n = 0 THEN t = 0 ELSE IF n > Len(l) THEN FALSE ELSE l[n].term = t
 
@@ -43,7 +43,7 @@ TermAt(l, n) == IF n = 0 THEN 0 ELSE l[n].term
 \* The entries of l at indexes m to n.
 Part(l, m, n) == IF m > n THEN <<>> ELSE SubSeq(l, m, n)
 
-\* Steps 3 and 4 of the AppendEntries receiver: only a conflict removes anything.
+\* Steps 3 and 4 of the AppendEntries receiver: entries are removed only if there is a conflict.
 Merge(l, prev, entries) ==
   IF \A k \in 1..Len(entries) : HasAt(l, prev + k, entries[k].term)
   THEN l
@@ -96,7 +96,7 @@ Init ==
 -----------------------------------------------------------------------------
 \* Actions a server takes on its own
 
-\* A crash and a restart: only the persistent state is kept.
+\* A crash followed by a restart. Only the persistent state is kept.
 Restart(i) ==
   /\ role' = [role EXCEPT ![i] = "follower"]
   /\ votesGranted' = [votesGranted EXCEPT ![i] = {}]
@@ -105,7 +105,7 @@ Restart(i) ==
   /\ matchIndex' = [matchIndex EXCEPT ![i] = [j \in Servers |-> 0]]
   /\ UNCHANGED <<currentTerm, votedFor, log, messages, ghostVars>>
 
-\* Project 7, campaign.
+\* Project 7, the campaign function.
 ElectionTimeout(i) ==
   /\ role[i] # "leader"
   /\ currentTerm' = [currentTerm EXCEPT ![i] = currentTerm[i] + 1]
@@ -128,13 +128,13 @@ BecomeLeader(i) ==
   /\ elections' = elections \union {[term |-> currentTerm[i], leader |-> i, log |-> log[i]]}
   /\ UNCHANGED <<currentTerm, votedFor, candidateVars, logVars, messages, committed>>
 
-\* Project 5, propose.
+\* Project 5, the propose handler.
 Propose(i, command) ==
   /\ role[i] = "leader"
   /\ log' = [log EXCEPT ![i] = Append(log[i], [term |-> currentTerm[i], command |-> command])]
   /\ UNCHANGED <<commitIndex, messages, serverVars, candidateVars, leaderVars, ghostVars>>
 
-\* Project 5, heartbeatTimeout, for one follower; also the retry after a refusal.
+\* Project 5, the heartbeatTimeout handler, for one follower. Also models the retry after a refusal.
 SendEntries(i, j) ==
   /\ i # j
   /\ role[i] = "leader"
@@ -151,7 +151,7 @@ SendNewEntries(i, j) ==
   /\ Send({EntriesFor(i, j)})
   /\ UNCHANGED <<matchIndex, serverVars, candidateVars, logVars, ghostVars>>
 
-\* Project 6, the advanceCommitIndex rule. Here it may advance to any allowed index, not just the largest.
+\* Project 6, the advanceCommitIndex rule. Here commitIndex may advance to any allowed index, not just the largest.
 AdvanceCommitIndex(i, n) ==
   /\ role[i] = "leader"
   /\ n > commitIndex[i]
@@ -228,7 +228,7 @@ HandleAppendEntries(i, m) ==
             success |-> success, matchIndex |-> IF success THEN last ELSE 0]})
   /\ UNCHANGED <<elections, currentTerm, votedFor, candidateVars, leaderVars>>
 
-\* Project 5: a success only raises the indexes; a refusal lowers nextIndex, but keeps it above matchIndex.
+\* Project 5: a success reply can only raise the indexes; a refusal lowers nextIndex but keeps it above matchIndex.
 HandleAppendEntriesResponse(i, m) ==
   LET j == m.from
       nextJ == nextIndex[i][j]
@@ -265,7 +265,7 @@ Next ==
   \/ \E i \in Servers : \E n \in 1..Len(log[i]) : AdvanceCommitIndex(i, n)
   \/ \E m \in messages : Receive(ReceiverOf(m), m)
 
-\* No fairness: this only says what may never happen.
+\* There is no fairness condition, so this only says what must never happen.
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
@@ -291,7 +291,7 @@ LeaderCompleteness ==
 StateMachineSafety ==
   \A c \in committed : \A d \in committed : c.index = d.index => c.entry = d.entry
 
-\* A leader only ever adds to its log. This is about steps, so it is not an invariant.
+\* A leader only appends to its log. This is a property of steps, so it is not an invariant.
 LeaderAppendOnly ==
   [][\A i \in Servers :
        (role[i] = "leader" /\ role'[i] = "leader" /\ currentTerm'[i] = currentTerm[i])

@@ -30,7 +30,7 @@ module TrafficLight {
   def End(a: Set[Direction]): int =
     if (a.contains(Other(Moving))) ShortestGreen else Green.get(Moving)
 
-  // Whether it is time for the next colour, after s seconds of this one.
+  // Whether it is time for the next colour, after s seconds of the current colour.
   def Due(s: int, a: Set[Direction]): bool =
     if (light.get(Moving) == "green") s >= End(a) else s >= Yellow
 
@@ -87,14 +87,14 @@ module TrafficLight {
   // At least one direction is red.
   val Safe = Directions.exists(d => light.get(d) == "red")
 
-  // At least one is not red: an all-red crossing is safe but useless.
+  // At least one direction is not red. An all-red crossing is safe but useless.
   val OneMoves = Directions.exists(d => light.get(d) != "red")
 
   // What must happen infinitely often. `quint run` does not check it; TLC does, using the fairness in Spec.
   temporal EveryoneGetsThrough =
     Directions.forall(d => always(eventually(light.get(d) == "green")))
 
-  // For `quint run`. The same steps as Next, but most of them are ticks. Otherwise, no green would ever last its full time.
+  // For `quint run`. The same steps as Next, but most of them are ticks. Otherwise, a green light would never last its full time.
   action init = Init
   action step: bool = {
     nondet dice = oneOf(1.to(10))

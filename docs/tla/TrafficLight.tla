@@ -30,7 +30,7 @@ Init ==
 \* How many seconds Moving stays green, given pending presses for the directions in a.
 End(a) == IF Other(Moving) \in a THEN ShortestGreen ELSE Green[Moving]
 
-\* Whether it is time for the next colour, after s seconds of this one.
+\* Whether it is time for the next colour, after s seconds of the current colour.
 Due(s, a) == IF light[Moving] = "green" THEN s >= End(a) ELSE s >= Yellow
 
 \* Time passes, and no light changes.
@@ -69,7 +69,7 @@ Next ==
   \/ Tick
   \/ \E d \in Directions : Press(d)
 
-\* The whole specification: how it starts, what may happen, and that time passes.
+\* The whole specification: the initial state, the allowed steps, and the guarantee that time passes.
 Spec == Init /\ [][Next]_vars /\ WF_vars(Tick)
 
 -----------------------------------------------------------------------------
@@ -82,7 +82,7 @@ TypeOK ==
 \* At least one direction is red.
 Safe == \E d \in Directions : light[d] = "red"
 
-\* At least one is not red: an all-red crossing is safe but useless.
+\* At least one direction is not red. An all-red crossing is safe but useless.
 OneMoves == \E d \in Directions : light[d] # "red"
 
 \* What must happen infinitely often.

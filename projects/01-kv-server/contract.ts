@@ -4,7 +4,7 @@
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
 /**
- * Bytes, as a string: each character is one byte, U+0000 to U+00FF ("latin1" in Node). `text.length` is the number of
+ * A string of bytes. Each character is one byte, U+0000 to U+00FF ("latin1" in Node). `text.length` is the number of
  * bytes.
  */
 export type ByteString = string
@@ -21,7 +21,7 @@ export type RespValue =
   | { readonly type: "bulk"; readonly value: ByteString }
   /** `$-1\r\n`: no value. `*-1\r\n` means the same. */
   | { readonly type: "null" }
-  /** `*2\r\n…`, then the items. */
+  /** `*2\r\n…`, followed by the items. */
   | { readonly type: "array"; readonly items: readonly RespValue[] }
 
 /** Limits on what a decoder accepts. */
@@ -39,7 +39,7 @@ export interface DecoderLimits {
 export interface Decoded {
   /** The messages completed by this chunk, in order. */
   readonly values: readonly RespValue[]
-  /** Describes any invalid bytes after these messages, beginning with `Protocol error`; `null` if there are none. */
+  /** An error message starting with `Protocol error` if invalid bytes follow these messages; otherwise `null`. */
   readonly error: string | null
 }
 
@@ -48,18 +48,18 @@ export interface RespDecoder {
   push(chunk: Uint8Array): Decoded
 }
 
-/** A queue whose `shift` waits. */
+/** A queue whose `shift` method waits until an item is available. */
 export interface AsyncQueue<T> extends AsyncIterable<T> {
   /** The number of items that have not been taken yet. */
   readonly size: number
   /** @throws QueueClosed after `close` */
   push(item: T): void
-  /** Takes the oldest item; waits while the queue is empty. Rejects with `QueueClosed` once the queue is closed and empty. */
+  /** Removes the oldest item, waiting for one if necessary. Rejects with `QueueClosed` once the queue is closed and empty. */
   shift(): Promise<T>
   close(): void
 }
 
-/** What a client asks the state machine to do. */
+/** A client's command for the state machine. */
 // eslint-disable-next-line @typescript-eslint/consistent-type-definitions -- an interface is not assignable to `Json`, as project 10 requires
 export type Command = {
   /** Case-insensitive: `get` means `GET`. */
@@ -75,7 +75,7 @@ export interface Applied<State> {
 export interface ServerOptions {
   /** 0 means any free port. */
   readonly port: number
-  /** Default `127.0.0.1`, which no other computer can reach. */
+  /** Default `127.0.0.1`, which is not reachable from other computers. */
   readonly host?: string
 }
 
@@ -95,22 +95,22 @@ export interface ClientOptions {
 export interface Client {
   /**
    * Sends a command and resolves to its reply, even if that is an error reply. Rejects with an error named `NotConnected`
-   * when the command was never sent, and with one named `ConnectionLost` when it was sent but no reply arrived.
+   * if the command was never sent, or `ConnectionLost` if it was sent but no reply arrived.
    */
   command(...args: readonly ByteString[]): Promise<RespValue>
   close(): Promise<void>
 }
 
-/** What `projects/01-kv-server/index.ts` exports. `State` is up to you: no other code looks inside it. */
+/** What `projects/01-kv-server/index.ts` exports. The `State` type is up to you; it is opaque to all other code. */
 export interface Project<State = unknown> {
   readonly RespDecoder: new (limits?: Partial<DecoderLimits>) => RespDecoder
 
-  /** @throws RangeError if a character is not a byte; the error message contains that character */
+  /** @throws RangeError if a character does not fit in one byte. The error message includes the character. */
   encode(value: RespValue): Uint8Array
 
   readonly AsyncQueue: new <T>() => AsyncQueue<T>
 
-  /** The state of an empty store. Plain JSON, like every state. */
+  /** The state of an empty store. Like all states, it must be plain JSON. */
   readonly emptyState: State
 
   /** Returns the new state and the reply for the client. Never throws. */

@@ -1,4 +1,4 @@
-// 1c. The state machine: no sockets, no clock, no randomness.
+// 1c. The state machine. It must not use sockets, clocks or randomness.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Applied, Command } from "./contract.ts"

@@ -1,4 +1,4 @@
-// 1b. A queue whose `shift` waits.
+// 1b. A queue whose `shift` method waits until an item is available.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { AsyncQueue as Contract } from "./contract.ts"

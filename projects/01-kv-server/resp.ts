@@ -1,4 +1,4 @@
-// 1a. Framing: from messages to bytes, and back.
+// 1a. Framing: converts messages to bytes and back.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Decoded, DecoderLimits, RespDecoder as Contract, RespValue } from "./contract.ts"
@@ -8,7 +8,7 @@ export function encode(value: RespValue): Uint8Array {
 }
 
 export class RespDecoder implements Contract {
-  // What has to be remembered from one chunk to the next?
+  // What does the decoder need to remember between chunks?
 
   constructor(limits: Partial<DecoderLimits> = {}) {
     // Omitted limits use the defaults listed in contract.ts.

@@ -23,17 +23,17 @@ export interface Stepped<State, Effect> {
   readonly effects: readonly Effect[]
 }
 
-/** What to explore: any machine with a pure `step`. Project 8 will pass a whole Raft cluster here. */
+/** The state machine to explore. Its `step` must be pure. In project 8, it is a whole Raft cluster. */
 export interface Exploration<State, Event> {
   readonly initial: State
-  /** The events that can happen in a state. */
+  /** Returns the events that can occur in `state`. */
   readonly events: (state: State) => readonly Event[]
   readonly step: (state: State, event: Event) => Stepped<State, unknown>
-  /** Invariants by name. Each must hold in every reachable state. Default: none. */
+  /** The invariants, keyed by name. Each must hold in every reachable state. Default: none. */
   readonly invariants?: Readonly<Record<string, (state: State) => boolean>>
   /**
-   * States with the same key count as one state. The default compares states by value, ignoring
-   * property order; it works for plain JSON.
+   * States with the same key count as one state. By default, states are compared by value, ignoring
+   * property order. This works for plain JSON.
    */
   readonly key?: (state: State) => string
   /** Maximum number of distinct states to visit. Default: no limit. */
@@ -43,7 +43,7 @@ export interface Exploration<State, Event> {
 }
 
 export interface Progress {
-  /** Distinct states found so far. */
+  /** The number of distinct states found so far. */
   readonly states: number
   /** The distance, in events, from the initial state to the states just visited. */
   readonly depth: number
@@ -61,13 +61,13 @@ export interface Violation<State, Event> extends Path<State, Event> {
 }
 
 export interface Explored<State, Event> {
-  /** Distinct states found, including the initial one. */
+  /** The number of distinct states found, including the initial one. */
   readonly states: number
   /** Whether every reachable state was visited. */
   readonly complete: boolean
-  /** States with no way out, each with a shortest path to it. */
+  /** The states from which no event leads to a different state, each with a shortest path to it. */
   readonly deadlocks: readonly Path<State, Event>[]
-  /** The nearest state in which an invariant fails; the search ends there. `null` if there is none. */
+  /** The nearest state that violates an invariant, or `null` if there is none. A violation ends the search. */
   readonly violation: Violation<State, Event> | null
 }
 
@@ -87,13 +87,13 @@ export interface ControllerOptions {
 export interface Controller {
   /** The UDP port the controller listens on. */
   readonly port: number
-  /** Stops the clock and frees the port. Nothing is sent after this has resolved. */
+  /** Stops the clock and frees the port. Nothing is sent after the promise resolves. */
   close(): Promise<void>
 }
 
-/** What `projects/02-traffic-light/index.ts` exports. `State` is up to you: no other code looks inside it. */
+/** What `projects/02-traffic-light/index.ts` exports. The `State` type is up to you; it is opaque to all other code. */
 export interface Project<State = unknown> {
-  /** The state in which east-west has just turned green. Plain JSON, like every state. */
+  /** The state in which east-west has just turned green. Like all states, it must be plain JSON. */
   readonly initial: State
 
   lights(state: State): Readonly<Record<Direction, Colour>>

@@ -3,7 +3,7 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { Colour, CrossingEvent, Direction, SetLight, Stepped } from "./contract.ts"
 
-/** Change this type as you like. What must the state contain to determine what the next tick or press will do? */
+/** Change this type as you like. What must the state contain to determine what the next tick or button press does? */
 export interface CrossingState {
   readonly todo: null
 }

@@ -1,9 +1,9 @@
-// 2c. All reachable states of any machine.
+// 2c. Finds all reachable states of any state machine.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Exploration, Explored } from "./contract.ts"
 
 export function explore<State, Event>(exploration: Exploration<State, Event>): Explored<State, Event> {
-  // How do you know whether a state has been seen before? And which events led to it?
+  // How do you know whether a state has been seen before, and which events led to it?
   return notImplemented("explore", "2, rules 13 to 20")
 }

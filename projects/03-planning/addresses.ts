@@ -4,6 +4,6 @@ import { notImplemented } from "../not-implemented.ts"
 import type { Cluster } from "./contract.ts"
 
 export function parseCluster(json: unknown): Cluster {
-  // The `unknown` type means that `json` may be any value. How do you continue after the first problem?
+  // The `unknown` type means that `json` may be any value. How can you keep validating after the first error?
   return notImplemented("parseCluster", "3, rules 14 to 18")
 }

@@ -1,4 +1,4 @@
-// 3d. Packets to bytes and back. The `zod` package is installed, and you may use it.
+// 3d. Converts packets to bytes and back. The `zod` package is installed, and you may use it.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Packet } from "./contract.ts"
@@ -8,6 +8,6 @@ export function encodeMessage(packet: Packet): Uint8Array {
 }
 
 export function decodeMessage(bytes: Uint8Array): Packet {
-  // Any program that finds the port can send anything. What do you need to validate?
+  // Any program that can reach the port can send arbitrary bytes. What do you need to validate?
   return notImplemented("decodeMessage", "3, rules 19 to 24")
 }

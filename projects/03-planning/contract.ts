@@ -1,6 +1,6 @@
 /**
- * Types for project 3, also used by all later projects. The names come from Figure 2. Everything that describes Raft
- * is plain, read-only JSON data.
+ * Types for project 3, also used by all later projects. The names come from Figure 2. All Raft state and messages
+ * are plain, read-only JSON data.
  */
 
 import type { Json } from "../01-kv-server/contract.ts"
@@ -38,7 +38,7 @@ export interface AppendEntriesResponse extends Envelope {
   readonly success: boolean
   /** On success, the index up to which the follower's log is known to match the leader's; 0 on refusal. */
   readonly matchIndex: Index
-  /** Project 11: what the follower has at `prevLogIndex`. Only refusals may have this field. Leaders may ignore it. */
+  /** Project 11: describes the follower's log at `prevLogIndex`. Only allowed in refusals. Leaders may ignore it. */
   readonly conflict?: Conflict
 }
 
@@ -63,7 +63,7 @@ export interface RequestVoteResponse extends Envelope {
 
 export type Message = AppendEntries | AppendEntriesResponse | RequestVote | RequestVoteResponse
 
-/** The packet sent by the console's `ping`, or its reply. Raft never sees either. */
+/** The packet sent by the console's `ping`, or its reply. Neither is passed to Raft. */
 export interface Ping {
   readonly type: "Ping" | "Pong"
   readonly from: ServerId
@@ -72,7 +72,7 @@ export interface Ping {
   readonly nonce: number
 }
 
-/** Everything that one server sends to another. */
+/** Anything that one server can send to another. */
 export type Packet = Message | Ping
 
 // ---- Events and effects: what goes into `step`, and what comes out. --------------------------------------------------
@@ -106,7 +106,7 @@ export type Effect =
   | { readonly type: "apply"; readonly index: Index; readonly entry: Entry }
   /** Restart the election timer with a new random delay. (It restarts automatically when it fires.) */
   | { readonly type: "resetElectionTimer" }
-  /** The entries that server `to` needs are no longer in the log. It must be sent a snapshot instead (project 11). */
+  /** The entries that server `to` needs are no longer in the log. That server needs a snapshot instead (project 11). */
   | { readonly type: "needSnapshot"; readonly to: ServerId }
 
 // ---- One server's state (Figure 2, "State"). --------------------------------------------------------------------------
@@ -115,14 +115,14 @@ export type Role = "follower" | "candidate" | "leader"
 
 export interface RaftNode {
   readonly id: ServerId
-  /** All voting servers, including this one. */
+  /** All voting servers, including this server. */
   readonly voters: readonly ServerId[]
   /** The previous voters during a membership change (section 6; project 11). Otherwise empty. */
   readonly oldVoters: readonly ServerId[]
 
   // Persistent: survives a crash.
   readonly currentTerm: Term
-  /** The server that this one voted for in `currentTerm`. */
+  /** The candidate that this server voted for in `currentTerm`. */
   readonly votedFor: ServerId | null
   readonly log: Log
 
@@ -147,19 +147,19 @@ export interface Typed {
   readonly type: string
 }
 
-/** What a part of a feature returns. */
+/** The result of a guard, handler or rule. */
 export interface Change<S, E> {
   readonly set?: Partial<S>
   readonly effects?: readonly E[]
 }
 
-/** What a guard returns. `stop`: no later guard and no handler sees this event. */
+/** The result of a guard. If `stop` is true, the event is not passed to later guards or to any handler. */
 export interface Verdict<S, E> extends Change<S, E> {
   readonly stop?: boolean
 }
 
 /**
- * A part of Raft. Guards, handlers and rules return the changes they want to make, or `undefined`.
+ * One piece of Raft's logic. Guards, handlers and rules return the changes they want to make, or `undefined`.
  * @typeParam S  the state
  * @typeParam I  the events it handles
  * @typeParam E  the effects
@@ -177,7 +177,7 @@ export interface Feature<S, I extends Typed, E> {
 
 export interface Stepped<S, E> {
   readonly state: S
-  /** In the order they must be executed. */
+  /** The effects, in the order they must be executed. */
   readonly effects: readonly E[]
   /** The guards, handlers and rules that acted, in order, as `feature.part`. */
   readonly because: readonly string[]
@@ -200,13 +200,13 @@ export interface Member {
   readonly client: Address
 }
 
-/** All servers, by id; at least one. */
+/** All servers, keyed by id. There is always at least one. */
 export type Cluster = Readonly<Record<ServerId, Member>>
 
 /** Turns messages into bytes and back. Later projects have more message types and their own codec. */
 export interface Codec<M> {
   encode(message: M): Uint8Array
-  /** @throws Error identifying the invalid field */
+  /** @throws Error if a field is invalid. The message identifies the field. */
   decode(bytes: Uint8Array): M
 }
 
@@ -216,7 +216,7 @@ export interface NetOptions<M> {
   readonly id: ServerId
   readonly codec: Codec<M>
   onMessage(message: M): void
-  /** Called with each line that the operator should see. */
+  /** Called with each log line intended for the operator. */
   readonly log?: (line: string) => void
   /** Maximum payload size of an incoming or outgoing frame, in bytes. Default: 8 MiB. */
   readonly maxFrame?: number
@@ -224,7 +224,7 @@ export interface NetOptions<M> {
   readonly maxQueue?: number
   /** The initial and maximum delay before reconnecting to a peer, in milliseconds. Default: 50 and 2,000. */
   readonly backoff?: { readonly first: number; readonly max: number }
-  /** How many milliseconds a peer may leave messages unanswered before it counts as lost. Default: 2,000. */
+  /** How long to wait for a peer to respond before treating the connection as lost, in milliseconds. Default: 2,000. */
   readonly silence?: number
 }
 
@@ -234,14 +234,14 @@ export interface PeerStatus {
   readonly connected: boolean
   /** The number of messages waiting to be sent to this peer. */
   readonly queued: number
-  /** The number of messages to this peer dropped since startup. */
+  /** The number of messages for this peer that have been dropped since startup. */
   readonly dropped: number
 }
 
 export interface RaftNet<M> {
   /** Sends a message to server `message.to`. Returns immediately and never throws. */
   send(message: M): void
-  /** All other servers, sorted by id. */
+  /** Returns the status of all other servers, sorted by id. */
   peers(): readonly PeerStatus[]
   close(): Promise<void>
 }
@@ -257,7 +257,7 @@ export interface ConsoleCommand {
   run(args: readonly string[]): string | Promise<string>
 }
 
-/** Commands by name. */
+/** Console commands, keyed by name. */
 export type ConsoleCommands = Readonly<Record<string, ConsoleCommand>>
 
 /** The `ping` and `peers` commands. */
@@ -284,34 +284,34 @@ export interface Project {
   /** Given, in `kernel.ts`: whether an event is a message from a server. */
   isMessage(event: Typed): event is Envelope
 
-  /** @throws Error describing the problem: `id` is not among `voters`, or a voter is listed twice */
+  /** @throws Error if `id` is not in `voters` or a voter is listed twice. The message describes the problem. */
   initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
 
   /**
-   * Whether the servers for which `agrees` returns true form a majority of `voters`, and also of `oldVoters` unless that is
-   * empty. Always use this function to count servers: project 11 depends on it.
+   * Whether the servers for which `agrees` returns true form a majority of `voters`, and also of `oldVoters` if that list is not
+   * empty. Always use this function to count servers, because project 11 depends on it.
    */
   isQuorum(node: RaftNode, agrees: (server: ServerId) => boolean): boolean
 
-  /** All servers in `voters` and `oldVoters` except this one, each once. */
+  /** Returns all other servers in `voters` and `oldVoters`, without duplicates. */
   others(node: RaftNode): readonly ServerId[]
 
   describe(node: RaftNode): string
 
   /**
    * Validates and converts a cluster configuration, given as the result of `JSON.parse`.
-   * @throws Error with one line per problem
+   * @throws Error if the configuration is invalid. The message has one line per problem.
    */
   parseCluster(json: unknown): Cluster
 
   encodeMessage(packet: Packet): Uint8Array
 
-  /** @throws Error identifying the invalid field, such as `entries.2.term` */
+  /** @throws Error if a field is invalid. The message includes its path, such as `entries.2.term`. */
   decodeMessage(bytes: Uint8Array): Packet
 
   /**
    * Listens on this server's own raft address and connects to the others.
-   * @throws Error that includes the address when it cannot listen there, or `id` when it is not in the cluster
+   * @throws Error if the server cannot listen on its address or `id` is not in the cluster. The message includes the address or id.
    */
   startRaftNet<M extends { readonly from: ServerId; readonly to: ServerId }>(
     options: NetOptions<M>,

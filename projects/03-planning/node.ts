@@ -9,7 +9,7 @@ export function initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
 }
 
 export function isQuorum(node: RaftNode, agrees: (server: ServerId) => boolean): boolean {
-  // How many servers out of four make a majority? Which lists count during a membership change?
+  // How many servers make a majority in a cluster of four? Which lists matter during a membership change?
   return notImplemented("isQuorum", "3, rules 3 and 4")
 }
 

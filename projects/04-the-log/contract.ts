@@ -38,37 +38,37 @@ export interface Project {
   /** A new server's log: no entries, base (0, 0). */
   readonly emptyLog: Log
 
-  /** Index of the last entry; the base's index when there are no entries. */
+  /** Returns the index of the last entry, or the base's index if there are no entries. */
   lastIndex(log: Log): Index
 
-  /** Term of the last entry; the base's term when there are no entries. */
+  /** Returns the term of the last entry, or the base's term if there are no entries. */
   lastTerm(log: Log): Term
 
   /**
-   * Term of the entry at `index`, or of the base; `null` for any other index.
-   * @throws RangeError naming `index` when it is not a natural number
+   * Returns the term of the entry at `index`, the base's term at the base, or `null` for any other index.
+   * @throws RangeError if `index` is not a natural number. The message includes the parameter's name.
    */
   termAt(log: Log, index: Index): Term | null
 
   /**
-   * The entries from `index` to the end, at most `max` of them (default: all).
-   * @param index  from `base.index + 1` to `lastIndex(log) + 1`; the latter gives no entries
-   * @throws RangeError naming `index` or `max` when it is out of range or not a natural number
+   * Returns the entries from `index` to the end of the log. If `max` is given, returns at most that many.
+   * @param index  from `base.index + 1` to `lastIndex(log) + 1`; the latter returns no entries
+   * @throws RangeError if `index` or `max` is out of range or not a natural number. The message includes the parameter's name.
    */
   entriesFrom(log: Log, index: Index, max?: number): readonly Entry[]
 
   /**
-   * Adds a client's command to a leader's log, as one new entry at the end.
-   * @throws RangeError naming `term` when it is not a natural number, or less than the log's last term
+   * Appends a client's command to a leader's log as a new entry.
+   * @throws RangeError if `term` is not a natural number or is less than the log's last term. The message includes the parameter's name.
    */
   appendNewCommand(log: Log, term: Term, command: Json): Log
 
   /**
    * Adds the leader's entries to a follower's log: steps 2 to 4 of the AppendEntries receiver in Figure 2.
    * @param prevIndex  index of the entry just before the new ones; 0 if the new ones start the log
-   * @param prevTerm   its term in the leader's log; 0 when `prevIndex` is 0
-   * @param entries    in order; may be empty
-   * @throws RangeError naming `prevIndex`, `prevTerm` or `entries` when an index or a term is not a natural number
+   * @param prevTerm   that entry's term in the leader's log; 0 when `prevIndex` is 0
+   * @param entries    the new entries, in order; may be empty
+   * @throws RangeError if an index or term is not a natural number. The message mentions `prevIndex`, `prevTerm` or `entries`.
    */
   appendEntries(log: Log, prevIndex: Index, prevTerm: Term, entries: readonly Entry[]): AppendResult
 }

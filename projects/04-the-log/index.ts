@@ -6,7 +6,7 @@ export type { AppendResult, Entry, Index, Json, Log, Term } from "./contract.ts"
 /** Given: a new server's log. */
 export const emptyLog: Log = { base: { index: 0, term: 0 }, entries: [] }
 
-// 4a. Reading. What is the index of `entries[0]` in a log whose base is at index 3?
+// 4a. Reading the log. What is the index of `entries[0]` in a log whose base is at index 3?
 
 export function lastIndex(log: Log): Index {
   return notImplemented("lastIndex", "4, rule 1")

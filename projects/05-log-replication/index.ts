@@ -6,10 +6,10 @@ import type { ReplicationEvent } from "./contract.ts"
 
 export type { ReplicationEvent } from "./contract.ts"
 
-/** Given: the maximum number of entries in one AppendEntries. */
+/** Given: the maximum number of entries in one AppendEntries message. */
 export const maxEntries = 100
 
-// 5a. What does a new leader know about the others? What must it send them, and how soon?
+// 5a. What does a new leader know about the other servers? What must it send them, and how soon?
 
 export function lead(node: RaftNode): Change<RaftNode, Effect> {
   return notImplemented("lead", "5, rules 1 and 2")

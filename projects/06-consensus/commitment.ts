@@ -9,7 +9,7 @@ import { notImplemented } from "../not-implemented.ts"
 export const commitment: Feature<RaftNode, AppendEntries, Effect> = {
   name: "commitment",
   handlers: {
-    // The follower's side. Up to which index do you know that your log matches the leader's?
+    // The follower's side. Up to which index is the follower's log known to match the leader's?
     AppendEntries: (node, message) => notImplemented("step (AppendEntries)", "6, rules 5 to 7"),
   },
   rules: { advanceCommitIndex /* 6c: , applyCommitted */ },
@@ -18,12 +18,12 @@ export const commitment: Feature<RaftNode, AppendEntries, Effect> = {
 /** Given: handles one event on one server. */
 export const step: Step<RaftNode, ReplicationEvent, Effect> = compose(replication, commitment)
 
-/** The leader's side. Figure 2, "Rules for Servers", the last rule for leaders. Why does it compare the term? */
+/** Implements the last rule for leaders in Figure 2, "Rules for Servers". Why does that rule check the entry's term? */
 function advanceCommitIndex(node: RaftNode): Change<RaftNode, Effect> | undefined {
   return notImplemented("step (advanceCommitIndex)", "6, rules 1 to 4")
 }
 
-/** Figure 2, "Rules for Servers", the first rule for all servers. */
+/** Implements the first rule for all servers in Figure 2, "Rules for Servers". */
 function applyCommitted(node: RaftNode): Change<RaftNode, Effect> | undefined {
   return notImplemented("step (applyCommitted)", "6, rules 8 to 10")
 }

@@ -25,13 +25,13 @@ export interface StateMachine<M, R> {
 export interface Waiting<P> {
   readonly index: Index
   readonly term: Term
-  /** Any value that identifies the client; project 10 stores its connection here. `serve` does not look inside it. */
+  /** Any value that identifies the client; project 10 stores its connection here. It is opaque to `serve`. */
   readonly proposal: P
 }
 
-/** The application's side of one server. */
+/** The application state on one server. */
 export interface Service<M, P> {
-  /** The state machine's state after all entries applied so far. */
+  /** The state machine's state after the most recently applied entry. */
   readonly machine: M
   /** The proposals that have not been answered yet, in any order. */
   readonly waiting: readonly Waiting<P>[]
@@ -56,7 +56,7 @@ export interface Project {
   /** Commitment as a feature. Projects 7 and 11 combine it with their own features. */
   readonly commitment: Feature<RaftNode, AppendEntries, Effect>
 
-  /** Handles one event on one server: `compose(replication, commitment)`. All messages have the server's own term. */
+  /** Handles one event on one server: `compose(replication, commitment)`. Assumes that all messages are from the current term. */
   readonly step: Step<RaftNode, ReplicationEvent, Effect>
 
   startService<M, R, P>(machine: StateMachine<M, R>): Service<M, P>
@@ -64,7 +64,7 @@ export interface Project {
   /**
    * Executes a step's application effects (`accepted`, `refused` and `apply`) in order.
    * @param proposal  what was proposed in this step; omitted when the step handled another kind of event
-   * @throws Error naming `proposal` when there is an `accepted` or a `refused` but no proposal was given
+   * @throws Error if `effects` contains `accepted` or `refused` but no proposal was given. The message mentions `proposal`.
    */
   serve<M, R, P>(
     machine: StateMachine<M, R>,

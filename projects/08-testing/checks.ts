@@ -1,8 +1,8 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { Check } from "./contract.ts"
 
-// 8g. Your own tests, for any Raft. CATALOGUE.md lists bugs that they must find. Write as many tests as you like,
-// in as many files as you like.
+// 8g. Your own tests, which must work with any Raft implementation. CATALOGUE.md lists bugs that they must find.
+// Write as many tests as you like, in as many files as you like.
 
 export const checks: readonly Check[] = [
   {

@@ -16,7 +16,7 @@ import type { Project as ReplicationProject } from "../05-log-replication/contra
 import type { Project as ConsensusProject } from "../06-consensus/contract.ts"
 import type { Project as ElectionProject } from "../07-leader-election/contract.ts"
 
-/** Any Raft: a server's initial state and how it reacts to events. */
+/** A Raft implementation: a server's initial state and its step function. */
 export interface Raft {
   /** `initialNode` from project 3. */
   initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
@@ -26,16 +26,16 @@ export interface Raft {
 
 // ---- A cluster, and what can happen in it. ----------------------------------------------------------------------------
 
-/** A cluster as plain data: an action returns a new one. */
+/** A cluster as plain data. Applying an action produces a new `World`. */
 export interface World {
   /** The servers n1, n2, …, in this order. */
   readonly nodes: readonly RaftNode[]
-  /** The messages in flight, oldest first. A message that was sent twice is in the list twice. */
+  /** The messages in flight, oldest first. A message that was sent twice appears twice. */
   readonly inFlight: readonly Message[]
   readonly history: History
 }
 
-/** One thing that happens. */
+/** A single event in a cluster. */
 export type Action =
   /** The election timer fires. */
   | { readonly type: "timeout"; readonly server: ServerId }
@@ -63,9 +63,9 @@ export interface Schedule {
 export interface History {
   /** For each term, the first server seen as its leader. */
   readonly leaders: Readonly<Record<Term, ServerId>>
-  /** For each index, the first entry that a server considered committed there. Index 1 is at position 0. */
+  /** For each index, the first entry that any server considered committed. Index 1 is at position 0. */
   readonly committed: readonly Committed[]
-  /** The same for entries that a server has applied. */
+  /** Like `committed`, but for applied entries. */
   readonly applied: readonly Entry[]
 }
 
@@ -74,7 +74,7 @@ export interface Committed extends Entry {
   readonly by: Term
 }
 
-/** What one action did to one server, and the cluster after it. */
+/** The effect of one action on one server, and the resulting state of the cluster. */
 export interface Moment {
   readonly before: RaftNode
   readonly after: RaftNode
@@ -86,11 +86,11 @@ export interface Moment {
   readonly history: History
 }
 
-/** What a property looks at. */
+/** The part of a `Moment` that a property examines. */
 export type Scope =
   /** One server's step: only `before`, `after` and `effects`. */
   | "step"
-  /** The resulting state: `nodes` and `history`. The property may use the other fields to save work. */
+  /** The resulting state: `nodes` and `history`. The property may use the other fields as an optimization. */
   | "state"
 
 /** A property that must hold at every moment. */
@@ -98,7 +98,7 @@ export interface Always {
   readonly kind: "always"
   readonly name: string
   readonly of: Scope
-  /** Returns `null` if the property holds, or else a sentence describing the violation, with the servers, terms and indexes. */
+  /** Returns `null` if the property holds, or else a description of the violation that includes the servers, terms and indexes. */
   broken(moment: Moment): string | null
 }
 
@@ -115,7 +115,7 @@ export type Property = Always | Sometimes
 export interface Violation {
   /** The property's name, or `step throws`. */
   readonly property: string
-  /** What `broken` returned, or the error's message. */
+  /** The description returned by `broken`, or the error message. */
   readonly what: string
 }
 
@@ -123,7 +123,7 @@ export interface Violation {
 
 export interface Acted {
   readonly world: World
-  /** `null` when a message was lost. */
+  /** `null` if the action dropped a message. */
   readonly moment: Moment | null
 }
 
@@ -131,7 +131,7 @@ export interface Replayed {
   /** The cluster at the end of the schedule, or at the violation. */
   readonly world: World
   readonly violation: Violation | null
-  /** The actions that were possible, up to the one that caused the violation. */
+  /** The actions that were actually applied, up to the one that caused the violation. */
   readonly schedule: Schedule
 }
 
@@ -144,7 +144,7 @@ export interface SearchOptions {
   readonly schedules?: number
   /** The number of actions in a schedule. Default: 250. */
   readonly actions?: number
-  /** What to check. Default: `properties`. */
+  /** The properties to check. Default: `properties`. */
   readonly properties?: readonly Property[]
   /** Called after every schedule. */
   readonly onProgress?: (progress: SearchProgress) => void
@@ -152,7 +152,7 @@ export interface SearchOptions {
 
 export interface SearchProgress {
   readonly schedules: number
-  /** The total for all schedules. */
+  /** The total number of actions across all schedules. */
   readonly actions: number
 }
 
@@ -166,7 +166,7 @@ export interface Searched extends SearchProgress {
 export interface Found {
   /** A search with this seed finds the violation in its first schedule. */
   readonly seed: number
-  /** All actions up to the violation, and none after it. */
+  /** The schedule, ending with the action that caused the violation. */
   readonly schedule: Schedule
   readonly violation: Violation
 }
@@ -174,11 +174,11 @@ export interface Found {
 /** The limits of an exhaustive search. */
 export interface Bounds {
   readonly servers: number
-  /** The election timer does not fire on a server whose `currentTerm` has reached this. */
+  /** The election timer does not fire on a server whose `currentTerm` has reached this value. */
   readonly terms: number
-  /** Nothing is proposed to a server whose log has reached this length. */
+  /** No commands are proposed to a server whose log has reached this length. */
   readonly entries: number
-  /** The maximum number of different messages in flight. */
+  /** The maximum number of distinct messages in flight. */
   readonly messages: number
   /** The maximum number of crashes across all servers. */
   readonly crashes: number
@@ -187,39 +187,39 @@ export interface Bounds {
 export interface ExhaustOptions {
   readonly raft: Raft
   readonly bounds: Bounds
-  /** The size of one search step: one `Action`, or a whole election or exchange. Default: `messages`. */
+  /** The granularity of the search: one `Action` per step, or a whole election or replication round. Default: `messages`. */
   readonly mode?: "messages" | "rounds"
-  /** Whether worlds that differ only in their servers' names count as one. Default: true. */
+  /** Whether worlds that differ only in server names are treated as the same. Default: true. */
   readonly symmetry?: boolean
-  /** What to check. Default: `properties`. */
+  /** The properties to check. Default: `properties`. */
   readonly properties?: readonly Property[]
   /** The maximum number of states to visit. Default: no limit. */
   readonly maxStates?: number
-  /** Called for each distance from the first state, once all states at that distance are done. */
+  /** Called each time all states at a given distance from the initial state have been explored. */
   readonly onProgress?: (progress: ExhaustProgress) => void
 }
 
 export interface ExhaustProgress {
   readonly states: number
-  /** The distance of these states from the first one, in actions (or rounds). */
+  /** The distance from the initial state to the states just explored, in actions (or rounds). */
   readonly depth: number
 }
 
 export interface Exhausted {
-  /** How many states were found, including the first one. */
+  /** The number of states found, including the initial state. */
   readonly states: number
-  /** The largest distance of a state from the first one, in actions (or rounds). */
+  /** The greatest distance from the initial state to any state found, in actions (or rounds). */
   readonly depth: number
   /** Whether every action was tried in every state within the bounds. */
   readonly complete: boolean
-  /** A shortest violation, in actions (or rounds), which ends the search; `null` when there is none. */
+  /** A violation reached in the fewest actions (or rounds), or `null` if there is none. A violation ends the search. */
   readonly found: Omit<Found, "seed"> | null
   readonly never: readonly string[]
 }
 
 // ---- Your own checks. -------------------------------------------------------------------------------------------------
 
-/** A whole Raft: `initialNode` and `step`, and everything that projects 4 to 7 export. */
+/** A complete Raft implementation: `initialNode` and `step`, and everything that projects 4 to 7 export. */
 export interface RaftUnderTest extends Raft {
   readonly log: LogProject
   readonly replication: ReplicationProject
@@ -228,9 +228,9 @@ export interface RaftUnderTest extends Raft {
 }
 
 export interface Check {
-  /** What it checks, in a few words. */
+  /** A short description of the check. */
   readonly name: string
-  /** @throws any error if `raft` is incorrect; the message says why */
+  /** @throws an error of any type if `raft` is incorrect. The message explains what is wrong. */
   run(raft: RaftUnderTest): void
 }
 
@@ -238,12 +238,12 @@ export interface Check {
 export interface Project {
   readonly emptyHistory: History
 
-  /** Returns `history` extended with anything new in `after`. */
+  /** Returns `history` updated with any new information from `after`. */
   remember(history: History, after: RaftNode): History
 
   readonly properties: readonly Property[]
 
-  /** Returns the first of `properties` that is broken at `moment`, or `null` if none is. */
+  /** Returns a violation for the first property that is broken at `moment`, or `null` if all of them hold. */
   inspect(properties: readonly Property[], moment: Moment): Violation | null
 
   /** Returns the server's state after a crash. */
@@ -252,7 +252,7 @@ export interface Project {
   /** Returns a new cluster. */
   begin(raft: Raft, servers: number): World
 
-  /** Returns `null` when the action is impossible. */
+  /** Applies one action to `world`. Returns `null` if the action is impossible. */
   act(raft: Raft, world: World, action: Action): Acted | null
 
   /** Applies a schedule's actions up to the first violation, skipping impossible ones. */
@@ -261,8 +261,8 @@ export interface Project {
   search(options: SearchOptions): Searched
 
   /**
-   * Returns a shorter schedule that breaks the same property and in which every action is needed.
-   * @throws Error when the schedule breaks nothing
+   * Returns a shorter schedule that breaks the same property and contains no unnecessary actions.
+   * @throws Error if the schedule does not break any property
    */
   shrink(raft: Raft, schedule: Schedule, properties?: readonly Property[]): Schedule
 

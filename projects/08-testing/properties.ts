@@ -1,8 +1,8 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { Always, Moment, Property, Sometimes, Violation } from "./contract.ts"
 
-// 8a. The Figure 3 properties, each as a question about one moment. Which ones can only break when a certain field
-// has changed? What does the reader need to know to find the bug?
+// 8a. The Figure 3 properties, each checked at a single moment. Which ones can break only when a particular field
+// has changed? What must a violation's description include to help someone find the bug?
 
 const electionSafety: Always = {
   kind: "always",

@@ -2,7 +2,7 @@ import { notImplemented } from "../not-implemented.ts"
 import type { Searched, SearchOptions } from "./contract.ts"
 import { properties as figure3 } from "./properties.ts"
 
-// 8c. `random.ts` provides a generator. It must be the only source of randomness.
+// 8c. `random.ts` provides a random number generator. It must be the only source of randomness.
 
 export function search({
   raft,

@@ -10,7 +10,7 @@ export function begin(raft: Raft, servers: number): World {
 }
 
 export function restart(raft: Raft, node: RaftNode): RaftNode {
-  // Which fields does Figure 2 call persistent? Which function knows the initial values of all other fields?
+  // Which fields does Figure 2 call persistent? Which function provides the initial values of all other fields?
   return notImplemented("restart", "8, rule 13")
 }
 

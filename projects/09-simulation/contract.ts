@@ -13,7 +13,7 @@ export type Millis = number
 export interface Random {
   /** Returns the next number, between 0 (inclusive) and 1 (exclusive). */
   next(): number
-  /** Returns a uniformly random natural number below `n`. @throws RangeError mentioning `n` if it is not a positive integer */
+  /** Returns a uniformly random natural number below `n`. @throws RangeError (mentioning `n`) unless `n` is a positive integer */
   below(n: number): number
   /** Returns true with the given probability, from 0 (never) to 1 (always). */
   chance(probability: number): boolean
@@ -23,13 +23,13 @@ export interface Random {
   fork(name: string): Random
 }
 
-/** How long something takes. */
+/** A probability distribution of durations. */
 export type Distribution =
   | { readonly kind: "constant"; readonly ms: Millis }
   /** Any time between `from` and `to`, all equally likely. */
   | { readonly kind: "uniform"; readonly from: Millis; readonly to: Millis }
   /**
-   * Measured times: `[0.5, 3]` says that half of all samples take at most 3 ms. The first fraction is 0, the last is 1, and
+   * Measured times: `[0.5, 3]` means that half of all samples take at most 3 ms. The first fraction is 0, the last is 1, and
    * neither fractions nor times ever decrease.
    */
   | { readonly kind: "quantiles"; readonly points: readonly (readonly [fraction: number, ms: Millis])[] }
@@ -45,7 +45,7 @@ export interface VirtualClock {
    */
   at(time: Millis, callback: () => void): () => void
   /**
-   * Calls all callbacks that are due up to `until`, in order. Afterwards the time is `until`.
+   * Calls all callbacks that are due up to `until`, in order. Then sets the time to `until`.
    * @throws RangeError if the time is not a number or is in the past
    */
   run(until: Millis): void
@@ -53,14 +53,14 @@ export interface VirtualClock {
 
 // ---- The network. -----------------------------------------------------------------------------------------------------
 
-/** How one server's messages travel to another. Probabilities are between 0 and 1. */
+/** The behaviour of the link from one server to another. Probabilities are between 0 and 1. */
 export interface Link {
   readonly latency: Distribution
   /** The probability that a message never arrives. */
   readonly loss: number
-  /** The probability that a message that is not lost arrives twice, each time with its own latency. */
+  /** The probability that a message, if not lost, arrives twice. Each copy has its own latency. */
   readonly duplicate: number
-  /** The probability that an arrival may overtake others and be overtaken. */
+  /** The probability that a delivery is exempt from ordering, so that it can overtake others or be overtaken. */
   readonly reorder: number
 }
 
@@ -71,37 +71,37 @@ export interface NetworkOptions extends Link {
 
 export interface Network {
   /**
-   * Returns the times at which a message sent now will arrive: none, one or two, in any order. The result does not
+   * Returns the times at which a message sent now will arrive. The list has 0, 1 or 2 items, in any order. It does not
    * account for later cuts, so call `isCut` when the message arrives.
    */
   send(from: ServerId, to: ServerId, now: Millis): readonly Millis[]
-  /** Cuts each direction from a server in `from` to one in `to`. @returns a function that undoes only this cut */
+  /** Cuts all links from servers in `from` to servers in `to`. @returns a function that undoes only this cut */
   cut(from: readonly ServerId[], to: readonly ServerId[]): () => void
   isCut(from: ServerId, to: ServerId): boolean
 }
 
 // ---- Faults. ----------------------------------------------------------------------------------------------------------
 
-/** Something that goes wrong. `at` is its start time and `for` is its duration. */
+/** An injected fault. `at` is its start time and `for` is its duration. */
 export type Fault = { readonly at: Millis; readonly for: Millis } & (
   | {
       readonly kind: "partition"
-      /** These servers can reach each other, and so can all the others. No message passes between the two groups. */
+      /** The servers on one side of the partition. Messages are delivered within each side, but not between the two. */
       readonly inside: readonly ServerId[]
     }
-  /** No message gets from a server in `from` to a server in `to`; the other direction is open. */
+  /** Blocks messages from servers in `from` to servers in `to`. The opposite direction is unaffected. */
   | { readonly kind: "oneWay"; readonly from: readonly ServerId[]; readonly to: readonly ServerId[] }
   /** The server does nothing, and incoming events wait in its queue. */
   | { readonly kind: "pause"; readonly server: ServerId }
   /** The server goes down, then restarts with its saved state. */
   | { readonly kind: "crash"; readonly server: ServerId }
-  /** Saving takes longer, by a sample of `extra`. */
+  /** Each save takes longer. The additional time is sampled from `extra`. */
   | { readonly kind: "slowDisk"; readonly server: ServerId; readonly extra: Distribution }
   /** The server's clock runs at this rate: 1.1 is ten percent too fast. */
   | { readonly kind: "drift"; readonly server: ServerId; readonly rate: number }
 )
 
-/** A plan for drawing random faults, all of them between `from` and `until`. */
+/** A plan for generating random faults, all of which occur between `from` and `until`. */
 export interface FaultPlan {
   readonly from: Millis
   readonly until: Millis
@@ -175,7 +175,7 @@ export type TraceEvent = { readonly at: Millis } &
         readonly sent: readonly Sent[]
         readonly node: Summary
       }
-    /** A message failed to arrive because its direction is cut or its receiver is down. */
+    /** A message failed to arrive because its link is cut or its receiver is down. */
     | { readonly type: "missed"; readonly message: number; readonly why: "cut" | "down" }
     | { readonly type: "fault"; readonly begins: boolean; readonly fault: Fault }
     | {
@@ -226,7 +226,7 @@ export interface SimulateOptions {
   readonly seed: number
   readonly servers: number
   readonly duration: Millis
-  /** The Raft that the servers run: either the same for all or chosen by server name. */
+  /** The Raft implementation to run, or a function that selects one for each server. */
   readonly node: Raft | ((server: ServerId) => Raft)
   /** Default: election 150 to 300 ms, heartbeat 50 ms. */
   readonly timers?: Partial<Timers>
@@ -234,16 +234,16 @@ export interface SimulateOptions {
   readonly network?: Partial<NetworkOptions>
   /** How long it takes to save a step that changed the term, the vote or the log. Default: 0. */
   readonly disk?: Distribution
-  /** A list of faults, or a plan for drawing them. Default: none. */
+  /** A list of faults, or a plan for generating them. Default: none. */
   readonly faults?: readonly Fault[] | FaultPlan
   /**
-   * What clients do; `null` means no clients. Default: 3 clients; 3 keys; half of the requests are reads, a third are writes,
+   * The client workload; `null` means no clients. Default: 3 clients; 3 keys; half of the requests are reads, a third are writes,
    * the rest are cas; `think` 20 to 200 ms; `patience` 1,000 ms; `until` one second before the end.
    */
   readonly workload?: Partial<Workload> | null
   /** How soon after the last fault the cluster must recover. Default: 5,000 ms. */
   readonly recovery?: Millis
-  /** The properties to check after every step and every crash. Default: project 8's. */
+  /** The properties to check after every step and every crash. Default: project 8's `properties`. */
   readonly properties?: readonly Property[]
   /** Called with every line of the trace, without its line ending. */
   readonly onTrace?: (line: string) => void
@@ -253,7 +253,7 @@ export interface Statistics {
   /** The number of steps, counting only those that were saved. */
   readonly steps: number
   /**
-   * `delivered` counts arrivals at servers that are up: a message that arrives twice counts twice. `lost` counts the
+   * `delivered` counts arrivals at servers that are up; a message that arrives twice counts twice. `lost` counts the
    * messages that the network loses, and the arrivals that are `missed` in the trace.
    */
   readonly messages: { readonly sent: number; readonly delivered: number; readonly lost: number }
@@ -261,7 +261,7 @@ export interface Statistics {
   readonly elections: readonly Millis[]
   /** The total time without a leader. */
   readonly unavailable: Millis
-  /** Committed entries, including those that a leader added itself. */
+  /** The number of committed entries, including those that a leader added itself. */
   readonly commits: number
   /** `null` when no entry was committed. */
   readonly messagesPerCommit: number | null
@@ -269,30 +269,30 @@ export interface Statistics {
 }
 
 export interface Simulated {
-  /** What `sha256sum` prints for the trace. */
+  /** The trace's SHA-256 hash, as printed by `sha256sum`. */
   readonly hash: string
   readonly statistics: Statistics
   readonly history: readonly Operation[]
-  /** The first thing that went wrong, which ends the simulation; `null` when nothing did. */
+  /** The first violation, which ends the simulation, or `null` if there was none. */
   readonly violation: (Violation & { readonly at: Millis }) | null
 }
 
 /** What `projects/09-simulation/index.ts` exports. */
 export interface Project {
-  /** @throws RangeError mentioning `seed` if it is not a natural number */
+  /** @throws RangeError if `seed` is not a natural number. The message includes the parameter's name. */
   createRandom(seed: number): Random
 
-  /** Returns a random time. @throws RangeError mentioning the invalid field: a negative time, `from` above `to`, `points` out of order */
+  /** Returns a random time. @throws RangeError that mentions the field if a time is negative, `from` > `to`, or `points` is unsorted */
   sample(distribution: Distribution, random: Random): Millis
 
   createClock(): VirtualClock
 
-  /** @throws RangeError mentioning the field if a probability is not between 0 and 1 or the latency is invalid */
+  /** @throws RangeError if a probability is not between 0 and 1 or the latency is invalid. The message identifies the field. */
   createNetwork(options: NetworkOptions, random: Random): Network
 
-  /** @throws RangeError mentioning the field if the plan is invalid */
+  /** @throws RangeError if the plan is invalid. The message identifies the field. */
   scheduleFaults(plan: FaultPlan, servers: readonly ServerId[], random: Random): readonly Fault[]
 
-  /** @throws RangeError mentioning the invalid option's path, such as `network.loss` */
+  /** @throws RangeError if an option is invalid. The message includes its path, such as `network.loss`. */
   simulate(options: SimulateOptions): Simulated
 }

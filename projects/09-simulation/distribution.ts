@@ -1,10 +1,10 @@
-// 9a. How long something takes.
+// 9a. Samples durations from a distribution.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Distribution, Millis, Random } from "./contract.ts"
 
 export function sample(distribution: Distribution, random: Random): Millis {
-  // Given: `requireDistribution` in check.ts. How do you turn a number between 0 and 1 into a time so that half
-  // of all numbers give at most the time in the point [0.5, …]?
+  // Given: `requireDistribution` in check.ts. How do you map a random number between 0 and 1 to a time so that,
+  // given the point [0.5, t], half of all samples are at most t?
   return notImplemented("sample", "9, rules 5 to 7")
 }

@@ -1,4 +1,4 @@
-// 9c. Whether and when messages arrive.
+// 9c. Decides whether and when messages arrive.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Network, NetworkOptions, Random } from "./contract.ts"

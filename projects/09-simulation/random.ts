@@ -4,6 +4,6 @@ import { notImplemented } from "../not-implemented.ts"
 import type { Random } from "./contract.ts"
 
 export function createRandom(seed: number): Random {
-  // What must a generator remember from one number to the next? Which parts of that may a fork depend on?
+  // What state does a generator keep between calls? Which parts of that state may a fork depend on?
   return notImplemented("createRandom", "9, rules 1 to 4")
 }

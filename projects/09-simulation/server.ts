@@ -28,12 +28,12 @@ export class Server {
   }
 
   receive(incoming: Incoming): void {
-    // When can this be handled immediately, and when must it wait? What does it wait for?
+    // When can an event be handled immediately, and when must it wait? What does it wait for?
     // Once a step is saved, its effects go to `serve` from project 6 and to `onStep`. What if `step` or `serve` throws?
     notImplemented("simulate (server)", "9, rules 27, 32 and 34")
   }
 
-  // Each of these starts a fault and returns a function that ends it. What if two faults of the same kind overlap?
+  // Each method below starts a fault and returns a function that ends it. What if two faults of the same kind overlap?
 
   crash(): () => void {
     // What survives a crash, and which parts of the shell are lost? `restart` from project 8 does some of the work.

@@ -1,4 +1,4 @@
-// 9e. The servers, the network between them, and everything that goes wrong with either.
+// 9e. The servers, the network between them, and the faults that affect them.
 
 import type { ServerId } from "../03-planning/contract.ts"
 import { notImplemented } from "../not-implemented.ts"
@@ -19,7 +19,7 @@ export interface Parts {
 
 export class Cluster {
   constructor(parts: Parts) {
-    // Which parts need their own random numbers? (rules 18, 29, 32 and 39)
+    // Which parts need their own random stream? (rules 18, 29, 32 and 39)
     //
     // What happens to a message between the step that sends it and the step that handles it? What must be counted, traced
     // and checked along the way? When can the answer to "is there a leader?" change? (rules 31, 45, 53, 54, 56)

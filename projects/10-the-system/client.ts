@@ -1,7 +1,7 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { ClusterClient, ClusterClientOptions } from "./contract.ts"
 
-// 10e: finds the leader and retries as long as that is safe. When is it safe?
+// 10e: finds the leader and retries failed commands. When is a retry safe?
 
 /** The command was sent but no reply arrived, so it may have been executed. */
 export class OutcomeUnknown extends Error {

@@ -2,8 +2,8 @@ import type { StateMachine } from "../06-consensus/contract.ts"
 import { notImplemented } from "../not-implemented.ts"
 import type { Command, MachineState, Request, RespValue } from "./contract.ts"
 
-// 10a: project 1's store, with sessions. A pure function: no clock, no random numbers. Every server must arrive at the
-// same state.
+// 10a: project 1's store, with sessions. Every server must arrive at the same state, so this must be a pure
+// function that uses no clock or random numbers.
 
 export const maxSessions = 1_000
 

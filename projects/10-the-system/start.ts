@@ -1,14 +1,14 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { Addressed, Operated, RaftServer, ServerOptions, ServerParts } from "./contract.ts"
 
-// 10d: connects the parts: the journal, project 3's net, the timers, the engine, the listener, the console. Each part uses
-// only what it is given here. Which commands get an immediate reply, and which go through the log?
+// 10d: wires together the journal, project 3's network layer, the timers, the engine, the listener and the console. Each part uses
+// only the dependencies passed to it here. Which commands get an immediate reply, and which go through the log?
 
 export function startServer(options: ServerOptions): Promise<RaftServer> {
   return notImplemented("startServer", "10, rules 27, 29, 41, 42 and 46")
 }
 
-/** What all servers have in common. Project 11 passes in its own parts. */
+/** The startup code shared by all servers. Project 11 passes in its own parts. */
 export function startWith<M extends Addressed, D extends { close(): void }, E extends Operated & { close(): void }>(
   options: ServerOptions,
   parts: ServerParts<M, D, E>,

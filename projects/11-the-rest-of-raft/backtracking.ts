@@ -2,14 +2,14 @@ import { notImplemented } from "../not-implemented.ts"
 import type { FullStep } from "./contract.ts"
 import type { Part } from "./given/parts.ts"
 
-// 11b: the end of section 5.3. Neither half requires a change to project 5. Why not?
+// 11b: see the end of section 5.3. Neither the follower's nor the leader's side requires changes to project 5. Why not?
 
-/** Wraps a whole step, on followers: adds what the follower has at `prevLogIndex` to each refusal. */
+/** The follower's side. Wraps `step` so that each refusal describes the follower's log at `prevLogIndex`. */
 export function withConflicts(step: FullStep): FullStep {
   return notImplemented("withConflicts", "11, rules 7 and 8")
 }
 
-/** On leaders: a guard sees a refusal first. Then project 5's handler backs up by one index and retries. */
+/** The leader's side. A guard sees each refusal first. Then project 5's handler backs up by one index and retries. */
 export const backtracking: Part<never> = {
   name: "backtracking",
   guards: { skip: () => notImplemented("backtracking: the leader's half", "11, rule 9") },

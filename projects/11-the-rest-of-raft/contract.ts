@@ -21,7 +21,7 @@ import type {
 import type { Service } from "../06-consensus/contract.ts"
 import type { Disk, MachineState, Output, RaftServer, Request, ServerOptions } from "../10-the-system/contract.ts"
 
-// ---- What all chapters share. ----------------------------------------------------------------------------------------
+// ---- Shared by all chapters. -----------------------------------------------------------------------------------------
 
 /** The voting servers. `oldVoters` is empty except during a change (section 6). */
 export interface Configuration {
@@ -34,7 +34,7 @@ export interface ConfigurationCommand extends Configuration {
   readonly type: "configuration"
 }
 
-/** Chapter 3: the result of all entries up to `lastIncludedIndex` (section 7). */
+/** Chapter 3: the result of applying all entries up to `lastIncludedIndex` (section 7). */
 export interface Snapshot {
   /** Index and term of the last entry that the snapshot replaces: the log's `base`. */
   readonly lastIncludedIndex: Index
@@ -50,22 +50,22 @@ export interface Saved {
   readonly currentTerm: Term
   readonly votedFor: ServerId | null
   readonly log: Log
-  /** Initially, the snapshot of an empty log, with the initial configuration and an empty `data`. */
+  /** For a new server, this is a snapshot of the empty log, with the initial configuration and empty `data`. */
   readonly snapshot: Snapshot
 }
 
-/** One server, with the fields that the chapters add. */
+/** A server's state, including the fields added by each chapter. */
 export interface FullNode extends RaftNode {
   // Persistent.
   readonly snapshot: Snapshot
 
   /** Chapter 3, on followers: the parts of a snapshot that have arrived so far. */
   readonly receiving: Receiving | null
-  /** Chapter 3, on leaders: the snapshots being sent, by receiver. */
+  /** Chapter 3, on leaders: the snapshots being sent, keyed by receiver. */
   readonly installing: Readonly<Record<ServerId, Installing>>
 
   /**
-   * Chapter 4: where `voters` and `oldVoters` come from. `index` is the entry with that configuration. `upTo` and `term` are
+   * Chapter 4: the source of `voters` and `oldVoters`. `index` is the index of the configuration entry. `upTo` and `term` are
    * the index and term of the last entry searched for configurations.
    */
   readonly configured: { readonly upTo: Index; readonly term: Term; readonly index: Index }
@@ -83,7 +83,7 @@ export interface FullNode extends RaftNode {
   readonly active: readonly ServerId[]
   /** Chapter 6, on leaders: the intended successor, and whether it has been sent `TimeoutNow`. */
   readonly transfer: { readonly to: ServerId; readonly told: boolean } | null
-  /** Chapters 5 and 6: the last term in which this server sent `TimeoutNow`; 0 if none. In that term, it has no lease. */
+  /** Chapters 5 and 6: the last term in which this server sent `TimeoutNow`, or 0. The server holds no lease in that term. */
   readonly toldIn: Term
 
   /** Chapter 7, on leaders: the followers whose last reply in `term` was a success. */
@@ -91,7 +91,7 @@ export interface FullNode extends RaftNode {
 }
 
 export interface Receiving {
-  /** The term of the leader that is sending the snapshot. Two leaders may write different `data` for the same entries. */
+  /** The term of the leader that is sending the snapshot. Two leaders may produce different `data` for the same entries. */
   readonly term: Term
   readonly lastIncludedIndex: Index
   readonly data: string
@@ -117,9 +117,9 @@ export interface Reading {
   readonly confirmed: number
   /** The servers that have confirmed the round in progress. */
   readonly acks: readonly ServerId[]
-  /** The `now` of the first read waiting for the current round, if that read has one. */
+  /** The `now` timestamp, if any, of the first read waiting for the current round. */
   readonly began: number | null
-  /** The end of the lease, by the same clock; 0 without a lease. */
+  /** When the lease expires, on the same clock as `began`; 0 if there is no lease. */
   readonly leaseUntil: number
 }
 
@@ -127,7 +127,7 @@ export interface WaitingRead {
   readonly read: number
   /** The round that confirms the read. */
   readonly round: number
-  /** The index that must be applied first; null until it is known. */
+  /** The index that must be applied before the read is served; null until it is known. */
   readonly index: Index | null
   readonly now: number | null
 }
@@ -155,7 +155,7 @@ export interface InstallSnapshot extends Envelope {
 export interface InstallSnapshotResponse extends Envelope {
   readonly type: "InstallSnapshotResponse"
   readonly lastIncludedIndex: Index
-  /** How many characters of `data` this server has. */
+  /** How many characters of `data` this server has received. */
   readonly received: number
   /** Whether this server has everything up to `lastIncludedIndex`. */
   readonly installed: boolean
@@ -172,7 +172,7 @@ export interface ConfirmResponse extends Envelope {
   readonly round: number
 }
 
-/** Chapter 6: a server asks whether it would get a vote. `term` is the sender's own, as always. */
+/** Chapter 6: a server asks whether it would get a vote. As in all messages, `term` is the sender's current term. */
 export interface PreVote extends Envelope {
   readonly type: "PreVote"
   /** The term in which the sender would become a candidate. */
@@ -223,25 +223,25 @@ export interface ChangeMembership {
 /** Chapter 5: a client wants to read. */
 export interface Read {
   readonly type: "read"
-  /** The read's number. No two waiting reads have the same one. */
+  /** A number that identifies the read. It is unique among the waiting reads. */
   readonly read: number
-  /** The time on this server's own clock, in milliseconds. This clock never goes backwards. Leases need `now`. */
+  /** The time on this server's own clock, in milliseconds. This clock never goes backwards. Required for leases. */
   readonly now?: number
 }
 
-/** Chapter 6: the shortest election timeout has passed since `resetElectionTimer`. Comes before `electionTimeout`. */
+/** Chapter 6: the shortest election timeout has passed since `resetElectionTimer`. Fires before `electionTimeout`. */
 export interface MinimumElectionTimeout {
   readonly type: "minimumElectionTimeout"
 }
 
-/** Chapter 6: an operator wants this leader to hand over to the server `to`. */
+/** Chapter 6: an operator wants this leader to transfer leadership to server `to`. */
 export interface TransferLeadership {
   readonly type: "transferLeadership"
   readonly to: ServerId
 }
 
 /**
- * The same as one `propose` for each command, except that the rules run only once, after the last one. There is one
+ * Equivalent to one `propose` per command, except that the rules run only once, after the last one. There is one
  * `accepted` or `refused` for each command. There must be at least one command.
  */
 export interface ProposeAll {
@@ -298,7 +298,7 @@ export interface Folder {
   rename(from: string, to: string): void
   remove(name: string): void
   sync(name: string): void
-  /** Syncs the folder's list of files and their names. */
+  /** Syncs the folder itself, that is, its list of file names. */
   syncFolder(): void
   close(): void
 }
@@ -318,15 +318,15 @@ export interface Storage extends Disk<Saved> {
 
 // ---- The replica. ----------------------------------------------------------------------------------------------------
 
-/** @typeParam C  any value that identifies a waiting request; the replica does not look inside it */
+/** @typeParam C  any value that identifies a waiting request; it is opaque to the replica */
 export interface FullReplica<C> {
   readonly node: FullNode
   readonly service: Service<MachineState, C>
-  /** The requests waiting for each read, by read number. */
+  /** The requests waiting for each read, keyed by read number. */
   readonly reads: Readonly<Record<number, readonly PendingRead<C>[]>>
   /** How many reads have been requested so far. */
   readonly asked: number
-  /** An earlier state of the machine, after the entry at `index`, for the next snapshot. */
+  /** The machine's state after the entry at `index`, kept for use in the next snapshot. */
   readonly checkpoint: { readonly index: Index; readonly machine: MachineState }
 }
 
@@ -337,7 +337,7 @@ export interface PendingRead<C> {
 
 export type FullInput<C> =
   | Exclude<FullEvent, Propose | ProposeAll | Read | Compact>
-  /** A client's request. `now`: see `Read`. `ordered`: an earlier write on the same connection has no reply yet. */
+  /** A client's request. For `now`, see `Read`. `ordered` is true if an earlier write on the same connection is still pending. */
   | {
       readonly type: "request"
       readonly client: C
@@ -355,7 +355,7 @@ export type FullOutput<C> =
 
 export interface FullHandled<C> {
   readonly replica: FullReplica<C>
-  /** In the order they must be executed. */
+  /** The outputs, in the order they must be executed. */
   readonly outputs: readonly FullOutput<C>[]
 }
 
@@ -371,7 +371,7 @@ export interface ReplicaOptions {
 export interface FullServerOptions extends ServerOptions {
   /** The initial voters. Default: all servers in the cluster. */
   readonly voters?: readonly ServerId[]
-  /** See `ReplicaOptions`. Default 2,000, and more when the snapshot is large. */
+  /** See `ReplicaOptions`. Default 2,000, or higher if the snapshot is large. */
   readonly compactAt?: number
   /** Whether reads use a lease (chapter 5). Default false. */
   readonly lease?: boolean
@@ -381,7 +381,7 @@ export interface FullServerOptions extends ServerOptions {
 
 /** What `projects/11-the-rest-of-raft/index.ts` exports. */
 export interface Project {
-  /** Returns a freshly started server with the given saved state. */
+  /** Returns a newly started server, initialized from `saved`. */
   startNode(id: ServerId, saved: Saved): FullNode
 
   /** Returns the saved state of a new server in a cluster with the given voters. */
@@ -395,10 +395,10 @@ export interface Project {
 
   readonly chapters: readonly Chapter[]
 
-  /** Chapter 1. @throws Error mentioning the file and the position in it if the file is damaged */
+  /** Chapter 1. @throws Error if a file is damaged. The message includes the file name and the position of the damage. */
   openStorage(options: StorageOptions): Storage
 
-  /** Given. Opens a real folder. @throws Error mentioning the folder */
+  /** Given. Opens a real folder. @throws Error if the folder cannot be created. The message includes its path. */
   openFolder(path: string): Folder
 
   /** Chapter 3: the maximum number of snapshot characters in one message (64 Ki). */
@@ -416,9 +416,9 @@ export interface Project {
 
   startFullReplica<C>(node: FullNode): FullReplica<C>
 
-  /** Handles inputs in order, with one save for all of them. */
+  /** Handles the inputs in order and saves once for the whole batch. */
   handleAll<C>(options: ReplicaOptions, replica: FullReplica<C>, inputs: readonly FullInput<C>[]): FullHandled<C>
 
-  /** Given. @throws Error mentioning the address if it cannot listen there, or `id` if it is not in the cluster */
+  /** Given. @throws Error if it cannot listen on its address or `id` is not in the cluster. The message includes the address or id. */
   startFullServer(options: FullServerOptions): Promise<RaftServer>
 }

@@ -6,9 +6,9 @@ import type { Part } from "./given/parts.ts"
 /** The maximum length of the entries in flight to one follower, in characters of JSON. */
 export const maxInFlight = 1_048_576
 
-// 11g: more than one message in flight, as long as the follower accepts them, and within bounds.
+// 11g: keeps several messages in flight, up to a limit, as long as the follower accepts them.
 
-/** Wraps a whole step: a follower that has reached the in-flight limit is sent only empty heartbeats. */
+/** Wraps `step` so that a follower that has reached the in-flight limit receives only empty heartbeats. */
 export function withRoom(step: FullStep): FullStep {
   return notImplemented("withRoom", "11, rules 49 and 64")
 }

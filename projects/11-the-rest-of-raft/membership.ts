@@ -2,7 +2,7 @@ import { notImplemented } from "../not-implemented.ts"
 import type { ChangeMembership } from "./contract.ts"
 import type { Part } from "./given/parts.ts"
 
-// 11d: section 6. Which configuration is in effect, and from when? What must be true before a change starts, before the joint
+// 11d: section 6. When does a configuration take effect? What must be true before a change starts, before the joint
 // configuration starts, and before it ends? Which servers must not start an election? Which must still be able to?
 
 export const membership: Part<ChangeMembership> = {

@@ -1,7 +1,7 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { FullHandled, FullInput, FullNode, FullReplica, ReplicaOptions } from "./contract.ts"
 
-// 11h: project 10's replica, with three differences: it handles many inputs at once, with one save for all of them; reads do
+// 11h: project 10's replica, with three differences: it handles inputs in batches, with one save per batch; reads do
 // not go through the log; and the machine's state is written to snapshots and read from them.
 
 export function startFullReplica<C>(node: FullNode): FullReplica<C> {

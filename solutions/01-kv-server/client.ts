@@ -19,8 +19,8 @@ export async function connect({ port, host = "127.0.0.1" }: ClientOptions): Prom
   await connection
 
   /**
-   * Returns the current connection, reconnecting if it was lost. Commands that arrive in the meantime wait for the
-   * same connection, in order.
+   * Returns the current connection, reconnecting if it was lost. Commands issued in the meantime wait for the same
+   * connection and are sent in order.
    */
   const current = async (): Promise<Connection> => {
     if (closed) throw new NotConnected("the client is closed")

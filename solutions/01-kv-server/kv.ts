@@ -4,8 +4,8 @@ import type { Applied, Command, RespValue } from "../../projects/01-kv-server/co
 type Bucket = readonly (readonly [key: string, value: string])[]
 
 /**
- * All keys, in 64 rows of 64 buckets. States are immutable, so a write copies one bucket and one row instead of all
- * keys.
+ * All keys, in 64 rows of 64 buckets. States are immutable, so a write copies one bucket and one row instead of the
+ * whole store.
  */
 export type KvState = readonly (readonly Bucket[])[]
 

@@ -27,7 +27,7 @@ export class AsyncQueue<T> implements Contract<T> {
   }
 
   shift(): Promise<T> {
-    // An item may be `undefined`, so check the length, not the item.
+    // An item may be `undefined`, so check the length instead of the item.
     if (this.#items.length > 0) return Promise.resolve(this.#items.shift() as T)
     if (this.#closed) return Promise.reject(new QueueClosed("the queue is closed and empty"))
     return new Promise<T>((resolve, reject) => this.#waiters.push({ resolve, reject }))

@@ -31,7 +31,7 @@ interface OpenArray {
 export class RespDecoder implements Contract {
   readonly #limits: DecoderLimits
   #buffer = Buffer.alloc(0)
-  /** Chunks of an incomplete bulk string. They are joined only once, when it is complete. */
+  /** Chunks of an incomplete bulk string. They are joined only once, when the string is complete. */
   #waiting: Uint8Array[] = []
   #waitingBytes = 0
   #scanned = 0
@@ -71,7 +71,7 @@ export class RespDecoder implements Contract {
     return true
   }
 
-  /** The next non-array value or the start of an array; `null` if more bytes are needed. */
+  /** Returns the next non-array value or the start of an array, or `null` if more bytes are needed. */
   #nextPart(): RespValue | OpenArray | null {
     if (this.#bulkLength !== null) return this.#takeBulk(this.#bulkLength)
     let line = this.#takeLine()
@@ -119,7 +119,7 @@ export class RespDecoder implements Contract {
     }
   }
 
-  /** The next line, without its line ending; `null` if it is incomplete. */
+  /** Returns the next line without its line ending, or `null` if the line is incomplete. */
   #takeLine(): string | null {
     const end = this.#buffer.indexOf(LF, this.#scanned)
     const length = end === -1 ? this.#buffer.length : end
@@ -144,7 +144,7 @@ export class RespDecoder implements Contract {
   #takeBulk(length: number): RespValue | null {
     if (this.#buffer.length < length + 2) return null
     if (this.#buffer[length] !== CR || this.#buffer[length + 1] !== LF) {
-      throw new ProtocolError("a bulk string does not end where it should")
+      throw new ProtocolError("a bulk string does not match its length")
     }
     const value = this.#buffer.toString("latin1", 0, length)
     this.#consume(length + 2)
@@ -152,7 +152,7 @@ export class RespDecoder implements Contract {
     return { type: "bulk", value }
   }
 
-  /** A command typed by hand: words separated by spaces. */
+  /** Parses a command typed by hand, which consists of words separated by spaces. */
   #inline(line: string): RespValue {
     if (this.#open.length > 0) throw new ProtocolError(`expected a value, got ${JSON.stringify(line.slice(0, 20))}`)
     if (hasControlBytes(line)) throw new ProtocolError("unprintable bytes in an inline command")
@@ -194,7 +194,7 @@ export function encode(value: RespValue): Uint8Array {
   const wide = /[^\u0000-\u00ff]/u.exec(text)
   if (wide) {
     throw new RangeError(
-      `${JSON.stringify(wide[0])} is not a byte: convert text to bytes first, see ByteString in contract.ts`,
+      `${JSON.stringify(wide[0])} is not a byte: convert text to bytes first (see ByteString in contract.ts)`,
     )
   }
   return Buffer.from(text, "latin1")
@@ -217,7 +217,7 @@ function toText(value: RespValue): string {
   }
 }
 
-/** Replaces line breaks, because the text after one would look like the next message. */
+/** Replaces line breaks, because any text after a line break would be parsed as the next message. */
 function oneLine(text: string): string {
   return text.replace(/[\r\n]/g, " ")
 }

@@ -8,7 +8,7 @@ import { encode, RespDecoder } from "./resp.ts"
 /** Executes a command. This is all the server knows about the state machine. */
 type Execute = (command: Command) => RespValue
 
-/** Replies are batched, up to about this many bytes per write, so many small replies take only one system call. */
+/** The approximate maximum number of bytes per write. Replies are batched so that many small ones need only one system call. */
 const batchBytes = 65_536
 
 /** How long a client that violated the protocol may keep sending before it is disconnected, in milliseconds. */

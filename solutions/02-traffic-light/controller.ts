@@ -58,14 +58,14 @@ export async function startController({ clock, port, hardware }: ControllerOptio
   }
 }
 
-/** The initial light settings, red first. */
+/** Returns the effects that set the lights to their initial colours, starting with the red light. */
 function allLights(): readonly SetLight[] {
   const shown = lights(initial)
   const all = directions.map((direction): SetLight => ({ type: "set", direction, colour: shown[direction] }))
   return all.toSorted((a, b) => Number(b.colour === "red") - Number(a.colour === "red"))
 }
 
-/** For example `NS-G`: the direction and the colour's first letter. */
+/** Encodes an effect as the direction and the first letter of the colour, for example `NS-G`. */
 function datagram({ direction, colour }: SetLight): string {
   return `${direction}-${colour.charAt(0).toUpperCase()}`
 }

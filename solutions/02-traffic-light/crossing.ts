@@ -2,10 +2,10 @@ import type { Colour, CrossingEvent, Direction, SetLight, Stepped } from "../../
 
 /** The whole state: which direction may go, how long its light has been this colour, and which buttons were pressed. */
 export interface CrossingState {
-  /** The direction that is not red. */
+  /** The direction whose light is not red. */
   readonly moving: Direction
   readonly colour: "green" | "yellow"
-  /** How long it has shown this colour. */
+  /** How long the light has shown this colour. */
   readonly seconds: number
   /** The directions whose button has been pressed since they were last green. */
   readonly asked: Readonly<Record<Direction, boolean>>
@@ -52,7 +52,7 @@ function changeIfDue(state: CrossingState): Stepped<CrossingState, SetLight> {
   if (seconds < yellowSeconds) return { state, effects: [] }
   return {
     state: { moving: next, colour: "green", seconds: 0, asked: { ...asked, [next]: false } },
-    effects: [set(moving, "red"), set(next, "green")], // in this order: both lights are red in between
+    effects: [set(moving, "red"), set(next, "green")], // order matters: both lights are red in between
   }
 }
 

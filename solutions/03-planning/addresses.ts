@@ -1,12 +1,12 @@
 import type { Address, Cluster, Member, ServerId } from "../../projects/03-planning/contract.ts"
 
-/** All the faults in a file, one per line, so that they can be fixed in one pass. */
+/** All the errors found in a cluster file. They are reported together, one per line, so that they can be fixed in one pass. */
 type Faults = string[]
 
 export function parseCluster(json: unknown): Cluster {
   const faults: Faults = []
   const members = Array.isArray(json) ? json.map((item, i) => parseMember(item, i, faults)) : []
-  if (!Array.isArray(json)) faults.push(`a cluster is a list of servers, not ${kindOf(json)}`)
+  if (!Array.isArray(json)) faults.push(`a cluster must be a list of servers, not ${kindOf(json)}`)
   else if (members.length === 0) faults.push("a cluster needs at least one server; this list is empty")
   checkUnique(members, faults)
   if (faults.length > 0) throw new Error(faults.join("\n"))
@@ -14,10 +14,10 @@ export function parseCluster(json: unknown): Cluster {
   return Object.fromEntries(members.flatMap(({ id, raft, client }) => (raft && client ? [[id, { raft, client }]] : [])))
 }
 
-/** A server, possibly only partly parsed. The rest of the file is checked even after a fault. */
+/** A server that may be only partly parsed. Checking continues after an error. */
 interface Parsed {
   readonly id: ServerId
-  /** Its name in the list of faults: its id, or its position in the file. */
+  /** How error messages refer to the server: by its id or by its position in the file. */
   readonly name: string
   readonly raft: Address | undefined
   readonly client: Address | undefined

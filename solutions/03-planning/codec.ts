@@ -1,7 +1,7 @@
 import * as z from "zod"
 import type { Json, Packet } from "../../projects/03-planning/contract.ts"
 
-/** The format version. Increment it with every change, so that a server can detect packets in a different format. */
+/** The format version. Increment it whenever the format changes, so that a server can detect incompatible packets. */
 const version = 1
 
 /** No legitimate packet is nested more deeply than this. Validating a deeper one could overflow the stack. */
@@ -11,7 +11,7 @@ const natural = z.int().nonnegative()
 const envelope = { from: z.string().min(1), to: z.string().min(1), term: natural }
 const ping = { from: z.string().min(1), to: z.string().min(1), nonce: z.number() }
 
-// The value comes from JSON.parse, so it is JSON. All that is left to check is that it is present.
+// The value comes from JSON.parse, so it is valid JSON. We only need to check that it is present.
 const command = z.custom<Json>((value) => value !== undefined, "missing")
 
 /** Checks that a value of unknown type is a `Packet`, as defined in the contract. */

@@ -50,7 +50,7 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
 
   const peers: ConsoleCommand = {
     usage: "peers",
-    help: "list the other servers: address, connection, messages queued and dropped",
+    help: "list the other servers: address, connection status, queued and dropped messages",
     run: () => columns(net.peers().map(toCells)) || "there are no other servers",
   }
 
@@ -61,7 +61,7 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
         net.send({ type: "Pong", from: id, to: from, nonce })
         return
       }
-      // A Pong that is late, duplicated or from the wrong server matches no waiting ping.
+      // A Pong that is late, duplicated or from the wrong server does not match any pending ping.
       const waiter = waiting.get(nonce)
       if (waiter?.server === from) waiter.answered()
     },

@@ -3,19 +3,19 @@ import { createConnection, createServer, type Server, type Socket } from "node:n
 import type { Address, NetOptions, PeerStatus, RaftNet, ServerId } from "../../projects/03-planning/contract.ts"
 import { formatAddress } from "./addresses.ts"
 
-/** A frame is the payload's length in 4 bytes, big-endian, followed by the payload. */
+/** A frame consists of the payload length (4 bytes, big-endian) followed by the payload. */
 const headerBytes = 4
 
 /** The connection timeout. Without it, the operating system would wait for minutes. */
 const dialMs = 3000
 
 /**
- * A connection is closed if an unfinished frame does not grow for this long. Otherwise, a partial frame could stay in
+ * A connection is closed if no more bytes of a partial frame arrive for this long. Otherwise, the frame could stay in
  * memory forever.
  */
 const unfinishedMs = 10_000
 
-/** A peer uses only one connection. Any others are stale ones that have not yet been detected as closed. */
+/** A peer uses only one connection. Any others are stale connections whose closure has not been detected yet. */
 const connectionsPerPeer = 4
 
 /**
@@ -127,7 +127,7 @@ function read(
   socket.on("data", (chunk: Buffer) => {
     try {
       frames.push(chunk)
-      // Handling a message may close the net, and with it this socket.
+      // Handling a message may close the RaftNet, which also closes this socket.
       for (let next = frames.next(); next && !socket.destroyed; next = frames.next()) take(next)
       socket.setTimeout(frames.isOpen ? unfinishedMs : 0)
     } catch (error) {
@@ -168,7 +168,7 @@ class Frames {
     return all.subarray(headerBytes, headerBytes + length)
   }
 
-  /** Returns the first chunk. If it is shorter than `needed`, all chunks are merged into it. */
+  /** Returns the first chunk. If it is shorter than `needed`, all chunks are first merged into one. */
   #join(needed: number): Buffer {
     if ((this.#chunks[0]?.length ?? 0) < needed) this.#chunks = [Buffer.concat(this.#chunks)]
     return this.#chunks[0] ?? Buffer.alloc(0)
@@ -199,7 +199,7 @@ class Peer {
   #connected = false
   #timer: NodeJS.Timeout | undefined
   #delay: number
-  /** Starts with the first message sent to this peer and runs until a message arrives from it. */
+  /** A timer that starts when a message is sent to this peer and runs until a message arrives from the peer. */
   #silent: NodeJS.Timeout | undefined
   #closed = false
 
@@ -227,7 +227,7 @@ class Peer {
   send(bytes: Uint8Array): void {
     this.#queue.push(bytes)
     this.#flush()
-    // Drop the oldest message: Raft resends whatever matters, and newer messages contain more.
+    // Drop the oldest message: Raft resends whatever matters, and newer messages carry more information.
     for (; this.#queue.length > this.#maxQueue; this.dropped++) this.#queue.shift()
   }
 

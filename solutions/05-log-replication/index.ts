@@ -36,7 +36,7 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
     AppendEntries: (node, { from, prevLogIndex, prevLogTerm, entries }) => {
       if (node.role === "leader") return undefined // a term has one leader (section 5.2), and this is it
       const { success, log } = appendEntries(node.log, prevLogIndex, prevLogTerm, entries)
-      // Not the end of the log: entries after the new ones may come from another leader.
+      // Do not report the log's last index, because entries after the new ones may come from another leader.
       const matchIndex = success ? prevLogIndex + entries.length : 0
       const answer = { from: node.id, to: from, term: node.currentTerm, success, matchIndex }
       return {
@@ -58,10 +58,10 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
           },
         }
       }
-      // Entries that have matched in this term will always match, so this refusal must be late.
+      // Entries that have matched once in this term keep matching, so this refusal must be stale.
       if (next === match + 1) return undefined
       const back = { ...node, nextIndex: { ...node.nextIndex, [from]: next - 1 } }
-      // Retry immediately, unless `next` is back at the known match point, in which case the rule below sends the entries.
+      // Retry immediately, unless nextIndex is now matchIndex + 1, in which case the rule below sends the entries.
       return { set: back, effects: next - 1 > match + 1 ? [sendEntries(back, from)] : [] }
     },
   },
@@ -88,7 +88,7 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
 
 export const step: Step<RaftNode, ReplicationEvent, Effect> = compose(replication)
 
-/** Heartbeats for every server whose log this leader tracks. */
+/** Returns a heartbeat for every server whose log this leader tracks. */
 function heartbeats(node: RaftNode): readonly Effect[] {
   return Object.keys(node.nextIndex).map((peer) => sendEntries(node, peer))
 }

@@ -7,8 +7,8 @@ export const commitment: Feature<RaftNode, AppendEntries, Effect> = {
   name: "commitment",
   handlers: {
     /**
-     * Figure 2, AppendEntries receiver, step 5. The `replication` handler has already added the new entries if they
-     * fit.
+     * Figure 2, AppendEntries receiver, step 5. The `replication` handler has already appended the new entries if the
+     * message matches the log.
      */
     AppendEntries: (node, { prevLogIndex, prevLogTerm, entries, leaderCommit }) => {
       const lastNewIndex = prevLogIndex + entries.length
@@ -31,7 +31,7 @@ export const step: Step<RaftNode, ReplicationEvent, Effect> = compose(replicatio
  */
 function advanceCommitIndex(node: RaftNode): Change<RaftNode, Effect> | undefined {
   if (node.role !== "leader") return undefined
-  // Check only the indexes where some server's log ends: all entries between two such indexes are on the same servers.
+  // Check only the indexes where some server's log ends: all entries between two such indexes are stored on the same set of servers.
   const ends = [lastIndex(node.log), ...Object.values(node.matchIndex)].toSorted((a, b) => b - a)
   for (const n of ends) {
     if (n <= node.commitIndex) return undefined

@@ -22,8 +22,8 @@ export function serve<M, R, P>(
       answers.push({ type: "refused", proposal: required(proposal, effect), leader: effect.leader })
     } else if (effect.type === "apply") {
       const { index, entry } = effect
-      // This entry decides the outcome of these proposals: either it has their index, or it precedes them and has a
-      // newer term (terms in a log never decrease).
+      // The applied entry decides a proposal's outcome if it has the same index, or if it has a lower index and a newer
+      // term (terms in a log never decrease).
       const concerned = waiting.filter((each) => each.index === index || (each.index > index && each.term < entry.term))
       const overwritten = concerned.filter((each) => each.term !== entry.term)
       const due: { readonly index: number; readonly answer: Answer<P, R> }[] = overwritten.map(

@@ -47,8 +47,8 @@ export const election: Feature<RaftNode, ElectionEvent, Effect> = {
     electionTimeout: (node) => (node.role === "leader" ? undefined : campaign(node)),
 
     /**
-     * The guards have made the terms equal, so the sender is this term's leader, and a candidate has lost (section
-     * 5.2).
+     * The guards ensure that the message is from the current term, so its sender is the leader. If this server is a
+     * candidate, it has lost the election (section 5.2).
      */
     AppendEntries: (node, { from }) =>
       node.role === "leader" ? undefined : { set: { role: "follower", leader: from }, effects: [resetElectionTimer] },
@@ -87,7 +87,7 @@ function send(message: Message): Effect {
   return { type: "send", message }
 }
 
-/** Section 5.4.1: the later last term wins; on a tie, the longer log wins. An equal log counts as up to date. */
+/** Section 5.4.1: the log that ends with the higher term wins; on a tie, the longer log wins. An equal log counts as up to date. */
 function isUpToDate({ log }: RaftNode, { lastLogIndex, lastLogTerm }: RequestVote): boolean {
   if (lastLogTerm !== lastTerm(log)) return lastLogTerm > lastTerm(log)
   return lastLogIndex >= lastIndex(log)

@@ -1,4 +1,4 @@
-// How do you know that your Raft is correct? State each rule once and check it on thousands of generated cases.
+// How do you know that your Raft implementation is correct? State each rule once and check it on thousands of generated cases.
 
 import type { Check } from "../../projects/08-testing/contract.ts"
 import { clusterChecks } from "./checks/clusters.ts"
@@ -7,7 +7,7 @@ import { serviceChecks } from "./checks/service.ts"
 import { stepChecks } from "./checks/steps.ts"
 
 export const checks: readonly Check[] = [
-  ...stepChecks, // Figure 2, on one server; these catch the most bugs, and catch them fastest
+  ...stepChecks, // Figure 2, on one server; these catch the most bugs in the least time
   ...logChecks,
   ...serviceChecks,
   ...clusterChecks, // Figure 3, on whole clusters

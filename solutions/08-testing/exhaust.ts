@@ -34,7 +34,7 @@ export function exhaust({
   }
 }
 
-/** Searches breadth-first: all states one move away, then two, and so on. The first violation found is therefore the nearest. */
+/** Searches breadth-first: all states one move away, then two, and so on. The first violation found therefore has the shortest path. */
 class Breadth implements Visitor {
   violation: Violation | null = null
   complete = true
@@ -105,7 +105,7 @@ class Breadth implements Visitor {
 
   /**
    * Returns the actions that lead to the violation. Only canonical forms are stored, and servers may have been renamed
-   * from one form to the next, so each move is rediscovered from a state with the original names.
+   * from one form to the next, so each move has to be found again, starting from a state that has the original names.
    */
   wayToViolation(): readonly Action[] {
     const forms: Int32Array[] = []

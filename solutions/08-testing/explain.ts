@@ -14,7 +14,7 @@ export function explain(raft: Raft, schedule: Schedule, properties: readonly Pro
   return [...title, "", ...story(raft, taken, properties)].join("\n")
 }
 
-/** A numbered line for every action, plus a table of the logs whenever a server becomes leader and at the end. */
+/** Returns a numbered line for every action, plus a table of the logs whenever a server becomes leader and at the end. */
 function story(raft: Raft, { servers, actions }: Schedule, properties: readonly Property[]): readonly string[] {
   const lines: string[] = []
   const width = String(actions.length).length
@@ -35,8 +35,8 @@ function story(raft: Raft, { servers, actions }: Schedule, properties: readonly 
 }
 
 /**
- * As in Figure 8: one row per server, with its entries' terms below their indexes. Entries that the server considers
- * committed are in brackets.
+ * Draws the logs as in Figure 8, with one row per server and each entry's term below its index. Entries that the server
+ * considers committed are in brackets.
  */
 function table({ nodes }: World, number: number): readonly string[] {
   const name = number < 26 ? `(${String.fromCharCode(97 + number)})` : `(${String(number + 1)})`

@@ -33,7 +33,7 @@ function envelopeFault(before: RaftNode, after: RaftNode, { from, to, term, type
     voters.includes(to) || oldVoters.includes(to) || (isLeader && to in nextIndex)
   if (to === after.id || !(knows(after) || knows(before) || type.endsWith("Response")))
     return "its receiver is not another server in the cluster"
-  return term === after.currentTerm ? null : `its term is not ${after.id}'s, ${String(after.currentTerm)}`
+  return term === after.currentTerm ? null : `its term is not ${after.id}'s term, ${String(after.currentTerm)}`
 }
 
 function entriesFault(

@@ -20,8 +20,8 @@ export interface Law extends Always {
 
 /**
  * Rules that no step may break, on any server, for any event, and with any set of project 11 chapters. All the tools
- * check these laws, as do the suites for projects 5 to 7 and 11. Figure 3 is about the whole cluster, and a lot may
- * have to go wrong before it is violated. A law is broken by the faulty step itself.
+ * check these laws, as do the suites for projects 5 to 7 and 11. The Figure 3 properties cover the whole cluster, and a
+ * lot may have to go wrong before one is violated. A law, by contrast, is broken by the faulty step itself.
  */
 export const laws: readonly Law[] = [
   law("Terms never go down (section 5.1)", ({ before, after }) => {
@@ -44,7 +44,7 @@ export const laws: readonly Law[] = [
 
   law("What is committed stays in the log (section 5.3)", ({ before, after }) => {
     if (lastDifference(before.log, after.log, before.commitIndex) !== null || after.commitIndex > lastIndex(after.log))
-      return `${after.id} had committed up to ${String(before.commitIndex)} of ${formatLog(before.log)}, and now up to ${String(after.commitIndex)} of ${formatLog(after.log)}`
+      return `${after.id} had committed up to ${String(before.commitIndex)} of ${formatLog(before.log)}, and has now committed up to ${String(after.commitIndex)} of ${formatLog(after.log)}`
     if (after.commitIndex >= before.commitIndex || hasRestarted(after)) return null
     return `${after.id}'s commitIndex went from ${String(before.commitIndex)} to ${String(after.commitIndex)}`
   }),
@@ -57,7 +57,7 @@ export const laws: readonly Law[] = [
       const { index, entry } = effect
       if (index !== last + 1) return `${after.id} had applied up to ${String(last)} and then applied ${String(index)}`
       if (!sameEntry(entryAt(after.log, index), entry))
-        return `${after.id} applied an entry ${String(index)} that differs from the one in its log`
+        return `${after.id} applied an entry at index ${String(index)} that differs from the one in its log`
       last = index
     }
     if ((after.lastApplied === last && last <= after.commitIndex) || hasRestarted(after)) return null
@@ -94,7 +94,7 @@ function law(name: string, broken: Law["broken"]): Law {
   return { kind: "always", of: "step", name, broken }
 }
 
-/** Returns the first law that a step breaks, and how it breaks it. */
+/** Returns the first law that a step breaks, with a description of the violation. */
 export function brokenLaw(step: Stepped): Violation | null {
   for (const law of laws) {
     const what = law.broken(step)

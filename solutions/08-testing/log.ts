@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util"
 import type { Entry, Index, Log, Term } from "../../projects/03-planning/contract.ts"
 
-/** Functions that read logs without project 4, because code that checks a Raft must not depend on any part of it. */
+/** Functions that read logs without using project 4, because a checker must not depend on any part of the Raft under test. */
 
 export function lastIndex({ base, entries }: Log): Index {
   return base.index + entries.length

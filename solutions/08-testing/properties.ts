@@ -31,7 +31,7 @@ const leaderAppendOnly: Always = {
     if (before.role !== "leader" || after.role !== "leader" || before.currentTerm !== after.currentTerm) return null
     const lost = lastDifference(before.log, after.log, lastIndex(before.log))
     if (lost === null) return null
-    return `${after.id}, leader of term ${String(after.currentTerm)}, no longer has its entry ${String(lost)}: ${formatLog(before.log)} became ${formatLog(after.log)}`
+    return `${after.id}, leader of term ${String(after.currentTerm)}, no longer has its entry at index ${String(lost)}: ${formatLog(before.log)} became ${formatLog(after.log)}`
   },
 }
 
@@ -46,10 +46,10 @@ const logMatching: Always & Unchanged = {
       const same = lastOfSameTerm(a.log, b.log)
       const index = lastDifference(a.log, b.log, same)
       if (index === null) return null
-      const both = `${a.id} and ${b.id} both have an entry ${String(same)} of term ${String(entryAt(a.log, same)?.term)}`
+      const both = `${a.id} and ${b.id} both have a term ${String(entryAt(a.log, same)?.term)} entry at index ${String(same)}`
       return same === index
         ? `${both}, with different commands`
-        : `${both}, but their entries ${String(index)} differ: ${a.id} has ${formatLog(a.log)}, ${b.id} has ${formatLog(b.log)}`
+        : `${both}, but their entries at index ${String(index)} differ: ${a.id} has ${formatLog(a.log)}, ${b.id} has ${formatLog(b.log)}`
     }),
 }
 
@@ -91,9 +91,9 @@ const stateMachineSafety: Always & Unchanged = {
 }
 
 /**
- * Not in Figure 3. Figure 2's matchIndex is "known to be replicated", so followers must have the entries a leader counts. A
- * bug breaks this property immediately, but breaks the Figure 3 properties only if more goes wrong. A follower in a later
- * term is exempt, because it may follow another leader and may have lost the entries that were counted.
+ * Not in Figure 3. Figure 2 defines matchIndex as "known to be replicated", so followers must have the entries a leader counts.
+ * A counting bug breaks this property immediately, but breaks the Figure 3 properties only if something else also goes wrong. A
+ * follower in a later term is exempt, because it may follow another leader and may have lost the entries that were counted.
  */
 const leadersCountWhatIsThere: Always & Unchanged = {
   kind: "always",
@@ -195,7 +195,7 @@ function pairsOf<T>(list: readonly T[]): readonly (readonly [T, T])[] {
   return pairs
 }
 
-/** The first message that `wrong` returns for an element of a list; `null` if there is none. */
+/** Calls `wrong` on each element of `list` and returns the first message it produces, or `null` if there is none. */
 function firstOf<T>(list: readonly T[], wrong: (each: T, i: number) => string | null): string | null {
   let i = 0
   for (const each of list) {

@@ -38,7 +38,7 @@ export function search({
   return { schedules, actions, found, never: [...awaited] }
 }
 
-/** Runs one random schedule, up to its first violation. Removes the `sometimes` properties that come true from `awaited`. */
+/** Runs one random schedule, up to its first violation. Any `sometimes` property that comes true is removed from `awaited`. */
 export function tryOut(
   raft: Raft,
   servers: number,
@@ -70,16 +70,16 @@ export function tryOut(
 }
 
 /**
- * How likely each kind of action is. Each schedule has its own weather, because some bugs appear only under certain
- * conditions.
+ * The probability of each kind of action. Each schedule has its own set of probabilities (its "weather"), because some
+ * bugs appear only under certain conditions.
  */
 interface Weather {
-  /** These four are per 100 actions. The remaining actions involve messages. */
+  /** The next four are rates per 100 actions. The remaining actions involve messages. */
   readonly timeout: number
   readonly heartbeat: number
   readonly propose: number
   readonly crash: number
-  /** These three are per 100 messages: `entriesLost` is for AppendEntries, `lost` for all others. */
+  /** The next three are rates per 100 messages: `entriesLost` is for AppendEntries, `lost` for all others. */
   readonly lost: number
   readonly entriesLost: number
   readonly duplicate: number
@@ -110,7 +110,7 @@ function restless(next: Random): Weather {
   }
 }
 
-/** Entries get lost and votes do not, so logs diverge. Replies to leaders are slow, so stale ones arrive late. */
+/** Entries are lost but votes are not, so logs diverge. Replies to leaders are slow, so stale ones arrive late. */
 function slow(next: Random): Weather {
   return {
     timeout: pick([4, 6], next),
@@ -125,7 +125,7 @@ function slow(next: Random): Weather {
   }
 }
 
-/** A random action for a cluster that the caller controls. The weather changes with the term. */
+/** Returns a random action for a cluster that the caller controls. The weather changes with the term. */
 export function suggest(world: World, next: Random): Action {
   const term = Math.max(...world.nodes.map(({ currentTerm }) => currentTerm))
   return choose(world, weatherOf(random(term)), next, Math.floor(next() * 1_000))
@@ -173,7 +173,7 @@ function isAway(nodes: readonly RaftNode[], { absence }: Weather, { from, to }: 
   return Math.max(...nodes.map(({ log }) => lastIndex(log))) - lastIndex(last.log) < absence
 }
 
-/** A server that believes it is the leader; if there is none, any server. */
+/** Picks a server that believes it is the leader, or any server if there is none. */
 function someLeader(nodes: readonly RaftNode[], next: Random): RaftNode {
   const leaders = nodes.filter(({ role }) => role === "leader")
   return pick(leaders.length > 0 ? leaders : nodes, next)

@@ -4,8 +4,8 @@ import { properties as figure3 } from "./properties.ts"
 import { follow, replay } from "./world.ts"
 
 /**
- * Removes actions in large chunks, then in smaller ones, as long as the rest still breaks the same property. In the
- * result, no single action can be removed.
+ * Removes actions in large chunks, then in smaller ones, as long as the remaining schedule still breaks the same
+ * property. Stops when no single action can be removed.
  */
 export function shrink(raft: Raft, schedule: Schedule, properties: readonly Property[] = figure3): Schedule {
   const whole = replay(raft, schedule, properties)

@@ -1,7 +1,7 @@
 import type { Project, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
 import { brokenLaw, laws } from "./laws.ts"
 
-/** How many steps are checked against the laws. Checking takes time, and violations come early because the bug itself breaks a law. */
+/** How many steps are checked against the laws. Checking is slow, and a bug breaks a law directly, so violations appear early. */
 const watchedSteps = 50_000
 
 /**
@@ -25,7 +25,7 @@ export function storyFirst<Result extends { readonly found: unknown }>(
   return result.found !== null || !isBroken ? result : search(raft, { properties: laws })
 }
 
-/** Wraps any project 8 so that it also looks for broken laws, unless the caller specifies the properties. */
+/** Wraps any project 8 implementation so that it also looks for broken laws, unless the caller specifies the properties. */
 export function withLaws(tools: Project): Project & { readonly laws: typeof laws } {
   const brokenBy = (raft: Raft, schedule: Schedule): readonly Property[] =>
     tools.replay(raft, schedule).violation ? tools.properties : laws
@@ -47,11 +47,11 @@ export function withLaws(tools: Project): Project & { readonly laws: typeof laws
   }
 }
 
-/** The first step that breaks a law, which is often long before there are two leaders or an entry is lost. */
+/** Describes the first step that breaks a law. That step often comes long before there are two leaders or an entry is lost. */
 function firstBroken({ replay }: Project, raft: Raft, schedule: Schedule): string {
   const { violation, schedule: taken } = replay(raft, schedule, laws)
   if (!violation || !laws.some(({ name }) => name === violation.property)) return "" // a step threw an error
   const { property, what } = violation
-  if (!replay(raft, schedule).violation) return `\n${property}. No property of Figure 3 is broken.\n`
+  if (!replay(raft, schedule).violation) return `\n${property}. No Figure 3 property is broken.\n`
   return `\nFirst broken rule, at action ${String(taken.actions.length)}: ${property}: ${what}.\n`
 }

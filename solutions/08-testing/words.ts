@@ -14,7 +14,7 @@ export function formatLog(log: Log): string {
   return log.entries.length === 0 ? `an empty log${behind}` : `a log with terms ${termsOf(log)}${behind}`
 }
 
-/** The action as a sentence, without the full stop. */
+/** Describes an action as a sentence, without the full stop. */
 export function formatAction(action: Action): string {
   switch (action.type) {
     case "timeout":
@@ -59,7 +59,7 @@ function place(index: number, term: number): string {
   return index === 0 ? "index 0" : `entry ${String(index)} of term ${String(term)}`
 }
 
-/** What the server did: everything a reader needs to follow the story. */
+/** Describes what the server did, in enough detail for a reader to follow the story. */
 export function formatReaction({ before, after, effects }: Moment): string {
   const { log, commitIndex, matchIndex } = after
   const learned = Object.entries(matchIndex).filter(
@@ -100,7 +100,7 @@ function voteChange(before: RaftNode, after: RaftNode): readonly string[] {
   return grown ? [`has votes from ${votesGranted.join(", ")}`] : []
 }
 
-/** What the server sends, grouped by type. */
+/** Describes the messages that the server sends, grouped by type. */
 function sending(effects: readonly Effect[]): readonly string[] {
   const receivers = new Map<string, string[]>()
   for (const effect of effects) {

@@ -56,7 +56,7 @@ export function act(raft: Raft, world: World, action: Action): Acted | null {
   }
 }
 
-/** Has one server handle one event. */
+/** Passes one event to one server. */
 function happen(raft: Raft, world: World, server: string, event: RaftEvent): Acted | null {
   const at = world.nodes.findIndex(({ id }) => id === server)
   const before = world.nodes[at]

@@ -49,7 +49,7 @@ interface Due {
   callback: (() => void) | null
 }
 
-/** Callbacks due at the same time run in the order they were scheduled. Without `order`, the heap would decide. */
+/** Callbacks due at the same time run in the order they were scheduled. Without `order`, ties would depend on the heap's layout. */
 function isBefore(a: Due, b: Due): boolean {
   return a.time < b.time || (a.time === b.time && a.order < b.order)
 }
@@ -62,7 +62,7 @@ class Heap {
     return this.#items[0]
   }
 
-  /** The new item moves up from the end, past all items that come after it. */
+  /** Adds the item at the end, then moves it up past any items that are due later. */
   push(item: Due): void {
     const items = this.#items
     let place = items.length
@@ -76,7 +76,7 @@ class Heap {
     items[place] = item
   }
 
-  /** The last item replaces the first and moves down past all items that come before it. */
+  /** Replaces the first item with the last, then moves that item down past any items that are due earlier. */
   pop(): void {
     const items = this.#items
     const item = items.pop()

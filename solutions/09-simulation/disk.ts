@@ -19,7 +19,7 @@ export class Disk {
     return this.#extras.add(extra)
   }
 
-  /** How long it takes to save what a step changed. */
+  /** Returns how long it takes to save a step's changes. */
   timeToSave(before: RaftNode, after: RaftNode): Millis {
     if (isSaved(before, after)) return 0
     const times = [this.#usual, ...this.#extras.values].map((each) => sample(each, this.#random))

@@ -24,7 +24,7 @@ function quantile(points: readonly (readonly [number, Millis])[], fraction: numb
   return least
 }
 
-/** Never exceeds `to`, even with rounding errors. */
+/** Interpolates between `from` and `to`. The result never exceeds `to`, even with rounding errors. */
 function between(from: Millis, to: Millis, fraction: number): Millis {
   return Math.min(to, from + (to - from) * fraction)
 }

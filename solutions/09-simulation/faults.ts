@@ -53,10 +53,10 @@ function what(kind: Kind, servers: readonly ServerId[], random: Random): What {
   }
 }
 
-/** Up to about an election timeout, so that a server is sometimes just too late. */
+/** The extra delay of a slow disk: up to about one election timeout, so that a server sometimes just misses a deadline. */
 const slowness: Distribution = { kind: "uniform", from: 10, to: 200 }
 
-/** At least one server, but not all. Every size is equally likely. */
+/** Picks at least one server, but not all of them. Every subset size is equally likely. */
 function some(servers: readonly ServerId[], random: Random): readonly ServerId[] {
   const size = 1 + random.below(servers.length - 1)
   const chosen = new Set<ServerId>()

@@ -31,7 +31,7 @@ export class SafetyJudge {
 
 /** Liveness: once all faults are over, something good happens and keeps happening. */
 export class LivenessJudge {
-  /** There must have been a leader by this time, and clients must get replies from then on. */
+  /** A leader must be elected by this time, and clients must receive replies from then on. */
   readonly deadline: Millis
   readonly #recovery: Millis
   readonly #patience: Millis

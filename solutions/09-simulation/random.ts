@@ -49,7 +49,7 @@ class Stream implements Random {
 
   fork(name: string): Random {
     const [a, b, c, counter] = this.#beginning
-    // Without the mark, a fork with an empty name would be identical to this stream.
+    // Without `forkMark`, a fork with an empty name would be identical to this stream.
     let state: State = stirred([a, b, c ^ forkMark, counter])
     for (let i = 0; i < name.length; i++) {
       const [a, b, c, counter] = state

@@ -13,7 +13,7 @@ import { TimerPair, type TimerName } from "./timers.ts"
 interface Saving {
   readonly cancel: () => void
   readonly finish: () => void
-  /** The step has been saved, but the server is paused. */
+  /** Whether the save finished while the server was paused. */
   isOver: boolean
 }
 
@@ -152,7 +152,7 @@ export class Server {
     this.#saving = saving
   }
 
-  /** The step has been saved, so the new state becomes current and the effects are executed. */
+  /** Called once the step has been saved. Switches to the new state and executes the effects. */
   #finish(incoming: Incoming, stepped: Stepped<RaftNode, Effect>): void {
     const { effects } = stepped
     const before = this.#node
@@ -165,7 +165,7 @@ export class Server {
   }
 }
 
-/** An error in the Raft under test is a finding and must not crash the simulator. */
+/** An error in the Raft under test is reported as a violation and must not crash the simulator. */
 function trying<T>(attempt: () => T): T {
   try {
     return attempt()

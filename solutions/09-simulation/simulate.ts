@@ -23,7 +23,7 @@ export function simulate(options: SimulateOptions): Simulated {
 
 class Simulation {
   readonly #settings: Settings
-  /** The only source of randomness: everything random uses a fork of it. */
+  /** The only source of randomness: every other random stream is forked from it. */
   readonly #random: Random
   readonly #clock = createClock()
   readonly #trace: Trace
@@ -68,7 +68,7 @@ class Simulation {
     }
   }
 
-  /** @returns when the last fault ends */
+  /** @returns the time at which the last fault ends */
   #startFaults(): number {
     const { faults: given, servers } = this.#settings
     const faults = "perMinute" in given ? scheduleFaults(given, servers, this.#random.fork("faults")) : given

@@ -39,7 +39,7 @@ export class Cluster {
     )
   }
 
-  /** Entries committed so far. */
+  /** The number of entries committed so far. */
   get commits(): number {
     return this.#safety.commits
   }

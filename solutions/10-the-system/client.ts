@@ -48,7 +48,7 @@ export function connectCluster({ addresses, once = true, patience = 10_000 }: Cl
   return {
     command: (...words) => {
       if (words.length === 0) return Promise.reject(new RangeError("a command needs a name"))
-      // One command at a time, because in a session a higher sequence number means earlier replies are no longer needed.
+      // Send one command at a time, because a higher sequence number tells the server that earlier replies are no longer needed.
       const mine = last.then(() => run(words))
       last = mine.catch(() => undefined)
       return mine

@@ -56,7 +56,7 @@ function forgetOldest(sessions: MachineState["sessions"]): MachineState["session
   return Object.fromEntries(entries.filter(([, { used }]) => used !== oldest))
 }
 
-/** Section 8: a command whose sequence number has been seen is not executed again. Its client gets the reply it missed. */
+/** Section 8: a command that repeats a sequence number is not executed again. The client receives the stored reply. */
 function once(state: MachineState, { session: name, sequence, command }: Request & { type: "once" }): Answer {
   const session = Object.hasOwn(state.sessions, name) ? state.sessions[name] : undefined
   // Do not execute the command: it may have been executed before the session was forgotten.
@@ -91,7 +91,7 @@ export function toRequest(command: Command): Request | (RespValue & { type: "err
   const [what = "", session, number, name, ...args] = command.args
   if (what.toUpperCase() === "OPEN" && command.args.length === 1) return { type: "open" }
   if (what.toUpperCase() !== "ONCE" || session === undefined || number === undefined || name === undefined)
-    return error("ERR SESSION OPEN, or SESSION ONCE <session> <sequence> <command...>")
+    return error("ERR usage: SESSION OPEN or SESSION ONCE <session> <sequence> <command...>")
   if (!/^[1-9]\d{0,14}$/.test(number)) return error(`ERR sequence must be a positive integer, not '${number}'`)
   return { type: "once", session, sequence: Number(number), command: { name, args } }
 }

@@ -13,8 +13,8 @@ import type { FullEffect, FullNode, FullStep } from "../../projects/11-the-rest-
 import type { Part } from "../../projects/11-the-rest-of-raft/given/parts.ts"
 
 /**
- * End of section 5.3, the follower side: a refusal describes the conflicting entry. Project 5 creates the
- * refusal and this wrapper around the whole step fills it in, so project 5 does not have to change.
+ * The follower side of the optimization at the end of section 5.3: a refusal describes the conflicting entry. Project 5
+ * creates the refusal, and this wrapper around `step` adds the conflict, so project 5 does not have to change.
  */
 export function withConflicts(step: FullStep): FullStep {
   return (node, event) => {
@@ -35,7 +35,7 @@ function conflictAt(log: Log, index: Index): Conflict {
 }
 
 /**
- * The first index with the same term as the entry at `index`. Compacted entries were committed, so they cannot
+ * Returns the first index with the same term as the entry at `index`. Compacted entries were committed, so they cannot
  * conflict.
  */
 function firstOf(log: Log, term: Term, index: Index): Index {
@@ -64,9 +64,9 @@ function skip(node: FullNode, from: string, conflict: Conflict): Verdict<FullNod
 }
 
 /**
- * The index after the last entry that the two logs may share: the leader's last entry from that term, or else the
- * entry before the follower's first entry from that term. The leader's base also counts, because a follower that has
- * the base entry needs no snapshot.
+ * Returns the index after the last entry that the two logs may share. That is the leader's last entry from the
+ * conflicting term or, if it has none, the entry before the follower's first entry from that term. The leader's base
+ * also counts, because a follower that has the base entry needs no snapshot.
  */
 function nextFor(log: Log, { term, index }: Conflict): Index {
   if (term === null) return index

@@ -7,8 +7,8 @@ import { entryText } from "../../projects/11-the-rest-of-raft/given/text.ts"
 /** The maximum amount of data in flight to one follower, in characters of JSON. */
 export const maxInFlight = 1_048_576
 /**
- * The minimum size worth a separate message. Anything smaller waits for the next reply and is sent together with
- * whatever has arrived by then.
+ * The minimum batch size that justifies a separate message. A smaller batch waits for the next reply and is sent
+ * together with any entries added in the meantime.
  */
 const worthSending = 65_536
 /** The maximum number of entries in one message. */
@@ -21,7 +21,7 @@ const maxBatch = 500
 export const flow: Part<AppendEntriesResponse> = {
   name: "flow",
   handlers: {
-    /** After a refusal, the follower's state is unknown, so send one message at a time until one fits. */
+    /** After a refusal, the follower's state is unknown, so send one message at a time until the follower accepts one. */
     AppendEntriesResponse: (node, { from, success }) => {
       if (node.role !== "leader" || isFlowing(node, from) === success) return undefined
       const others = node.flowing.term === node.currentTerm ? node.flowing.peers.filter((peer) => peer !== from) : []
@@ -43,7 +43,7 @@ export const flow: Part<AppendEntriesResponse> = {
 /**
  * Limits the size of every AppendEntries, whichever part created it. Heartbeats carry no entries; otherwise, a stopped
  * server would be sent the same entries every time. Other messages are truncated at `maxInFlight` so that they fit in
- * a frame, and `nextIndex` then shows that the rest has yet to be sent.
+ * a frame, and `nextIndex` is moved back so that the remaining entries are sent later.
  */
 export function withRoom(step: FullStep): FullStep {
   return (node, event) => {
@@ -93,7 +93,7 @@ function sendMore(node: FullNode, to: ServerId): Change<FullNode, FullEffect> | 
   }
 }
 
-/** Takes entries from the front until they total `enough` characters, and always at least one. */
+/** Takes entries from the front until they total `enough` characters. Always takes at least one entry. */
 function batch(entries: readonly Entry[], enough = worthSending): readonly Entry[] {
   let bytes = 0
   const end = entries.findIndex((entry) => (bytes += bytesOf([entry])) >= enough)

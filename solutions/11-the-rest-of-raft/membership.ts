@@ -26,8 +26,8 @@ export const membership: Part<ChangeMembership> = {
     changeMembership: (node, { voters }) => {
       const why = whyNot(node, voters)
       if (why !== undefined) return { effects: [declined(why)] }
-      // A change may be replaced while its new servers are catching up, because it is not in the log yet and they may
-      // never catch up.
+      // A change may be replaced while its new servers are catching up, because the change is not in the log yet and
+      // those servers may never catch up.
       const effects = node.change === null ? [] : [declined("replaced by another change")]
       return { set: { change: { voters, upTo: lastIndex(node.log) } }, effects }
     },
@@ -68,7 +68,7 @@ function trackServers(node: FullNode): Changed {
   const wanted = new Set([...others(node), ...(node.change?.voters ?? [])].filter((server) => server !== node.id))
   if (known.length === wanted.size && known.every((server) => wanted.has(server))) return undefined
   const all = (values: FullNode["nextIndex"], first: Index): FullNode["nextIndex"] => {
-    const old = new Map(Object.entries(values)) // a server may have any name, and every object has a `constructor`
+    const old = new Map(Object.entries(values)) // a server may be named `constructor`, which every object inherits
     return Object.fromEntries([...wanted].map((server) => [server, old.get(server) ?? first]))
   }
   return {
@@ -98,7 +98,7 @@ function leaveJoint(node: FullNode): Changed {
   return voters.includes(id) ? undefined : { set: { role: "follower", leader: null } }
 }
 
-/** A leader uses a new configuration as soon as it is in its log, even to commit that same entry. */
+/** A leader uses a new configuration as soon as it appends the entry, even when deciding whether that entry is committed. */
 function configure(
   node: FullNode,
   voters: readonly ServerId[],

@@ -25,16 +25,16 @@ type FromLeader = AppendEntries | InstallSnapshot | Confirm
 type ToLeader = AppendEntriesResponse | InstallSnapshotResponse | ConfirmResponse
 type PreVoteEvent = PreVote | PreVoteResponse | MinimumElectionTimeout | FromLeader | ToLeader
 
-/** Sections 4.2.3 and 9.6 of the dissertation, section 6 of the paper: avoids unnecessary elections. */
+/** Avoids unnecessary elections (sections 4.2.3 and 9.6 of the dissertation, section 6 of the paper). */
 export const prevote: Part<PreVoteEvent> = {
   name: "prevote",
   guards: {
-    /** Section 6: a server that hears from a leader ignores vote requests, including their terms. */
+    /** Section 6: a server that has recently heard from a leader ignores vote requests and does not adopt their terms. */
     loyal: (node, event) => (isAsking(event) && (node.role === "leader" || node.heard) ? { stop: true } : undefined),
 
     /**
-     * Replies to a PreVote from an older term with the newer term. Project 7's rule does not know about this message
-     * type.
+     * Refuses a PreVote from an older term and tells the sender the current term. Project 7's rule does not handle this
+     * message type.
      */
     askedFromThePast: (node, event) =>
       event.type === "PreVote" && isPreVote(event) && event.term < node.currentTerm

@@ -15,8 +15,8 @@ import { send, type Part } from "../../projects/11-the-rest-of-raft/given/parts.
 type Changed = Change<FullNode, FullEffect> | undefined
 
 /**
- * How long a majority's replies allow reads without another round. A server that hears from the leader ignores
- * elections until the minimum election timeout has elapsed on its own clock. The leader's clock may be slower.
+ * How long the leader can serve reads without another round after a majority has replied. A server that hears from the leader
+ * ignores vote requests until the minimum election timeout has elapsed on its own clock. The leader's clock may be slower.
  */
 export function leaseFor(shortest: number, drift: number): number {
   return shortest / (1 + drift)
@@ -80,8 +80,8 @@ function questions(node: FullNode, round: number): readonly FullEffect[] {
 }
 
 /**
- * Section 6.4: the commitIndex at the time the read arrives, or a later one. A leader knows it only once an entry from
- * its own term is committed.
+ * Section 6.4: records the commitIndex as of the read's arrival or later. A leader knows the true commitIndex only
+ * after it has committed an entry from its own term.
  */
 function noteIndex(node: FullNode): Changed {
   const { role, reading, log, commitIndex, currentTerm } = node
@@ -91,7 +91,7 @@ function noteIndex(node: FullNode): Changed {
   return { set: { reading: { ...reading, waiting } } }
 }
 
-/** One round for all reads that arrived during the previous round. */
+/** Starts a single round for all reads that arrived during the previous round. */
 function ask(node: FullNode): Changed {
   const { role, id, reading } = node
   const round = reading.round + 1

@@ -8,7 +8,7 @@ import { bytesOf } from "../../projects/11-the-rest-of-raft/given/text.ts"
  */
 const headLength = 12
 
-/** @param texts  the content, in parts */
+/** @param texts  the strings that make up the content */
 export function toRecord(texts: readonly string[]): Uint8Array {
   const bytes = bytesOf(texts, headLength)
   bytes.writeUInt32LE(bytes.length - headLength, 0)
@@ -19,7 +19,7 @@ export function toRecord(texts: readonly string[]): Uint8Array {
 
 export interface Records {
   readonly texts: readonly string[]
-  /** The total size of the records in bytes. Anything after that was being written when the power failed. */
+  /** The total size of the records in bytes. Any bytes beyond this were still being written when the power failed. */
   readonly length: number
 }
 
@@ -36,7 +36,7 @@ export function readRecords(bytes: Uint8Array, name: string): Records {
     else
       throw new Error(
         `${name} is damaged at byte ${String(at)}: there is no valid record here, but more records follow. ` +
-          "Do not start this server with this file: restore it from a backup, or start as a new server and the others will send a snapshot",
+          "Do not start this server with this file: restore it from a backup, or start it as a new server so that the others send it a snapshot",
       )
   }
 }

@@ -102,7 +102,7 @@ function propose<C>(options: ReplicaOptions, replica: FullReplica<C>, writes: re
 
 /**
  * Reads are not added to the log; they wait until Raft says that the state machine may be read. Raft sees reads that
- * arrive together as a single read, with the last one's time.
+ * arrive together as a single read, with the timestamp of the last one.
  */
 function ask<C>(options: ReplicaOptions, replica: FullReplica<C>, requests: readonly Asked<C>[]): FullHandled<C> {
   const asked = replica.asked + 1
@@ -125,7 +125,7 @@ function take<C>(
     current = handled.replica
     for (const output of handled.outputs) outputs.push(output)
   }
-  // A restored state machine replaces the old one, so only what follows the last `restore` is applied to it.
+  // A restored state machine replaces the old one, so only the effects after the last `restore` are applied to it.
   const restored = effects.findLastIndex(({ type }) => type === "restore")
   for (const effect of effects.slice(0, restored + 1))
     if (effect.type === "restore") note(restore(current, effect.snapshot))
@@ -151,7 +151,7 @@ function apply<C>(
     for (const answer of served.answers)
       outputs.push({ type: "reply", client: answer.proposal, reply: tell(cluster, replica.node, answer) })
   }
-  // First one answer per proposal, in order; then the applied entries, which may include some of those proposals.
+  // First handle each proposal's `accepted` or `refused` effect in order, then the applied entries, which may include those proposals.
   const ours = effects.filter(concernsMachine)
   for (const [i, answer] of ours.filter(({ type }) => type !== "apply").entries()) note([answer], clients[i])
   note(ours.filter(({ type }) => type === "apply"))
@@ -212,8 +212,8 @@ function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
 }
 
 /**
- * Takes the snapshot from an earlier state, `checkpoint`, so that a quarter of `compactAt` entries stay in the log.
- * Followers that are slightly behind need these entries, and a snapshot would cost them much more. Keeping the earlier
+ * Takes the snapshot from an earlier state, `checkpoint`, so that `compactAt / 4` entries stay in the log. Followers
+ * that are slightly behind need these entries, and sending them a snapshot would cost much more. Keeping the earlier
  * state is cheap, since states are immutable.
  */
 function compact<C>(options: ReplicaOptions, replica: FullReplica<C>): FullHandled<C> {

@@ -20,8 +20,8 @@ export const snapshots: Part<SnapshotEvent> = {
   name: "snapshots",
   guards: {
     /**
-     * Replies with the newer term; otherwise the sender would retry forever. Project 7's rule does not know about
-     * snapshots.
+     * Replies with the current term if the message is from an older one; otherwise, the sender would retry forever.
+     * Project 7's rule does not handle snapshot messages.
      */
     fromThePast: (node, event) =>
       isPart(event) && event.term < node.currentTerm
@@ -121,7 +121,7 @@ function receive(node: FullNode, message: InstallSnapshot): Change<FullNode, Ful
   const heard = { role: "follower", leader: from } as const
   const timer: FullEffect = { type: "resetElectionTimer" }
 
-  // This server has already committed everything in the snapshot, so installing it would only roll it back.
+  // This server has already committed everything in the snapshot, so installing it would only roll the state back.
   if (lastIncludedIndex <= node.commitIndex) {
     return { set: { ...heard, receiving: null }, effects: [timer, answer(0, true)] }
   }

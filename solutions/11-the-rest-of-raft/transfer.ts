@@ -26,7 +26,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       return { set: { transfer: { to, told: false } }, effects: [{ type: "resetElectionTimer" }] }
     },
 
-    /** Starts an election immediately. The flag is needed because all the other servers still hear from the leader. */
+    /** Starts an election immediately. Without the `leadershipTransfer` flag, servers that still hear from the leader would not vote. */
     TimeoutNow: (node) => {
       if (node.role === "leader") return undefined
       const { set, effects = [] } = campaign(node)

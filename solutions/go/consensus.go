@@ -2,9 +2,9 @@ package main
 
 import "sort"
 
-// Project 6: which entries are safe, and what the clients are told.
+// Project 6: committing entries and replying to clients.
 
-// isQuorum reports whether the servers that agree are a majority of each list.
+// isQuorum reports whether the servers that agree form a majority of each voter list.
 func isQuorum(node Node, agrees func(ServerID) bool) bool {
 	for _, servers := range [][]ServerID{node.Voters, node.OldVoters} {
 		count := 0

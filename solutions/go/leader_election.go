@@ -1,6 +1,6 @@
 package main
 
-// Project 7: terms, votes, and a new leader when the old one crashes.
+// Project 7: terms, votes, and electing a new leader when the old one crashes.
 
 func campaign(node Node) (Node, []Effect) {
 	node.CurrentTerm++
@@ -54,7 +54,7 @@ func elect(node Node, event Event) (Node, []Effect) {
 	return node, effects
 }
 
-// isUpToDate compares logs: the later last term wins; on a tie, the longer log wins (section 5.4.1).
+// isUpToDate compares logs: the log that ends with the higher term wins; on a tie, the longer log wins (section 5.4.1).
 func isUpToDate(log Log, request Event) bool {
 	if request.LastLogTerm != lastTerm(log) {
 		return request.LastLogTerm > lastTerm(log)

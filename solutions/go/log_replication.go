@@ -2,7 +2,7 @@ package main
 
 import "sort"
 
-// Project 5: a leader copies its log to the others.
+// Project 5: a leader copies its log to the other servers.
 
 const maxEntries = 100
 
@@ -56,7 +56,7 @@ func replicate(node Node, event Event) (Node, []Effect) {
 			node.Log, node.Leader = log, event.From
 			match := 0
 			if success {
-				// Not the end of the log: entries after the new ones may come from another leader.
+				// Do not report the log's last index, because entries after the new ones may come from another leader.
 				match = event.PrevLogIndex + len(event.Entries)
 			}
 			effects = []Effect{send(node, "AppendEntriesResponse", event.From, Effect{"success": success, "matchIndex": match})}
@@ -78,7 +78,7 @@ func receiveAnswer(node Node, event Event, match int) []Effect {
 		if next <= event.MatchIndex {
 			node.NextIndex[server] = event.MatchIndex + 1
 		}
-	} else if next > match+1 { // otherwise the refusal is late
+	} else if next > match+1 { // otherwise, the refusal is stale
 		node.NextIndex[server] = next - 1
 		if next-1 > match+1 { // otherwise, sendNewEntries retries
 			return []Effect{sendEntries(node, server)}

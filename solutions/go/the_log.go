@@ -2,7 +2,7 @@ package main
 
 import "fmt"
 
-// Project 4: the log of one server.
+// Project 4: a single server's log.
 
 func lastIndex(log Log) int {
 	return log.Base.Index + len(log.Entries)
@@ -45,7 +45,7 @@ func entriesFrom(log Log, index int, max *int) []Entry {
 func appendNewCommand(log Log, term int, command JSON) Log {
 	natural("term", term)
 	if term < lastTerm(log) {
-		panic(RangeError(fmt.Sprintf("term %d is below the log's last term", term)))
+		panic(RangeError(fmt.Sprintf("term %d is older than the log's last term", term)))
 	}
 	return Log{log.Base, append(log.Entries, Entry{term, command})}
 }

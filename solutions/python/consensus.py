@@ -1,4 +1,4 @@
-"""Project 6: which entries are safe, and what the clients are told."""
+"""Project 6: committing entries and replying to clients."""
 
 from log_replication import step as replicate
 from the_log import entriesFrom, lastIndex, termAt

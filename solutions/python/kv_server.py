@@ -50,7 +50,7 @@ def serve(client, stream, answer):
         client.sendall(b"-ERR Protocol error: %s\r\n" % str(error).encode())
         client.shutdown(socket.SHUT_WR)
         client.settimeout(1)
-        while client.recv(65536):  # an unread byte would reset the connection, and the error would be lost
+        while client.recv(65536):  # closing with unread bytes would reset the connection and lose the error reply
             pass
 
 
@@ -81,7 +81,7 @@ def talk(client, stream, answer):
 
 
 def read(stream, isNested=False):
-    """Returns the next message (bytes, a number, a list or None), or `EOFError` at the end. Raises ValueError on garbage."""
+    """Returns the next message (bytes, a number, a list or None), or `EOFError` at end of stream. Raises ValueError on invalid input."""
     line = stream.readline(65536)
     if not line.endswith(b"\n"):
         if len(line) == 65536:

@@ -1,4 +1,4 @@
-"""Project 7: terms, votes, and a new leader when the old one crashes."""
+"""Project 7: terms, votes, and electing a new leader when the old one crashes."""
 
 from consensus import isQuorum, step as commit
 from log_replication import lead, others, send
@@ -51,7 +51,7 @@ def elect(node, event):
 
 
 def vote(node, request):
-    # Section 5.4.1: the log with the later last term is more up to date; on a tie, the longer log is.
+    # Section 5.4.1: the log that ends with the higher term is more up to date; on a tie, the longer log is.
     log = node["log"]
     isUpToDate = (request["lastLogTerm"], request["lastLogIndex"]) >= (lastTerm(log), lastIndex(log))
     if not isUpToDate or node["votedFor"] not in (None, request["from"]):

@@ -1,4 +1,4 @@
-"""Project 5: a leader copies its log to the others."""
+"""Project 5: a leader copies its log to the other servers."""
 
 from the_log import appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt
 
@@ -47,7 +47,7 @@ def receiveEntries(node, message):
         return node, []
     before, entries = message["prevLogIndex"], message["entries"]
     success, log = appendEntries(node["log"], before, message["prevLogTerm"], entries)
-    # Not the end of the log: entries after the new ones may come from another leader.
+    # Do not report the log's last index, because entries after the new ones may come from another leader.
     match = before + len(entries) if success else 0
     answer = send(node, "AppendEntriesResponse", message["from"], success=success, matchIndex=match)
     return {**node, "leader": message["from"], "log": log}, [answer]
@@ -61,7 +61,7 @@ def receiveAnswer(node, message):
     if message["success"]:
         match = max(match, message["matchIndex"])
         next = max(next, match + 1)
-    elif next > match + 1:  # otherwise the refusal is late
+    elif next > match + 1:  # otherwise, the refusal is stale
         next -= 1
     node = {
         **node,

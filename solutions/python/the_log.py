@@ -1,4 +1,4 @@
-"""Project 4: the log of one server."""
+"""Project 4: a single server's log."""
 
 
 def lastIndex(log):
@@ -30,7 +30,7 @@ def entriesFrom(log, index, max=None):
 def appendNewCommand(log, term, command):
     natural("term", term)
     if term < lastTerm(log):
-        raise ValueError(f"term {term} is below the log's last term")
+        raise ValueError(f"term {term} is older than the log's last term")
     return {**log, "entries": log["entries"] + [{"term": term, "command": command}]}
 
 

@@ -1,4 +1,4 @@
-"""Project 10: one server of the replicated database, as a program. It can join a cluster of our TypeScript servers."""
+"""Project 10: a standalone server for the replicated database. It can join a cluster of our TypeScript servers."""
 
 import argparse
 import itertools
@@ -75,7 +75,7 @@ class Server:
         return b"-MOVED 0 %s\r\n" % self.cluster[answer["leader"]]["client"].encode()
 
     def receive(self, connection, stream):
-        """Project 3, rule 26: a message is its length in four bytes, followed by JSON."""
+        """Project 3, rule 26: a message consists of a four-byte length followed by JSON."""
         for length in iter(lambda: int.from_bytes(stream.read(4), "big"), 0):
             text = stream.read(length)
             if len(text) == length:
@@ -151,7 +151,7 @@ sessions = {}  # each session's last sequence number and reply; the most recentl
 
 
 def execute(request):
-    """Section 8: a command whose sequence number has been seen is not executed again. Uses project 1's store."""
+    """Section 8: a command that repeats a sequence number is not executed again. Uses project 1's store."""
     if request["type"] == "open":
         if len(sessions) == 1000:
             del sessions[next(iter(sessions))]
@@ -180,7 +180,7 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser()
     for option in ("--cluster", "--id", "--data"):
         parser.add_argument(option, required=True)
-    parser.add_argument("--new", action="store_true", help="the first start of a new cluster")
+    parser.add_argument("--new", action="store_true", help="use when starting a new cluster for the first time")
     options = parser.parse_args()
     with open(options.cluster) as file:
         cluster = {server["id"]: server for server in json.load(file)}

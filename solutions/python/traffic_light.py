@@ -1,4 +1,4 @@
-"""Project 2: a crossing, a search through all of its states, and the loop that runs it."""
+"""Project 2: a crossing, a search through all of its states, and the loop that runs the lights."""
 
 import json
 import queue
@@ -35,7 +35,7 @@ def change(state, directions):
 
 
 def explore(machine):
-    """Searches breadth-first, so that the first path to a state is a shortest one."""
+    """Searches breadth-first, so that every state is first reached by a shortest path."""
     key = machine.get("key", lambda state: json.dumps(state, sort_keys=True))
     most = machine.get("maxStates", float("inf"))
     ways = {}  # maps each state's key to the previous state and the event between them

@@ -54,7 +54,7 @@ function wireOf(value: RespValue): string {
   }
 }
 
-/** Cuts `data` at the given fractions of its length. */
+/** Splits `data` at the given fractions of its length. */
 function cut(data: Uint8Array, at: readonly number[]): readonly Uint8Array[] {
   const places = [0, ...at.map((part) => Math.floor(part * (data.length + 1))), data.length].toSorted((a, b) => a - b)
   return places.slice(1).map((end, i) => data.slice(places[i], end))
@@ -76,7 +76,7 @@ group("1a", "Framing", () => {
     for (const [value, wire] of encodings) same(latin1(project.encode(value)), wire, `encode ${show(value)}`)
   })
 
-  check("1a.3", [2], "a bulk string's length counts bytes, regardless of their values", () => {
+  check("1a.3", [2], "a bulk string's length is measured in bytes, and any byte value is allowed", () => {
     const text = Buffer.from("naïve €", "utf8").toString("latin1")
     const wire = Buffer.concat([Buffer.from("$10\r\n"), Buffer.from("naïve €", "utf8"), Buffer.from("\r\n")])
     same(latin1(project.encode(bulk(text))), latin1(wire), "encode a bulk string with the UTF-8 bytes of “naïve €”")
@@ -105,7 +105,7 @@ group("1a", "Framing", () => {
     same(decode([integers]).values, [integer(5), integer(0), integer(7)], ":+5 :-0 :007")
   })
 
-  check("1a.7", [6], "half a message produces no value; the other half completes it", () => {
+  check("1a.7", [6], "half a message produces no value until the other half arrives", () => {
     const [first, second] = [bytes("*2\r\n$4\r\nEC"), bytes("HO\r\n$2\r\nhi\r\n")]
     same(decode([first]), { values: [], error: null }, `only the chunk ${format(first)}`)
     same(decode([first, second]).values, [array(bulk("ECHO"), bulk("hi"))], `${format(first)}, then ${format(second)}`)
@@ -125,7 +125,7 @@ group("1a", "Framing", () => {
     }
   })
 
-  check("1a.10", [6, 7], "a stream produces the same messages wherever it is split", () => {
+  check("1a.10", [6, 7], "a stream produces the same messages no matter where it is split", () => {
     const example = fc.record({
       values: fc.array(anyValue, { minLength: 1, maxLength: 5 }),
       at: fc.array(fc.double({ min: 0, max: 0.999, noNaN: true }), { maxLength: 6 }),
@@ -194,7 +194,7 @@ group("1a", "Framing", () => {
     ["\u0016\u0003\u0001\u0002\u0000\r\n", "unprintable bytes: the start of a TLS connection"],
   ] as const
 
-  check("1a.15", [9], "given garbage, `push` returns a protocol error instead of throwing", () => {
+  check("1a.15", [9], "`push` reports garbage as a protocol error instead of throwing", () => {
     for (const [wire, what] of malformed) requireProtocolError(wire, `${show(wire)}: ${what}`)
   })
 

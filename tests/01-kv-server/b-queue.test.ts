@@ -66,7 +66,7 @@ group("1b", "An asynchronous queue", () => {
     }
   })
 
-  check("1b.5", [12, 15], "ten consumers share a thousand items: each item is taken once, and in order", async () => {
+  check("1b.5", [12, 15], "with 10 consumers and 1,000 items, each item is taken once and in order", async () => {
     const queue = new project.AsyncQueue<number>()
     const takers = Array.from({ length: 10 }, () => take(queue, 100))
     for (let i = 0; i < 1000; i++) {
@@ -74,8 +74,8 @@ group("1b", "An asynchronous queue", () => {
       if (i % 7 === 0) await Promise.resolve()
     }
     const got = await Promise.all(takers)
-    for (const items of got) same(items, sorted(items), "ten consumers take a hundred items each: what one of them got")
-    same(sorted(got.flat()), upTo(1000), "ten consumers take a hundred items each: everything they got")
+    for (const items of got) same(items, sorted(items), "ten consumers take a hundred items each: one consumer's items")
+    same(sorted(got.flat()), upTo(1000), "ten consumers take a hundred items each: all items taken")
   })
 
   check("1b.6", [16], "items left in the queue can still be taken after `close`", async () => {
@@ -95,7 +95,7 @@ group("1b", "An asynchronous queue", () => {
     await Promise.all(refused)
   })
 
-  check("1b.8", [16], "`push` after `close` throws; closing twice is fine", () => {
+  check("1b.8", [16], "`push` after `close` throws; closing twice is harmless", () => {
     const queue = new project.AsyncQueue<string>()
     queue.close()
     queue.close()
@@ -118,7 +118,7 @@ group("1b", "An asynchronous queue", () => {
     same(got, [1, 2, 3], "push 1, loop, push 2, later push 3, close")
   })
 
-  check("1b.10", [15, 17], "two loops share the items: each item goes to one of them", async () => {
+  check("1b.10", [15, 17], "with two loops over one queue, each item goes to exactly one of them", async () => {
     const queue = new project.AsyncQueue<number>()
     const got: number[] = []
     const loops = [drain(queue, got), drain(queue, got)]
@@ -128,7 +128,7 @@ group("1b", "An asynchronous queue", () => {
     same(sorted(got), upTo(20), "two loops over one queue, 20 items")
   })
 
-  check("1b.11", [17], "leaving a loop early loses no item and does not close the queue", async () => {
+  check("1b.11", [17], "leaving a loop early does not lose an item or close the queue", async () => {
     const queue = new project.AsyncQueue<number>()
     for (const item of [1, 2, 3]) queue.push(item)
     for await (const item of queue) {

@@ -66,7 +66,7 @@ group("1c", "The state machine", () => {
       SET n 9223372036854775808 | INCR n = ${notInteger}
   `)
 
-  check("1c.17", [18, 21], "the empty string is a value like any other", () => {
+  check("1c.17", [18, 21], "the empty string is a valid value", () => {
     const { state } = project.apply(project.emptyState, { name: "SET", args: ["k", ""] })
     same(project.apply(state, command("GET k")).result, bulk(""), 'SET k ""; GET k')
     same(project.apply(state, command("EXISTS k")).result, integer(1), 'SET k ""; EXISTS k')
@@ -112,7 +112,7 @@ group("1c", "The state machine", () => {
   })
 
   rows(`
-    1c.11 [23] a command that returns an error changes nothing
+    1c.11 [23] a command that returns an error does not change the state
       SET n x | INCR n = ERR | GET n = "x" | INCRBY m x = ERR | EXISTS m = 0
       SET k v | SET k = ERR | GET k = "v"
 
@@ -173,7 +173,7 @@ group("1c", "The state machine", () => {
     }
   })
 
-  check("1c.18", [26, 27], "unusual keys survive storing, loading and the deletion of other keys", () => {
+  check("1c.18", [26, 27], "unusual keys survive a JSON round trip and the deletion of other keys", () => {
     let state = project.emptyState
     for (const args of [
       ["__proto__", "v"],
@@ -186,6 +186,6 @@ group("1c", "The state machine", () => {
       bulk("v"),
       "SET __proto__ v; SET x; DEL x; stored, loaded; GET __proto__",
     )
-    same(project.apply(state, command("GET constructor")).result, nothing, "the same; GET constructor")
+    same(project.apply(state, command("GET constructor")).result, nothing, "the same state; GET constructor")
   })
 })

@@ -16,10 +16,10 @@ async function requireServing(port: number, after: After, scenario: string): Pro
   same(await wire.ask("PING"), pong, `${scenario}; then another client sends PING`)
 }
 
-/** The replies, with `error` in place of each error reply. */
+/** Returns the replies, with each error reply replaced by "error". */
 const kindsOf = (replies: readonly string[]) => replies.map((reply) => (reply.startsWith("-ERR") ? "error" : reply))
 
-/** Connects with the npm package @redis/client. It is imported lazily because the import takes longer than the other checks. */
+/** Connects using the npm package @redis/client, which is imported lazily because loading it takes longer than the other checks do. */
 async function redisClient(after: After, port: number, options: object = {}) {
   const { createClient } = await import("@redis/client")
   const client = createClient({ socket: { port, host: "127.0.0.1", reconnectStrategy: false }, ...options })
@@ -33,7 +33,7 @@ async function redisClient(after: After, port: number, options: object = {}) {
 }
 
 group("1d", "The server", () => {
-  check("1d.1", [28], "a request gets a reply", async ({ after }) => {
+  check("1d.1", [28], "the server replies to a request", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     same(await wire.ask("PING"), pong, "PING over TCP")
     same(await wire.ask("SET", "k", "v"), "+OK\r\n", "SET k v over TCP")
@@ -87,7 +87,7 @@ group("1d", "The server", () => {
     same(await two.ask("GET", "k"), "$-1\r\n", "SET k v on one server, GET k on another")
   })
 
-  check("1d.7", [30], "after garbage, the server sends an error and ends the connection", async ({ after }) => {
+  check("1d.7", [30], "the server replies to garbage with an error and ends the connection", async ({ after }) => {
     const { port } = await startServer(after)
     const wire = await Wire.open(port, after)
     wire.send(request("PING") + request("INCR", "n") + "$oops\r\n" + request("INCR", "n") + "x".repeat(200_000))
@@ -104,10 +104,10 @@ group("1d", "The server", () => {
     same(await other.ask("GET", "n"), "$1\r\n1\r\n", "GET n, to see whether the request after the garbage was executed")
   })
 
-  check("1d.20", [30], "after garbage, the server keeps reading briefly", async ({ after }) => {
+  check("1d.20", [30], "after receiving garbage, the server keeps reading for a short time", async ({ after }) => {
     const { port } = await startServer(after)
     const other = await Wire.open(port, after)
-    // On a busy machine, the server may stop reading before the suite has sent everything, so there are three attempts.
+    // On a busy machine, the server may stop reading before the suite has sent everything, so the suite tries three times.
     for (let attempt = 1; ; attempt++) {
       const socket = createConnection({ port, host: "127.0.0.1", allowHalfOpen: true })
       after(() => socket.destroy())
@@ -120,7 +120,7 @@ group("1d", "The server", () => {
         await other.ask("PING")
       }
       if (errors.length === 0) return
-      holds(attempt < 3, "bytes right after the error reply", "the server to discard them", "a connection reset")
+      holds(attempt < 3, "bytes sent after the error reply", "the server to discard them", "a connection reset")
     }
   })
 
@@ -131,7 +131,7 @@ group("1d", "The server", () => {
     same(kindsOf(await wire.replies(5)), ["error", "error", "error", "error", pong], scenario)
   })
 
-  check("1d.9", [31], "a client that disappears in the middle of a request does no harm", async ({ after }) => {
+  check("1d.9", [31], "the server keeps working if a client disconnects mid-request", async ({ after }) => {
     const { port } = await startServer(after)
     for (let i = 0; i < 20; i++) {
       const wire = await Wire.open(port, after)
@@ -142,7 +142,7 @@ group("1d", "The server", () => {
     await requireServing(port, after, "20 clients send half a request and reset their connections")
   })
 
-  check("1d.10", [31], "a client that disappears before reading its replies does no harm", async ({ after }) => {
+  check("1d.10", [31], "the server keeps working if a client disconnects with unread replies", async ({ after }) => {
     const { port } = await startServer(after)
     for (let i = 0; i < 10; i++) {
       const wire = await Wire.open(port, after)
@@ -153,7 +153,7 @@ group("1d", "The server", () => {
     await requireServing(port, after, "10 clients send 50 requests each and reset their connections")
   })
 
-  check("1d.11", [28, 31], "a half-closed client still gets its replies", async ({ after }) => {
+  check("1d.11", [28, 31], "a client that closes its side still receives its replies", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     wire.socket.end(Buffer.from(request("PING") + request("ECHO", "bye")))
     same(await wire.replies(2), [pong, "$3\r\nbye\r\n"], "PING and ECHO bye, then the client closes its side")
@@ -195,7 +195,7 @@ group("1d", "The server", () => {
     const { port } = await startServer(after)
     const other = await Wire.open(port, after)
     await other.ask("SET", "big", "x".repeat(32_768))
-    runInNewContext("gc()") // old buffers freed later would offset the memory used by the replies
+    runInNewContext("gc()") // if old buffers were freed later, that would hide the memory used by the replies
     const before = process.memoryUsage().arrayBuffers
     const silent = await Wire.open(port, after)
     silent.socket.pause()
@@ -233,7 +233,7 @@ group("1d", "The server", () => {
     await requireServing(port, after, "a new server on the same port")
   })
 
-  check("1d.14", [33], "startServer rejects when the port is in use; closing twice is fine", async ({ after }) => {
+  check("1d.14", [33], "startServer rejects when the port is in use; closing twice is harmless", async ({ after }) => {
     const server = await startServer(after)
     await rejects(project.startServer({ port: server.port }), undefined, [], "a second server on the same port")
     await requireServing(server.port, after, "a second server failed to start on the same port")
@@ -244,8 +244,8 @@ group("1d", "The server", () => {
   check("1d.15", [34], "keys and values may contain any bytes", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     const all = String.fromCharCode(...Array.from({ length: 256 }, (_, i) => i))
-    same(await wire.ask("SET", all, all), "+OK\r\n", "SET with a key and a value of all 256 bytes")
-    same(await wire.ask("GET", all), `$256\r\n${all}\r\n`, "GET of a key of all 256 bytes")
+    same(await wire.ask("SET", all, all), "+OK\r\n", "SET with all 256 byte values in the key and the value")
+    same(await wire.ask("GET", all), `$256\r\n${all}\r\n`, "GET with a key that contains all 256 byte values")
   })
 
   check("1d.16", [34], "a Redis client from npm works with the server", async ({ after }) => {
@@ -261,7 +261,7 @@ group("1d", "The server", () => {
     await rejects(client.sendCommand(["NOPE"]), undefined, ["unknown command"], "an unknown command")
   })
 
-  check("1d.19", [34, 41], "Redis clients need no options; web pages cannot run commands", async ({ after }) => {
+  check("1d.19", [34, 41], "Redis clients work by default; web pages cannot run commands", async ({ after }) => {
     const { port } = await startServer(after)
     const client = await redisClient(after, port)
     same([await client.get("none"), await client.incr("n")], [null, 1], "get of a missing key, and incr")

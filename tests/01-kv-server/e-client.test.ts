@@ -22,7 +22,7 @@ group("1e", "The client", () => {
     same(error.type, "error", "the type of the reply to NOPE")
   })
 
-  check("1e.3", [36], "commands do not wait for one another; each gets its own reply", async ({ after }) => {
+  check("1e.3", [36], "commands are sent without waiting, and each gets its own reply", async ({ after }) => {
     const expected = Array.from({ length: 50 }, (_, i) => request("GET", String(i))).join("")
     const server = await fakeServer(after, (socket) => {
       if (server.received() !== expected) return
@@ -38,7 +38,7 @@ group("1e", "The client", () => {
     same(replies, numbers.map(bulk), "GET 0 to GET 49, without waiting in between")
   })
 
-  check("1e.4", [36], "replies that arrive in pieces still go to the right commands", async ({ after }) => {
+  check("1e.4", [36], "replies that arrive in pieces are matched to the right commands", async ({ after }) => {
     const server = await fakeServer(after, (socket) => {
       if (!server.received().endsWith(request("B"))) return
       socket.write("$3\r\nfi")
@@ -49,12 +49,12 @@ group("1e", "The client", () => {
     same(replies, [bulk("fir"), bulk("sec")], "A and B; the replies arrive in two pieces")
   })
 
-  check("1e.5", [37], "a lost connection rejects all pending commands", async ({ after }) => {
+  check("1e.5", [37], "all pending commands reject when the connection is lost", async ({ after }) => {
     const server = await fakeServer(after, (socket) => {
       if (server.received().endsWith(request("C"))) socket.destroy()
     })
     const client = await connect(server.port, after)
-    const scenario = "A, B and C sent; the server hangs up without replying"
+    const scenario = "A, B and C sent; the server disconnects without replying"
     const waiting = ["A", "B", "C"].map((name) => rejects(client.command(name), "ConnectionLost", [], scenario))
     await Promise.all(waiting)
   })
@@ -66,14 +66,14 @@ group("1e", "The client", () => {
       else socket.destroy()
     })
     const client = await connect(server.port, after)
-    const scenario = "INCR n; the server hangs up without replying"
+    const scenario = "INCR n; the server disconnects without replying"
     await rejects(client.command("INCR", "n"), "ConnectionLost", [], scenario)
     answers = true
     same(await client.command("PING"), ok, `${scenario}; then PING`)
     same(server.received(), request("INCR", "n") + request("PING"), `${scenario}; then PING: what the server received`)
   })
 
-  check("1e.7", [38], "after the connection is lost, the next commands share one new connection", async ({ after }) => {
+  check("1e.7", [38], "commands sent after a lost connection share one new connection", async ({ after }) => {
     const first = await fakeServer(after, (socket) => socket.write("+one\r\n"))
     const client = await connect(first.port, after)
     same(await client.command("A"), simple("one"), "A, to the first server")
@@ -85,7 +85,7 @@ group("1e", "The client", () => {
       },
       first.port,
     )
-    await turns() // until the client detects that its connection is gone
+    await turns() // wait until the client detects that the connection is lost
     const replies = await Promise.all([client.command("B"), client.command("C"), client.command("D")])
     same(replies, [integer(1), integer(2), integer(3)], "B, C, D concurrently, after the server was restarted")
     same(second.connections(), 1, "B, C, D concurrently, after the server was restarted: new connections")
@@ -96,7 +96,7 @@ group("1e", "The client", () => {
     const client = await connect(server.port, after)
     await client.command("A")
     await server.close()
-    await turns() // until the client detects that its connection is gone
+    await turns() // wait until the client detects that the connection is lost
     await rejects(client.command("B"), "NotConnected", [], "A; the server stops; B")
     await rejects(client.command("C"), "NotConnected", [], "A; the server stops; B; C")
     await fakeServer(after, (socket) => socket.write("+back\r\n"), server.port)
@@ -134,18 +134,18 @@ group("1e", "The client", () => {
     same(await client.command("PING"), simple("PONG"), "a word that contains “€”; then PING")
   })
 
-  check("1e.13", [38], "half a reply from a lost connection is not carried over to the next one", async ({ after }) => {
+  check("1e.13", [38], "a partial reply is discarded when the connection is lost", async ({ after }) => {
     const server = await fakeServer(after, (socket) => {
       if (server.connections() > 1) socket.write("+whole\r\n")
       else socket.end("$10\r\nhalf")
     })
     const client = await connect(server.port, after)
     await rejects(client.command("A"), "ConnectionLost", [], "A; half a reply, then the connection ends")
-    await turns() // until the client detects that its connection is gone
+    await turns() // wait until the client detects that the connection is lost
     same(await client.command("B"), simple("whole"), "A; half a reply, then the connection ends; B on a new one")
   })
 
-  check("1e.14", [37], "replies before the garbage still reach their commands", async ({ after }) => {
+  check("1e.14", [37], "replies that precede garbage are still delivered", async ({ after }) => {
     const server = await fakeServer(after, (socket) => {
       if (server.received().endsWith(request("B"))) socket.write("+one\r\n$oops\r\n")
     })

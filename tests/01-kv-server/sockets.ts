@@ -2,7 +2,7 @@ import { once } from "node:events"
 import { createConnection, createServer, type AddressInfo, type Socket } from "node:net"
 import { awaiting, fail, type After } from "#suite"
 
-/** The suites' own sockets, also used in later projects. They use none of the code under test and are closed when the check ends. */
+/** Sockets for this suite and later ones. They do not use the code under test and are closed when the check ends. */
 
 export async function openSocket(after: After, port: number): Promise<Socket> {
   const socket = createConnection({ port, host: "127.0.0.1", noDelay: true })
@@ -16,7 +16,7 @@ export interface Listener {
   readonly port: number
   /** All connections so far, including closed ones. */
   readonly sockets: readonly Socket[]
-  /** Ends all connections and stops listening, as when a process dies. */
+  /** Ends all connections and stops listening, as if the process had died. */
   readonly close: () => Promise<void>
 }
 

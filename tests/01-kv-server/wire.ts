@@ -53,7 +53,7 @@ export class Wire {
     return await this.reply()
   }
 
-  /** Returns the next complete reply, as it was sent, or whatever has arrived when the connection ends. */
+  /** Returns the next complete reply, unparsed. If the connection ends first, returns whatever has arrived. */
   async reply(): Promise<string> {
     for (;;) {
       const end = replyEnd(this.#received, 0)
@@ -87,7 +87,7 @@ export function request(...words: readonly string[]): string {
   return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`
 }
 
-/** Returns the end of the reply starting at `from`, or null if it is incomplete. */
+/** Returns the end position of the reply that starts at `from`, or null if the reply is incomplete. */
 export function replyEnd(text: string, from: number): number | null {
   const lineEnd = text.indexOf("\r\n", from)
   if (lineEnd === -1) return null
@@ -104,7 +104,7 @@ export function replyEnd(text: string, from: number): number | null {
 /** The suite's own server for the client under test. It records what it receives and passes it to `onData`. */
 export interface FakeServer {
   readonly port: number
-  /** Everything it has received so far, on all connections. */
+  /** Everything the server has received so far, on all connections. */
   readonly received: () => string
   /** The number of connections so far. */
   readonly connections: () => number

@@ -50,7 +50,7 @@ group("2a", "The basic cycle", () => {
     shows(ticks(200), ewGreen)
   })
 
-  check("2a.6", [4], "after the effects, the hardware shows what `lights` returns", () => {
+  check("2a.6", [4], "once the effects are executed, the hardware shows what `lights` returns", () => {
     for (let n = 0; n <= 200; n++) {
       const { state, shown } = play(ticks(n))
       agree(shown, state, ticks(n))
@@ -70,7 +70,7 @@ group("2a", "The basic cycle", () => {
     }
   })
 
-  check("2a.8", [12], "`step` does not modify its arguments, and the same step always gives the same state", () => {
+  check("2a.8", [12], "`step` does not modify its arguments, and the same input always gives the same state", () => {
     const before = play(ticks(12)).state
     const once = project.step(before, tick)
     same(once, project.step(before, tick), "12 ticks; then one more tick, computed twice")
@@ -87,7 +87,7 @@ group("2b", "Buttons", () => {
     shows([...ticks(35 + 40), press("EW")], nsYellow)
   })
 
-  check("2b.2", [8], "a press in the first 15 seconds ends the green after 15 seconds", () => {
+  check("2b.2", [8], "a press in the first 15 seconds ends the green phase at 15 seconds", () => {
     for (const n of [0, 1, 7, 13, 14]) {
       shows([...ticks(n), press("NS")], ewGreen)
       shows([...ticks(n), press("NS"), ...ticks(14 - n)], ewGreen)
@@ -151,7 +151,7 @@ group("2b", "Buttons", () => {
     shows([...both, ...ticks(3 + 15 + 5 + 29)], ewGreen)
   })
 
-  check("2b.11", [4, 7], "when a press changes a light, the same step returns the effects", () => {
+  check("2b.11", [4, 7], "when a press changes a light, the effects are returned in the same step", () => {
     const events = [...ticks(20), press("NS")]
     const { state, shown } = play(events)
     agree(shown, state, events)
@@ -184,14 +184,14 @@ group("2b", "Buttons", () => {
     })
   })
 
-  check("2b.14", [4, 5], "in every state, the effects are safe and produce what `lights` returns", () => {
+  check("2b.14", [4, 5], "in every state, the effects are safe and consistent with `lights`", () => {
     walk(project.initial, stepState, ({ theirs, events }) => {
       for (const event of allEvents) {
         const { state, effects } = project.step(theirs, event)
         let shown = project.lights(theirs)
         for (const effect of effects) {
           shown = carryOut(shown, effect)
-          safe(shown, `${describe([...events, event])}: while the effects are applied`)
+          safe(shown, `${describe([...events, event])}: while the effects are executed`)
         }
         agree(shown, state, [...events, event])
       }
@@ -202,7 +202,7 @@ group("2b", "Buttons", () => {
     const states = countStates(project.initial, stepState)
     holds(
       states < tooMany,
-      "all ticks and presses in every order: your states, compared as JSON",
+      "every sequence of ticks and presses: the number of distinct states, compared as JSON",
       `fewer than ${tooMany}`,
       `at least ${tooMany}: does something count up forever?`,
     )

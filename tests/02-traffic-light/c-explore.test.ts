@@ -17,7 +17,7 @@ const anyGraph = fc
 const formatGraph = (edges: readonly (readonly number[])[]) =>
   `the graph ${edges.map((next, n) => `${n}→{${next.join(",")}}`).join(" ")}`
 
-/** How many states the explorer finds in a machine that steps from each of the given values to the next. */
+/** Returns the number of states that the explorer finds in a machine that cycles through `states`. */
 function distinct(...states: readonly unknown[]): number {
   const key = (state: unknown) => JSON.stringify(state)
   const step = (state: unknown) => {
@@ -27,7 +27,7 @@ function distinct(...states: readonly unknown[]): number {
   return project.explore<unknown, "turn">({ initial: states[0], events: () => ["turn"], step }).states
 }
 
-/** The two jugs, with an invariant that fails when the large one holds 4 litres. */
+/** The two jugs, with an invariant that fails when the large jug holds 4 litres. */
 const jugsWithInvariant = { ...jugs, invariants: { "never 4 litres": ({ large }: { large: number }) => large !== 4 } }
 
 group("2c", "The explorer", () => {
@@ -72,7 +72,7 @@ group("2c", "The explorer", () => {
     same(complete, false, "two jugs: `complete`, after the search has stopped at a violation")
   })
 
-  check("2c.5", [15], "a violation is reported with as few events as possible", () => {
+  check("2c.5", [15], "a violation is reported with a shortest path", () => {
     const events = project.explore(jugsWithInvariant).violation?.events ?? []
     same(events.length, 6, `two jugs, never 4 litres: number of events to a violation (found: ${events.join(", ")})`)
     const detour = graph([[1, 5], [2], [3], [4], [6], [6], []])
@@ -80,7 +80,7 @@ group("2c", "The explorer", () => {
     sameData(short?.events, [5, 6], "a graph with a long path 0-1-2-3-4-6 and a short one 0-5-6; invariant: not 6")
   })
 
-  check("2c.6", [16], "the initial state is checked like any other", () => {
+  check("2c.6", [16], "invariants are also checked in the initial state", () => {
     const { violation } = project.explore({ ...counter(5), invariants: { positive: (state) => state > 0 } })
     sameData(violation, { invariant: "positive", events: [], state: 0 }, "a counter from 0; invariant: positive")
   })
@@ -88,8 +88,8 @@ group("2c", "The explorer", () => {
   check("2c.7", [15], "with several invariants, the violation reports the one that failed", () => {
     const invariants = { small: (n: number) => n < 50, "not seven": (n: number) => n !== 7 }
     const { violation } = project.explore({ ...counter(20), invariants })
-    same(violation?.invariant, "not seven", "a counter; small, not seven")
-    same(project.explore({ ...counter(5), invariants }).violation, null, "a counter from 0 to 4; small, not seven")
+    same(violation?.invariant, "not seven", "a counter; invariants: small, not seven")
+    same(project.explore({ ...counter(5), invariants }).violation, null, "a counter up to 4; the same invariants")
   })
 
   check("2c.8", [17], "each deadlock is reported with the events that lead to it", () => {
@@ -97,7 +97,7 @@ group("2c", "The explorer", () => {
     const { deadlocks } = explored
     same(explored, { states: 6, violation: null }, "two processes, two locks in opposite order")
     same(deadlocks.length, 1, "two processes, two locks in opposite order: deadlocks")
-    sameData(deadlocks[0]?.state, { x: "a", y: "b", a: 1, b: 1 }, "the deadlock: each holds what the other wants")
+    sameData(deadlocks[0]?.state, { x: "a", y: "b", a: 1, b: 1 }, "the deadlock: each holds the lock the other needs")
     same(deadlocks[0]?.events.length, 2, "the deadlock: events that lead to it")
     same(follow(locks, deadlocks[0]?.events ?? []), deadlocks[0]?.state, "the state that the deadlock's events lead to")
   })
@@ -108,8 +108,8 @@ group("2c", "The explorer", () => {
     const copy = ({ n }: { readonly n: number }) => ({ state: { n }, effects: [] })
     const copies = { initial: { n: 1 }, events: () => ["turn"], step: copy }
     sameData(deadlocks(copies), [{ n: 1 }], "a machine that always returns a copy of the same state: deadlocks")
-    sameData(deadlocks({ ...counter(5), key: () => "x" }), [0], "a counter, one key for all states: deadlocks")
-    sameData(deadlocks(counter(1)), [0], "a counter that only counts from 0 to 0: deadlocks")
+    sameData(deadlocks({ ...counter(5), key: () => "x" }), [0], "a counter whose states share one key: deadlocks")
+    sameData(deadlocks(counter(1)), [0], "a counter that stays at 0: deadlocks")
     sameData(deadlocks(counter(2)), [], "a counter from 0 to 1: deadlocks")
   })
 
@@ -150,7 +150,7 @@ group("2c", "The explorer", () => {
     same(violation?.events.length, 19_999, "a 20,000-state counter; events to its last state")
   })
 
-  check("2c.15", [13, 15, 17], "in any graph, the states, shortest paths and deadlocks are correct", () => {
+  check("2c.15", [13, 15, 17], "states, shortest paths and deadlocks are correct for any graph", () => {
     forAll(
       anyGraph,
       (edges) => {
@@ -201,6 +201,6 @@ group("2c", "The explorer", () => {
   check("2c.18", [20], "`explore` does not modify its arguments", () => {
     const machine = Object.freeze({ ...jugs, invariants: Object.freeze({ any: () => true }) })
     const [one, two] = [project.explore(machine), project.explore(machine)]
-    same(one, two, "the same exploration twice")
+    same(one, two, "two calls to explore with the same machine")
   })
 })

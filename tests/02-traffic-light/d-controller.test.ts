@@ -32,7 +32,7 @@ class FakeClock implements Clock {
   }
 }
 
-/** The lights' hardware. It records the datagrams it receives. */
+/** A stand-in for the lights that records the datagrams it receives. */
 class Hardware {
   readonly socket: Socket
   readonly datagrams: string[] = []
@@ -54,7 +54,7 @@ class Hardware {
     })
   }
 
-  /** What the lights show now: the last datagram for each. */
+  /** What the lights show now: the last datagram for each direction. */
   get shown(): string {
     const last = (direction: string) => this.datagrams.findLast((each) => each.startsWith(direction)) ?? "nothing"
     return `${last("NS")} ${last("EW")}`
@@ -135,18 +135,18 @@ group("2d", "The controller", () => {
     )
   })
 
-  check("2d.4", [22], "a press is not a tick: one at 14 seconds takes effect at 15", async ({ after }) => {
+  check("2d.4", [22], "a press does not count as a tick: a press at 14 s takes effect at 15 s", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.seconds(14)
     hardware.send("NS-B", controller.port)
-    // Not a race: even if the press arrives only after the next second, the light changes.
+    // This is not a race, because the light changes even if the press arrives after the next tick.
     await turns()
     same(hardware.shown, "NS-R EW-G", "14 seconds, then NS-B: the lights, before the 15th second")
     clock.seconds(1)
     await hardware.until("NS-R EW-Y")
   })
 
-  check("2d.5", [23], "the datagrams NS-B and EW-B are presses", async ({ after }) => {
+  check("2d.5", [23], "the datagrams NS-B and EW-B count as button presses", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.seconds(20)
     hardware.send("NS-B", controller.port)
@@ -189,11 +189,11 @@ group("2d", "The controller", () => {
     for (let n = 1; n <= 5; n++) {
       clock.seconds(100)
       const count = 2 + n * round.length
-      await until(`the datagrams of ${n} cycles of 100 seconds`, () => changes(hardware.datagrams).length >= count)
+      await until(`the datagrams for ${n} full cycles`, () => changes(hardware.datagrams).length >= count)
     }
     await controller.close()
     const expected = ["NS-R", "EW-G", ...Array.from({ length: 5 }, () => round).flat()]
-    same(changes(hardware.datagrams), expected, "100 seconds at once, five times: the datagrams")
+    same(changes(hardware.datagrams), expected, "the clock advances by 100 seconds, five times: the datagrams")
   })
 
   check("2d.8", [25], "`close` stops the clock and frees the port; nothing is sent after that", async ({ after }) => {
@@ -215,7 +215,7 @@ group("2d", "The controller", () => {
     same(await free, "free", "the controller's port after close")
   })
 
-  check("2d.11", [25], "presses that arrive while the controller is closing do no harm", async ({ after }) => {
+  check("2d.11", [25], "presses that arrive while the controller is closing are harmless", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.seconds(500)
     for (let i = 0; i < 20; i++) hardware.send("NS-B", controller.port)
@@ -225,7 +225,7 @@ group("2d", "The controller", () => {
     await turns()
     const before = hardware.datagrams.length
     await turns()
-    same(hardware.datagrams.length, before, "500 ticks and 40 presses around close: datagrams sent after close")
+    same(hardware.datagrams.length, before, "500 ticks, 40 presses while closing: datagrams sent after close")
   })
 
   check("2d.10", [21], "startController rejects when its port is in use", async ({ after }) => {
@@ -248,7 +248,7 @@ group("2d", "The controller", () => {
     holds(
       one.controller.port !== two.controller.port,
       "two controllers, both with port 0",
-      "two ports",
+      "two different ports",
       "the same port",
     )
   })

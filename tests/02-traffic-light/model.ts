@@ -54,7 +54,7 @@ export interface Pair {
 
 type Step = (state: unknown, event: CrossingEvent) => unknown
 
-/** More states than any sensible crossing has. A crossing with this many counts as infinite. */
+/** More states than any sensible crossing has. A crossing with this many is treated as infinite. */
 export const tooMany = 1000
 
 /** Visits all reachable pairs of states, breadth first, stopping after `tooMany`. */

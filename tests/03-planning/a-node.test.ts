@@ -14,7 +14,7 @@ function withVoters(voters: readonly ServerId[], oldVoters: readonly ServerId[],
 const isQuorum = (node: RaftNode, ...yes: readonly ServerId[]): boolean =>
   project.isQuorum(node, (server) => yes.includes(server))
 
-/** The numbers in a line. 12 is one number, not a 1 and a 2. */
+/** Extracts the numbers from a line, so that 12 is not mistaken for 1 or 2. */
 const numbersIn = (line: string): readonly number[] => (line.match(/\d+/g) ?? []).map(Number)
 
 group("3a", "One server", () => {
@@ -39,7 +39,7 @@ group("3a", "One server", () => {
   check("3a.2", [1], "a cluster may have any number of servers, for example one or seven", () => {
     for (const count of [1, 7]) {
       const node = project.initialNode("n1", servers(count))
-      same(node.voters.toSorted(), servers(count), `the voters of initialNode with ${count} voters`)
+      same(node.voters.toSorted(), servers(count), `initialNode with ${count} voters: the node's voters`)
     }
   })
 
@@ -68,7 +68,7 @@ group("3a", "One server", () => {
     }
   })
 
-  check("3a.6", [3], "the server itself counts only when it agrees", () => {
+  check("3a.6", [3], "the server counts towards a quorum only if it agrees", () => {
     const node = project.initialNode("n1", servers(3))
     same(isQuorum(node, "n2", "n3"), true, "n2 and n3 agree, n1 itself does not")
     same(isQuorum(node, "n2"), false, "of n1, n2 and n3, only n2 agrees")
@@ -111,7 +111,7 @@ group("3a", "One server", () => {
       ["n1", "n3"],
       "others for n2, with voters n1, n2 and n3",
     )
-    same(project.others(project.initialNode("n1", ["n1"])), [], "others for the only server")
+    same(project.others(project.initialNode("n1", ["n1"])), [], "others in a single-server cluster")
   })
 
   check("3a.10", [5], "during a membership change, `others` includes both lists", () => {

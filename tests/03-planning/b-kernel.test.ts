@@ -2,7 +2,7 @@ import { check, group, holds, same, show } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
 import { fresh, project, refuses } from "./project.ts"
 
-// The kernel is given, and the later projects rely on its rules. The features here work on a server from the project under
+// The kernel is given, and the later projects rely on its rules. The features here operate on a node from the project under
 // test and handle two events: `go` and `stay`.
 
 type Go = { readonly type: "go"; readonly by: number } | { readonly type: "stay" }
@@ -26,7 +26,7 @@ function reporting(name: string): Part {
   }
 }
 
-/** A rule that brings `commitIndex` up to `target`, one step at a time. */
+/** A rule that increments `commitIndex` until it reaches `target`. */
 const climb = (name: string, target: number): Part => ({
   name,
   handlers: idle,
@@ -41,7 +41,7 @@ const climb = (name: string, target: number): Part => ({
   },
 })
 
-/** A rule that applies committed entries, one at a time: it has work whenever `climb` has fired. */
+/** A rule that applies committed entries, one at a time. It fires whenever `climb` has fired. */
 const apply: Part = {
   name: "apply",
   handlers: idle,
@@ -111,15 +111,15 @@ group("3b", "The kernel", () => {
       },
     })
     const step = project.compose<RaftNode, string, [Go, Go]>(adder("b"), adder("a"))
-    same(step(node, stay).effects, ["b stays", "a stays"], "the event stay")
+    same(step(node, stay).effects, ["b stays", "a stays"], "a `stay` event")
     const went = step(node, { type: "go", by: 3 })
-    same(went.effects, ["b goes", "a goes"], "the event go")
-    same(went.state.currentTerm, 33, "each handler adds a digit to the term: both digits are there")
+    same(went.effects, ["b goes", "a goes"], "a `go` event")
+    same(went.state.currentTerm, 33, "each of two handlers appends a digit to the term: the term")
   })
 
   check("3b.5", [10], "rules run in rounds until none of them fires", () => {
     const node = fresh()
-    // `apply` comes first in each round, so it finds work only in the round after `climb` has fired.
+    // `apply` comes first in each round, so it does not fire until the round after `climb` has fired.
     const step = project.compose<RaftNode, string, [Go, Go]>(apply, climb("climb", 2))
     const expected = {
       state: { commitIndex: 2, lastApplied: 2, currentTerm: 0 },
@@ -129,7 +129,7 @@ group("3b", "The kernel", () => {
     same(step(node, stay), expected, "a rule that triggers another rule twice")
   })
 
-  check("3b.6", [10], "after a step, no rule has work left, so an ignored event changes nothing", () => {
+  check("3b.6", [10], "after a step, the rules have settled, so an ignored event changes nothing", () => {
     const node = fresh()
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 3), apply)
     const { state } = step(node, stay)
@@ -161,7 +161,7 @@ group("3b", "The kernel", () => {
     const { state, because } = step(node, go)
     const acted = ["half.always", "half.go", "climb.climb", "apply.next"]
     same(because, acted, "a guard that does nothing, one that acts, a handler, and rules")
-    same(step(state, stay).because, ["half.always"], "an event whose handler does nothing, when no rule has work")
+    same(step(state, stay).because, ["half.always"], "an event whose handler does nothing, when no rule fires")
   })
 
   check("3b.9", [13], "a step does not modify its arguments; the same input gives the same result", () => {

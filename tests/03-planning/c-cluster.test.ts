@@ -9,7 +9,7 @@ const server = (n: number, more: object = {}): object => ({
   ...more,
 })
 
-/** `server` without one of its keys. */
+/** Like `server`, but omits `key`. */
 const without = (n: number, key: string): object =>
   Object.fromEntries(Object.entries(server(n)).filter(([name]) => name !== key))
 
@@ -130,8 +130,8 @@ group("3c", "The cluster's configuration", () => {
   })
 
   check("3c.8", [16], "an unknown key is rejected; the error mentions the server and the key", () => {
-    refusesAll([server(1), server(2, { rafft: "127.0.0.1:7009" })], [["n2", "rafft"]], "n2 has a key rafft")
-    refusesAll([server(1, { port: 7 }), server(2)], [["n1", "port"]], "n1 has a key port")
+    refusesAll([server(1), server(2, { rafft: "127.0.0.1:7009" })], [["n2", "rafft"]], "n2 has the key rafft")
+    refusesAll([server(1, { port: 7 }), server(2)], [["n1", "port"]], "n1 has the key port")
   })
 
   check("3c.9", [17], "a duplicate id is rejected; the error mentions it", () => {
@@ -181,7 +181,7 @@ group("3c", "The cluster's configuration", () => {
     refusesAll(json, [["n2", "raft"], ["127.0.0.1:7001"]], scenario)
   })
 
-  check("3c.13", [18], "`constructor` and `__proto__` are ids like any other", () => {
+  check("3c.13", [18], "`constructor` and `__proto__` are valid ids", () => {
     for (const id of ["constructor", "toString", "__proto__"]) {
       const cluster = project.parseCluster([server(1), server(2, { id })])
       same(Object.keys(cluster).toSorted(), ["n1", id].toSorted(), `the servers in a cluster of n1 and ${id}`)

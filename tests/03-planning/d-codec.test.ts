@@ -4,7 +4,7 @@ import type { Entry, Json, Packet } from "../../projects/03-planning/contract.ts
 import { append, bytes, packets, project, refusal, refuses, success, wireOf } from "./project.ts"
 
 const natural = fc.oneof(fc.nat(5), fc.maxSafeNat(), fc.constant(Number.MAX_SAFE_INTEGER))
-/** Any UTF-16 code unit, even half a surrogate pair. (fast-check's own "binary" takes half a second to set up.) */
+/** Any UTF-16 code unit, even half a surrogate pair. (fast-check's built-in "binary" unit takes half a second to set up.) */
 const unit = fc.integer({ min: 0, max: 0xffff }).map((code) => String.fromCharCode(code))
 const id = fc.oneof(fc.constantFrom("n1", "n2", "n3"), fc.string({ minLength: 1, unit }))
 const entry: fc.Arbitrary<Entry> = fc.record({
@@ -71,7 +71,7 @@ function refusesAt(packet: Packet, path: string, value: unknown): void {
   refusesBytes(written(changed(packet, path.split("."), value)), [path], what)
 }
 
-/** Every field of a packet, such as `entries.0.term`; keys inside a command are not fields. */
+/** Returns the path of every field in a packet, such as `entries.0.term`. Keys inside a command are skipped. */
 function pathsOf(value: object, before = ""): readonly string[] {
   return Object.entries(value).flatMap(([key, part]: [string, unknown]) => {
     const path = before === "" ? key : `${before}.${key}`
@@ -161,7 +161,7 @@ group("3d", "Packets as bytes", () => {
         for (const wrong of [-1, 1.5, 2 ** 53, 1e300, "3"]) refusesAt(packet, path, wrong)
       }
     }
-    same(seen, 15, "how many numbers this check has tried (a check of the suite itself)")
+    same(seen, 15, "the number of numeric fields tried (this tests the suite itself)")
     const huge = JSON.stringify({ v: 1, ...packets[2] }).replace('"term":4', '"term":1e999')
     refusesBytes(bytes(huge), ["term"], "a RequestVote with term 1e999")
   })
@@ -241,12 +241,12 @@ group("3d", "Packets as bytes", () => {
     const whole = Buffer.from(JSON.stringify({ v: 1, ...packets[2], from: "nX" }), "utf8")
     const at = whole.indexOf("X")
     for (const byte of [0xff, 0x80, 0xc3]) {
-      const what = `a RequestVote with the byte ${byte.toString(16)} in a name, which is not UTF-8`
+      const what = `a RequestVote with the byte ${byte.toString(16)} (invalid UTF-8) in a server id`
       refusesBytes(whole.fill(byte, at, at + 1), [], what)
     }
   })
 
-  check("3d.15", [24], "JSON nested 100,000 levels deep causes an Error; 40 levels are fine", () => {
+  check("3d.15", [24], "JSON nested 100,000 levels deep causes an Error; 40 levels are accepted", () => {
     const deep = `${"[".repeat(100_000)}${"]".repeat(100_000)}`
     const objects = `${'{"a":'.repeat(100_000)}1${"}".repeat(100_000)}`
     const entries = [`[{"term":1,"command":${deep}}]`, deep].map((list) =>

@@ -62,7 +62,7 @@ const afterRedialDelay = () => new Promise((resolve) => setTimeout(resolve, 12))
 const numbered = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => String(i))
 
 group("3e", "The network between servers", () => {
-  check("3e.1", [25], "two servers find each other, and messages go both ways", async ({ after }) => {
+  check("3e.1", [25], "two servers find each other and exchange messages in both directions", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
@@ -188,7 +188,7 @@ group("3e", "The network between servers", () => {
     await other.untilCutOff("a header declares a frame of 8 MiB plus one byte")
   })
 
-  check("3e.10", [28], "a message too long to send is dropped; the next one is sent", async ({ after }) => {
+  check("3e.10", [28], "an oversized message is dropped, and the next one is still sent", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { maxFrame: 100 })
     await connected(one, "n2")
     const just = "y".repeat(100 - "n1>n2:".length)
@@ -196,7 +196,7 @@ group("3e", "The network between servers", () => {
     await receiver.receives(2)
     same(receiver.payloads, [`n1>n2:${just}`, "n1>n2:z"], "maxFrame 100; messages of 101, 100 and 7 bytes are sent")
     same(status(one, "n2")?.dropped, 1, "peers(): how many messages to n2 were dropped")
-    await logged(one, ["n2"], "a message too long to send")
+    await logged(one, ["n2"], "a message that is too long to send")
   })
 
   check("3e.11", [29], "a payload that the codec rejects ends its connection", async ({ after }) => {
@@ -265,7 +265,7 @@ group("3e", "The network between servers", () => {
     same(status(one, "n2")?.dropped, 1, "peers(): how many messages to n2 were dropped")
   })
 
-  check("3e.15", [31], "for a peer that is down, the newest maxQueue messages are queued", async ({ after }) => {
+  check("3e.15", [31], "if a peer is down, only the newest maxQueue messages are kept", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2", "n3")
     const one = await startNode(after, cluster, "n1", { maxQueue: 3 })
     for (const text of numbered(5)) one.send("n2", text)
@@ -329,7 +329,7 @@ group("3e", "The network between servers", () => {
       await connected(one, "n2")
       one.send("n2", life)
       await receiver.receives(1)
-      same(receiver.payloads, [`n1>n2:${life}`], `n2's ${life} start: what it receives`)
+      same(receiver.payloads, [`n1>n2:${life}`], `n2 starts for the ${life} time: what it receives`)
       await receiver.close()
       await connected(one, "n2", false)
       await afterRedialDelay()
@@ -376,7 +376,7 @@ group("3e", "The network between servers", () => {
     same(status(one, "n2")?.queued, 1, "a message to n2 after that: queued")
   })
 
-  check("3e.22", [34], "connections that end in the middle of a frame do no harm", async ({ after }) => {
+  check("3e.22", [34], "a connection that ends in the middle of a frame is harmless", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after)
     for (let i = 0; i < 15; i++) {
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
@@ -389,7 +389,7 @@ group("3e", "The network between servers", () => {
     same(one.got, ["n2:still there?"], "everything that arrived")
   })
 
-  check("3e.23", [34], "a server ignores what arrives on a connection that it opened itself", async ({ after }) => {
+  check("3e.23", [34], "a server ignores data that arrives on its outgoing connections", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { backoff: { first: 60_000, max: 60_000 } })
     await connected(one, "n2")
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
@@ -420,7 +420,7 @@ group("3e", "The network between servers", () => {
       },
     })
     sender.send(letter("n2", "n1", "1"), letter("n2", "n1", "2"), letter("n2", "n1", "3"))
-    await until("the message after the one on which onMessage throws", () => got.length >= 3)
+    await until("the next message after onMessage has thrown", () => got.length >= 3)
     sender.send(letter("n2", "n1", "4"))
     await until("the next message on the same connection", () => got.length >= 4)
     const scenario = "four messages, onMessage throws on the second: what arrived, and whether the connection ended"
@@ -492,7 +492,7 @@ group("3e", "The network between servers", () => {
     same(got, ["0", "1"], "five messages at once; onMessage closes the net on the second")
   })
 
-  check("3e.30", [47], "a peer that never replies gets a new connection", async ({ after }) => {
+  check("3e.30", [47], "a server reconnects to a peer that never replies", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await until("the third connection to n2, which has twice been silent for 20 ms", () => {
       one.send("n2", `to connection ${receiver.sockets.length}`)
@@ -501,11 +501,11 @@ group("3e", "The network between servers", () => {
     await until("a message on the third connection", () => receiver.payloads.includes("n1>n2:to connection 3"))
   })
 
-  check("3e.31", [47], "a peer that replies keeps its connection", async ({ after }) => {
+  check("3e.31", [47], "a server stays connected to a peer that replies", async ({ after }) => {
     const silence = 200
     const { one, receiver, sender } = await startWithPeer(after, { silence })
     await connected(one, "n2")
-    // On a busy machine, the suite itself may be late. Connections opened during a late round, or the one after it, do not count.
+    // On a busy machine, the suite itself may be slow. Connections opened during a slow round, or the one after it, are ignored.
     let [start, connections, late] = [performance.now(), 0, true]
     for (let i = 1; late || performance.now() - start < 1.5 * silence; i++) {
       const [sent, wasLate] = [performance.now(), late]
@@ -520,7 +520,7 @@ group("3e", "The network between servers", () => {
     same(receiver.sockets.length - connections, 0, scenario)
   })
 
-  check("3e.32", [47], "a silent peer gets a new connection even if nothing more is sent", async ({ after }) => {
+  check("3e.32", [47], "a server reconnects to a silent peer even with nothing more to send", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await connected(one, "n2")
     one.send("n2", "the only one")

@@ -61,7 +61,7 @@ function requireSilent(answer: string, server: string, scenario: string): void {
   holds(answer.startsWith(`${server} does not answer`), scenario, `“${server} does not answer …”`, show(answer))
 }
 
-/** The most recently sent Ping. */
+/** Checks that `count` Pings have been sent, and returns the last one. */
 async function lastPing(console: Console, count: number, scenario: string): Promise<Ping> {
   await turns()
   const last = console.sent.at(-1)
@@ -87,14 +87,14 @@ const echo: ConsoleCommands = {
 }
 
 async function answers(line: string, commands: ConsoleCommands = echo): Promise<string> {
-  return awaiting(`the response to “${line}”`, project.runLine(commands, line))
+  return awaiting(`the output of “${line}”`, project.runLine(commands, line))
 }
 
 function mentions(answer: string, words: readonly string[], scenario: string): void {
   holds(
     words.every((word) => answer.includes(word)),
     scenario,
-    `a response containing ${words.join(", ")}`,
+    `output containing ${words.join(", ")}`,
     show(answer),
   )
 }
@@ -113,34 +113,34 @@ group("3f", "The console", () => {
     const console = fakeConsole({}, (ping) => {
       console.onPing(pong(ping))
     })
-    requireAlive(await console.ask("ping n3"), "n3", "a net so fast that onPing is called by send")
+    requireAlive(await console.ask("ping n3"), "n3", "a net whose send calls onPing synchronously")
   })
 
-  check("3f.3", [38], "two concurrent pings each get their own response", async () => {
+  check("3f.3", [38], "two concurrent pings each get their own result", async () => {
     const console = fakeConsole()
     let first = ""
     const one = console.ask("ping n2").then((answer) => (first = answer))
     const two = console.ask("ping n3")
-    await lastPing(console, 2, "“ping n2” and “ping n3” at once")
+    await lastPing(console, 2, "“ping n2” and “ping n3” concurrently")
     const [toN2, toN3] = console.sent
     if (!toN2 || !toN3) return
     holds(toN2.nonce !== toN3.nonce, "two concurrent pings", "two different nonces", `${toN2.nonce} twice`)
     console.onPing(pong(toN3))
     requireAlive(await two, "n3", "n3's Pong arrives first")
-    same(first, "", "n3's Pong has arrived: the response to “ping n2” so far")
+    same(first, "", "n3's Pong has arrived: the output of “ping n2” so far")
     console.onPing(pong(toN2))
     requireAlive(await one, "n2", "n2's Pong arrives second")
   })
 
-  check("3f.4", [38], "two concurrent pings to one server each get a response", async () => {
+  check("3f.4", [38], "two concurrent pings to the same server each get a result", async () => {
     const console = fakeConsole()
     const both = [console.ask("ping n2"), console.ask("ping n2")]
-    await lastPing(console, 2, "“ping n2” twice at once")
+    await lastPing(console, 2, "“ping n2” twice concurrently")
     for (const ping of console.sent) console.onPing(pong(ping))
-    for (const answer of both) requireAlive(await answer, "n2", "“ping n2” twice at once, and both Pongs")
+    for (const answer of both) requireAlive(await answer, "n2", "“ping n2” twice concurrently, and both Pongs")
   })
 
-  check("3f.5", [39], "`ping` reports a server that does not respond", async () => {
+  check("3f.5", [39], "`ping` reports that a server did not respond", async () => {
     const console = fakeConsole({ patience: 5 })
     requireSilent(await console.ask("ping n2"), "n2", "“ping n2” without a Pong; patience 5 ms")
     requireSilent(await console.ask("ping n3"), "n3", "then “ping n3”, without a Pong")
@@ -160,7 +160,7 @@ group("3f", "The console", () => {
     )
   })
 
-  check("3f.7", [39], "a late Pong does not count for a later ping; a duplicate is harmless", async () => {
+  check("3f.7", [39], "a late Pong is not matched to a later ping; a duplicate is harmless", async () => {
     const console = fakeConsole({ patience: 150 })
     requireSilent(await console.ask("ping n2"), "n2", "a first “ping n2” without a Pong")
     const late = await lastPing(console, 1, "a first “ping n2”")
@@ -177,7 +177,7 @@ group("3f", "The console", () => {
     console.onPing(pong(late))
   })
 
-  check("3f.8", [40], "an unknown server is not pinged; the response lists the known ones", async () => {
+  check("3f.8", [40], "an unknown server is not pinged; the output lists the known servers", async () => {
     const console = fakeConsole()
     for (const line of ["ping", "ping n9", "ping constructor", "ping N2"]) {
       mentions(await console.ask(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
@@ -206,7 +206,7 @@ group("3f", "The console", () => {
     requireSilent(await answer, "n2", "“ping n2”, then a Ping from n2 that happens to have the same nonce")
   })
 
-  check("3f.11", [42], "`peers` shows each peer's address, connection and message counts", async () => {
+  check("3f.11", [42], "`peers` shows each peer's address, connection status and message counts", async () => {
     const peers = [
       peer("n2"),
       peer("n3", { connected: false, queued: 17, dropped: 4 }),
@@ -214,7 +214,7 @@ group("3f", "The console", () => {
     ]
     const answer = await fakeConsole({ peers }).ask("peers")
     const lines = answer.split("\n")
-    same(lines.length, 3, `the number of lines in the response to “peers”, with three peers: ${show(answer)}`)
+    same(lines.length, 3, `the number of lines in the output of “peers”, with three peers: ${show(answer)}`)
     mentions(lines[0] ?? "", ["n2", "127.0.0.1:7002", "connected"], "the line for n2, which is connected")
     holds(
       !(lines[0] ?? "").includes("not connected"),
@@ -237,11 +237,11 @@ group("3f", "The console", () => {
     same(await answers("later"), "now", "a command that returns a Promise")
   })
 
-  check("3f.13", [43], "an empty line produces an empty response", async () => {
+  check("3f.13", [43], "an empty line produces empty output", async () => {
     for (const line of ["", "   ", "\t"]) same(await answers(line), "", `the line ${show(line)}`)
   })
 
-  check("3f.14", [44], "the response to an unknown command mentions it and lists the known commands", async () => {
+  check("3f.14", [44], "for an unknown command, the output mentions it and lists the known commands", async () => {
     for (const name of ["frobnicate", "constructor", "__proto__", "toString", "ECHO"]) {
       mentions(await answers(`${name} x`), [name, "echo", "later", "help"], `the line “${name} x”`)
     }
@@ -257,7 +257,7 @@ group("3f", "The console", () => {
     mentions(await fakeConsole().ask("help"), ["ping <server>", "peers"], "“help” with the commands from netCommands")
   })
 
-  check("3f.16", [46], "when a command fails, the response is the error message", async () => {
+  check("3f.16", [46], "when a command fails, the output is the error message", async () => {
     for (const [line, message] of [
       ["fail", "the disk is full"],
       ["reject", "the disk is still full"],
@@ -268,7 +268,7 @@ group("3f", "The console", () => {
     }
   })
 
-  check("3f.17", [38, 42], "over a real network: n1 pings n2", async ({ after }) => {
+  check("3f.17", [38, 42], "n1 can ping n2 over a real network", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startConsole("n1", after, cluster)
     await startConsole("n2", after, cluster)

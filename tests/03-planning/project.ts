@@ -39,7 +39,7 @@ export const fresh = (): RaftNode => project.initialNode("n1", servers(3))
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
-/** What the project under test encodes, parsed as JSON. */
+/** Encodes `packet` with the project under test and parses the result as JSON. */
 export const wireOf = (packet: Packet): unknown => JSON.parse(new TextDecoder().decode(project.encodeMessage(packet)))
 
 export const append: AppendEntries = {

@@ -50,7 +50,7 @@ step(node, { type: "up" })
 // @ts-expect-error: a state is read-only
 node.currentTerm = 1
 
-/** Every Raft event has a type, and no two have the same one. */
+/** Every Raft event has a unique `type`. */
 export const kinds: Readonly<Record<RaftEvent["type"], true>> = {
   AppendEntries: true,
   AppendEntriesResponse: true,

@@ -53,13 +53,13 @@ export const portOf = (cluster: Cluster, id: ServerId): number => cluster[id]?.r
 
 export interface Node {
   readonly net: RaftNet<Letter>
-  /** The texts that arrived, in order, as `n1:hello`. */
+  /** The texts received, in order, in the form `n1:hello`. */
   readonly got: readonly string[]
   readonly log: readonly string[]
   send(to: ServerId, text: string): void
 }
 
-/** Starts a server's net, which redials quickly; it is closed when the check ends. */
+/** Starts a server's net with a short redial delay. The net is closed when the check ends. */
 export async function startNode(
   after: After,
   cluster: Cluster,
@@ -106,7 +106,7 @@ export async function connected(node: Node, peer: ServerId, expected = true): Pr
 
 /** Listens on a peer's raft address and reads frames. */
 export class FrameReceiver {
-  /** The payloads received, over all connections. */
+  /** The payloads received on all connections. */
   readonly payloads: string[] = []
   readonly #listener: Listener
 

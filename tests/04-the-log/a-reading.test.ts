@@ -10,13 +10,13 @@ group("4a", "Reading a log", () => {
     same(project.emptyLog, emptyLog, "emptyLog")
   })
 
-  check("4a.2", [1], "lastIndex and lastTerm refer to the last entry; indexes start at 1", () => {
+  check("4a.2", [1], "lastIndex and lastTerm describe the last entry; indexes start at 1", () => {
     same(project.lastIndex(logOf(1)), 1, "lastIndex of a log with one entry")
     same(project.lastIndex(logOf(1, 1, 2)), 3, "lastIndex of a log with terms 1 1 2")
     same(project.lastTerm(logOf(1, 1, 2)), 2, "lastTerm of a log with terms 1 1 2")
   })
 
-  check("4a.3", [1], "with a base, indexes continue from there; without entries, the log ends at the base", () => {
+  check("4a.3", [1], "indexes continue from the base; a log with no entries ends at its base", () => {
     same(project.lastIndex(compacted(3, 2, 2, 4)), 5, `lastIndex of a log with ${formatLog(compacted(3, 2, 2, 4))}`)
     same(project.lastIndex(compacted(3, 2)), 3, "lastIndex of a log with base (3, 2) and no entries")
     same(project.lastTerm(compacted(3, 2)), 2, "lastTerm of a log with base (3, 2) and no entries")
@@ -29,17 +29,17 @@ group("4a", "Reading a log", () => {
     }
   })
 
-  check("4a.5", [2], "termAt returns the base's term at the base's index (0 at index 0 in a complete log)", () => {
+  check("4a.5", [2], "termAt returns the base's term at the base's index (0 at index 0 if uncompacted)", () => {
     same(project.termAt(emptyLog, 0), 0, "termAt index 0 of the empty log")
     same(project.termAt(logOf(3, 3), 0), 0, "termAt index 0 of a log with terms 3 3")
     same(project.termAt(compacted(3, 2, 4), 3), 2, "termAt index 3 of a log with base (3, 2)")
     same(project.termAt(compacted(3, 2, 4), 4), 4, "termAt index 4 of a log with base (3, 2), then term 4")
   })
 
-  check("4a.6", [2], "termAt returns null where there is neither an entry nor the base", () => {
+  check("4a.6", [2], "termAt returns null for an index past the end or below the base", () => {
     same(project.termAt(logOf(1, 1), 3), null, "termAt index 3 of a log with two entries")
     same(project.termAt(emptyLog, 1), null, "termAt index 1 of the empty log")
-    same(project.termAt(emptyLog, Number.MAX_SAFE_INTEGER), null, "termAt the largest index, of the empty log")
+    same(project.termAt(emptyLog, Number.MAX_SAFE_INTEGER), null, "termAt MAX_SAFE_INTEGER of the empty log")
     for (const index of [0, 1, 2]) {
       same(project.termAt(compacted(3, 2, 2, 2, 2, 2), index), null, `termAt index ${index} of a log with base (3, 2)`)
     }
@@ -77,12 +77,12 @@ group("4a", "Reading a log", () => {
     }
   })
 
-  check("4a.10", [6], "an index or a count that is not a natural number causes a RangeError that mentions it", () => {
+  check("4a.10", [6], "an index or count that is not a natural number is rejected; the error mentions it", () => {
     const log = logOf(1, 1)
     for (const bad of unnatural) {
       refuses(() => project.termAt(log, bad), "RangeError", ["index"], `termAt index ${bad}`)
       refuses(() => project.entriesFrom(log, bad), "RangeError", ["index"], `entriesFrom index ${bad}`)
-      if (bad === Number.POSITIVE_INFINITY) continue // the spec allows Infinity: all entries
+      if (bad === Number.POSITIVE_INFINITY) continue // the spec allows Infinity, meaning all entries
       refuses(() => project.entriesFrom(log, 1, bad), "RangeError", ["max"], `entriesFrom, max ${bad}`)
       const behind = () => project.entriesFrom(log, 3, bad)
       refuses(behind, "RangeError", ["max"], `entriesFrom just after the end, max ${bad}`)
@@ -131,7 +131,7 @@ group("4b", "A leader appends a command", () => {
     )
   })
 
-  check("4b.5", [6], "a term that is not a natural number causes a RangeError that mentions it", () => {
+  check("4b.5", [6], "a term that is not a natural number is rejected; the error mentions it", () => {
     for (const bad of unnatural) {
       const scenario = `appendNewCommand with term ${bad}`
       refuses(() => project.appendNewCommand(emptyLog, bad, "go"), "RangeError", ["term"], scenario)

@@ -16,8 +16,8 @@ import {
 } from "./logs.ts"
 import { figure7 } from "../raft/two-logs.ts"
 
-group("4c", "A follower refuses messages that do not fit", () => {
-  check("4c.1", [9], "with prevIndex 0 and prevTerm 0, a message always fits", () => {
+group("4c", "A follower refuses messages that do not match its log", () => {
+  check("4c.1", [9], "a message with prevIndex 0 and prevTerm 0 always matches the log", () => {
     accepts(logOf(), 0, 0, [1], logOf(1))
     accepts(logOf(), 0, 0, [1, 1, 2], logOf(1, 1, 2))
     accepts(logOf(1), 0, 0, [1, 1], logOf(1, 1))
@@ -50,19 +50,19 @@ group("4c", "A follower refuses messages that do not fit", () => {
     unchanged(log, 7, 2, [9])
   })
 
-  check("4c.6", [11], "without entries, the result says whether the message fits", () => {
+  check("4c.6", [11], "for a message with no entries, the result says whether it matches the log", () => {
     declines(logOf(1, 1), 3, 1, [])
     declines(logOf(1, 1), 2, 2, [])
     accepts(logOf(1, 1), 2, 1, [], logOf(1, 1))
     accepts(logOf(), 0, 0, [], logOf())
   })
 
-  check("4c.7", [11], "without entries, the log does not change, even after prevIndex", () => {
+  check("4c.7", [11], "a message with no entries keeps the log unchanged, even after prevIndex", () => {
     accepts(logOf(1, 1, 2, 3), 2, 1, [], logOf(1, 1, 2, 3))
     accepts(logOf(1, 1, 2, 3), 0, 0, [], logOf(1, 1, 2, 3))
   })
 
-  check("4c.8", [6], "an index or a term that is not a natural number causes a RangeError that mentions it", () => {
+  check("4c.8", [6], "an index or term that is not a natural number is rejected; the error mentions it", () => {
     const log = logOf(1, 1)
     for (const bad of unnatural) {
       const text = String(bad)
@@ -71,18 +71,18 @@ group("4c", "A follower refuses messages that do not fit", () => {
       const term = () => project.appendEntries(log, 1, bad, [])
       refuses(term, "RangeError", ["prevTerm"], `appendEntries with prevTerm ${text}`)
       const inside = () => project.appendEntries(log, 2, 1, entries(3, [1, bad]))
-      refuses(inside, "RangeError", ["entries"], `appendEntries with an entry of term ${text}`)
+      refuses(inside, "RangeError", ["entries"], `appendEntries with an entry whose term is ${text}`)
       const refused = () => project.appendEntries(log, 7, 1, entries(8, [bad]))
-      refuses(refused, "RangeError", ["entries"], `appendEntries past the end, with an entry of term ${text}`)
+      refuses(refused, "RangeError", ["entries"], `appendEntries past the end, with an entry whose term is ${text}`)
       const below = () => project.appendEntries(compacted(5, 3), 1, 1, entries(2, [bad, 2]))
-      refuses(below, "RangeError", ["entries"], `appendEntries below the base, with an entry of term ${text}`)
+      refuses(below, "RangeError", ["entries"], `appendEntries below the base, with an entry whose term is ${text}`)
       const belowTerm = () => project.appendEntries(compacted(5, 3), 1, bad, [])
       refuses(belowTerm, "RangeError", ["prevTerm"], `appendEntries below the base, with prevTerm ${text}`)
     }
   })
 })
 
-group("4d", "A follower accepts messages that fit", () => {
+group("4d", "A follower accepts messages that match its log", () => {
   check("4d.1", [12], "new entries are appended right after prevIndex", () => {
     accepts(logOf(1), 1, 1, [1], logOf(1, 1))
     accepts(logOf(1, 1), 2, 1, [2, 3, 3], logOf(1, 1, 2, 3, 3))
@@ -106,7 +106,7 @@ group("4d", "A follower accepts messages that fit", () => {
     accepts(logOf(1, 1, 2), 1, 1, [1, 2, 2, 2], logOf(1, 1, 2, 2, 2))
   })
 
-  check("4d.5", [14], "late messages do no harm: three messages arrive again, in the wrong order", () => {
+  check("4d.5", [14], "three old messages that arrive again in reverse order change nothing", () => {
     const messages: readonly [number, number, readonly number[]][] = [
       [0, 0, [1, 1]],
       [2, 1, [1, 2]],
@@ -133,14 +133,14 @@ group("4d", "A follower accepts messages that fit", () => {
     }
   })
 
-  check("4d.7", [16, 18], "same index and term, same entry: commands are not compared", () => {
+  check("4d.7", [16, 18], "entries with the same index and term are the same; commands are not compared", () => {
     const mine = { base: { index: 0, term: 0 }, entries: [{ term: 1, command: { a: 1, b: [2] } }] }
     const result = project.appendEntries(mine, 0, 0, [{ term: 1, command: { a: 2 } }])
     same(result.success, true, "an entry with the same index and term as one in the log, but a different command")
     sameObject(result.log, mine, "the log already has that entry, so nothing changed: `result.log`")
   })
 
-  check("4d.8", [16], "same index, different term: a different entry, even with the same command", () => {
+  check("4d.8", [16], "entries with the same index but different terms conflict, even with equal commands", () => {
     const mine = {
       base: { index: 0, term: 0 },
       entries: [
@@ -182,14 +182,14 @@ group("4e", "The paper's figures", () => {
   for (const [number, name] of (["a", "b", "c", "d", "e", "f"] as const).entries()) {
     const terms = followers[name]
     const rules = fits[name] ? [12, 14] : name === "f" ? [8, 10] : [7, 10]
-    check(`4e.${number + 1}`, rules, `Figure 7 (${name}): the leader's entry for index 10, term 6`, () => {
+    check(`4e.${number + 1}`, rules, `Figure 7 (${name}): the leader sends its term 6 entry at index 10`, () => {
       const before = logOf(...terms)
       if (!fits[name]) declines(before, 9, 6, [6])
       else accepts(before, 9, 6, [6], logOf(...(name === "a" ? leader : terms)))
     })
   }
 
-  check("4e.7", [13, 14], "Figure 7: the new leader's first entry in term 8, after index 10", () => {
+  check("4e.7", [13, 14], "Figure 7: the new leader sends its first term 8 entry, at index 11", () => {
     declines(logOf(...followers.a), 10, 6, [8])
     declines(logOf(...followers.b), 10, 6, [8])
     accepts(logOf(...followers.c), 10, 6, [8], logOf(...leader, 8))
@@ -206,11 +206,11 @@ group("4e", "The paper's figures", () => {
         log = result.log
         if (result.success) break
       }
-      sameLog(log, logOf(...leader, 8), `follower (${name}), after prevIndex 10, 9, … until it fits`)
+      sameLog(log, logOf(...leader, 8), `follower (${name}), after prevIndex 10, 9, … until the message matches`)
     }
   })
 
-  check("4e.9", [7, 12, 14], "Figure 6: the leader's whole log makes all four followers match", () => {
+  check("4e.9", [7, 12, 14], "Figure 6: sending the leader's whole log brings all four followers up to date", () => {
     const whole = [1, 1, 1, 2, 3, 3, 3, 3]
     for (const length of [5, 8, 2, 7]) accepts(logOf(...whole.slice(0, length)), 0, 0, whole, logOf(...whole))
     declines(logOf(1, 1), 7, 3, [3])
@@ -226,13 +226,13 @@ group("4f", "A compacted log", () => {
     accepts(compacted(3, 2, 2, 2), 4, 2, [3], compacted(3, 2, 2, 3))
   })
 
-  check("4f.2", [17], "if entries span the base, only those above it matter", () => {
+  check("4f.2", [17], "if a message's entries span the base, only those above it are stored", () => {
     accepts(compacted(3, 2), 1, 1, [2, 2, 4], compacted(3, 2, 4))
     accepts(compacted(3, 2, 4, 4), 0, 0, [1, 2, 2, 4], compacted(3, 2, 4, 4))
     accepts(compacted(3, 2, 4, 4), 2, 2, [2, 5], compacted(3, 2, 5))
   })
 
-  check("4f.3", [17], "an entry at the base's index with a different term is refused", () => {
+  check("4f.3", [17], "a message is refused if its entry at the base's index has a different term", () => {
     declines(compacted(3, 2, 2), 2, 2, [3, 3])
     declines(compacted(3, 2, 2), 1, 1, [1, 1])
     declines(compacted(3, 2), 0, 0, [1, 1, 1, 2])
@@ -246,13 +246,13 @@ group("4f", "A compacted log", () => {
     accepts(compacted(5, 3), 0, 0, [1, 1, 2, 2, 3], compacted(5, 3))
   })
 
-  check("4f.5", [17], "a message below the base is refused if its last term is too high", () => {
+  check("4f.5", [17], "a message that ends below the base is refused if its last term is too high", () => {
     declines(compacted(5, 3, 3), 1, 1, [4, 4])
     declines(compacted(5, 3, 3), 1, 1, [2, 4])
     declines(compacted(5, 3, 3), 2, 4, [])
   })
 
-  check("4f.6", [17, 18], "the base never moves, and an unchanged log is the same object", () => {
+  check("4f.6", [17, 18], "the base never moves, and an unchanged log is returned as the same object", () => {
     const log = compacted(5, 3, 3)
     for (const [prevIndex, prevTerm, terms] of [
       [1, 1, [1, 2]],

@@ -21,7 +21,7 @@ const cases = logs.flatMap((log) => messages.map((message) => ({ log, ...message
 type Case = (typeof cases)[number]
 type Kind = "refused" | "across the base" | "unchanged" | "appended" | "replaced"
 
-/** Every small log with every small message of one kind. */
+/** Returns all cases (a small log and a small message) of the given kind. */
 const casesOf = (kind: Kind) => cases.filter((each) => kindOf(each) === kind)
 
 const tryMessages = (kind: Kind) => () => {
@@ -90,7 +90,7 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.4", [13], "a conflicting entry is removed, along with all that follow it", tryMessages("replaced"))
 
-  check("4g.5", [9, 11, 14, 15, 18], "without a conflict, no entry is removed", tryMessages("unchanged"))
+  check("4g.5", [9, 11, 14, 15, 18], "no entry is removed unless there is a conflict", tryMessages("unchanged"))
 
   check("4g.6", [16], "Log Matching: an index and a term identify an entry, regardless of its command", () => {
     for (const { log, prevIndex, prevTerm, sent } of casesOf("unchanged")) {
@@ -162,7 +162,7 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.8", [1, 2, 3, 4, 12, 13, 14], "the functions handle long logs and messages", { timeFactor: 10 }, () => {
     const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }
-    const scenario = "a log of 150,000 entries of term 1"
+    const scenario = "a log with 150,000 entries in term 1"
     same(quick.lastIndex(long), 150_000, `${scenario}: lastIndex`)
     same(quick.lastTerm(long), 1, `${scenario}: lastTerm`)
     same(quick.termAt(long, 150_000), 1, `${scenario}: termAt the last index`)
@@ -182,7 +182,7 @@ group("4g", "Properties of every log and every message", () => {
     onFullStack(() => {
       for (const there of [0, 6_000]) {
         const { success, log } = quick.appendEntries(logOf(1, ...Array<number>(there).fill(3), 4), 1, 1, newEntries)
-        const what = `12,000 entries of term 3, of which the log already has ${there}: success, and the number of entries`
+        const what = `12,000 term 3 entries, of which the log already has ${there}: success, and the number of entries`
         same([success, log.entries.length], [true, 12_001], what)
       }
     })

@@ -20,7 +20,7 @@ const exports = {
   appendEntries: "function",
 } as const
 
-/** Like `project`, but without checking the shape of every result, for checks that make many thousands of calls. */
+/** Like `project`, but does not validate the shape of results. Used by checks that make many thousands of calls. */
 export const quick = subject<Project>({ exports })
 
 const frozen = subject<Project>({
@@ -45,13 +45,13 @@ export const project: Project = intercept(frozen, (call, args, name) => {
   return answer
 })
 
-/** A log as a list of its terms, as in the paper's figures. */
+/** Formats a log as a list of its terms, as in the paper's figures. */
 export function formatLog({ base, entries }: Log): string {
   const terms = entries.length === 0 ? "no entries" : `terms ${entries.map(({ term }) => String(term)).join(" ")}`
   return base.index === 0 ? terms : `base (index ${base.index}, term ${base.term}), then ${terms}`
 }
 
-/** A call to `appendEntries`, as text. */
+/** Formats a call to `appendEntries`. */
 export function formatCall(before: Log, prevIndex: Index, prevTerm: Term, sent: readonly Entry[]): string {
   const what =
     sent.length === 0 ? "no entries" : `entries with ${formatLog({ base: { index: 0, term: 0 }, entries: sent })}`
@@ -103,7 +103,7 @@ export function unchanged(before: Log, prevIndex: Index, prevTerm: Term, terms: 
   sameObject(log, before, formatCall(before, prevIndex, prevTerm, entries(prevIndex + 1, terms)))
 }
 
-/** Checks that a log is the same object as `given`. A failure says whether it is an equal copy or a different log. */
+/** Checks that `got` is the same object as `given`. A failure says whether it is an equal copy or a different log. */
 export function sameObject(got: Log, given: Log, scenario: string): void {
   if (got === given) return
   const isCopy = show(got) === show(given)

@@ -12,7 +12,7 @@ group("5a", "An appointed leader", () => {
       id n2, servers 5, log (4/2) 2 3 | lead | afresh
       log (4294967293/2) 2 3 3 4 4    | lead | afresh
 
-    5a.3 [1] \`lead\` resets nextIndex and matchIndex left over from when the server last led
+    5a.3 [1] \`lead\` resets nextIndex and matchIndex left over from the server's last term as leader
       log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8         | lead | afresh
       leader, log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8 | lead | afresh
 
@@ -32,7 +32,7 @@ group("5b", "Commands", () => {
     5b.2 [3] the same command sent twice becomes two entries
       leader | propose then again | accepted 1/5 2/5
 
-    5b.3 [3] if the log has a base, indexes continue from there
+    5b.3 [3] in a compacted log, indexes continue from the base
       leader, log (7/3) 3 | propose | accepted 9/5
 
     5b.4 [4] a follower refuses a command and reports the leader if it knows one
@@ -59,16 +59,16 @@ group("5c", "What a leader sends", () => {
       leader, log 1 1 2 5 5, commitIndex 2, nextIndex n2=3 n3=6 | heartbeatTimeout | honest
       leader, log 1 1, nextIndex n2=1                           | heartbeatTimeout | honest
 
-    5c.4 [5] an AppendEntries is correct even if the log's first entries are gone
+    5c.4 [5] an AppendEntries is correct even if the log is compacted
       leader, log (3/2) 5 5, commitIndex 3, nextIndex n2=4 n3=5 | answered heartbeat | honest, entry 4 to n2
 
     5c.5 [8] a follower receives the entries starting at its nextIndex
       leader, log 1 1 2, nextIndex n2=2 n3=1 | answered heartbeat | entry 2 to n2, entry 1 to n3
 
-    5c.6 [8] a new command is sent by the time the follower has replied to the next heartbeat
+    5c.6 [8] a new command is sent no later than when the follower replies to the next heartbeat
       leader, log 1, matchIndex n2=1 n3=1 | propose then answered heartbeat | entry 2 to n2 n3
 
-    5c.7 [9] if the entries a follower needs are gone, the leader returns needSnapshot
+    5c.7 [9] if the entries a follower needs have been discarded, the leader returns needSnapshot
       leader, log (5/3) 4, nextIndex n2=3 n3=7, matchIndex n2=2 n3=6 | heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
   `)
 })

@@ -4,13 +4,13 @@ import { quick, rows } from "./project.ts"
 
 group("5d", "What a follower does", () => {
   rows(`
-    5d.1 [10] a follower appends entries that fit and replies with success
+    5d.1 [10] if a message matches its log, a follower appends the entries and replies with success
       log 1 1 | AppendEntries, prevLog 2/1, entries 5 5 | log 1 1 5 5, success
 
     5d.2 [10] a conflicting entry is removed, along with all entries that follow it
       log 1 1 2 2 2 | AppendEntries, prevLog 2/1, entries 3 | log 1 1 3
 
-    5d.3 [10] a follower refuses a message that does not fit, leaving its log unchanged
+    5d.3 [10] a follower refuses a message that does not match its log and leaves the log unchanged
       log 1 1   | AppendEntries, prevLog 3/1, entries 5 | log 1 1, success false
       log 1 1 2 | AppendEntries, prevLog 3/3, entries 5 | log 1 1 2, success false
       log none  | AppendEntries, prevLog 2/1            | log none, success false
@@ -23,7 +23,7 @@ group("5d", "What a follower does", () => {
       log 1 1 | AppendEntries, prevLog 2/1, entries 5 5 | success 4
       log 1 1 | AppendEntries, prevLog 2/1              | success 2
 
-    5d.6 [11] matchIndex is not the end of the log, because the rest may come from another leader
+    5d.6 [11] matchIndex does not cover later entries in the log, because they may come from another leader
       log 1 1 2 2 2 | AppendEntries, prevLog 1/1, entries 1 | success 2
       log 1 1 2 2 2 | AppendEntries, prevLog 1/1            | success 1
 
@@ -40,10 +40,10 @@ group("5d", "What a follower does", () => {
     5d.15 [11] matchIndex covers only the message's entries, even if more are committed
       log 1 1 2 2, commitIndex 3 | AppendEntries, prevLog 1/1 | success 1
 
-    5d.9 [11] if the log has a base, indexes continue from there
+    5d.9 [11] in a compacted log, indexes continue from the base
       log (4/2) 2, commitIndex 4 | AppendEntries, prevLog 5/2, entries 5 | log (4/2) 2 5, success 6
 
-    5d.10 [12] the sender becomes the known leader, even if its message does not fit
+    5d.10 [12] the sender becomes the known leader, even if its message does not match the log
       follower or leader n3 | AppendEntries, entries 5 or AppendEntries, prevLog 2/3, entries 5 | leader n2
 
     5d.11 [13] a leader accepts no entries from another server in its own term

@@ -14,7 +14,7 @@ group("5e", "What a leader learns from replies", () => {
       leader, log 1 1 2 5 5                 | success 2 | matchIndex n2=2
       leader, log 1 1 2 5 5, nextIndex n2=3 | success 2 | matchIndex n2=2
 
-    5e.3 [15] a late success does not move matchIndex back
+    5e.3 [15] a success that arrives late does not decrease matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=4 | success 0 or success 2 or success 4 | matchIndex n2=4, nextIndex above matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=4 | success 0 or success 2 | unchanged, effects none
 
@@ -23,7 +23,7 @@ group("5e", "What a leader learns from replies", () => {
       leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=2 | success false then answered heartbeat | entry 3 to n2
       leader, log 1 1 2 5 5, matchIndex n2=4                 | success false then answered heartbeat | entry 5 to n2
 
-    5e.5 [16] a refusal never moves matchIndex
+    5e.5 [16] a refusal never changes matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=2 | success false 5 | matchIndex n2=2
       leader, log 1 1 2 5 5, matchIndex n2=5 | success false   | matchIndex n2=5
 

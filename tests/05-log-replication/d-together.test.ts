@@ -42,7 +42,7 @@ function runWithFaults(cluster: Cluster, random: Random, steps: number): void {
 }
 
 group("5g", "Together", () => {
-  check("5g.1", [21], "a command goes from the leader to every follower", () => {
+  check("5g.1", [21], "a command is replicated from the leader to every follower", () => {
     for (const n of [2, 3, 5]) {
       const cluster = clusterOf(Array<[]>(n).fill([]), 1)
       cluster.propose("n1", "set x 1")
@@ -125,7 +125,7 @@ group("5g", "Together", () => {
     }
     makeLogsEqual(cluster)
     const counts = cluster.nodes.map((node) => commands(node).length)
-    const scenario = "300 commands to n1, all messages delivered after each, and one more command: commands in the logs"
+    const scenario = "300 commands to n1, all messages delivered after each, then one more: commands in each log"
     same(counts, [301, 301, 301], scenario)
   })
 
@@ -144,11 +144,11 @@ group("5g", "Together", () => {
     cluster.propose("n1", "and one more")
     cluster.settleOrFail()
     cluster.heartbeat("n1")
-    cluster.loseAll() // this time, only heartbeats
+    cluster.loseAll() // this time, only heartbeats are lost
     makeLogsEqual(cluster)
   })
 
-  check("5g.12", [15, 17, 21], "old replies that arrive late do no harm", () => {
+  check("5g.12", [15, 17, 21], "old replies that arrive late are harmless", () => {
     const cluster = clusterOf([leads, followers.a, followers.b, followers.c], 8)
     const late = []
     for (let round = 0; round < 40; round++) {

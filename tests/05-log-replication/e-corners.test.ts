@@ -17,7 +17,7 @@ group("5h", "Corner cases", () => {
     5h.1 [1 20] \`lead\` changes no other fields
       log 1 2 2, votedFor n1, commitIndex 2, voters n1 n2, oldVoters n1 n3 n4 | lead | unchanged but role leader log nextIndex matchIndex, afresh
 
-    5h.2 [2 5] in a cluster of seven, \`lead\` sends to all other servers, even if the server has led before
+    5h.2 [2 5] in a cluster of seven, \`lead\` sends to all other servers, even if the server has been the leader before
       servers 7, log 1 1 2, nextIndex n2=9 n7=9, matchIndex n2=8 n7=8 | lead | AppendEntries to n2 n3 n4 n5 n6 n7
   `)
 
@@ -42,12 +42,12 @@ group("5h", "Corner cases", () => {
   })
 
   rows(`
-    5h.4 [4 20] refusing a command changes nothing; votedFor is not the leader
+    5h.4 [4 20] refusing a command changes nothing, and votedFor is not reported as the leader
       log 1, leader n2, votedFor n3 | propose | unchanged, refused n2
       log 1, votedFor n3            | propose | unchanged, refused null
       candidate                     | propose | unchanged, refused null
 
-    5h.5 [15 20] an event changes only the leader's fields that the rules mention
+    5h.5 [15 20] on a leader, an event changes only the fields that the rules mention
       ${activeLeader}, matchIndex n2=1 | propose                           | unchanged but log nextIndex matchIndex, matchIndex n2=1
       ${activeLeader}, matchIndex n2=1 | heartbeatTimeout or success false | unchanged but nextIndex
       ${activeLeader}, matchIndex n3=3 | success 2                         | unchanged but nextIndex matchIndex, matchIndex n3=3
@@ -57,10 +57,10 @@ group("5h", "Corner cases", () => {
       ${formerLeader} or candidate, ${formerLeader} | heartbeatTimeout then propose | AppendEntries to none
       ${formerLeader} or candidate, ${formerLeader} | success 3 or success false    | unchanged, effects none
 
-    5h.7 [7] every heartbeatTimeout sends to all followers, even after a proposal
+    5h.7 [7] a leader sends to all followers on every heartbeatTimeout, even after a proposal
       leader, log 1, matchIndex n2=1 n3=1 | propose then heartbeatTimeout | AppendEntries to n2 n3 | again | AppendEntries to n2 n3
 
-    5h.8 [5] leaderCommit is commitIndex, even if the follower lacks that entry
+    5h.8 [5] leaderCommit is the leader's commitIndex, even if the follower lacks that entry
       leader, log 1 1 2 5 5, commitIndex 4, nextIndex n2=2, matchIndex n2=1 n3=5 | heartbeatTimeout | honest
 
     5h.9 [9] needSnapshot is repeated at every heartbeat; the follower receives no AppendEntries

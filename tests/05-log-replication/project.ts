@@ -11,7 +11,7 @@ export const project = subject<Project>({ exports, returns: { lead: change, step
 
 export const rows = rowsOn(project)
 
-/** Like `project`, but without checking the shape of every result, for the many steps of random schedules. */
+/** Like `project`, but does not validate the shape of results. Used by random schedules, which take many steps. */
 export const quick = subject<Project>({ exports })
 
 /** A cluster in which the suite has made n1 the leader. */

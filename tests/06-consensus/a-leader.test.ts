@@ -20,7 +20,7 @@ group("6a", "The leader commits", () => {
       leader, servers 4, log 1 2 5 5 5, matchIndex n2=5 | success 5, from n3 | commitIndex 5
       leader, servers 4, log 1 2 5 5 5, matchIndex n4=4 | success 4          | commitIndex 4
 
-    6a.4 [1] a majority of two servers is both of them, and a majority of seven is four
+    6a.4 [1] a majority is two out of two servers, or four out of seven
       leader, servers 2, log 1 2 5 5 5                       | success false      | commitIndex 0
       leader, servers 2, log 1 2 5 5 5                       | success 3          | commitIndex 3
       leader, servers 7, log 1 2 5 5 5, matchIndex n2=4 n3=4 | success 4, from n5 | commitIndex 4
@@ -32,7 +32,7 @@ group("6a", "The leader commits", () => {
       leader, servers 8, log 1 2 5 5 5, matchIndex n2=4 n3=4      | success 4, from n4 | commitIndex 0
       leader, servers 8, log 1 2 5 5 5, matchIndex n2=4 n3=4 n4=4 | success 4, from n5 | commitIndex 4
 
-    6a.5 [1] commitIndex is the largest index that a majority has, not the largest matchIndex
+    6a.5 [1] commitIndex is the highest index stored on a majority, not the highest matchIndex
       leader, servers 5, log 1 2 5 5 5, matchIndex n3=4      | success 5 | commitIndex 4
       leader, servers 5, log 1 2 5 5 5, matchIndex n3=3      | success 5 | commitIndex 3
       leader, servers 5, log 1 2 5 5 5, matchIndex n3=5 n4=3 | success 4 | commitIndex 4
@@ -62,11 +62,11 @@ group("6a", "The leader commits", () => {
       leader, servers 5, log 1 2 5, matchIndex n2=3 n3=2 | success 3, from n3 | commitIndex 3
       leader, servers 1, log 1 4                         | propose            | commitIndex 3
 
-    6a.11 [2 3] no entry before the leader's own entries is committed by counting replicas
+    6a.11 [2 3] entries from before the leader's term are never committed by counting replicas
       leader, log 1 2 2 5 5 | success 3 | commitIndex 0
       leader, log 1 2 2 5 5 | success 4 | commitIndex 4
 
-    6a.12 [1 2] if the log has a base, indexes continue from there
+    6a.12 [1 2] in a compacted log, indexes continue from the base
       leader, log (6/2) 5 5, commitIndex 6, matchIndex n2=6 n3=6 | success 7 | commitIndex 7
       leader, log (6/2) 5 5, commitIndex 6, matchIndex n2=6 n3=6 | success 6 | commitIndex 6
 
@@ -82,7 +82,7 @@ group("6a", "The leader commits", () => {
       leader, voters n2 n3, log 5                    | success 1          | commitIndex 0
       leader, voters n2 n3, log 5, matchIndex n2=1   | success 1, from n3 | commitIndex 1
 
-    6a.15 [7] late and duplicate replies do not move commitIndex back
+    6a.15 [7] late and duplicate replies do not decrease commitIndex
       leader, log 1 2 5 5 5, commitIndex 4, matchIndex n2=4 | success 2 | commitIndex 4
       leader, log 1 2 5 5 5, commitIndex 4, matchIndex n2=4 | success 1, from n3 or success 3, from n3 or success false, from n3 | commitIndex 4
 

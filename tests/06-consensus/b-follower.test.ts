@@ -32,13 +32,13 @@ group("6b", "The follower commits", () => {
       log 1 1 2 | AppendEntries, prevLog 3/3, entries 5, leaderCommit 3 | commitIndex 0
       log none  | AppendEntries, prevLog 2/1, leaderCommit 2            | commitIndex 0
 
-    6b.7 [7] a late message does not move commitIndex back
+    6b.7 [7] a late message does not decrease commitIndex
       log 1 5 5, commitIndex 3 | AppendEntries, entries 1 5 5, leaderCommit 1          | commitIndex 3
       log 1 5 5, commitIndex 3 | AppendEntries, prevLog 1/1, entries 5, leaderCommit 2 | commitIndex 3
       log 1 5 5, commitIndex 3 | AppendEntries, leaderCommit 0                         | commitIndex 3
       log 1 5 5, commitIndex 3 | AppendEntries, entries 1, leaderCommit 3              | commitIndex 3
 
-    6b.8 [5 6] commitIndex is correct in a log whose first entries are gone
+    6b.8 [5 6] commitIndex is correct in a compacted log
       log (4/2) 5, commitIndex 4 | AppendEntries, prevLog 5/5, entries 5, leaderCommit 6 | commitIndex 6
       log (4/2) 5, commitIndex 4 | AppendEntries, prevLog 4/2, leaderCommit 6            | commitIndex 4
       log (4/2) 5, commitIndex 4 | AppendEntries, prevLog 1/1, entries 2, leaderCommit 6 | commitIndex 4
@@ -86,7 +86,7 @@ group("6c", "Applying", () => {
       log 1 5 5 | AppendEntries, prevLog 3/5, entries 5, leaderCommit 4 | apply 1/1 2/5 3/5 4/5
       log 1 5 5 | AppendEntries, prevLog 3/5, leaderCommit 2            | apply 1/1 2/5
 
-    6c.8 [10] if the log has a base, entries are applied from there on
+    6c.8 [10] in a compacted log, the entries after the base are applied
       log (4/2) 5 5, commitIndex 4 | AppendEntries, prevLog 6/5, leaderCommit 6 | apply 5/5 6/5
   `)
 })

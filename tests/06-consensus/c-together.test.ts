@@ -20,7 +20,7 @@ function figure8(): Cluster {
   return new Cluster(quick, nodes, "decree")
 }
 
-/** Lets only the given servers exchange messages, for four of the leader's heartbeats. */
+/** Runs four of the leader's heartbeats while the given servers are cut off from the rest. */
 function among(cluster: Cluster, leaderId: string, ...ids: readonly string[]): void {
   cluster.cut(...ids)
   cluster.beat(leaderId, 4)
@@ -72,7 +72,7 @@ group("6d", "Together", () => {
     allHave(cluster, 300, "300 commands to n1, all messages delivered after each, then heartbeats")
   })
 
-  check("6d.7", [1, 11], "a leader commits with a majority of the servers, but not without one", () => {
+  check("6d.7", [1, 11], "a leader commits only when it can reach a majority of the servers", () => {
     const cluster = led(5)
     cluster.cut("n4", "n5")
     cluster.propose("n1", "with three of five")
@@ -93,7 +93,7 @@ group("6d", "Together", () => {
     allHave(cluster, 2, "the network heals")
   })
 
-  check("6d.8", [2, 11], "Figure 8: an older entry on a majority is not committed and gets overwritten", () => {
+  check("6d.8", [2, 11], "Figure 8: an older entry on a majority is overwritten, not committed", () => {
     const cluster = figure8b()
     makeLeader(cluster, "n1", ["n1", "n2", "n3"]) // (c) n1 leads in term 4 and sends n3 the term 2 entry
     cluster.loseAll()
@@ -130,7 +130,7 @@ group("6d", "Together", () => {
   })
 
   for (const [i, sizes] of ([[3], [5, 7, 9], [4, 6, 8]] as const).entries()) {
-    const title = `random schedules in clusters of ${formatSizes(sizes)}, with leaders by decree: Figure 3 holds, and everything is eventually committed`
+    const title = `random schedules in clusters of ${formatSizes(sizes)}, with appointed leaders: Figure 3 holds, and everything is eventually committed`
     check(`6d.${10 + i}`, [7, 11], title, { timeFactor: 5 }, () => {
       runSchedules(quick, sizes, 50, 200, "decree")
     })

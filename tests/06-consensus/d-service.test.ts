@@ -6,7 +6,7 @@ import { project } from "./project.ts"
 import { places } from "../raft/places.ts"
 import { accept, apply, machine, serveRow, serving, waitingFor } from "./service.ts"
 
-/** The result when `proposal` is waiting for entry 1 and `commands` are applied. */
+/** Applies `commands` while `proposal` is waiting for entry 1, and returns the result of `serve`. */
 function served<M, R>(machine: StateMachine<M, R>, proposal: unknown, ...commands: readonly Json[]) {
   const { service } = project.serve(machine, project.startService(machine), [accept(1)], proposal)
   const effects = commands.map((command, i) => apply(i + 1, command))
@@ -66,7 +66,7 @@ group("6e", "The application", () => {
       p 5/3 | apply 2/1 3/2 4/3 | waiting p
   `)
 
-  check("6e.11", [13, 15], "two proposals for one index, in different terms: one is applied, one overwritten", () => {
+  check("6e.11", [13, 15], "if two proposals share an index but not a term, one is applied and one overwritten", () => {
     for (const [term, mine, other] of [
       [4, "new", "old"],
       [1, "old", "new"],
@@ -104,8 +104,8 @@ group("6e", "The application", () => {
   })
 })
 
-group("6g", "Corner cases of the service", () => {
-  check("6g.1", [13], "the answer contains the same proposal object, whatever it is", () => {
+group("6g", "Corner cases in the service", () => {
+  check("6g.1", [13], "the answer contains the original proposal object, whatever its type", () => {
     class Connection {
       socket = 1
     }
@@ -120,7 +120,7 @@ group("6g", "Corner cases of the service", () => {
     6g.2 [13] the same client may wait for several entries
       p 1/1, p 2/1 | apply 1/1 2/1 | applied p 1, applied p 2
 
-    6g.3 [13 15 16] a refusal does not answer other proposals
+    6g.3 [13 15 16] a refusal does not affect other proposals
       p 1/1, q 2/1 | r: refused n2 | refused r n2, waiting p q
 
     6g.4 [15] a proposal can also be overwritten by an entry from an earlier term
@@ -131,7 +131,7 @@ group("6g", "Corner cases of the service", () => {
     const { service, answers } = project.serve(machine, waitingFor("a 2/1, b 3/1, c 4000/1"), [apply(2, null, 2)])
     const got = answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted()
     const expected = ["overwritten a", "overwritten b", "overwritten c"]
-    same(got, expected, "three term 1 proposals are waiting; a null from term 2 is applied at index 2: the answers")
+    same(got, expected, "three term 1 proposals are waiting; a term 2 null entry is applied at index 2: the answers")
     same(service, { machine: [], waiting: [] }, "the service afterwards")
   })
 
@@ -174,7 +174,7 @@ group("6g", "Corner cases of the service", () => {
     needsProposal(accept(9), "accepted at 9")
   })
 
-  check("6g.12", [13, 15], "an applied entry answers, in order, all proposals whose outcome it decides", () => {
+  check("6g.12", [13, 15], "when an entry is applied, all proposals it decides are answered in order", () => {
     const term = fc.integer({ min: 1, max: 3 })
     const proposals = fc.uniqueArray(fc.tuple(fc.integer({ min: 1, max: 8 }), term), {
       maxLength: 6,
@@ -198,7 +198,7 @@ group("6g", "Corner cases of the service", () => {
     })
   })
 
-  check("6g.11", [12, 13], "2,000 proposals are waiting, and each is answered", () => {
+  check("6g.11", [12, 13], "with 2,000 proposals waiting, each one is answered", () => {
     const counter: StateMachine<number, number> = { initial: 0, apply: (n) => ({ state: n + 1, result: n + 1 }) }
     const indexes = Array.from({ length: 2_000 }, (_, i) => i + 1)
     let waiting: Service<number, number> = {

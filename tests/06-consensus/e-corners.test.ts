@@ -10,7 +10,7 @@ const stepper: Stepper = project
 
 const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"
 
-group("6f", "Corner cases of commitment", () => {
+group("6f", "Corner cases in commitment", () => {
   rows(`
     6f.1 [4] during a membership change, neither list alone is enough
       leader, ${joint}, log 5, matchIndex n3=1              | success 1          | commitIndex 0

@@ -25,5 +25,5 @@ export const project = subject<Project>({
 export const rows = rowsOn(project)
 export const row = rowOn(project)
 
-/** Like `project`, but without checking the shape of every result, for the many steps of random schedules. */
+/** Like `project`, but does not validate the shape of results. Used by random schedules, which take many steps. */
 export const quick = subject<Project>({ exports })

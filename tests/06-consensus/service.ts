@@ -6,7 +6,7 @@ import { orNull, phrasesOf, positionOf, unreadable } from "../raft/notation.ts"
 import { checksOf, reader } from "../raft/rows.ts"
 import { project } from "./project.ts"
 
-/** Keeps every command; the result is the number of commands so far. */
+/** A state machine that stores every command. Its result is the number of commands so far. */
 export const machine: StateMachine<readonly Json[], number> = {
   initial: [],
   apply: (state, command) => ({ state: [...state, command], result: state.length + 1 }),
@@ -28,7 +28,7 @@ export function waitingFor(text: string): Service<readonly Json[], string> {
 }
 
 /**
- * Checks of `serve` as rows: waiting proposals | the effects, optionally after a proposal | all answers, and what is still waiting.
+ * Rows that check `serve`: waiting proposals | the effects, optionally after a proposal | all answers, and what is still waiting.
  *
  *     a 1/1, b 2/1 | apply 1/1     | applied a 1, waiting b
  *     a 1/1        | p: refused n2 | refused p n2, waiting a

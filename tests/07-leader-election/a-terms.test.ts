@@ -9,7 +9,7 @@ const leading = "leader, log 1 2 3"
 const anyRole = any(followers, candidate, leading)
 
 const newer = any(
-  "RequestVote, term 8, lastLog 1/1", // its log is not up to date, so it gets no vote
+  "RequestVote, term 8, lastLog 1/1", // the candidate's log is not up to date, so the vote is refused
   "voteGranted false, term 8",
   "voteGranted, term 8",
   "success false, term 8",
@@ -34,7 +34,7 @@ group("7a", "Terms", () => {
       ${anyRole} | success false, term 6, from n3     | follower, currentTerm 6, votesGranted none
       ${anyRole} | voteGranted false, term 6, from n3 | follower, currentTerm 6
 
-    7a.3 [1] in a newer term, a server has not voted yet and has no known leader
+    7a.3 [1] a server that adopts a newer term clears its vote and its known leader
       ${anyRole} | voteGranted false, term 7 or success false, term 7 | votedFor null, leader null
 
     7a.4 [2] a reply from a newer term updates the term and has no other effect
@@ -44,7 +44,7 @@ group("7a", "Terms", () => {
     7a.5 [3] a request from an older term changes nothing
       ${anyRole} | ${oldRequests} | unchanged
 
-    7a.6 [3] a request from an older term gets at most a refusal, in the server's own term
+    7a.6 [3] a request from an older term is either ignored or refused in the server's own term
       ${anyRole} | ${oldRequests} | at most a refusal
 
     7a.7 [4] a reply from an older term changes nothing
@@ -66,7 +66,7 @@ group("7a", "Terms", () => {
 
 group("7e", "Losing", () => {
   rows(`
-    7e.6 [1 2] a request from a newer term gets a reply in the same step, in the new term
+    7e.6 [1 2] a server replies to a request from a newer term in the same step, using the new term
       ${anyRole} | RequestVote, term 6, lastLog 3/3              | follower, currentTerm 6, votedFor n2, voteGranted
       ${anyRole} | AppendEntries, term 6, prevLog 3/3, entries 6 | follower, currentTerm 6, leader n2, log 1 2 3 6, success 4
   `)
@@ -78,7 +78,7 @@ group("7f", "The election timer", () => {
       ${anyRole} | RequestVote, term 6, lastLog 3/3 | resetElectionTimer
       votedFor n2 | RequestVote                      | resetElectionTimer
 
-    7f.2 [21] a message from the leader of the current term resets the timer, even if it does not fit
+    7f.2 [21] a message from the leader of the current term resets the timer, even if it does not match the log
       ${anyRole}                 | AppendEntries, term 6, prevLog 3/3 or AppendEntries, term 6, prevLog 9/3 | resetElectionTimer
       ${followers} or ${candidate} | AppendEntries, prevLog 3/3 or AppendEntries, prevLog 9/3                 | resetElectionTimer
 
@@ -93,7 +93,7 @@ group("7f", "The election timer", () => {
     7f.5 [22] a message from an older term does not reset the timer
       ${anyRole} | ${older} | resetElectionTimer false
 
-    7f.6 [22] replies from any term, heartbeatTimeout and propose do not reset the timer
+    7f.6 [22] the timer is not reset by heartbeatTimeout, propose, or a reply from any term
       ${anyRole} | ${answers} or voteGranted false, term 8 or success false, term 8 | resetElectionTimer false
       ${anyRole} | heartbeatTimeout or propose                                      | resetElectionTimer false
   `)

@@ -10,12 +10,12 @@ group("7b", "Voting", () => {
       follower      | RequestVote                  | voteGranted, votedFor n2
       currentTerm 0 | RequestVote, term 1, from n3 | voteGranted, votedFor n3
 
-    7b.2 [6] one vote per term: a second candidate gets none
+    7b.2 [6] a server votes only once per term, so a second candidate is refused
       votedFor n3         | RequestVote or RequestVote, lastLog 9/5 | voteGranted false, votedFor n3
       votedFor n1         | RequestVote or RequestVote, lastLog 9/5 | voteGranted false, votedFor n1
       candidate or leader | RequestVote or RequestVote, lastLog 9/5 | voteGranted false, votedFor n1
 
-    7b.3 [6 8] the same candidate gets the vote again, because the first reply may have been lost
+    7b.3 [6 8] a server grants its vote to the same candidate again, because the first reply may have been lost
       votedFor n2 | RequestVote | voteGranted, votedFor n2
       follower    | RequestVote | voteGranted | again                | voteGranted, votedFor n2
       follower    | RequestVote | voteGranted | RequestVote, from n3 | voteGranted false, votedFor n2
@@ -23,12 +23,12 @@ group("7b", "Voting", () => {
     7b.4 [6 8] in a newer term, a server may vote again
       votedFor n3 or leader | RequestVote, term 6 | voteGranted, votedFor n2
 
-    7b.5 [7] a candidate with a later last term gets the vote, however short its log
+    7b.5 [7] a candidate with a later last term gets the vote, even if its log is shorter
       log 1 3 3       | RequestVote, lastLog 1/4         | voteGranted
       log 1 3 3       | RequestVote, term 6, lastLog 2/5 | voteGranted
       log 1 1 1 1 1 1 | RequestVote, term 6, lastLog 2/2 | voteGranted
 
-    7b.6 [7] a candidate with an earlier last term gets no vote, however long its log
+    7b.6 [7] a candidate with an earlier last term is refused, even if its log is longer
       log 1 3 3 | RequestVote, lastLog 9/2         | voteGranted false
       log 1 3 3 | RequestVote, term 6, lastLog 4/1 | voteGranted false
       log 4     | RequestVote, term 6, lastLog 3/3 | voteGranted false
@@ -44,7 +44,7 @@ group("7b", "Voting", () => {
       log none  | RequestVote, lastLog 0/0 | voteGranted
       log 1 3 3 | RequestVote, lastLog 0/0 | voteGranted false
 
-    7b.9 [7 8] the vote is correct for a log with a base, even without entries
+    7b.9 [7 8] a server with a compacted log votes correctly, even if the log has no entries
       log (4/2) 3 | RequestVote, lastLog 5/3 | voteGranted
       log (4/2) 3 | RequestVote, lastLog 4/3 | voteGranted false
       log (4/2)   | RequestVote, lastLog 4/2 | voteGranted
@@ -52,7 +52,7 @@ group("7b", "Voting", () => {
       log (4/2)   | RequestVote, lastLog 9/1 | voteGranted false
   `)
 
-  check("7b.10", [7, 8, 9], "for any two logs, the vote is correct", () => {
+  check("7b.10", [7, 8, 9], "for any two logs, the vote is granted or refused correctly", () => {
     forAll(
       fc.tuple(logs, logs, fc.constantFrom(9, 10)),
       ([mine, theirs, term]) => {
@@ -98,19 +98,19 @@ group("7c", "Starting an election", () => {
     7c.2 [10] a candidate that times out starts a new election and discards its old votes
       candidate, servers 5, votesGranted n1 n2 | electionTimeout | candidate, currentTerm 6, votedFor n1, votesGranted n1
 
-    7c.3 [11] a candidate asks every other server for a vote, sending the index and term of its last entry
+    7c.3 [11] a candidate requests votes from all other servers, sending the index and term of its last entry
       id n2                         | electionTimeout | RequestVote to n1 n3, honest
       id n2, servers 5, log 1 3 3   | electionTimeout | RequestVote to n1 n3 n4 n5, honest
       id n2, servers 4, log (7/2)   | electionTimeout | RequestVote to n1 n3 n4, honest
       id n2, servers 2, log (7/2) 4 | electionTimeout | RequestVote to n1, honest
 
-    7c.4 [11] during a membership change, the servers in both lists are asked
+    7c.4 [11] during a membership change, a candidate requests votes from the servers in both lists
       voters n1 n4, oldVoters n1 n2 n3 | electionTimeout | RequestVote to n2 n3 n4
 
     7c.5 [12] an electionTimeout has no effect on a leader
       leader, log 1 5 | electionTimeout | unchanged, effects none
 
-    7c.6 [13] \`campaign\` does what an electionTimeout does
+    7c.6 [13] \`campaign\` has the same effect as an electionTimeout
       votedFor n3, leader n3 | campaign or electionTimeout | candidate, currentTerm 6, votedFor n1, leader null, votesGranted n1
       servers 5, log 1 3 3   | campaign or electionTimeout | log 1 3 3, RequestVote to n2 n3 n4 n5
 
@@ -123,7 +123,7 @@ const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"
 
 group("7d", "Winning", () => {
   rows(`
-    7d.1 [14 15] a majority of votes, including its own, makes a candidate the leader
+    7d.1 [14 15] a candidate becomes the leader when it has a majority of the votes, including its own
       candidate                                | voteGranted          | leader, leader n1, currentTerm 5
       candidate, servers 2                     | voteGranted          | leader
       candidate, servers 5, votesGranted n1 n2 | voteGranted, from n4 | leader
@@ -190,7 +190,7 @@ group("7e", "Losing", () => {
     7e.3 [19] a former candidate does not count votes that arrive late
       candidate, log 1 2 | AppendEntries, prevLog 2/2 then voteGranted, from n3 | follower, leader n2
 
-    7e.4 [20] no message from its own term deposes a leader
+    7e.4 [20] a leader is never deposed by a message from its own term
       leader, log 1 5 | RequestVote, lastLog 9/5 or voteGranted false or voteGranted | unchanged
       leader, log 1 5 | success false or success 2 or AppendEntries, prevLog 2/2     | leader, leader n1, currentTerm 5, log 1 5
 

@@ -30,7 +30,7 @@ const isVote = ({ type }: { readonly type: string }) => type === "RequestVote" |
 
 group("7g", "Together", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
-    check(`7g.${i + 1}`, [15, 23], `${n} ${n === 1 ? "server" : "servers"}: one is elected leader`, () => {
+    check(`7g.${i + 1}`, [15, 23], `${n} ${n === 1 ? "server" : "servers"}: a leader is elected`, () => {
       const cluster = fresh(n)
       elect(cluster, "n1")
       cluster.propose("n1", "set x 1")
@@ -54,7 +54,7 @@ group("7g", "Together", () => {
     }
   })
 
-  check("7g.7", [6, 10, 24], "a split vote elects no leader; one is elected in the next term", () => {
+  check("7g.7", [6, 10, 24], "after a split vote, no leader is elected until the next term", () => {
     const cluster = fresh(4)
     cluster.timeout("n1")
     cluster.timeout("n2")
@@ -75,7 +75,7 @@ group("7g", "Together", () => {
     elect(cluster, "n2")
   })
 
-  check("7g.8", [1, 4, 23], "a leader that was cut off reconnects and loses its uncommitted entries", () => {
+  check("7g.8", [1, 4, 23], "a leader that was cut off loses its uncommitted entries when it reconnects", () => {
     const cluster = fresh(3)
     elect(cluster, "n1")
     cluster.propose("n1", "kept")
@@ -125,12 +125,12 @@ group("7g", "Together", () => {
     holds(cluster.node("n3").role !== "leader", cluster.story(), "n3 not to be the leader", cluster.format())
   })
 
-  check("7g.11", [18, 23], "Figure 8, with elections: no entry that can be lost is committed", () => {
+  check("7g.11", [18, 23], "Figure 8, with elections: an entry that can still be lost is not committed", () => {
     const cluster = fresh(5)
     elect(cluster, "n1")
     cluster.propose("n1", "entry 1")
     cluster.beat("n1", 3)
-    cluster.cut("n1", "n2") // (a) an entry that only n2 receives
+    cluster.cut("n1", "n2") // (a) only n2 receives n1's entry
     cluster.propose("n1", "of n1")
     cluster.beat("n1", 2)
     cluster.cut("n3", "n4", "n5") // (b) n3 and n4 elect n5, and no other server receives n5's entry
@@ -158,8 +158,8 @@ group("7g", "Together", () => {
     if (cluster.leader() === undefined) elect(cluster, winner, 6)
     cluster.propose(winner, "after all that")
     cluster.beat(winner, 8)
-    const scenario = `Figure 8, up to the end\n${cluster.story()}`
-    holds(cluster.history.committed > before, scenario, "the last command committed", cluster.format())
+    const scenario = `the whole Figure 8 sequence\n${cluster.story()}`
+    holds(cluster.history.committed > before, scenario, "the last command to be committed", cluster.format())
   })
 
   check("7g.12", [24], "a follower with a conflicting log receives the log of the leader it elected", () => {

@@ -12,7 +12,7 @@ const anyRole = `${follower} or candidate, log 1 2 3 or leader, log 1 2 3`
 
 group("7h", "Corner cases", () => {
   rows(`
-    7h.1 [21] every message from a known leader also resets the timer
+    7h.1 [21] a message from the leader resets the timer even if that leader is already known
       ${follower} | AppendEntries, prevLog 3/3 or AppendEntries, prevLog 3/3, entries 5 | resetElectionTimer
       ${follower} | AppendEntries, prevLog 9/3                                          | resetElectionTimer
 
@@ -20,24 +20,24 @@ group("7h", "Corner cases", () => {
       ${follower} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | unchanged, at most a refusal
       ${follower} | AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3          | unchanged, at most a refusal
 
-    7h.3 [3 4] a stale request gets at most a refusal of the same type; a stale reply has no effects
+    7h.3 [3 4] a stale request is either ignored or refused with the matching reply type; a stale reply has no effects
       ${anyRole} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | at most a refusal
       ${anyRole} | voteGranted, term 4 or success false, term 4 or success 3, term 4      | effects none
 
-    7h.4 [22] votes, winning and a leader's own timeout do not reset the timer
+    7h.4 [22] the timer is not reset by receiving a vote, winning an election, or timing out as leader
       candidate, servers 5 | voteGranted or voteGranted, term 8 | resetElectionTimer false
       candidate, servers 5, votesGranted n1 n2 | voteGranted or voteGranted, from n3 | resetElectionTimer false
       leader | voteGranted, from n3 or electionTimeout or success 3, term 8 | resetElectionTimer false
       ${follower} | voteGranted, term 8 | resetElectionTimer false
 
-    7h.5 [13 11] \`campaign\` resets the timer and asks all other servers in a cluster of seven
+    7h.5 [13 11] in a cluster of seven, \`campaign\` resets the timer and requests votes from all other servers
       servers 7, log 1 2 3 | campaign | currentTerm 6, resetElectionTimer, RequestVote to n2 n3 n4 n5 n6 n7, honest
 
-    7h.6 [1 6] a vote does not make the candidate the known leader
+    7h.6 [1 6] voting for a candidate does not make it the known leader
       log 1 2 3 or ${anyRole} | RequestVote, term 6, lastLog 3/3, from n3 | follower, votedFor n3, leader null, votesGranted none
       log 1 2 3, commitIndex 1 | RequestVote, lastLog 3/3, from n3         | unchanged but votedFor, votedFor n3
 
-    7h.7 [9] refusing a vote changes nothing in a candidate or a leader, not even its votes
+    7h.7 [9] a candidate or leader that refuses a vote does not change its state, including votesGranted
       candidate, servers 5, votesGranted n1 n4 or leader, log 1 2 3 | RequestVote, lastLog 9/5 or RequestVote, lastLog 1/1 | unchanged
 
     7h.8 [1] an AppendEntries from a newer term clears the vote from the old term
@@ -56,12 +56,12 @@ group("7h", "Corner cases", () => {
   `)
 
   rows(`
-    7h.12 [1] a newer term is adopted, no matter how much higher it is
+    7h.12 [1] a server adopts a newer term, no matter how much higher it is
       ${anyRole} | RequestVote, term 2000, lastLog 3/3 or RequestVote, term 5000000000, lastLog 3/3 | voteGranted, votedFor n2
       ${anyRole} | success false, term 2000                                                         | follower, currentTerm 2000
       ${anyRole} | AppendEntries, term 5000000000, prevLog 3/3, entries 5000000000                  | currentTerm 5000000000, success 4
 
-    7h.16 [6] a repeated request is evaluated again: votedFor is the same, but the log may have changed
+    7h.16 [6] a repeated request from the same candidate is checked again, because the log may have changed
       log 1 | RequestVote, lastLog 2/2 | voteGranted | AppendEntries, from n3, prevLog 1/1, entries 5 | log 1 5 | RequestVote, lastLog 2/2 | voteGranted false
 
     7h.13 [15] a majority of votes makes a server the leader only if it is a candidate
@@ -78,7 +78,7 @@ group("7h", "Corner cases", () => {
     },
   )
 
-  check("7h.14", [3, 4], "a message from an older term is dropped, whatever its type (project 11 adds some)", () => {
+  check("7h.14", [3, 4], "a message from an older term is dropped, even if its type is from project 11", () => {
     const node = serverOf(follower)
     for (const type of ["TimeoutNow", "InstallSnapshot", "InstallSnapshotResponse"]) {
       const unknown = { type, from: "n3", to: "n1", term: 4 }
@@ -90,7 +90,7 @@ group("7h", "Corner cases", () => {
     }
   })
 
-  check("7h.11", [1], "a newer term is adopted from any server and any message type (project 11 adds some)", () => {
+  check("7h.11", [1], "a server adopts a newer term from any sender and any message type, even project 11's", () => {
     row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
     const node = serverOf(follower)
     const unknown = { ...rejected("n2", "n1", 8), type: "InstallSnapshot" } as const

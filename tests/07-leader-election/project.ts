@@ -14,10 +14,10 @@ export const project = subject<Project>({ exports, returns: { campaign: change, 
 export const rows = rowsOn(project)
 export const row = rowOn(project)
 
-/** Like `project`, but without checking the shape of every result, for the many steps of random schedules. */
+/** Like `project`, but does not validate the shape of results. Used by random schedules, which take many steps. */
 export const quick = subject<Project>({ exports })
 
-/** Lets a server time out and delivers all messages, up to `tries` times. Fails if the server is still not the leader. */
+/** Gives a server an election timeout and delivers all messages, up to `tries` times. Fails if the server is still not the leader. */
 export function elect(cluster: Cluster, id: string, tries = 1): void {
   for (let round = 0; round < tries && cluster.node(id).role !== "leader"; round++) {
     cluster.timeout(id)
@@ -33,7 +33,7 @@ export function elect(cluster: Cluster, id: string, tries = 1): void {
 
 /**
  * Whether a message reaches the handler of another feature that is composed with the project's `election`, as in project 11.
- * A program in another language has no features, so nothing can be composed with it.
+ * Always false for a program written in another language, which has no features to compose.
  */
 export function handledWithElection(node: RaftNode, message: Envelope): boolean {
   const loaded = exported()

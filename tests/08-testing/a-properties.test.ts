@@ -22,7 +22,7 @@ group("8a", "Properties", () => {
       "             | n1 candidate 9 | same
       "             | n1 9           | same
 
-    8a.2 [1] \`remember\` records committed entries, in order, with the server's term as \`by\`
+    8a.2 [1] \`remember\` records committed entries, in order, with \`by\` set to the server's term
       nothing yet           | n2 7 log 1 1 4 4 commitIndex 3        | committed 1/7 1/7 4/7
       committed 1/7 1/7 4/7 | n3 leader 9 log 1 1 4 4 commitIndex 4 | led 9=n3, committed 1/7 1/7 4/7 4/9
 
@@ -65,7 +65,7 @@ group("8a", "Properties", () => {
       "entries are committed in two terms: sometimes",
     ]
     same(descriptions.slice(0, 8), expected, "the first eight of `properties`")
-    same(new Set(descriptions).size, descriptions.length, "the number of different names in `properties`")
+    same(new Set(descriptions).size, descriptions.length, "the number of distinct names in `properties`")
     const quiet = momentOf("n1", "n2 1", "")
     for (const { name, kind } of project.properties)
       if (kind === "always") judges(name, quiet, "holds", "a new cluster")
@@ -80,10 +80,10 @@ group("8a", "Properties", () => {
       n1 6, n2 leader 7 | n1 leader 7 | led 7=n2 | broken: n2 leads, and n1 is elected in the same term
       n1 leader 5, n2 leader 7 | n1 leader 7 | led 5=n1 7=n2
         | broken: the leader of an older term adopts the newer term and keeps leading
-      n1 leader 7, n2 candidate 8 | n2 leader | led 7=n1 | holds: n1 led an older term
+      n1 leader 7, n2 candidate 8 | n2 leader | led 7=n1 | holds: n1 was the leader in an older term
 
     8a.9 [3 10] Election Safety holds with leaders in different terms
-      n1 leader 7, n2 candidate 8 | n2 leader      | led 7=n1 | holds: n1 led an older term
+      n1 leader 7, n2 candidate 8 | n2 leader      | led 7=n1 | holds: n1 was the leader in an older term
       n1 leader 7                 | n2 candidate 7 | led 7=n1 | holds: n2 is only a candidate
       n1 leader 7                 | n2 7           | led 7=n1 | holds: n2 is a follower
       n1 leader 7                 | n1 log 7       | led 7=n1 | holds: the leader accepts a command
@@ -94,28 +94,28 @@ group("8a", "Properties", () => {
 
   momentRows("Leader Append-Only")(`
     8a.10 [4] Leader Append-Only: broken when a leader's entry is removed or changed
-      n1 leader 7 log 2 7 7     | n1 log 2 7       |  | broken: its last entry is gone
-      "                         | n1 log           |  | broken: all its entries are gone
+      n1 leader 7 log 2 7 7     | n1 log 2 7       |  | broken: its last entry was removed
+      "                         | n1 log           |  | broken: all its entries were removed
       "                         | n1 log 2 7 8     |  | broken: its last entry is different
       "                         | n1 log 3 7 7     |  | broken: its first entry is different
-      "                         | n1 log 3 7 7 7   |  | broken: its first entry is different, and one is new
+      "                         | n1 log 3 7 7 7   |  | broken: its first entry is different, and an entry was appended
       "                         | n1 log 2 7 7'    |  | broken: its last entry has a different command
-      "                         | n1 log 2' 7 7 7  |  | broken: its first entry has a different command, and one is new
-      "                         | n1 log (1/2) 7   |  | broken: its first entry was compacted, and the last one is gone
+      "                         | n1 log 2' 7 7 7  |  | broken: its first entry has a different command, and an entry was appended
+      "                         | n1 log (1/2) 7   |  | broken: its first entry was compacted, and the last one was removed
       "                         | n1 log (1/2) 6 7 |  | broken: its first entry was compacted, and the second one is different
-      n1 leader 7 log (1/2) 7 7 | n1 log (1/2) 7   |  | broken: its log is compacted, and the last entry is gone
-      n1 leader 7 log 2 7 7     | n1 log 2 7 7 7   |  | holds: it appends
+      n1 leader 7 log (1/2) 7 7 | n1 log (1/2) 7   |  | broken: its log is compacted, and the last entry was removed
+      n1 leader 7 log 2 7 7     | n1 log 2 7 7 7   |  | holds: it appends an entry
 
     8a.11 [4 10] Leader Append-Only holds when a leader appends or compacts, and for servers that are not leaders
-      n1 leader 7 log 2 7 7 | n1 log 2 7 7 7 |  | holds: a leader appends
-      " | n1 log 2 7 7 reread |  | holds: the entries are equal, in a new list
+      n1 leader 7 log 2 7 7 | n1 log 2 7 7 7 |  | holds: a leader appends an entry
+      " | n1 log 2 7 7 reread |  | holds: the entries are equal but are new objects
       " | n1 log (2/7) 7 |  | holds: a leader compacts its log
-      " | n1 log (3/7) |  | holds: a leader compacts all of it
+      " | n1 log (3/7) |  | holds: a leader compacts its whole log
       n1 7 log 2 7 7 | n1 log 2 |  | holds: a follower loses entries
       n1 candidate 7 log 2 7 7 | n1 leader 7 log 2 | 
         | holds: it loses entries as it is elected (strange, but it was not the leader before)
       n1 leader 7 log 2 7 7 | n1 follower 8 log 2 |  | holds: a leader is deposed and loses entries in the same step
-      " | n1 leader 8 log 2 |  | holds: the leader of term 7 becomes the leader of term 8 (a new term as leader)
+      " | n1 leader 8 log 2 |  | holds: the leader of term 7 becomes the leader of term 8 (the rule applies only within one term)
       n1 leader 7 log spelled 2 7 | n1 log spelled 2 7 reread |  | holds: equal commands with their properties in a different order
       n1 leader 7 log 2 7 7 | n1 log 2 7 |  | broken: a leader loses an entry
   `)
@@ -129,18 +129,18 @@ group("8a", "Properties", () => {
       spelled 2 7 | spelled 2' 7 | broken: the first entry's command differs, and commands are objects
       2 7'        | 2 8          | holds: the last entries have different terms
 
-    8a.13 [5] Log Matching: broken when entries before a matching one differ
+    8a.13 [5] Log Matching: broken when two logs match at one index but differ at an earlier one
       2 7       | 3 7        | broken: entry 2 matches, entry 1 differs
       1 2 6 7   | 1 3 6 7    | broken: entries 3 and 4 match, entry 2 differs
       1 2 6 7 8 | 1 3 6 9    | broken: entry 3 matches, entries 2 and 4 differ
       1' 2 7    | 1 2 7      | broken: entry 3 matches, entry 1 has a different command
       (2/1) 2 7 | 1 1 3 7    | broken: entry 4 matches, entry 3 differs; one log is compacted
       (1/1) 1 7 | (2/1) 7' 7 | broken: both logs are compacted; entry 3 has the same term, but a different command
-      1 2 6     | 1 3 7      | holds: no entry after the differing ones matches
+      1 2 6     | 1 3 7      | holds: the logs do not match again after they diverge
 
     8a.14 [5 10] Log Matching holds when terms differ, and compares only entries that both logs have
       1 2 7       | 1 2 7              | holds: the logs are the same
-      1 2 7       | 1 2 7 reread       | holds: the logs are equal, in different lists
+      1 2 7       | 1 2 7 reread       | holds: the logs are equal but are different objects
       1 2         | 1 2 7 7            | holds: one log is longer
       1 2 2       | 1 3 3              | holds: uncommitted entries from two leaders
       1 2 2 2     | 1 3                | holds: uncommitted entries from two leaders, and one log is shorter
@@ -148,14 +148,14 @@ group("8a", "Properties", () => {
       2           | 3                  | holds: the logs have nothing in common
       spelled 2 7 | spelled 2 7 reread | holds: equal commands with their properties in a different order
       (2/2) 7     | 1 2 7              | holds: one log is compacted
-      (3/7)       | 1 2 7 7            | holds: one log is compacted to its end
+      (3/7)       | 1 2 7 7            | holds: one log is fully compacted
       (4/7) 7     | 1 2                | holds: one log starts after the other ends
       (1/1) 2 7   | (2/2) 7            | holds: both logs are compacted
       1 2 7       | 1 3 7              | broken: entry 3 matches, entry 2 differs
   `)
 
   momentRows("Log Matching")(`
-    8a.26 [5] Log Matching: broken when a server receives entries that match, after an old entry that does not
+    8a.26 [5] Log Matching: broken when a server appends matching entries after an old entry that does not match
       n1 9 log 1 2, n3 9 log 1 3 6 7 | n1 log 1 2 6 7 |  | broken: entries 3 and 4 match, entry 2 differs
       " | n1 log 1 3 6 7 |  | holds: the old entry is also replaced
   `)
@@ -170,7 +170,7 @@ group("8a", "Properties", () => {
       n3 candidate 9 log 1 2 6 | n3 leader | " | broken: it has a different entry at index 3
       n3 candidate 9 log 1 2 8 8 | n3 leader | " | broken: it has a different entry at index 3, and a longer log
       n3 candidate 9 log 1 2' 7 | n3 leader | " | broken: it has a different command at index 2
-      n3 candidate 9 log (1/1) 2 | n3 leader | " | broken: its log is compacted, and lacks entry 3
+      n3 candidate 9 log (1/1) 2 | n3 leader | " | broken: its log is compacted and lacks entry 3
       n3 candidate 5 | n3 leader | committed 1/1 | broken: the only entry was committed in term 1
       n3 candidate 5 log 1 | n3 leader | " | holds: it has that entry
 
@@ -190,12 +190,12 @@ group("8a", "Properties", () => {
     8a.17 [6 10] Leader Completeness holds for followers, and for leaders of the same or earlier terms
       n3 candidate 9 log 1 2 7 | n3 leader | led 5=n3 7=n1, committed 1/1 2/7 7/7 | holds: it has all committed entries
       n3 candidate 9 log 1 2 7 7 8 | n3 leader | " | holds: it has all committed entries and more
-      n3 candidate 9 log 1 2 7 reread | n3 leader | " | holds: it has equal entries, in a different list
+      n3 candidate 9 log 1 2 7 reread | n3 leader | " | holds: its entries are equal but are different objects
       n3 candidate 9 log (2/2) 7 | n3 leader | " | holds: its log is compacted
-      n3 candidate 9 log (3/7) | n3 leader | " | holds: its log is compacted to its end
+      n3 candidate 9 log (3/7) | n3 leader | " | holds: its log is fully compacted
       n3 candidate 7 log 1 | n3 leader | " | holds: it leads term 7 itself, so the entry was not committed in an earlier term
       n1 7 log 1 2 7 commitIndex 2, n3 leader 5 log 1 2 | n1 commitIndex 3 | led 5=n3 7=n1, committed 1/1 2/7
-        | holds: the term 5 leader lacks the entry, but it led before the commit
+        | holds: the term 5 leader lacks the entry, but its term precedes the commit
       n3 leader 5 log 1 2 | n3 log 1 2 5 | led 5=n3 7=n1, committed 1/1 2/7 7/7
         | holds: entry 2, from term 2, was committed in term 7; the term 5 leader need not have it
       n1 | n3 candidate 9 log 1 | " | holds: a candidate lacks committed entries
@@ -209,7 +209,7 @@ group("8a", "Properties", () => {
     8a.18 [7] State Machine Safety: broken when a different entry is applied at an index
       n2 9 log 1 2 8 commitIndex 3 lastApplied 2 | n2 lastApplied 3 | applied 1 2 7 | broken: an entry from a different term at index 3
       n2 9 log 1 2 7' commitIndex 3 lastApplied 2 | " | " | broken: a different command at index 3
-      n2 9 log 1 3 3 commitIndex 2 | n2 lastApplied 2 | " | broken: a different entry at index 2, applied with the first one
+      n2 9 log 1 3 3 commitIndex 2 | n2 lastApplied 2 | " | broken: a different entry at index 2, applied together with the first entry
       n2 9 log 1' 2 7 commitIndex 3 | n2 lastApplied 3 | " | broken: the first entry differs, the others are the same
       n2 9 log 4 4 4 4 4 commitIndex 5 | n2 lastApplied 5 | " | broken: all entries differ, and there are more than were ever applied
       n2 9 log (1/1) 2 8 commitIndex 3 lastApplied 2 | n2 lastApplied 3 | " | broken: a different entry at index 3 of a compacted log
@@ -218,7 +218,7 @@ group("8a", "Properties", () => {
 
     8a.19 [7 10] State Machine Safety ignores entries that have not been applied
       n2 9 log 1 2 7 commitIndex 3 lastApplied 2 | n2 lastApplied 3 | applied 1 2 7 | holds: the same entry
-      n2 9 log 1 2 7 reread commitIndex 3 lastApplied 2 | " | " | holds: equal entries in a different list
+      n2 9 log 1 2 7 reread commitIndex 3 lastApplied 2 | " | " | holds: the entries are equal but are different objects
       n2 9 log 1 2 7 7 commitIndex 4 lastApplied 3 | n2 lastApplied 4 | " | holds: a new entry at index 4
       n2 9 log 1 2 commitIndex 2 lastApplied 2 | n2 log 1 2 8 | " | holds: a different entry at index 3, not applied
       n2 9 log 1 2 8 commitIndex 2 lastApplied 2 | n2 commitIndex 3 | " | holds: a different entry at index 3, committed but not applied
@@ -242,7 +242,7 @@ group("8a", "Properties", () => {
       State Machine Safety | n3 47 log 41 41 41 46 commitIndex 4 lastApplied 3 | n3 lastApplied 4 | applied 41 41 41 45
         | names n3 4 46
 
-    8a.21 [9] the three \`sometimes\` properties are true at the right moments and at no others
+    8a.21 [9] each of the three \`sometimes\` properties is true exactly when it should be
       a leader is elected                | n2 candidate 7                    | n2 leader        |                       | happens
       "                                  | n1                                | n2 candidate 7   |                       | does not
       an entry is committed              | n2 leader 7 log 7 7               | n2 commitIndex 1 | led 7=n2              | happens
@@ -277,7 +277,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.23", [10], "random schedules of correct Rafts break no property", { timeFactor: 6 }, () => {
+  check("8a.23", [10], "correct Rafts break no property in random schedules", { timeFactor: 6 }, () => {
     forSeeds(800, 3, (seed) => {
       for (const { id, raft } of correctRafts) {
         const servers = [3, 5, 4][seed % 3] ?? 3
@@ -296,7 +296,7 @@ group("8a", "Properties", () => {
     })
   })
 
-  check("8a.24", [3, 4, 5, 6, 7, 10], "random schedules: violations are found immediately", { timeFactor: 6 }, () => {
+  check("8a.24", [3, 4, 5, 6, 7, 10], "violations in random schedules are found immediately", { timeFactor: 6 }, () => {
     const mine = figure3.map(({ name }) => always(name))
     forSeeds(8003, 3, (seed) => {
       for (const { id, raft } of buggyRafts) {

@@ -19,7 +19,7 @@ export function formatWorld({ nodes, inFlight }: World): string {
   return `${nodes.map(formatNode).join("\n")}\nin flight: ${messages}`
 }
 
-/** Takes an action that must be possible. */
+/** Takes an action and fails the check if it is impossible. */
 export function acts(raft: Raft, world: World, action: Action): Acted {
   const acted = project.act(raft, world, action)
   holds(acted !== null, `${formatWorld(world)}\n${formatAction(action)}`, "a new world", "null")
@@ -27,7 +27,7 @@ export function acts(raft: Raft, world: World, action: Action): Acted {
 }
 
 /**
- * Single actions as rows: what is in flight | an action | who receives what | what is in flight afterwards.
+ * Single-action checks, written as rows: what is in flight | an action | who receives what | what is in flight afterwards.
  *
  *     m1 m3 | deliver m1 | n2 m1 | m3
  *
@@ -52,7 +52,7 @@ export const actRows = (answers = "none") =>
         same(got, id === "nobody" ? [] : [[id, given]], `${scenario}: which server received what`)
         same(moment?.after.id ?? "nobody", id, `${scenario}: the moment's server`)
         const nodes = world.nodes.map((node) => (node.id === id ? { ...node, commitIndex: 1 } : node))
-        same(reached.nodes, nodes, `${scenario}, to servers that count their events: the servers afterwards`)
+        same(reached.nodes, nodes, `${scenario}; each server counts its events: the servers afterwards`)
         const [list = "", free] = after.split(", ")
         const inOrder = (all: readonly Message[]) => (free === "in any order" ? all.map(textOf).toSorted() : all)
         same(
@@ -64,7 +64,7 @@ export const actRows = (answers = "none") =>
     }),
   )
 
-/** `propose x`, or an event's type. */
+/** Parses `propose x` or an event type. */
 const eventOf = (text: string): unknown => {
   const [type, command] = text.split(" ")
   return { type, ...(command !== undefined && { command }) }

@@ -3,7 +3,7 @@ import type { Action, Schedule } from "../../projects/08-testing/contract.ts"
 import { natural, unreadable } from "../raft/notation.ts"
 import { requestVote, vote } from "../raft/build.ts"
 
-/** Reads schedules from text. */
+/** Parses schedules from text. */
 
 const messages: Readonly<Record<string, (from: string, to: string, term: number) => Message>> = {
   RequestVote: (from, to, term) => requestVote(from, to, term),
@@ -19,7 +19,7 @@ const named: Readonly<Record<string, string>> = {
   astray: "RequestVote n1>n9 1",
 }
 
-/** `RequestVote n1>n2 3` is sent in term 3, and n1's log is empty. A message may also be given by its short name. */
+/** Parses a message or its short name. `RequestVote n1>n2 3` is a term 3 request from n1, whose log is empty, to n2. */
 export function messageOf(text: string): Message {
   const [name = "", way = "", term] = (named[text] ?? text).split(" ")
   const [from = "", to = ""] = way.split(">")
@@ -30,7 +30,7 @@ export function messageOf(text: string): Message {
 export const messagesOf = (text: string): readonly Message[] =>
   text === "none" ? [] : text.split(" ").map((name) => messageOf(name))
 
-/** `timeout n1, propose n1 x, deliver RequestVote n1>n2 1`: each starts with its `type`. */
+/** `timeout n1, propose n1 x, deliver RequestVote n1>n2 1`: each action starts with its `type`. */
 export function actionsOf(text: string): readonly Action[] {
   return text.split(", ").map((each) => {
     const [type = "", ...words] = each.trim().split(" ")

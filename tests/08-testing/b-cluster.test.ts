@@ -33,7 +33,7 @@ group("8b", "The cluster", () => {
     }
   })
 
-  check("8b.3", [13], "`restart` keeps the persistent state; everything else is as `initialNode` returns it", () => {
+  check("8b.3", [13], "`restart` keeps the persistent state; everything else comes from `initialNode`", () => {
     const voters = ["n1", "n2", "n4"]
     const persistent = { voters, oldVoters: ["n1", "n3"], currentTerm: 7, votedFor: "n1", log: logOf(2, 7) }
     const before = leader("n1", { ...persistent, commitIndex: 2, lastApplied: 1, matchIndex: { n2: 2 } })
@@ -51,7 +51,7 @@ group("8b", "The cluster", () => {
     same(project.restart(other, before), { ...fresh, currentTerm: 7 }, `${label}: restart in term 7`)
   })
 
-  check("8b.4", [13, 14], "`restart` also resets fields that only this Raft has", () => {
+  check("8b.4", [13, 14], "`restart` also resets any extra fields that a Raft adds", () => {
     const withMore = { ...ownStructure.initialNode("n2", servers(3)), ...{ steps: 12 }, currentTerm: 4 }
     const after = project.restart(ownStructure, withMore)
     const label = "a Raft that counts its steps in a field that `initialNode` does not set; restart"
@@ -61,7 +61,7 @@ group("8b", "The cluster", () => {
       initialNode: (id, voters) => ({ ...server(id, { voters }), ...{ mine: 0 } }),
     }
     const node = { ...counting.initialNode("n1", servers(3)), ...{ mine: 8 } }
-    const scenario = "a Raft with an additional field that `initialNode` sets to 0; it is 8 now; restart"
+    const scenario = "a Raft with an extra field that is 0 in `initialNode` and is now 8; restart"
     same(project.restart(counting, node), { ...server("n1"), mine: 0 }, scenario)
   })
 
@@ -73,7 +73,7 @@ group("8b", "The cluster", () => {
   `)
 
   actRows("m2 m1 m2")(`
-    8b.6 [14] messages that a server sends are added after those in flight, in order
+    8b.6 [14] messages that a server sends are appended to those in flight, in order
       none  | timeout n1   | n1 electionTimeout  | m2 m1 m2
       m3    | heartbeat n2 | n2 heartbeatTimeout | m3 m2 m1 m2
       m1 m3 | propose n3 x | n3 propose x        | m1 m3 m2 m1 m2
@@ -157,7 +157,7 @@ group("8b", "The cluster", () => {
   })
 
   actRows()(`
-    8b.14 [17] \`act\` returns null for an action that cannot happen
+    8b.14 [17] \`act\` returns null for an impossible action
       m1 astray | timeout n4       | impossible
       m1 astray | heartbeat n0     | impossible
       m1 astray | propose N1 x     | impossible
@@ -216,10 +216,10 @@ group("8b", "The cluster", () => {
     const scenario = `servers that count heartbeats\n${formatSchedule(schedule)}\nreplay`
     const stopped = project.replay(counters(9), schedule, [more, many])
     const violation = { property: "not too many", what: "n1 is in a forbidden state" }
-    same(stopped.violation, violation, `${scenario}; two is too many: the violation, with the property's sentence`)
-    same(stopped.schedule.actions.length, 3, `${scenario}; two is too many: how many actions were taken`)
+    same(stopped.violation, violation, `${scenario}; with a limit of 1: the violation, with the property's sentence`)
+    same(stopped.schedule.actions.length, 3, `${scenario}; with a limit of 1: how many actions were taken`)
     const counts = stopped.world.nodes.map(({ commitIndex }) => commitIndex)
-    same(counts, [2, 1], `${scenario}; two is too many: the servers' counts at the end`)
+    same(counts, [2, 1], `${scenario}; with a limit of 1: the servers' counts at the end`)
     const whole = project.replay(counters(9), schedule, [])
     const label = `${scenario}, no properties: violation, actions taken`
     same([whole.violation, whole.schedule.actions.length], [null, 5], label)
@@ -240,7 +240,7 @@ group("8b", "The cluster", () => {
     const first = `${asked}, deliver voteGranted n3>n1 1`
     const schedule = scheduleOf(3, `${first}, deliver voteGranted n3>n2 1, heartbeat n1`)
     const { violation, schedule: taken } = project.replay(voteTwice, schedule)
-    const scenario = `a Raft in which every candidate gets a vote\n${formatSchedule(schedule)}\nreplay`
+    const scenario = `a Raft in which servers vote for every candidate\n${formatSchedule(schedule)}\nreplay`
     holds(violation !== null, `${scenario}: the violation`, "a violation, because a term has two leaders", "null")
     const explicit = project.replay(voteTwice, schedule, project.properties)
     same([violation, taken], [explicit.violation, explicit.schedule], `${scenario}, with and without \`properties\``)
@@ -278,6 +278,6 @@ group("8b", "The cluster", () => {
     })
     same(partsOf(world), partsOf(end), `${scenario}: the world at the end`)
   }
-  const title = "random schedules: every action leads to the right world and moment"
+  const title = "in random schedules, every action produces the right world and moment"
   check("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, isRight))
 })

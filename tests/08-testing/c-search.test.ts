@@ -39,7 +39,7 @@ const quick = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-tw
 /** Broken after a few dozen actions in nearly every schedule. */
 const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
 
-/** Broken once entries have been committed in two terms. A search must show that it gets that far. */
+/** Broken once entries have been committed in two terms. This shows whether a search gets that far. */
 const oneCommitTerm = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
   committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
 )
@@ -57,8 +57,8 @@ interface Finding {
 }
 
 /**
- * A search that must find a violation. The suite's own replay checks the schedule: every action is possible, and the
- * last one causes the violation. It uses the suite's properties; with the student's, anything could count as a violation.
+ * Runs a search that must find a violation. The suite's own replay checks the schedule: every action is possible, and the
+ * last one causes the violation. It uses the suite's properties, since the student's could report anything as a violation.
  */
 function finds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
   const searched = project.search(options)
@@ -81,7 +81,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     )
     const searches = [...all, { what: "a correct Raft", options: { raft: correct, servers: 3, seed: 9, schedules: 4 } }]
     const first = searches.map(({ what, options }) => ({ what, options, searched: project.search(options) }))
-    await reloadProject() // so that the project cannot remember its first results
+    await reloadProject() // so that the project cannot reuse its earlier results
     for (const { what, options, searched } of first.reverse())
       same(project.search(options), searched, `${what}\n${formatOptions(options)}, and again after other searches`)
   })
@@ -99,9 +99,9 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     same(
       new Set(single).size,
       6,
-      "six searches of one schedule each, with seeds 1 to 6: the number of different schedules",
+      "six searches of one schedule each, with seeds 1 to 6: the number of distinct schedules",
     )
-    same(new Set(secondHalves(1, 6)).size, 6, "a search of six schedules: the number of different ones")
+    same(new Set(secondHalves(1, 6)).size, 6, "a search of six schedules: the number of distinct ones")
   })
 
   check(
@@ -133,7 +133,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     same(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
   }
 
-  check("8c.4", [21], "the schedule found can be replayed and ends with the violation", () => {
+  check("8c.4", [21], "a failing schedule can be replayed and ends with the violation", () => {
     for (const { what, raft, servers } of frequent) {
       const { found, scenario } = finds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
       requireReplayable(raft, found, scenario)
@@ -157,7 +157,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${concerned(action)}`)
     }
     const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft, each ending when a server has made progress`
-    same([...missing], [], `${scenario}: what never happens`)
+    same([...missing], [], `${scenario}: what never happened`)
   }
 
   check("8c.6", [22], "every kind of action happens on every server", () => {
@@ -224,7 +224,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       same(progress.at(-1)?.actions, actions, `${scenario}: \`actions\` in the last call, and in the result`)
       if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
-    // A search that ends at the last moment of a schedule shows how many actions the schedule has, including lost messages.
+    // Stopping a search at a schedule's last moment gives a lower bound on the schedule's actions, including lost messages.
     for (let seed = 1; seed <= 9; seed++) {
       let moments = 0
       const one = { ...options, seed, schedules: 1 }
@@ -251,7 +251,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  check("8c.12", [23], "the defaults are 1,000 schedules of at most 250 actions, and `properties`", () => {
+  check("8c.12", [23], "by default, a search checks `properties` in 1,000 schedules of up to 250 actions", () => {
     const { searched, lengths } = searchWithProgress({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
     const scenario = "a server that counts its timeouts, a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
@@ -265,7 +265,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  check("8c.13", [24], "`never` lists what did not happen at any time during the search", () => {
+  check("8c.13", [24], "`never` lists the `sometimes` properties that never held during the search", () => {
     const isCrash = ({ before, after, effects }: Moment) =>
       before.role === "leader" &&
       after.role === "follower" &&
@@ -295,10 +295,10 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
     const { never } = project.search({ raft: clocks, servers: 2, seed: 1, schedules: 3 })
     const missing = sometimesNames.filter((name) => never.includes(name))
-    same(missing, sometimesNames, "a protocol without leaders: which of the three are in `never`")
+    same(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
   })
 
-  check("8c.14", [25], "a step that throws is found", () => {
+  check("8c.14", [25], "a step that throws is reported", () => {
     for (const [what, is] of [
       [
         "starts an election in term 3",
@@ -324,7 +324,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     finds(what, { raft: figure8, servers: 3, seed: 1, schedules: 10_000, properties: figure3 })
   })
 
-  check("8c.16", [26], "5,000 schedules find the planted bugs", { expensive: true, timeFactor: 20, points: 2 }, () => {
+  check("8c.16", [26], "bugs are found within 5,000 schedules", { expensive: true, timeFactor: 20, points: 2 }, () => {
     for (const { what, servers, raft } of planted)
       finds(what, { raft, servers, seed: 12, schedules: 5000, properties: figure3 })
   })

@@ -41,12 +41,12 @@ function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[]
   for (const [i, action] of small.actions.entries()) {
     const without = { ...small, actions: small.actions.toSpliced(i, 1) }
     const isNeeded = replay(raft, without, properties).violation?.property !== property
-    holds(isNeeded, scenario, "that every action is needed", `number ${i + 1} is not: ${formatAction(action)}`)
+    holds(isNeeded, scenario, "every action to be needed", `action ${i + 1} is not: ${formatAction(action)}`)
   }
   return small
 }
 
-/** Shrinks a schedule for which only one result is correct. */
+/** Shrinks a schedule that has only one correct result, and checks that the result is `left`. */
 function shrinksTo(left: string, raft: Raft, schedule: Schedule, properties: readonly Property[]): void {
   const what = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
   const { actions } = shrinks(raft, schedule, properties, what)
@@ -75,7 +75,7 @@ group("8d", "Shrink", () => {
     shrinksTo("heartbeat n1, heartbeat n1, heartbeat n1", counters(9), scheduleOf(2, idle), [atMostTwo])
   })
 
-  check("8d.2", [28], "actions after the violation are removed, and so are those that cannot happen", () => {
+  check("8d.2", [28], "impossible actions and actions after the violation are removed", () => {
     const impossible = "drop RequestVote n1>n2 5"
     const twice = "heartbeat n1, heartbeat n1"
     const schedule = scheduleOf(
@@ -92,9 +92,9 @@ group("8d", "Shrink", () => {
     shrinksTo("heartbeat n1", counters(9), scheduleOf(1, "heartbeat n1"), [one])
   })
 
-  check("8d.4", [28], "actions are removed even if others must be removed first, in any order", () => {
+  check("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
     const n = 12
-    /** 1 can always be removed, 2 after 1, and so on. */
+    /** Command 1 can always be removed, command 2 only after command 1, and so on. */
     const chain = puzzle((logged) =>
       Array.from({ length: n - 1 }, (_, i) => i + 1).every((i) => !logged.has(i) || logged.has(i + 1)),
     )
@@ -107,7 +107,7 @@ group("8d", "Shrink", () => {
     }
   })
 
-  check("8d.5", [27, 28], "random puzzles: every remaining action is needed", { timeFactor: 6 }, () => {
+  check("8d.5", [27, 28], "with random dependencies, every remaining action is needed", { timeFactor: 6 }, () => {
     forSeeds(850, 60, (seed) => {
       const random = new Random(seed)
       const n = 4 + random.below(12)
@@ -168,11 +168,11 @@ group("8d", "Shrink", () => {
     refuses(() => project.shrink(correct, fine), "Error", [], `a correct Raft\n${formatSchedule(fine)}\nshrink`)
     refuses(() => project.shrink(correct, { servers: 3, actions: [] }), "Error", [], "an empty schedule: shrink")
     const two = scheduleOf(2, "heartbeat n1, heartbeat n1")
-    const scenario = `servers that count; two heartbeats are allowed\n${formatSchedule(two)}\nshrink`
+    const scenario = `servers that count heartbeats; two are allowed\n${formatSchedule(two)}\nshrink`
     refuses(() => project.shrink(counters(9), two, [atMostTwo]), "Error", [], scenario)
   })
 
-  check("8d.10", [27, 28], "long schedules: only needed actions remain", { expensive: true, timeFactor: 10 }, () => {
+  check("8d.10", [27, 28], "long schedules are fully shrunk", { expensive: true, timeFactor: 10 }, () => {
     for (const { id, raft } of planted) shrinks(raft, violating(raft), figure3, `planted: ${id}, a random schedule`)
   })
 

@@ -28,7 +28,7 @@ function sectionsOf(text: string, count: number, scenario: string): Sections {
     const from = places.at(-1) ?? -1
     const at = lines.findIndex((line, i) => i > from && startsWith(line, number))
     const expected = `a line starting with "${number}."`
-    holds(at !== -1, `${scenario}\nexplain:\n${text}`, expected, "none in the right place")
+    holds(at !== -1, `${scenario}\nexplain:\n${text}`, expected, "no such line in the right place")
     places.push(at)
   }
   const [first = 0, last = -1] = [places[0], places.at(-1)]
@@ -45,7 +45,7 @@ function startsWith(line: string, number: number): boolean {
 
 /**
  * Explains a schedule and checks rules 30 to 32. Every action in `schedule` must be possible.
- * @returns the explanation before its first action
+ * @returns the part of the explanation before the first action
  */
 function explains(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): string {
   const { world, violation, schedule: taken } = replay(raft, schedule, properties)
@@ -96,7 +96,7 @@ function hasRow({ id, log, role }: RaftNode, lines: readonly string[], label: st
     return at === terms.length
   })
   const expected = `a line after the last action that starts with ${id}, has the terms ${terms.join(" ") || "(none)"}, and then ${role}`
-  holds(fits, label, expected, lines.filter((line) => line.includes(id)).join("\n") || "no line with its name")
+  holds(fits, label, expected, lines.filter((line) => line.includes(id)).join("\n") || "no line for this server")
 }
 
 /** n3 votes for n1, which leads term 1; with the planted bug vote-twice, n3 votes for n2 as well. */
@@ -113,7 +113,7 @@ group("8e", "Explain", () => {
     explains(voteTwice, both, figure3, "planted: vote-twice")
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const beats = "heartbeat n1, heartbeat n2, heartbeat n2"
-    explains(counters(9), scheduleOf(2, beats), [many], "servers that count heartbeats; two are too many")
+    explains(counters(9), scheduleOf(2, beats), [many], "servers that count heartbeats; a count of 2 is forbidden")
     const failing = toy((_, { type }) => {
       if (type === "propose") throw new RangeError("no proposals today")
       return undefined
@@ -131,7 +131,7 @@ group("8e", "Explain", () => {
     explains(voteTwice, both, project.properties, "planted: vote-twice")
   })
 
-  check("8e.4", [31], "every kind of action has a line, with its number and its server", () => {
+  check("8e.4", [31], "every kind of action gets a line that includes its number and its server", () => {
     const ask = (to: string) => `RequestVote n1>${to} 1`
     const first = `timeout n1, duplicate ${ask("n2")}, drop ${ask("n3")}, heartbeat n3, deliver ${ask("n2")}, crash n2`
     const more = "propose n3 x, timeout n1, timeout n3, heartbeat n2, drop RequestVote n1>n3 2"

@@ -9,12 +9,12 @@ import { protocolOf } from "./protocols.ts"
 import { formatSchedule } from "./format.ts"
 
 /**
- * Exhaustive searches as rows: a protocol | bounds and other options | the result.
+ * Exhaustive searches, written as rows: a protocol | bounds and other options | the result.
  *
  *     clocks  | servers 2, terms 3            | states 16, depth 6
  *     rings 4 | servers 1 2, check never-back | actions 4
  *
- * - The protocol comes from `protocols.ts`, with its number if it has one.
+ * - The protocol comes from `protocols.ts`, followed by its parameter if it takes one.
  * - Options use the contract's names. Omitted bounds are 0. `check` comes last, with properties from `laws.ts`, or `default`.
  *   With several values, as in `servers 1 2` or `symmetry true false`, there is one search for each.
  * - `actions 4`: the search finds a violation after four actions; `actions any`: after any number of them. Otherwise the search must

@@ -7,14 +7,14 @@ import { protocolOf } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
   exhaustRows(`
-    8f.1 [33] for servers that only count their timeouts, all states are found, up to the last term
+    8f.1 [33] for servers that only count their timeouts, all states up to the term bound are found
       clocks | servers 1, terms 0, symmetry false | states 1, depth 0
       clocks | servers 1, terms 5, symmetry false | states 6, depth 5
       clocks | servers 2, terms 1, symmetry false | states 4, depth 2
       clocks | servers 2, terms 3, symmetry false | states 16, depth 6
       clocks | servers 3, terms 4, symmetry false | states 125, depth 12
 
-    8f.2 [33] proposals stop at \`entries\` and always use the same command
+    8f.2 [33] proposals are limited by \`entries\` and always use the same command
       commandLoggers | servers 1, entries 0, symmetry false | states 1, depth 0
       commandLoggers | servers 1, entries 4, symmetry false | states 5, depth 4
       commandLoggers | servers 2, entries 3, symmetry false | states 16, depth 6
@@ -44,7 +44,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       pingPong 4 | servers 2, messages 2, symmetry false          | states 210, depth 10
       pingPong 4 | servers 2, messages 3, symmetry false          | states 941, depth 11
 
-    8f.6 [33 34] servers crash at most \`crashes\` times in total; the number remaining is part of the state
+    8f.6 [33 34] servers crash at most \`crashes\` times in total; the number of crashes left is part of the state
       counters 3 | servers 2, crashes 1, symmetry false                        | states 32
       counters 3 | servers 2, crashes 2, symmetry false                        | states 48
       callers    | servers 2, terms 2, messages 2, crashes 1, symmetry false   | depth 9
@@ -59,14 +59,14 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       callers        | servers 3, terms 1, messages 2, symmetry false | states 1025, depth 9
       timeoutLoggers | servers 1, terms 1                             | states 15, depth 3
 
-    8f.9 [34] a hundred thousand different states are all counted
+    8f.9 [34] the count is exact even with a hundred thousand states
       clocks | servers 6, terms 6, symmetry false | states 117649, depth 36
   `,
   )
 
   exhaustRows(
     `
-    8f.10 [33 34 35 36 39] random protocols: states, distances and violations are correct
+    8f.10 [33 34 35 36 39] states, distances and violations are correct for random protocols
       random 54  | servers 2, terms 1, entries 1, messages 2, crashes 1, check steps-back all-lead | states 855, depth 11, never steps-back all-lead
       random 54  | servers 2, terms 1, entries 1, messages 2, crashes 1, symmetry false            | states 1667, depth 11
       random 57  | servers 2, terms 1, entries 1, messages 2, crashes 1, check steps-back all-lead | states 516, depth 8, never steps-back
@@ -84,7 +84,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       random 18  | servers 3, terms 1, messages 2, symmetry true false, check no-noted-leader                       | actions 5
       random 35  | servers 3, terms 1, messages 2, symmetry true false, check no-noted-leader                       | actions 6
 
-    8f.11 [33 34 35] our Raft: the number of states and the depth are correct
+    8f.11 [33 34 35] the number of states and the depth are correct for our Raft
       correct | servers 2, terms 2, entries 1, messages 2                                      | states 1718, depth 18
       correct | servers 2, terms 2, entries 1, messages 2, symmetry false                      | states 3429, depth 18
       correct | servers 2, terms 2, entries 2, messages 1, check figure-3                      | states 506, depth 19
@@ -103,7 +103,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   )
 
   exhaustRows(`
-    8f.13 [36] the search finds the nearest violation: no shorter schedule has one
+    8f.13 [36] the search finds a shortest schedule with a violation
       jumpers | servers 1 2 3, terms 1, symmetry true false, check never-6 | actions 6
       jumpers | servers 1 2 3, terms 1, symmetry true false, check never-8 | actions 4
       jumpers | servers 1 2 3, terms 1, symmetry true false, check never-9 | actions 5
@@ -123,23 +123,23 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       rings 4   | servers 1 2, symmetry true false, check never-back | actions 4
       resetters | servers 2, terms 1, check no-reset-at-2            | actions 3
 
-    8f.17 [36 37] a step that throws is found
+    8f.17 [36 37] a step that throws is reported
       throwers | servers 2, terms 1, messages 1, symmetry true false | actions 4
 
-    8f.18 [38] rounds: a whole election is one move, with any subset of the other servers
+    8f.18 [38] in rounds mode, a whole election is one move, with any subset of the other servers
       callers        | servers 2, terms 1, messages 4, mode rounds, symmetry false                    | states 9, depth 2
       callers        | servers 3, terms 1, messages 6, mode rounds, symmetry false                    | states 125, depth 3
       voteAnnouncers | servers 3, terms 1, messages 8, mode rounds, check votes-below-1               | actions any
       voteAnnouncers | servers 3, terms 1, messages 8, mode rounds, check votes-below-2               | actions any
       voteAnnouncers | servers 3, terms 1, messages 8, mode rounds, check hears-who-won has-two-votes | never hears-who-won
 
-    8f.19 [38] rounds: an exchange with any subset of the others ends when nothing is in flight
+    8f.19 [38] in rounds mode, an exchange with any subset of the others ends when nothing is in flight
       pollers    | servers 2, messages 4, mode rounds, symmetry false                | states 4, depth 2
       pollers    | servers 3, messages 6, mode rounds, symmetry false                | states 64, depth 3
       pingPong 5 | servers 2, messages 4, mode rounds, symmetry false                | states 3, depth 1
       pingPong 5 | servers 2, messages 4, mode rounds, symmetry false, check never-5 | actions 6
 
-    8f.20 [38] rounds: proposals, crashes and events that send nothing are also moves
+    8f.20 [38] in rounds mode, proposals, crashes and events that send nothing are also moves
       clocks         | servers 2, terms 3, messages 2, mode rounds, symmetry false                     | states 16, depth 6
       commandLoggers | servers 2, entries 3, messages 2, mode rounds, symmetry false                   | states 16, depth 6
       counters 4     | servers 2, messages 2, mode rounds, symmetry false                              | states 25, depth 8
@@ -149,7 +149,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
   exhaustRows(
     `
-    8f.21 [38] rounds find Figure 8, with 3 servers, 4 terms and 1 entry
+    8f.21 [38] rounds mode finds Figure 8 with 3 servers, 4 terms and 1 entry
       commit-old-term | servers 3, terms 4, entries 1, messages 4, mode rounds, maxStates 400000, check figure-3 | actions any
   `,
     { expensive: true, points: 3 },
@@ -162,7 +162,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       vote-any-log | servers 3, terms 3, entries 1, messages 4, mode rounds, check default | actions any
   `)
 
-  check("8f.23", [39], "`never` lists what does not happen in any state or step", () => {
+  check("8f.23", [39], "`never` lists the `sometimes` properties that hold in no state or step", () => {
     exhaustRow("counters 3 | servers 1 2 3, messages 2, check steps-to-1 steps-to-3 steps-to-4 | never steps-to-4")
     exhaustRow("counters 3 | servers 1 2 3, mode rounds, check steps-to-1 steps-to-3 steps-to-4 | never steps-to-4")
     exhaustRow("counters 3 | servers 1 2 3, mode messages rounds, check reaches-2 reaches-5 | never reaches-5")
@@ -173,7 +173,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     same(
       sometimesNames.filter((name) => !never.includes(name)),
       [],
-      `${what}, so none of them ever leads\n${formatSearch(options)}\nwhich of the three are missing from \`never\``,
+      `${what}, so none of them ever leads\n${formatSearch(options)}\n\`sometimes\` properties missing from \`never\``,
     )
   })
 

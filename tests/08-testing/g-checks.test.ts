@@ -8,7 +8,7 @@ function passes(wrong: Alarm | null, what: string): void {
   if (wrong) holds(false, what, "all of your checks to pass", `"${wrong.check}" throws: ${wrong.message}`)
 }
 
-/** The result on our correct Raft. A check that throws there says nothing about other Rafts. */
+/** The result on our correct Raft. If a check throws on this Raft, its results on other Rafts are meaningless. */
 const resultOnOurs = perProject(() => ({ alarm: alarm({ raft: ours }) }))
 
 async function requireSound(): Promise<void> {
@@ -23,7 +23,7 @@ async function findOne(): Promise<MutantRaft> {
   return fail("broken", "none of your checks finds a bug from the catalogue")
 }
 
-/** The compute time budget, in milliseconds, for each check here that runs the student's checks on many Rafts. */
+/** The CPU time budget, in milliseconds, for each check in this file that runs the student's checks on many Rafts. */
 const budget = 24_000
 
 const numbers = [4, 5, 6, 7] as const
@@ -47,7 +47,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
           const { what, why } = variant
           const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(this is allowed: ${why})`
           const expected = "your checks to take at most a second on each Raft"
-          holds(cpuTime() < end, scenario, expected, "no time left for this one")
+          holds(cpuTime() < end, scenario, expected, "time ran out before this Raft")
           passes(await falseAlarm(variant), scenario)
         }
         await firstFound().bug
@@ -60,7 +60,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
     check(
       `8g.${6 + i}`,
       [42],
-      `your checks find the ${bugs.length} project ${stage} bugs in the catalogue`,
+      `your checks find all ${bugs.length} bugs in the catalogue for project ${stage}`,
       { points: 2 },
       async () => {
         const end = cpuTime() + budget

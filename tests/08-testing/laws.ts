@@ -6,7 +6,7 @@ import { unreadable } from "../raft/notation.ts"
 /** The names of the three `sometimes` properties that the spec requires. */
 export const sometimesNames = ["a leader is elected", "an entry is committed", "entries are committed in two terms"]
 
-/** Properties of the protocols in `protocols.ts`, by name. In a row, the `n` of `never-n` is a number. */
+/** Properties of the protocols in `protocols.ts`, by name. In a row, the `n` in a name such as `never-n` is replaced by a number. */
 const laws: Readonly<Record<string, (name: string, n: number) => Property>> = {
   "never-n": (name, n) => noServer(name, ({ commitIndex }) => commitIndex === n),
   "votes-below-n": (name, n) => noServer(name, ({ votesGranted }) => votesGranted.length >= n),

@@ -11,14 +11,14 @@ import { formatNode } from "../raft/format.ts"
 import { formatMoment } from "./format.ts"
 
 /**
- * Moments as rows: servers before | one of them afterwards | the history | what a property says: the situation.
+ * Moments, written as rows: the servers before | one of them afterwards | the history | the expected verdict: a description.
  *
  *     n1 leader 7, n2 candidate 7 | n2 leader | led 7=n1 | broken: n1 leads, and n2 is elected in the same term
  *
- * `n2 leader 7 log 2 7 commitIndex 1` leads term 7. Servers that are not listed are new. The second cell has only what
+ * `n2 leader 7 log 2 7 commitIndex 1` leads term 7. Unlisted servers are in their initial state. The second cell lists only what
  * changes. In a log, `(4/2) 3` starts after index 4, term 2; `7'` has a different command from `7`; `reread` means equal
  * entries in new objects; `spelled 2 7` has objects as commands. In the history, `committed 2/7` is a term 2 entry
- * that was committed in term 7. Without `property`, each row starts with a property's name.
+ * that was committed in term 7. If `property` is omitted, each row starts with a property's name.
  */
 export const momentRows = (property?: string) =>
   checksOf(
@@ -30,7 +30,7 @@ export const momentRows = (property?: string) =>
     }),
   )
 
-/** Two servers' logs | what Log Matching says, whichever server changed last. */
+/** Rows of the form: one log | another log | the verdict of Log Matching, which must not depend on which server changed last. */
 export const logRows = checksOf(
   reader(([mine = "", theirs = "", verdict = ""]) => {
     const [how = "", what = ""] = verdict.split(": ")
@@ -45,7 +45,7 @@ export const logRows = checksOf(
   }),
 )
 
-/** A history | a server | what changes in the history, or `same` if the same object must be returned. */
+/** Rows of the form: a history | a server | what changes in the history, or `same` if the same object must be returned. */
 export const historyRows = checksOf(
   reader(([before = "", after = "", changed = ""]) => {
     if (before === "nothing yet") same(project.emptyHistory, emptyHistory, "`emptyHistory`")
@@ -61,7 +61,7 @@ export const historyRows = checksOf(
   }),
 )
 
-/** Checks what a property says: `broken`, `holds`, `names n1 7` (a sentence with these words), `happens` or `does not`. */
+/** Checks a property's verdict: `broken`, `holds`, `names n1 7` (a sentence with these words), `happens` or `does not`. */
 export function judges(property: string, moment: Moment, how: string, what: string): void {
   const [verb = "", ...words] = how.split(" ")
   const scenario = `${what}\n${formatMoment(moment)}\n"${property}"`

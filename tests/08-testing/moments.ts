@@ -5,12 +5,12 @@ import { figure3, remember } from "../raft/reference.ts"
 /** Creates moments without any of the student's code. */
 
 /**
- * The moment in which one server in a cluster becomes `after`. No property was broken before, so it makes no difference
+ * The moment in which one server's state changes to `after`. No property was broken before, so it makes no difference
  * whether a property looks at the whole cluster or only at what has changed.
  */
 export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: History): Moment {
   const before = nodes.find(({ id }) => id === after.id)
-  if (!before) throw new Error(`no server ${after.id}`)
+  if (!before) throw new Error(`unknown server ${after.id}`)
   const idle = { before, after: before, effects: [], nodes, history }
   const wrong = figure3.find(({ broken }) => broken(idle) !== null)
   if (wrong) throw new Error(`broken before the moment: ${wrong.name}`)

@@ -72,13 +72,13 @@ const unwrapped = subject<Project>({
   },
 })
 
-/** A copy of the data whose functions stop working when the check ends. Otherwise, a project could keep them for the next check. */
+/** Copies `part` so that its functions stop working when the check ends. Otherwise, a project could keep them for the next check. */
 export function revocable<T>(part: T, to = exported()): T {
   if (typeof part === "function")
     return function (this: unknown, ...args: unknown[]): unknown {
       return exported() === to
         ? Reflect.apply(part, this, args)
-        : fail("broken", "it kept one of the suite's functions")
+        : fail("broken", "your code kept one of the suite's functions")
     } as T
   if (typeof part !== "object" || part === null) return part
   if (Array.isArray(part))

@@ -4,7 +4,7 @@ import { toy } from "../raft/toy.ts"
 import { correct, withBugs } from "./rafts.ts"
 import * as toys from "./toys.ts"
 
-/** Protocols by the names used in rows, each with a description for failure messages. `n` is the number after the name. */
+/** Protocols, keyed by the names used in rows, each with a description for failure messages. `n` is the number after the name. */
 const protocols: Readonly<Record<string, readonly [what: string, raft: Raft | ((n: number) => Raft)]>> = {
   idlers: ["servers that do nothing", toy(() => undefined)],
   clocks: ["servers that count their timeouts as terms and send nothing", toys.clocks],
@@ -14,7 +14,7 @@ const protocols: Readonly<Record<string, readonly [what: string, raft: Raft | ((
   resetters: ["servers that count timeouts up to 2 and reset their timers on each heartbeat", toys.resetters],
   commandLoggers: ["servers that log every command and send nothing", toys.commandLoggers],
   timeoutLoggers: ["servers that log heartbeats and timeouts, three at most", toys.timeoutLoggers],
-  callers: ["servers that ask all others for a vote when they time out, and remember who asked them", toys.callers],
+  callers: ["servers that request votes from all others on a timeout and remember who asked them", toys.callers],
   throwers: ["servers that throw when they are asked for a vote after two heartbeats", toys.throwers],
   relays: ["servers that forward a message to the next server, n times", toys.relays],
   pingPong: ["servers that send a message back and forth n times", toys.pingPong],

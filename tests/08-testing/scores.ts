@@ -36,8 +36,8 @@ export const rightOnes: readonly (MutantRaft & { readonly why: string })[] = mut
 )
 
 /**
- * Rafts that each combine several variants. A check that passes on one of them most likely also passes on each of its variants.
- * Trying these first takes a third of the time.
+ * Rafts that each combine several variants. A check that passes on such a Raft most likely also passes on each variant in it.
+ * Trying these first cuts the running time to a third.
  */
 const mixed = mixtures().map((mixture) => ({ ...mixture, raft: once(() => linkMixture(mixture)) }))
 const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
@@ -102,10 +102,10 @@ export interface Alarm {
   readonly hung: boolean
 }
 
-/** The time limit for all checks on one Raft, in milliseconds. The spec allows a second of compute time, but a machine may be busy. */
+/** The time limit for all checks on one Raft, in milliseconds. The spec allows one second of CPU time, but a machine may be busy. */
 const timeLimit = 2_000
 
-/** Runs the student's checks on a Raft until one throws or does not finish. They cannot remember the Rafts they ran on before. */
+/** Runs the student's checks on a Raft until one throws or does not finish. The checks keep no state from one Raft to the next. */
 export async function alarm(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
   const linked = await mutant.raft()
   await reloadProject()

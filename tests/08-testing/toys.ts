@@ -5,7 +5,7 @@ import { toy, type Reaction } from "../raft/toy.ts"
 import { Random } from "../../workshop/lib/random.ts"
 
 /**
- * Tiny protocols with the interface of a Raft; `protocols.ts` says what each one does. Their state counts and the
+ * Tiny protocols with the same interface as a Raft implementation; `protocols.ts` says what each one does. Their state counts and the
  * distances between states can be computed by hand. Their counters are stored in RaftNode fields.
  */
 

@@ -32,14 +32,14 @@ function unrelated(streams: Readonly<Record<string, Random>>, scenario: string):
   }
 }
 
-/** Fails unless two streams are independent of each other, number by number. */
+/** Fails unless two streams are independent of each other, comparing their numbers pairwise. */
 function independent(one: Random, other: Random, scenario: string): void {
   const pairs = many(8_000, () => 3 * Math.floor(one.next() * 3) + Math.floor(other.next() * 3))
-  evenly(pairs, 9, scenario, (i) => `third ${Math.floor(i / 3) + 1} and third ${(i % 3) + 1}`)
+  evenly(pairs, 9, scenario, (i) => `in thirds ${Math.floor(i / 3) + 1} and ${(i % 3) + 1} of the range`)
 }
 
 /**
- * Samples as rows: a distribution | the fraction of its samples in each range.
+ * Sampling checks as rows: a distribution | the fraction of its samples in each range.
  *
  *     0=10 0.5=20 1=90 | 10-90 1, 10-15 0.25
  */
@@ -67,7 +67,7 @@ group("9a", "Randomness", () => {
     }
   })
 
-  check("9a.2", [1], "different seeds give different streams, up to 2^53 - 1", () => {
+  check("9a.2", [1], "different seeds, up to 2^53 - 1, give different streams", () => {
     const large = many(53, (i) => 2 ** i).flatMap((power) => [2 ** 53 - power, power + 2, power + 3])
     const seeds = [...new Set([...many(300, (i) => i), ...large, 2 ** 32 + 5, 2 ** 52 + 2 ** 32 + 5])]
     const seen = new Map<string, number>()
@@ -105,7 +105,7 @@ group("9a", "Randomness", () => {
     uniform(first, 0, 1, "`createRandom(seed).next()` for seeds 0 to 1999")
   })
 
-  check("9a.6", [2], "`below(n)` is a natural number below n, and all are equally likely", () => {
+  check("9a.6", [2], "`below(n)` returns a natural number below n, each equally likely", () => {
     for (const n of [1, 2, 3, 6, 10]) {
       const random = randomOf(n)
       const drawn = many(6_000, () => random.below(n))
@@ -118,7 +118,7 @@ group("9a", "Randomness", () => {
     uniform(large, 0, 2 ** 40, "below(2^40), 3,000 times")
   })
 
-  check("9a.7", [2], "`pick` returns an element of the list, and all are equally likely", () => {
+  check("9a.7", [2], "`pick` returns an item from the list, each equally likely", () => {
     const random = randomOf(8)
     const list = ["a", "b", "c", "d", "e"]
     const picked = many(5_000, () => list.indexOf(random.pick(list)))
@@ -191,7 +191,7 @@ group("9a", "Randomness", () => {
     unrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
   })
 
-  check("9a.20", [4], "a fork of a fork is not the same as one fork with both names joined", () => {
+  check("9a.20", [4], "a fork of a fork differs from a single fork with the two names joined", () => {
     const root = randomOf(5)
     const streams: Record<string, Random> = { 'fork "a", fork "b"': root.fork("a").fork("b") }
     for (const between of ["", "/", ".", ",", ":", ";", ">", "-", "_", "|", "#", " ", "\n", "\u0000"])
@@ -217,7 +217,7 @@ group("9a", "Randomness", () => {
       1e9  | 1e9-1e9 1
   `)
 
-  check("9a.15", [5], "`uniform` gives any time from `from` to `to`, and all are equally likely", () => {
+  check("9a.15", [5], "`uniform` gives any time between `from` and `to`, each equally likely", () => {
     for (const [from, to] of [
       [0, 1],
       [150, 300],
@@ -248,7 +248,7 @@ group("9a", "Randomness", () => {
       0=1 0.5=3 0.9=10 1=110 | 1-110 1, 1-2 0.25, 1-3 0.5, 1-4.75 0.6, 1-6.5 0.7, 1-10 0.9, 1-60 0.95, 1-85 0.975
       0=10 1=20              | 10-20 1, 10-12 0.2, 12-14 0.2, 14-16 0.2, 16-18 0.2, 18-20 0.2
 
-    9a.18 [6] two points with the same fraction leave a gap; two with the same time give many equal samples
+    9a.18 [6] two points with the same fraction leave a gap; two with the same time give many samples with that time
       0=0 0.5=10 0.5=20 1=30    | 0-30 1, 10.01-19.99 0, 0-10 0.5, 25-30 0.25
       0=5 0.3=5 0.3=6 0.3=8 1=8 | 5-5 0.3, 8-8 0.7
       0=1 0=4 1=6 1=9           | 4-6 1

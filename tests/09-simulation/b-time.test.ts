@@ -18,7 +18,7 @@ function shuffled(n: number): readonly number[] {
 }
 
 /**
- * A clock as rows: actions | the callbacks called, and when | more actions | the callbacks called | …
+ * Clock checks as rows: actions | the callbacks called, and when | more actions | the callbacks called | …
  *
  *     a 5, b 1, a does cancel c, c 7, run 10 | b@1 a@5
  *
@@ -27,14 +27,14 @@ function shuffled(n: number): readonly number[] {
  */
 const clockRow = reader((cells) => {
   const clock = clockOf()
-  same(clock.now, 0, "a new clock: now")
+  same(clock.now, 0, "a new clock: the current time")
   const perform = playOn(clock)
   for (let i = 0; i < cells.length; i += 2) {
     const story = cells.slice(0, i + 1).join("\n")
     const expected = cells[i + 1] ?? "none"
-    same(perform(cells[i] ?? "").join(" ") || "none", expected || "none", `${story}\ncalled, and when`)
+    same(perform(cells[i] ?? "").join(" ") || "none", expected || "none", `${story}\nthe calls and their times`)
     const until = /(?:^|, )run (\S+)$/.exec(cells[i] ?? "")?.[1]
-    if (until !== undefined) same(clock.now, Number(until), `${story}\nnow`)
+    if (until !== undefined) same(clock.now, Number(until), `${story}\nthe current time`)
   }
 })
 const clockRows = checksOf(clockRow)
@@ -57,7 +57,7 @@ function playOn(clock: VirtualClock): (cell: string) => readonly string[] {
       const before = clock.now
       const wrong = `${what === "run" ? "run" : "refused-callback"} ${more.join(" ")}`
       refuses(() => perform(wrong), "RangeError", [], `at ${before} ms: ${what}(${more.join(" ")})`)
-      same(clock.now, before, `after ${what}(${more.join(" ")}) was rejected: now`)
+      same(clock.now, before, `after ${what}(${more.join(" ")}) was rejected: the current time`)
     } else cancels.set(name, clock.at(Number(what), callback))
   }
   return (cell) => {
@@ -135,11 +135,11 @@ group("9b", "Time", () => {
     }
     const scenario = "callbacks a at 3, b at 5 (throws), c at 5 and d at 9, run(20)"
     holds(thrown === error, `${scenario}: the error`, "the error that was thrown", show(thrown))
-    same([clock.now, ...called], [5, "a@3", "b@5"], `${scenario}: now, and what was called`)
+    same([clock.now, ...called], [5, "a@3", "b@5"], `${scenario}: the time and the callbacks called`)
     clock.at(7, notes("e"))
     clock.run(20)
     const all = [20, "a@3", "b@5", "c@5", "e@7", "d@9"]
-    same([clock.now, ...called], all, `${scenario}, then e at 7 and run(20) again: now, and what was called`)
+    same([clock.now, ...called], all, `${scenario}, then e at 7 and run(20) again: the time and the callbacks called`)
   })
 
   clockRows(`
@@ -181,12 +181,12 @@ group("9b", "Time", () => {
       same(
         { calls, wrong },
         { calls: n, wrong: 0 },
-        `100,000 callbacks, scheduled ${label}: calls, and how many were out of order`,
+        `100,000 callbacks, scheduled ${label}: the number of calls, and how many were out of order`,
       )
     }
   })
 
-  check("9b.14", [13], "100,000 callbacks that are cancelled or schedule others run quickly", () => {
+  check("9b.14", [13], "the clock stays fast when 100,000 callbacks are cancelled or schedule others", () => {
     const n = 100_000
     const clock = project.createClock()
     let [calls, wrong] = [0, 0]
@@ -203,7 +203,7 @@ group("9b", "Time", () => {
     same(
       { calls, wrong },
       { calls: n / 2, wrong: 0 },
-      "100,000 callbacks, every other one cancelled: calls, and how many were at the wrong time",
+      "100,000 callbacks, every other one cancelled: the number of calls, and how many were at the wrong time",
     )
     let left = n
     const next = (): void => {

@@ -16,7 +16,7 @@ function network(options: Partial<NetworkOptions> = {}, seed = 1): Network {
   return networkOf({ latency: always(5), loss: 0, duplicate: 0, reorder: 0, ...options }, randomOf(seed))
 }
 
-/** How many times each of `n` messages arrives. They are sent far apart. */
+/** How many times each of `n` messages arrives. They are sent far apart in time. */
 function arrivals(of: Network, n: number, from = "n1", to = "n2"): readonly number[] {
   return many(n, (i) => of.send(from, to, 1_000 * i).length)
 }
@@ -24,7 +24,7 @@ function arrivals(of: Network, n: number, from = "n1", to = "n2"): readonly numb
 const rounded = (ms: number): number => Number(ms.toFixed(6))
 const isNear = (a: number, b: number): boolean => Math.abs(a - b) < 1e-6
 
-/** Frequencies as rows: options | the fraction of messages that are lost, arrive once, or arrive twice. */
+/** Frequency checks as rows: options | the fraction of messages that are lost, arrive once, or arrive twice. */
 const arrivalRows = checksOf(
   reader(([options = "", expected = ""]) => {
     const n = 5_000
@@ -43,7 +43,7 @@ const arrivalRows = checksOf(
 )
 
 /**
- * Messages and cuts as rows: options | what happens, in order.
+ * Message and cut checks as rows: options | what happens, in order.
  *
  *     n1>n2 latency 50 | n1>n2 50, cut a n1>n2+n3, n1>n2 cut, undo a
  *
@@ -68,7 +68,7 @@ const sendRow = reader(([options = "", happens = ""]) => {
       const scenario = `${options}\n${phrasesOf(happens).slice(0, i).flat(2).join(" ")}\n${name}`
       same(some.isCut(sender, receiver), first === "cut", `${scenario}: isCut`)
       const expected = first === "cut" || first === "lost" ? [] : values.map(Number)
-      same(some.send(sender, receiver, 0), expected, `${scenario}, sent at 0: arrives`)
+      same(some.send(sender, receiver, 0), expected, `${scenario}, sent at 0: arrival times`)
     }
   }
 })
@@ -84,8 +84,8 @@ group("9c", "The network", () => {
   check("9c.1", [14], "a message arrives after its link's latency", () => {
     const plain = network()
     for (const now of [0, 3, 3, 10.5, 1e6])
-      same(plain.send("n1", "n2", now), [now + 5], `latency 5 ms, sent at ${now}: arrives`)
-    same(network({ latency: always(0) }).send("n1", "n2", 7), [7], "latency 0 ms, sent at 7: arrives")
+      same(plain.send("n1", "n2", now), [now + 5], `latency 5 ms, sent at ${now}: arrival times`)
+    same(network({ latency: always(0) }).send("n1", "n2", 7), [7], "latency 0 ms, sent at 7: arrival times")
   })
 
   check("9c.2", [14], "each message has its own latency, and none arrives before it was sent", () => {
@@ -145,7 +145,7 @@ group("9c", "The network", () => {
     }
     const scenario = "latency 10 or 100 ms, a message every 7 ms"
     likely(late, 2_000, 0.5, `${scenario}: messages that arrive after 100 ms`)
-    holds(held > 100, scenario, "many that arrive together with an earlier one", String(held))
+    holds(held > 100, scenario, "many messages that arrive together with an earlier one", String(held))
   })
 
   check("9c.9", [17], "messages that arrive twice still arrive in order", () => {
@@ -155,7 +155,7 @@ group("9c", "The network", () => {
       const times = ordered.send("n1", "n2", now)
       const inOrder = times.every((time) => time >= last && time >= now)
       const scenario = `latency 0 to 100 ms, duplicate 0.5, loss 0.1, reorder 0; sent at ${now}`
-      holds(inOrder, scenario, `not before ${last}, when the last one arrives`, show(times))
+      holds(inOrder, scenario, `not before ${last}, when the previous message arrives`, show(times))
       last = Math.max(last, ...times)
     }
   })
@@ -185,7 +185,7 @@ group("9c", "The network", () => {
   })
 
   sendRows(`
-    9c.12 [17] each directed link has its own order: no message waits for one on another link
+    9c.12 [17] each directed link is ordered separately: a message never waits for one on another link
       n1>n2 latency 100 | n1>n2 100, n2>n1 5, n1>n3 5, n3>n2 5
   `)
 
@@ -212,7 +212,7 @@ group("9c", "The network", () => {
       busy.send("n3", "n2", i)
       return busy.send("n1", "n2", i)
     })
-    same(got, expected, "a hundred messages from n1 to n2, while others are sent elsewhere: when they arrive")
+    same(got, expected, "a hundred messages from n1 to n2, with traffic on other links: when they arrive")
     const other = many(100, (i) => alone.send("n2", "n1", i))
     const isOther = show(other) !== show(expected)
     holds(isOther, "a hundred messages from n2 to n1", "arrival times that differ from the n1 to n2 link's", "the same")
@@ -235,7 +235,7 @@ group("9c", "The network", () => {
       none | cut a n1+n2>n3+n4, undo a, n1>n3 5, n1>n4 5, n2>n3 5, n2>n4 5, n3>n1 5
   `)
 
-  check("9c.17", [19], "cuts accumulate, and undoing a cut twice is the same as undoing it once", () => {
+  check("9c.17", [19], "cuts stack, and undoing a cut twice is the same as undoing it once", () => {
     const twice = "cut a n1>n2, cut b n1>n2+n3, undo a, n1>n2 cut, undo a, n1>n2 cut, undo b, n1>n2 5"
     sendRow(`none | ${twice}, cut c n1>n2, undo a, undo b, n1>n2 cut, undo c, n1>n2 5`)
     const server = fc.constantFrom("n1", "n2", "n3")
@@ -282,7 +282,7 @@ group("9c", "The network", () => {
       { latency: always(5), loss: 1, duplicate: 1, reorder: 1, links: { "n1>n2": { loss: 0 } } },
       random,
     )
-    same(ones.send("n1", "n2", 0), [5, 5], "loss, duplicate and reorder 1, links n1>n2: loss 0; sent at 0: arrives")
+    same(ones.send("n1", "n2", 0), [5, 5], "loss, duplicate and reorder 1, links n1>n2: loss 0; sent at 0: arrivals")
   })
 
   check("9c.19", [17, 19], "a message lost to a cut does not delay others", () => {

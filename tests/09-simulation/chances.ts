@@ -1,7 +1,7 @@
 import { holds, refuses } from "#suite"
 
 /**
- * The maximum distance from the mean, in standard deviations. A correct project with a decent generator exceeds this
+ * The maximum distance from the mean, in standard deviations. A correct project with a good generator exceeds this
  * once in 10^11 runs. The seeds are fixed, so a project that passes once always passes.
  */
 const maxDeviation = 7

@@ -126,7 +126,7 @@ group("9d", "Faults", () => {
       if (servers.length === 2) continue
       const sizes = new Set(insides.map((inside) => new Set(inside).size))
       const scenario = "many partitions of five servers"
-      holds(sizes.size > 1, `${scenario}: how many are inside`, "more than one size", show([...sizes]))
+      holds(sizes.size > 1, `${scenario}: the number inside`, "more than one size", show([...sizes]))
       const groups = new Set(insides.map((inside) => inside.toSorted().join(" ")))
       holds(groups.size > servers.length, scenario, "many different groups", show([...groups]))
     }
@@ -152,10 +152,10 @@ group("9d", "Faults", () => {
       holds(Number.isFinite(ms) && ms >= 0, `a sample of extra, ${show(extra)}`, "a time", String(ms))
     }
     const wrong = only(faults, "drift").find(({ rate }) => !(Number.isFinite(rate) && rate > 0 && rate !== 1))
-    holds(wrong === undefined, "`rate` of a drift", "above 0 and not 1", show(wrong))
+    holds(wrong === undefined, "`rate` of a drift fault", "above 0 and not 1", show(wrong))
   })
 
-  check("9d.10", [24], "a single server has no partitions or one-way cuts, but has all other faults", () => {
+  check("9d.10", [24], "a single server has no partitions or one-way cuts, but has all other kinds of faults", () => {
     const faults = faultsOf(busy, 6, ["n1"])
     const found = [...new Set(faults.map(({ kind }) => kind))].sort()
     same(found, ["crash", "drift", "pause", "slowDisk"], "faults on a single server, 10 a minute of each kind: kinds")
@@ -172,7 +172,7 @@ group("9d", "Faults", () => {
     const of = (seed: number) => project.scheduleFaults(plan, five, randomOf(seed))
     for (const seed of [1, 2, 3]) same(of(seed), of(seed), `faults from a stream with seed ${seed}, twice`)
     const all = new Set(many(10, (seed) => show(of(seed))))
-    same(all.size, 10, "faults from ten different seeds: how many different lists")
+    same(all.size, 10, "faults from ten different seeds: the number of distinct lists")
     const fork = () => randomOf(1).fork("faults")
     same(
       project.scheduleFaults(plan, five, fork()),

@@ -31,7 +31,7 @@ group("9e", "The run", () => {
     same(given, begun, "four servers: the state passed to each server's first `step`")
   })
 
-  check("9e.2", [26], "`node` may choose a Raft for each server", () => {
+  check("9e.2", [26], "`node` may choose a different Raft for each server", () => {
     const seen: (readonly [chosenFor: string, id: string, leader: string | null])[] = []
     const node = (id: string): Raft => {
       const initialNode: Raft["initialNode"] = (self, voters) => server(self, { voters, leader: `L-${id}` })
@@ -50,7 +50,7 @@ group("9e", "The run", () => {
         | n1 heartbeatTimeout 50 100 .. 1000, n2 heartbeatTimeout 50 100 .. 1000, n3 heartbeatTimeout 50 100 .. 1000
       saving | heartbeat 100, disk 30, duration 950 | n2 heartbeatTimeout 130 230 .. 930
 
-    9e.4 [29] \`electionTimeout\` repeats, whatever else the server does
+    9e.4 [29] \`electionTimeout\` keeps firing, regardless of what else the server does
       busy   | heartbeat 70, election 150 | n1 electionTimeout 150 300 .. 900
       gossip | heartbeat 70, election 150 | n2 electionTimeout 150 300 .. 900
 
@@ -61,7 +61,7 @@ group("9e", "The run", () => {
       resetting | heartbeat 70, election 100 | n1 electionTimeout none
   `)
 
-  check("9e.6", [29], "the election timer takes a new sample each time it starts", () => {
+  check("9e.6", [29], "the election timer draws a new sample each time it starts", () => {
     const timers = { election: between(100, 200), heartbeat: never }
     const result = run({ node: counter, duration: 60_000, timers })
     const gaps = ["n1", "n2", "n3"].map((id) => differences([0, ...times(result, id)]))
@@ -75,7 +75,7 @@ group("9e", "The run", () => {
     holds(new Set(firsts).size === 3, scenario, "different first timeouts on the three servers", show(firsts))
   })
 
-  check("9e.7", [29], "the election timer also takes a new sample when it is reset", () => {
+  check("9e.7", [29], "the election timer also draws a new sample when it is reset", () => {
     const [, node] = protocolOf("resetting")
     const timers = { heartbeat: 1_000, election: between(400, 1_200) }
     const timeouts = times(run({ node, duration: 60_500, timers }), "n1", "electionTimeout")
@@ -110,7 +110,7 @@ group("9e", "The run", () => {
     const node = watched(sending, (event, { id }) => event.type !== beats && got[id]?.push(event))
     const network = { latency: always(5), links: { "n1>n3": { latency: always(40) } } }
     const result = run({ node, duration: 199, timers: { heartbeat: 100 }, network })
-    const scenario = "n1 sends note 1 to n2, note 2 to n3 and note 1 to n2 again at 100; latency 5 ms, to n3 40 ms"
+    const scenario = "n1 sends note 1 to n2, note 2 to n3 and note 1 to n2 again at 100; latency 5 ms (40 ms to n3)"
     const [one, two] = notes
     same(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
     const arrived = ["n2", "n3"].map((id) => times(result, id, "RequestVoteResponse"))
@@ -127,7 +127,7 @@ group("9e", "The run", () => {
     const timers = { heartbeat: 100 }
     const result = run({ node: recording(node, seen), duration: 195, timers, network, disk: always(10) })
     const scenario = "three notes from n1 reach n2 at 105, three from n3 at 108; n2 takes 10 ms to save each"
-    same(times(result, "n2", "RequestVoteResponse"), every(10, 115, 165), `${scenario}: saved at`)
+    same(times(result, "n2", "RequestVoteResponse"), every(10, 115, 165), `${scenario}: when each is saved`)
     const own = seen.filter(({ before }) => before.id === "n2")
     const order = own.flatMap(({ event }) => ("from" in event ? [`${event.from} ${event.term}`] : []))
     same(order, ["n1 1", "n1 2", "n1 3", "n3 1", "n3 2", "n3 3"], `${scenario}: their order`)
@@ -163,7 +163,7 @@ group("9e", "The run", () => {
     }
   })
 
-  check("9e.13", [32], "a server keeps its old state until a step is saved; each save takes a new sample", () => {
+  check("9e.13", [32], "a server keeps its old state until a step is saved; each save draws a new sample", () => {
     const terms: string[] = []
     const properties = [
       observer(({ after, nodes }) =>
@@ -176,7 +176,7 @@ group("9e", "The run", () => {
     same(
       terms,
       ["n2: 0 0", "n1: 1 0", "n2: 1 0"],
-      `${scenario}: whose steps a property sees, each with both servers' terms`,
+      `${scenario}: the steps that a property sees, each with its server and both servers' terms`,
     )
 
     const disk = between(10, 30)

@@ -11,7 +11,7 @@ const notes = "RequestVoteResponse"
 
 group("9e", "The run", () => {
   runRows(`
-    9e.15 [30 33] a server does nothing while it is down and starts both timers when it restarts
+    9e.15 [30 33] a server does nothing while it is down; both timers start when it restarts
       counter | heartbeat 100, election 130, crash n1 250-550, duration 890
         | n1 heartbeatTimeout 100 200 650 750 850, n1 electionTimeout 130 680 810, n2 heartbeatTimeout 100 200 .. 800
   `)
@@ -68,7 +68,7 @@ group("9e", "The run", () => {
     const numbers = own.flatMap(({ event }) => ("from" in event ? [event.term] : []))
     same(numbers, [0, 3, 4], `${scenario}: which notes it handles, counting from 0`)
     same(own[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
-    same(own[1]?.before.currentTerm, 0, `${scenario}: its term after the crash; the term that was being saved is 1`)
+    same(own[1]?.before.currentTerm, 0, `${scenario}: its term after the crash; it was saving term 1`)
     same(own.length, 3, `${scenario}: n2's steps for notes (at 105, at 405, and at 655 for the note from 505)`)
   })
 
@@ -130,21 +130,21 @@ group("9e", "The run", () => {
       counter | heartbeat 100, drift n1 2 150-550, drift n1 2.5 190-290, duration 420 | n1 steps 100 200 220 240 260 280 300 350 400
       counter | heartbeat 100, drift n1 2 150-550, drift n1 2 190-290, duration 420 | n1 steps 100 200 225 250 275 300 350 400
 
-    9e.24 [37] a partition stops only messages between inside and outside, in both directions
+    9e.24 [37] a partition stops messages between inside and outside, in both directions, and no others
       gossip | servers 4, heartbeat 100, partition n1 n3 250-450, duration 590
         | silentAt 205, silentAt 305 n1>n2 n1>n4 n2>n1 n2>n3 n3>n2 n3>n4 n4>n1 n4>n3
       " | " | silentAt 405 n1>n2 n1>n4 n2>n1 n2>n3 n3>n2 n3>n4 n4>n1 n4>n3, silentAt 505
 
-    9e.25 [37 38] a one-way cut leaves the other direction open, and cuts accumulate
+    9e.25 [37 38] a one-way cut leaves the other direction open, and cuts stack
       gossip | servers 4, heartbeat 100, oneWay n1>n2+n4 250-550, partition n1 350-450, duration 690
         | silentAt 305 n1>n2 n1>n4, silentAt 405 n1>n2 n1>n3 n1>n4 n2>n1 n3>n1 n4>n1, silentAt 505 n1>n2 n1>n4, silentAt 605
 
-    9e.26 [31 37] a cut stops a message when it is sent or would arrive, but not in between
+    9e.26 [31 37] a cut stops a message only if it is active when the message is sent or would arrive
       sender-to-saver | heartbeat 100, latency 30, partition n1 90-110, duration 190  | n2 RequestVoteResponse none, missed none
       sender-to-saver | heartbeat 100, latency 30, partition n1 110-190, duration 190 | n2 RequestVoteResponse none, missed 130=cut
       sender-to-saver | heartbeat 100, latency 30, partition n1 110-120, duration 190 | n2 RequestVoteResponse 130, missed none
 
-    9e.27 [38] a server is down or paused until all such faults have ended
+    9e.27 [38] a server is down or paused until the last of its overlapping faults has ended
       counter | heartbeat 100, crash n1 250-550, crash n1 400-750, duration 990 | n1 steps 100 200 850 950
       counter | heartbeat 100, crash n1 250-750, crash n1 400-450, duration 990 | n1 steps 100 200 850 950
       counter | heartbeat 100, pause n1 250-550, pause n1 400-750, duration 990 | n1 steps 100 200 750 850 950

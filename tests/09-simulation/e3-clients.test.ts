@@ -18,7 +18,7 @@ group("9e", "The run", () => {
       silent | servers 1, patience 90, until 700 | invoked 50 190 .. 610, answered 0, gaveUp 5
   `)
 
-  check("9e.32", [40], "clients are c1, c2, …; keys are equally likely, the mix is weighted, values are unique", () => {
+  check("9e.32", [40], "clients c1, c2, … pick keys evenly, follow `mix`, and write unique values", () => {
     const workload = { clients: 4, keys: 3, mix: { read: 5, write: 3, cas: 2 }, think: between(5, 15), until: 5_000 }
     const { history } = run({
       node: instantApplier,
@@ -59,7 +59,7 @@ group("9e", "The run", () => {
     same(new Set(values).size, values.length, `${scenario}: the number of distinct values written`)
   })
 
-  check("9e.33", [41], "results come from the state machine, no request or reply is lost, no command is null", () => {
+  check("9e.33", [41], "results come from the state machine; no request or reply is lost; no command is null", () => {
     const seen: Seen[] = []
     const workload = { clients: 3, keys: 2, mix: { read: 1, write: 1, cas: 1 }, think: between(5, 50), until: 4_500 }
     const network = { latency: always(0), loss: 1, duplicate: 1, reorder: 1 }
@@ -71,7 +71,7 @@ group("9e", "The run", () => {
       duration: 5_000,
     })
     const scenario =
-      "three clients of a server that applies each command immediately; the network between servers loses everything"
+      "three clients and a server that applies each command immediately; all messages between servers are lost"
     same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     const commands = seen.flatMap(({ event }) => (event.type === "propose" ? [event.command] : []))
     same(commands.length, history.length, `${scenario}: proposed commands`)
@@ -92,7 +92,7 @@ group("9e", "The run", () => {
       late | servers 1, clients 1, heartbeat 200 | invoked 50 255 455 655 855, returned 205 405 605 805 never
   `)
 
-  check("9e.35", [42], "a refused client retries with the leader named in the refusal", () => {
+  check("9e.35", [42], "after a refusal, a client retries with the leader given in the reply", () => {
     for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]) {
       const asked: string[] = []
       const node = toy((self, event) => {
@@ -104,21 +104,21 @@ group("9e", "The run", () => {
       const scenario = `n1 and n2 refuse and redirect to n3, which applies everything; one client (seed ${seed})`
       holds(history.length > 10, scenario, "many requests", String(history.length))
       same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
-      const order = `${scenario}, asked in this order: ${asked.slice(0, 12).join(", ")}`
+      const order = `${scenario}; servers are asked in this order: ${asked.slice(0, 12).join(", ")}`
       const misdirected = asked.findIndex((id, i) => i > 0 && id !== "n3" && asked[i - 1] !== "n3")
-      same(misdirected, -1, `${order}: where n3 is not asked after a refusal`)
+      same(misdirected, -1, `${order}: the index of the first retry not sent to n3`)
       same(asked.filter((id) => id === "n3").length, history.length, `${order}: how many times n3 is asked`)
     }
   })
 
-  check("9e.36", [42], "a refused client tries any server if the refusal names no leader", () => {
+  check("9e.36", [42], "if a refusal does not give a leader, the client tries any server", () => {
     const refusing = toy((self, event) => {
       if (event.type !== "propose") return undefined
       return self.id === "n3" ? applied(self, event) : { effects: [refused(null)] }
     })
     const down = { node: instantApplier, faults: [crash("n1", 0.5, 49_000), crash("n2", 0.5, 49_000)] }
     for (const [seed, what, options] of [
-      [1, "refuse and name no leader", { node: refusing }] as const,
+      [1, "refuse without giving a leader", { node: refusing }] as const,
       ...[1, 2, 3, 4, 5, 6].map((seed) => [seed, "are down", down] as const),
     ]) {
       const workload = { ...one, patience: 20_000, until: 20_000 }
@@ -161,7 +161,7 @@ group("9e", "The run", () => {
     same(late, [], `${what}; messages take 5 ms, patience is 300 ms, thinking 2,000 ms: requests sent after giving up`)
   })
 
-  check("9e.39", [33], "a crash loses the state machine and forgets the clients waiting for a reply", () => {
+  check("9e.39", [33], "a server that crashes loses its state machine and forgets its waiting clients", () => {
     // The proposal at 105 is in the log. After the crash, the server does not know that a client is waiting for it.
     runRow(
       "late | servers 1, think 100, patience 600, heartbeat 200, crash n1 150-170, duration 690 | invoked 100, returned never",
@@ -196,17 +196,17 @@ group("9e", "The run", () => {
     const node = toy((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applied(self, event)))
     const network = { latency: between(1, 30) }
     const { history, events } = run({ node, servers: 1, workload, network, duration: 2_010 })
-    const scenario = "five clients of a server that replies to three out of four requests; some replies are late"
+    const scenario = "five clients and a server that replies to three out of four requests; some replies are late"
     const asked = linesOf(events, "invoke").map(({ at, client, key, what }) => [at, client, key, what])
     const requests = history.map(({ invoked, client, key, type }) => [invoked, client, key, type])
-    same(requests, asked, `${scenario}: the history, and the trace's \`invoke\` lines`)
+    same(requests, asked, `${scenario}: the history, compared with the trace's \`invoke\` lines`)
     const returns = linesOf(events, "return")
     const answers = returns.flatMap(({ at, client, answered }) => (answered ? [`${client} at ${at}`] : []))
     const got = history
       .flatMap(({ client, returned }) => (returned === null ? [] : [{ client, returned }]))
       .toSorted((a, b) => a.returned - b.returned)
       .map(({ client, returned }) => `${client} at ${returned}`)
-    same(got, answers, `${scenario}: the replies, and the trace's \`return\` lines`)
+    same(got, answers, `${scenario}: the replies, compared with the trace's \`return\` lines`)
     const [given, many] = [returns.length - answers.length, answers.length]
     const both = "some abandoned requests, and many replies"
     holds(given > 3 && many > 20, scenario, both, `${given} and ${many}`)

@@ -29,7 +29,7 @@ group("9e", "The run", () => {
     same(none, null, "a `sometimes` property that never comes true, and an `always` property that holds: violation")
   })
 
-  check("9e.43", [45], "a moment has the states before and after, the effects, all servers and the history", () => {
+  check("9e.43", [45], "a moment has the old and new state, the effects, all servers and the history", () => {
     const moments: Moment[] = []
     const watch = observer((moment) => moments.push(moment))
     const node = toy((self, { type }) => {
@@ -121,7 +121,7 @@ group("9e", "The run", () => {
   })
 
   runRows(`
-    9e.47 [47] it is enough to have a leader at some point after the last fault ends
+    9e.47 [47] having a leader at any point after the last fault ends counts as recovery
       leading-at-13   | servers 1, heartbeat 100, recovery 500, pause n1 850-860, pause n1 950-960, duration 3000 | violation none
       leading-from-16 | servers 1, heartbeat 100, recovery 500, pause n1 950-960, duration 3000                   | violation 1460 Recovery
       leading         | servers 1, heartbeat 100, recovery 500, duration 3000                                     | violation none
@@ -139,7 +139,7 @@ group("9e", "The run", () => {
   `)
 
   runRows(`
-    9e.49 [48] a reply in between resets the count, and each client is counted separately
+    9e.49 [48] a reply resets the count of abandoned requests, and each client has its own count
       answering-5th | servers 1, heartbeat 500, think 100, patience 1000, recovery 5000, duration 60000 | violation none, answered 13
       silent | servers 1, heartbeat 500, clients 4, think 100, patience 1000, recovery 5000, duration 10000 | violation none
       ignoring-c1 | servers 1, heartbeat 500, clients 3, writes, think 100, patience 1000, recovery 5000, duration 40000
@@ -151,7 +151,7 @@ group("9e", "The run", () => {
     9e.50 [49] a message storm ends the run (Messages die down)
       doubling | servers 2, heartbeat 100, duration 195 | violation 170 Messages die down
 
-    9e.51 [49] an endless exchange with zero latency also ends the run; fewer messages do not
+    9e.51 [49] an endless exchange with zero latency also ends the run; traffic below the limit does not
       endless      | servers 2, heartbeat 100, latency 0, duration 195                | violation 100 Messages die down
       sending-3000 | servers 2, heartbeat 100, latency 250, duration 390              | violation none
       sending-3000 | servers 2, heartbeat 100, latency 350, duration 490              | violation 400 Messages die down
@@ -200,8 +200,8 @@ group("9e", "The run", () => {
     for (const [path, options] of wrong) {
       let lines = 0
       const all = { seed: 1, servers: 3, duration: 100, node: counter, onTrace: () => lines++, ...options }
-      refuses(() => project.simulate(all), "RangeError", [path], `three servers, and ${show(options)}`)
-      same(lines, 0, `three servers, and ${show(options)}: trace lines`)
+      refuses(() => project.simulate(all), "RangeError", [path], `three servers with ${show(options)}`)
+      same(lines, 0, `three servers with ${show(options)}: trace lines`)
     }
     const odd = { seed: 2 ** 53 - 1, servers: 1, duration: 0, disk: between(0, 0), faults: [] }
     same(run({ node: counter, ...odd }).violation, null, `valid options: ${show(odd)}`)

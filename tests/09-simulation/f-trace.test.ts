@@ -45,14 +45,14 @@ group("9f", "The trace", () => {
     const { lines, hash } = run(eventful)
     const hasher = createHash("sha256")
     for (const line of lines) hasher.update(`${line}\n`)
-    same(hash, hasher.digest("hex"), "hash, and the SHA-256 of all lines, each followed by a line feed")
+    same(hash, hasher.digest("hex"), "the hash, compared with the SHA-256 of all lines, each followed by a line feed")
     const { hash: silent } = project.simulate({
       ...eventful,
       timers: { election: always(1e9), heartbeat: 60 },
       properties: [],
       recovery: 1e9,
     })
-    same(silent, hash, "hash without `onTrace`, and with it")
+    same(silent, hash, "the hash, with and without `onTrace`")
   })
 
   check("9f.3", [53], "each step that changed or sent anything has a line", () => {
@@ -68,14 +68,14 @@ group("9f", "The trace", () => {
     )
     const result = run({ ...eventful, node: recording(node, seen), disk: always(0), faults: [] })
     const lines = linesOf(result.events, "step")
-    same(lines.length, seen.length, "lines, and steps that changed something (all did)")
+    same(lines.length, seen.length, "the number of `step` lines (every step changed something)")
     for (const [i, { before, event, after }] of seen.entries()) {
       const { role, votedFor, log, commitIndex, currentTerm: term } = after
       const { id } = before
       const lastTerm = termIn(log, endOf(log))
       const summary = { role, term, votedFor, lastIndex: endOf(log), lastTerm, commitIndex }
       const because = event.type === "heartbeatTimeout" ? ["election.some", "part.of it"] : []
-      const scenario = `${id} had a ${event.type}: its line`
+      const scenario = `${id} handled a ${event.type}: its line`
       same(lines[i], { server: id, event: event.type, because, node: summary }, scenario)
       const messages = event.type === "heartbeatTimeout" ? [note(id, "n2", stepsOf(before)), note(id, "n1", 9)] : []
       same(
@@ -97,7 +97,7 @@ group("9f", "The trace", () => {
     same(
       linesOf(only.events, "step").length,
       3,
-      "a heartbeat on three servers that changes nothing, but sends a message: the number of lines",
+      "three servers each handle a heartbeat that sends a message but changes nothing: the number of lines",
     )
   })
 
@@ -151,7 +151,7 @@ group("9f", "The trace", () => {
 
   check("9f.6", [56], "the step and message counts match the trace", () => {
     const { statistics, events } = run(eventful)
-    same(linesOf(events, "end")[0]?.statistics, statistics, "statistics, and those in the `end` line")
+    same(linesOf(events, "end")[0]?.statistics, statistics, "the `end` line's statistics, compared with the result's")
     const steps = linesOf(events, "step")
     const sent = steps.flatMap((step) => step.sent)
     const arrivals = sent.flatMap(({ arrives }) => arrives).filter((time) => time <= 3_000).length
@@ -164,7 +164,7 @@ group("9f", "The trace", () => {
       messages: { sent: sent.length, delivered: arrivals - missed, lost },
       operations: { answered, gaveUp: ends.length - answered },
     }
-    same(statistics, expected, "the statistics, and what the trace's lines say")
+    same(statistics, expected, "the statistics, compared with the trace")
   })
 
   runRows(`

@@ -58,7 +58,7 @@ group("9g", "Together", () => {
     holds(hash !== first.hash, "seeds 1 and 3: hash", "a different hash", "the same")
     const bare = (seed: number) =>
       linesOf(run({ seed, node: raft, timers: { election: between(150, 300) } }).events, "step").map(({ at }) => at)
-    holds(show(bare(1)) !== show(bare(2)), "seeds 1 and 2, only timers: step times", "different times", "the same")
+    holds(show(bare(1)) !== show(bare(2)), "seeds 1 and 2, timers only: step times", "different times", "the same")
   })
 
   check("9g.2", [57], "a simulation uses only its own clock and its seeded random numbers", ({ after }) => {
@@ -67,7 +67,7 @@ group("9g", "Together", () => {
     const { random } = Math
     const { now } = Date
     const real = performance.now.bind(performance)
-    // Not in a `finally` block, which does not run after an endless loop is interrupted.
+    // A `finally` block would not work here, because it does not run when an infinite loop is interrupted.
     after(() => {
       Math.random = random
       Date.now = now
@@ -85,7 +85,7 @@ group("9g", "Together", () => {
     same(spied, hash, "a simulation while Date.now, performance.now and Math.random always return the same value: hash")
   })
 
-  check("9g.3", [57, 58], "ten minutes with a light workload end without a violation", { timeFactor: 5 }, () => {
+  check("9g.3", [57, 58], "a ten-minute run under light load has no violations", { timeFactor: 5 }, () => {
     const options = {
       seed: 1,
       servers: 3,
@@ -123,9 +123,9 @@ group("9g", "Together", () => {
     )
   }
 
-  check("9g.7", [26, 58], "a cluster of different correct Rafts passes", { timeFactor: 5 }, () => {
+  check("9g.7", [26, 58], "a cluster that mixes correct Raft implementations passes", { timeFactor: 5 }, () => {
     const mixed = (id: string): Raft => (id === "n1" ? raft : (others[id === "n2" ? 0 : 1]?.raft ?? raft))
-    forSeeds(1, 2, (seed) => passes("n1 runs our Raft, and n2 and n3 run two others", withFaults(seed, mixed, 12_000)))
+    forSeeds(1, 2, (seed) => passes("n1 runs our Raft; n2 and n3 run two variants", withFaults(seed, mixed, 12_000)))
   })
 
   for (const [i, { id, what, raft: wrong }] of bugs.entries()) {
@@ -134,7 +134,7 @@ group("9g", "Together", () => {
         const { violation, history } = project.simulate(withFaults(seed, wrong, 8_000))
         if (violation !== null || !checkLinearizable(history).linearizable) return
       }
-      holds(false, `our Raft, but: ${what}; 40 runs of 8 s, seeds 1 to 40`, "a violation", "none")
+      holds(false, `our Raft with a bug: ${what}; 40 runs of 8 s, seeds 1 to 40`, "a violation", "none")
     })
   }
 })

@@ -86,7 +86,7 @@ export const project = subject<Project>({
   },
 })
 
-/** The student's stream. Errors from it and its forks include the method name. */
+/** Creates a stream with the student's `createRandom`. Errors from the stream and its forks include the method name. */
 export function randomOf(seed: number): Random {
   return named("random", project.createRandom(seed))
 }

@@ -20,7 +20,7 @@ const protocols: Protocols = {
     toy((node) => ({ set: { role: roles[stepsOf(node) % 3] ?? "follower" } })),
   ],
   busy: [
-    "servers whose heartbeats change term, vote, log and role, but reset nothing",
+    "servers that change their term, vote, log and role at every heartbeat, but reset no timer",
     toy((node, { type }) => {
       if (type !== beat) return { set: { role: "candidate" } }
       return { save: true, set: { role: "leader", leader: node.id, votedFor: "n1", log: logOf(1) } }
@@ -84,7 +84,7 @@ const protocols: Protocols = {
     }),
   ],
   refusing: [
-    "servers that refuse every proposal and name no leader",
+    "servers that refuse every proposal without giving a leader",
     toy((_, { type }) => (type === "propose" ? { effects: [{ type: "refused", leader: null }] } : undefined)),
   ],
 

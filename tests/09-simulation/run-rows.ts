@@ -6,7 +6,7 @@ import { protocolOf } from "./protocols.ts"
 import { always, distributionOf, linesOf, run, times, type Run } from "./runs.ts"
 
 /**
- * Simulations as rows: a protocol | options and faults | the expected result.
+ * Simulation checks as rows: a protocol | options and faults | the expected result.
  *
  *     counter | heartbeat 100, crash n1 250-550, duration 790 | n1 heartbeatTimeout 100 200 650 750, n2 steps 100 200 .. 700
  *
@@ -55,7 +55,7 @@ const claims: Readonly<Record<string, (result: Run, values: readonly string[]) =
   ends: ({ events }) => [events.at(-1)?.at],
   invoked: ({ history }) => history.map(({ invoked }) => invoked),
   returned: ({ history }) => history.map(({ returned }) => returned ?? "never"),
-  /** The `cas` results that clients received. */
+  /** The results that clients received for their `cas` requests. */
   learned: ({ history }) => history.flatMap((each) => (each.type === "cas" && each.done !== null ? [each.done] : [])),
   answered: ({ statistics }) => [statistics.operations.answered],
   gaveUp: ({ statistics }) => [statistics.operations.gaveUp],
@@ -105,7 +105,7 @@ function withOption(all: Options, [name, values]: Phrase): Options {
     case "patience":
     case "until":
       return { ...all, workload: { ...one, ...all.workload, [name]: Number(value) } }
-    case "writes": // a read does not reveal its client
+    case "writes": // only a written value shows which client sent the request
       return { ...all, workload: { ...one, ...all.workload, mix: { read: 0, write: 1, cas: 0 } } }
     case "think":
       return { ...all, workload: { ...one, ...all.workload, think: distributionOf(value) } }

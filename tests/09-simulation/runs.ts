@@ -46,7 +46,7 @@ function parseDistribution(text: string): Distribution {
   return { kind: "quantiles", points }
 }
 
-/** Longer than any simulation here. */
+/** A time longer than any simulation in this suite. */
 export const never = 1e9
 
 /**

@@ -34,7 +34,7 @@ export function saving(on: RaftEvent["type"]): Raft {
   return toy((_, { type }) => ({ save: type === on }))
 }
 
-/** A small message with a number. */
+/** Returns a small message that carries the number `n`. */
 export function note(from: string, to: string, n: number): Message {
   return vote(from, to, n)
 }
@@ -79,7 +79,7 @@ export const silent = toy((node, event) => {
   return { set, effects: [{ type: "accepted", index: stepsOf(node) + 1, term: 1 }] }
 })
 
-/** A server's event, and its state before and after. */
+/** An event that a server handled, with the server's state before and after. */
 export interface Seen {
   readonly before: RaftNode
   readonly event: RaftEvent

@@ -48,20 +48,20 @@ group("10a", "The machine", () => {
     machine.answers(once("1", 2, "GET k"), bulk("v"), "then number 2: GET k")
     machine.answers(once("1", 7, "INCR n"), integer(1), "then number 7: INCR n; numbers may be skipped")
     machine.answers(once("1", 8, "INCR n"), integer(2), "then number 8: INCR n")
-    same(machine.state.sessions["1"], { sequence: 8, reply: integer(2) }, "what the state remembers about session 1")
+    same(machine.state.sessions["1"], { sequence: 8, reply: integer(2) }, "what the state stores for session 1")
   })
 
   rows(`
-    10a.4 [4] a repeated number gets the same reply, and its command does not run again
+    10a.4 [4] a repeated number gets the same reply, and its command is not executed again
       open | 1.1 INCR n = 1 | INCR n = 2 | 1.1 INCR n = 1 | 1.1 INCR n = 1 | GET n = "2"
 
-    10a.5 [4] an error is remembered like any other reply
+    10a.5 [4] an error is stored like any other reply
       open | SET k abc | 1.1 INCR k = ERR value is not an integer | SET k 1 | 1.1 INCR k = ERR value is not an integer | GET k = "1"
 
-    10a.6 [4] a null is remembered like any other reply
+    10a.6 [4] a null is stored like any other reply
       open | 1.1 GET k = null | SET k v | 1.1 GET k = null
 
-    10a.7 [5] a lower number is rejected because its reply has been forgotten
+    10a.7 [5] a lower number is rejected because its reply is no longer stored
       open | 1.1 INCR n | 1.5 INCR n | 1.1 INCR n = ERR | 1.3 INCR n = ERR | 1.4 INCR n = ERR | 1.5 INCR n = 2 | 1.6 INCR n = 3
 
     10a.9 [3 4] each session has its own numbers
@@ -76,14 +76,14 @@ group("10a", "The machine", () => {
     machine.answers(plain("GET n"), { type: "null" }, "GET n")
   })
 
-  check("10a.10", [7], "with too many sessions, the least recently used one is forgotten", { timeFactor: 5 }, () => {
+  check("10a.10", [7], "with too many sessions, the least recently used one is evicted", { timeFactor: 5 }, () => {
     const most = project.maxSessions
     same(most, 1000, "maxSessions")
     const machine = new Machine()
     for (let i = 0; i < most; i++) machine.do(open)
     machine.do(once("1", 1, "INCR n")) // so that session 2 is the least recently used
     machine.answers(open, bulk(String(most + 1)), "1,000 sessions, session 1 was used, one more is opened")
-    same(Object.keys(machine.state.sessions).length, most, "how many sessions are remembered")
+    same(Object.keys(machine.state.sessions).length, most, "the number of stored sessions")
     refuses(machine, once("2", 1, "INCR n"), "NOSESSION", "a command in session 2, the least recently used")
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists, with its last reply")
     machine.answers(once("3", 1, "INCR n"), integer(2), "session 3 still exists as well")
@@ -137,7 +137,7 @@ group("10a", "The machine", () => {
     const texts = [one, other].map(({ state }) => JSON.stringify(state))
     holds(texts[0] === texts[1], "300 requests on two machines", "identical states", "different states")
     const read = JSON.parse(texts[0] ?? "") as Machine["state"]
-    same(read, one.state, "the state is plain JSON: serialized and parsed again")
+    same(read, one.state, "the state after a round trip through JSON")
     const third = new Machine()
     third.state = read
     same(third.do(plain("INCR z")), one.do(plain("INCR z")), "a machine that continues from that state")
@@ -154,7 +154,7 @@ group("10a", "The machine", () => {
     }
   })
 
-  check("10a.17", [45], "a long reply is not remembered; its command runs again", () => {
+  check("10a.17", [45], "a long reply is not stored; its command is rerun", () => {
     const machine = new Machine()
     const value = "v".repeat(5_000)
     machine.do(plain(`SET k ${value}`))
@@ -164,13 +164,13 @@ group("10a", "The machine", () => {
       machine.answers(
         once("1", 1, line),
         { type: "bulk", value },
-        "GET k in a session, and again; the value is 5,000 bytes long",
+        "GET k in a session, twice with the same number; the value is 5,000 bytes long",
       )
     const grown = JSON.stringify(machine.state).length - size
     const more = `${grown} more`
     holds(grown < 2_000, "GET k in a session; the value is 5,000 bytes", "only a slightly larger state", more)
     machine.do(once("1", 2, "INCR n"))
-    machine.answers(once("1", 2, "INCR n"), { type: "integer", value: "1" }, "then INCR n, and again")
+    machine.answers(once("1", 2, "INCR n"), { type: "integer", value: "1" }, "then INCR n, twice with the same number")
   })
 
   check("10a.14", [10], "SESSION OPEN and SESSION ONCE become `open` and `once`", () => {
@@ -189,7 +189,7 @@ group("10a", "The machine", () => {
     same(project.toRequest(bytes), { type: "plain", command: bytes }, "SET with bytes")
   })
 
-  check("10a.15", [10], "SESSION with anything else gets an error reply", () => {
+  check("10a.15", [10], "any other SESSION command gets an error reply", () => {
     const numbers = ["0", "-1", "1.5", "x", "", "1e3", "0x1", "9".repeat(30)]
     const words = ["", " OPEN now", " CLOSE", " ONCE", " ONCE 7", " ONCE 7 12"]
     for (const more of [...words, ...numbers.map((number) => ` ONCE 7 ${number} GET k`)]) {

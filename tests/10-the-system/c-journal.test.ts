@@ -52,7 +52,7 @@ function saveAll(journal: Journal, then: (node: RaftNode, i: number) => void, un
 const describeSaves = (i: number) => `${i} states saved, one after another`
 
 group("10c", "The journal", () => {
-  check("10c.1", [21], "without a file, the server is new, and the file and its folder are created", ({ after }) => {
+  check("10c.1", [21], "without a file, the server starts as new; the file and folder are created", ({ after }) => {
     const file = journalPath(after)
     same(open(file, after).node, server("n1"), "no file: the node")
     holds(existsSync(file), "no file: afterwards", "the file exists", "it does not")
@@ -62,12 +62,12 @@ group("10c", "The journal", () => {
     const file = journalPath(after)
     const journal = open(file, after)
     saveAll(journal, (node, i) => {
-      // A killed process closes nothing.
+      // A killed process does not close its journal.
       same(nodeIn(file), restarted(node), `${describeSaves(i)}; reopened without closing: the node`)
     })
   })
 
-  check("10c.3", [22], "a journal can be reopened and saved to again", ({ after }) => {
+  check("10c.3", [22], "saving still works after a journal is reopened", ({ after }) => {
     const file = journalPath(after)
     for (const [i, next] of states.slice(1).entries()) {
       const journal = open(file)
@@ -155,7 +155,7 @@ group("10c", "The journal", () => {
     same(nodeIn(file), restarted(next), "the file was truncated; opened, saved, reopened: the node")
   })
 
-  check("10c.9", [25], "damage in the middle is an error, and the file is not changed", ({ after }) => {
+  check("10c.9", [25], "damage before the end of the file is an error; the file is left unchanged", ({ after }) => {
     const file = journalPath(after)
     const journal = open(file)
     saveAll(journal, () => undefined)

@@ -42,7 +42,7 @@ export async function until<T>(what: string, look: () => Promise<T | undefined> 
 /** Starts one server in this process. */
 type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">>
 
-/** Slow enough that a busy machine does not look like a dead leader. */
+/** Timeouts long enough that delays on a busy machine are not mistaken for a dead leader. */
 export const calm: Partial<Timing> = { heartbeat: 40, election: [250, 500], patience: 30_000 }
 
 /** A cluster in this process. */
@@ -55,7 +55,7 @@ export class TestCluster {
   readonly #known = new Set<string>()
   readonly #after: After
 
-  /** @param startServer  defaults to the one from the project under test */
+  /** @param startServer  defaults to the `startServer` of the project under test */
   static async start(
     after: After,
     count = 3,
@@ -92,7 +92,7 @@ export class TestCluster {
   async stop(id: string): Promise<void> {
     const server = this.#running.get(id)
     this.#running.delete(id)
-    await awaiting(`close of ${id}`, Promise.resolve(server?.close()))
+    await awaiting(`${id} to close`, Promise.resolve(server?.close()))
   }
 
   async stopAll(): Promise<void> {

@@ -22,7 +22,7 @@ const startLeader = (after: After, script: Script) =>
 
 const increment = (it: Client) => awaiting("the reply to INCR n", it.command("INCR", "n"))
 
-/** Gives the replies in turn, then repeats the last one. */
+/** Returns a script that gives the replies in order, then repeats the last one. */
 function inTurn(...answers: readonly string[]): Script {
   let at = 0
   return () => answers[Math.min(at++, answers.length - 1)] ?? "silence"
@@ -46,7 +46,7 @@ async function countTries(after: After, asked: () => number): Promise<number> {
   return asked()
 }
 
-/** Fails unless a client that never gets a reply pauses between attempts. */
+/** Fails unless a client that never gets a result pauses between attempts. */
 async function requirePauses(
   after: After,
   address: ScriptedServer["address"],
@@ -56,7 +56,7 @@ async function requirePauses(
   const it = client(after, { addresses: [address], once: false, patience: 5_000 })
   it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
   const tries = await countTries(after, asked)
-  const got = `${tries} attempts, while a client without pauses makes 300`
+  const got = `${tries} attempts in the time it takes to make 300 without pausing`
   holds(tries >= 2 && tries <= 150, scenario, "a few attempts, with increasing pauses between them", got)
 }
 
@@ -75,7 +75,7 @@ async function requireNotDone(it: Client, scenario: string): Promise<void> {
 }
 
 group("10e", "The client", () => {
-  check("10e.1", [35, 37], "all commands share one session, and their numbers increase", async ({ after }) => {
+  check("10e.1", [35, 37], "all commands share one session and have increasing numbers", async ({ after }) => {
     const server = await startLeader(after, () => "+OK\r\n")
     const it = client(after, { addresses: [server.address] })
     for (const key of ["a", "b", "c"])
@@ -95,7 +95,7 @@ group("10e", "The client", () => {
     same(
       [one >= 1, two > one, three > two],
       [true, true, true],
-      `the numbers ${[one, two, three].join(", ")}: positive, and increasing`,
+      `the numbers ${[one, two, three].join(", ")}: whether they are positive and increasing`,
     )
   })
 
@@ -117,12 +117,12 @@ group("10e", "The client", () => {
     same(follower.asked.length, 1, "two commands: how many times the follower was asked")
   })
 
-  check("10e.4", [33, 34], "the client tries the next server if one is down or knows no leader", async ({ after }) => {
+  check("10e.4", [33, 34], "the client skips servers that are down or have no known leader", async ({ after }) => {
     const dead = await freePort()
     const lost = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
     const leader = await startLeader(after, () => ":1\r\n")
     const it = client(after, { addresses: [{ host: "127.0.0.1", port: dead }, lost.address, leader.address] })
-    same(await increment(it), integer(1), "one server is down, one knows no leader, one is the leader: INCR n")
+    same(await increment(it), integer(1), "one server is down, one has no known leader, one is the leader: INCR n")
   })
 
   check("10e.5", [34], "clients retry after CLUSTERDOWN and TRYAGAIN, even without a session", async ({ after }) => {
@@ -137,7 +137,7 @@ group("10e", "The client", () => {
     }
   })
 
-  check("10e.6", [34], "a timeout rejects with NotDone if the command was not executed", async ({ after }) => {
+  check("10e.6", [34], "on a timeout, a command that was not executed rejects with NotDone", async ({ after }) => {
     const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
     await requirePauses(after, server.address, () => server.asked.length, "repeated CLUSTERDOWN")
     const impatient = client(after, { addresses: [server.address], once: false, patience: 200 })
@@ -158,10 +158,10 @@ group("10e", "The client", () => {
   check("10e.8", [35], "in a session, the client retries a lost command with the same number", async ({ after }) => {
     const server = await startLeader(after, inTurn("hang up", "-UNKNOWN not in time\r\n", ":1\r\n", ":2\r\n"))
     const it = client(after, { addresses: [server.address] })
-    same(await increment(it), integer(1), "hung up, UNKNOWN, then 1: INCR n")
+    same(await increment(it), integer(1), "the server hangs up, then replies UNKNOWN, then 1: INCR n")
     await it.command("INCR", "n")
     const asked = commands(server)
-    same(asked.length, 4, `the commands sent:\n${asked.join("\n")}\nhow many times`)
+    same(asked.length, 4, `the commands sent:\n${asked.join("\n")}\nthe number of commands`)
     same(
       [asked[1], asked[2]],
       [asked[0], asked[0]],
@@ -180,24 +180,24 @@ group("10e", "The client", () => {
     }
   })
 
-  check("10e.10", [35], "a timeout rejects with OutcomeUnknown if the command may have run", async ({ after }) => {
+  check("10e.10", [35], "on a timeout, a command that may have run rejects with OutcomeUnknown", async ({ after }) => {
     const script = inTurn("hang up", "-CLUSTERDOWN no leader\r\n")
     const server = await startLeader(after, script)
     const it = client(after, { addresses: [server.address], patience: 150 })
-    await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "hung up once, then CLUSTERDOWN, patience 150 ms")
+    await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "a hang-up, then CLUSTERDOWN, patience 150 ms")
     const silent = await startLeader(after, () => "silence")
     const waiting = client(after, { addresses: [silent.address], patience: 150 })
     await rejects(waiting.command("INCR", "n"), "OutcomeUnknown", [], "no reply at all, patience 150 ms")
   })
 
-  check("10e.11", [38], "NOSESSION: the outcome is unknown; the next command opens a session", async ({ after }) => {
+  check("10e.11", [38], "NOSESSION gives OutcomeUnknown; the next command opens a new session", async ({ after }) => {
     let name = 0
     const server = await ScriptedServer.start(after, (words) => {
       if (words[1] === "OPEN") return `$1\r\n${++name}\r\n`
       return words[2] === "1" ? "-NOSESSION forgotten\r\n" : ":1\r\n"
     })
     const it = client(after, { addresses: [server.address] })
-    await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "session 1 was forgotten; INCR n")
+    await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "session 1 was evicted; INCR n")
     same(await increment(it), integer(1), "the next INCR n")
     same(name, 2, "how many sessions were opened")
   })
@@ -231,14 +231,14 @@ group("10e", "The client", () => {
     await rejects(it.command("SET", "k", "w"), "NotDone", [], "a command after close")
   })
 
-  check("10e.15", [35], "on a timeout, the next server gets the same number", { timeFactor: 3 }, async ({ after }) => {
+  check("10e.15", [35], "after a timeout, the retry uses the same number", { timeFactor: 3 }, async ({ after }) => {
     const silent = await startLeader(after, () => "silence")
     const leader = await startLeader(after, () => ":1\r\n")
     const it = client(after, { addresses: [silent.address, leader.address] })
     same(await increment(it), integer(1), "the first server does not reply, the second is the leader: INCR n")
     const [first] = commands(silent)
     if (first !== undefined)
-      same(commands(leader), [first], "the commands received by the second server and by the first")
+      same(commands(leader), [first], "the commands the second server received, compared with the first")
   })
 
   check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {
@@ -266,6 +266,6 @@ group("10e", "The client", () => {
     const sum = (await awaiting("three clients", Promise.all(counted))).reduce((a, b) => a + b, 0)
     const [first] = clients
     same(await first?.command("GET", "n"), bulk(String(sum)), `three clients got replies to ${sum} INCRs; GET n`)
-    holds(sum > 0, "three clients count while leaders change", "some replies", "none")
+    holds(sum > 0, "three clients increment a counter while leaders change", "some replies", "none")
   })
 })

@@ -17,12 +17,12 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     const codes = await eventually("all three to exit", Promise.all(cluster.ids.map((id) => cluster.exited(id))))
     same(codes, [0, 0, 0], "SIGTERM to all: their exit codes")
     await start(cluster, cluster.ids)
-    same((await askLeader(after, cluster, ["GET", "k"])).reply, "$1\r\nv\r\n", "all restart; GET k")
+    same((await askLeader(after, cluster, ["GET", "k"])).reply, "$1\r\nv\r\n", "all three restart; GET k")
   })
 
   check("10f.2", [46], "a server that is not in the cluster exits with code 2 and says why", async ({ after }) => {
     const cluster = await prepare(after)
-    cluster.start("n1", ["--id", "n9"]) // the last --id counts
+    cluster.start("n1", ["--id", "n9"]) // the last --id takes precedence
     const code = await eventually("the server to exit", cluster.exited("n1"))
     requireWritten(cluster.linesOf("n1"))
     const said = cluster.linesOf("n1").join("\n")
@@ -30,7 +30,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     holds(said.includes("n9"), "--id n9, which is not in the cluster: its output", "a mention of n9", show(said))
   })
 
-  check("10f.3", [40], "kill -9 of the leader, then a follower: nothing is lost or run twice", async ({ after }) => {
+  check("10f.3", [40], "nothing is lost or run twice after kill -9 on a leader and a follower", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
     await load.progress(50)
@@ -44,7 +44,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     await load.progress(50)
     await start(cluster, [follower])
     await load.progress(20)
-    await load.judge(`the leader is killed under load and restarted, then a follower`)
+    await load.judge(`the leader and then a follower are killed under load and restarted`)
   })
 
   check("10f.4", [28, 40], "all servers are killed at once, under load, and recover", async ({ after }) => {
@@ -92,7 +92,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
 
 const except = (cluster: LocalCluster, id: string): readonly string[] => cluster.ids.filter((each) => each !== id)
 
-/** Sends a command to the leader among the given servers. On a busy machine, the leader may change. If so, it retries. */
+/** Sends a command to the leader among the given servers. Retries if the leader changes, which can happen on a busy machine. */
 function askLeader(after: After, cluster: LocalCluster, words: readonly string[], among = cluster.ids) {
   return until(`the leader to reply to ${words.join(" ")}`, async () => {
     const leader = await leaderOf(cluster, among)

@@ -10,7 +10,7 @@ interface Options {
   readonly canBeCut?: boolean
 }
 
-/** The student's servers as processes that have not been started yet. */
+/** Sets up the student's servers to run as processes, without starting them. */
 export async function prepare(after: After, { flags = [], canBeCut = false }: Options = {}): Promise<LocalCluster> {
   const { server } = settings()
   if (server.length === 0) fail("missing", "the project has no server.ts")

@@ -72,7 +72,7 @@ const machineState = z.object({
 export class Machine {
   #state: MachineState = project.machine.initial
 
-  /** The shape is checked here because checking it after each of thousands of requests would dominate the run time. */
+  /** Checks the state's shape only on access, because checking it after each of thousands of requests would dominate the run time. */
   get state(): MachineState {
     checkShape(machineState, this.#state, "state")
     return this.#state
@@ -84,7 +84,7 @@ export class Machine {
 
   /** Applies a request and returns the reply. */
   do(request: Json | Request): RespValue {
-    // A copy as plain data, like a command read from a log.
+    // Copy the request as plain data, as if it had been read from a log.
     const json = JSON.parse(JSON.stringify(request)) as Json
     const { state, result } = project.machine.apply(this.#state, json)
     checkShape(value, result, "result")

@@ -19,7 +19,7 @@ import { once, open, plain } from "./project.ts"
  *   log, or after the given entry: `(commit 5, after 4/2)`. Other inputs are as in `tests/raft/rows.ts`. `then` separates
  *   inputs; those joined by `and` arrive together.
  * - In a result, `a OK, b 1, c "v", d null` are all replies since the previous cell, in any order, or `in order`. Errors are given
- *   by their first word. `a waits`: client a has no reply yet. `saved`: once for all inputs that arrived together, before anything else.
+ *   by their first word. `a waits`: client a has no reply yet. `saved`: each batch of inputs has one save, before any other output.
  *   `appended SET k v; open`: the new commands in the log. Server fields are as in `tests/raft/rows.ts`.
  */
 export const replicaRows = (start: (text: string) => RowServer) =>
@@ -52,12 +52,12 @@ interface Output {
   readonly type: string
 }
 
-/** The effect of a cell of inputs. */
+/** The result of handling one cell's inputs. */
 interface Seen {
   readonly server: RowServer
   readonly old: Pick<RowServer, "node" | "machine">
   readonly replies: readonly Reply[]
-  /** For inputs that arrived together: the server before and after, and the outputs. */
+  /** For each batch of inputs that arrived together: the server's state before and after, and the outputs. */
   readonly batches: readonly {
     readonly before: RaftNode
     readonly after: RaftNode
@@ -135,7 +135,7 @@ export function clientInput(text: string, { id }: RaftNode): Input<string> | und
   return appendEntries(leader(from, { currentTerm: natural(term), log, commitIndex: natural(commit) }), id, index)
 }
 
-/** `open`, `1.2 INCR n` or `INCR n`. */
+/** Parses a request such as `open`, `1.2 INCR n` or `INCR n`. */
 export function requestOf(text: string): Request {
   const [, session, sequence, line] = /^(\d+)\.(\d+) (.+)$/.exec(text) ?? []
   if (session !== undefined && line !== undefined) return once(session, natural(sequence), line)
@@ -145,7 +145,7 @@ export function requestOf(text: string): Request {
 /** The request as it appears in an entry that arrives over the network. */
 const jsonOf = (request: Request): Json => JSON.parse(JSON.stringify(request)) as Json
 
-/** A reply as text: `a OK`, `a "v"`, `a UNKNOWN`. */
+/** Formats a reply, for example as `a OK`, `a "v"` or `a UNKNOWN`. */
 export function formatReply({ client, reply }: Reply): string {
   if (reply.type !== "error") return `${client} ${formatValue(reply)}`
   const [word = "", ...reason] = reply.value.split(" ")

@@ -7,7 +7,7 @@ const real = { openSync, writeSync, writevSync, fsyncSync, fdatasyncSync, writeF
 
 /** The disk used by the servers in this process. It counts syncs and can be made to fail for selected files. */
 export class WatchedDisk {
-  /** The number of syncs, by any function. */
+  /** The number of syncs so far, whichever function caused them. */
   syncs = 0
   /** Whether writing to the given file fails. */
   failing: (path: string) => boolean = () => false

@@ -36,7 +36,7 @@ function realPlace(after: After): string {
   return join(folder(after), "data", "n1")
 }
 
-/** Saves one state after another. After each save, the new state must be restored from each set of files returned by `left`. */
+/** Saves the states in order. After each save, checks that the new state is restored from every set of files that `left` returns. */
 function saveInTurn(left: (disk: Disk) => Iterable<Outcome>, copy = (state: Saved): Saved => state): void {
   const disk = new Disk()
   const storage = openOn(disk)
@@ -48,7 +48,7 @@ function saveInTurn(left: (disk: Disk) => Iterable<Outcome>, copy = (state: Save
 }
 
 group("11a", "The disk", () => {
-  check("11a.1", [1], "an empty folder belongs to a new server of this cluster", () => {
+  check("11a.1", [1], "an empty folder means a new server with the given voters", () => {
     for (const voters of [servers(3), ["n7"], []]) {
       const expected = project.firstSaved(voters)
       checkRestored(openOn(new Disk(), voters).saved, [expected], `an empty folder, voters ${voters.join(", ")}`)
@@ -73,7 +73,7 @@ group("11a", "The disk", () => {
     saveInTurn((disk) => disk.outcomes())
   })
 
-  check("11a.5", [2], "the storage can be reopened and saved to again", () => {
+  check("11a.5", [2], "saving still works after the storage is reopened", () => {
     const disk = new Disk()
     for (const { after, count } of steps) {
       const storage = openOn(disk)
@@ -113,7 +113,7 @@ group("11a", "The disk", () => {
       const longer = { ...saved, votedFor: "ñ 2\n", log: { base, entries: [...log.entries, ...log.entries] } }
       checkRestored(restoredFrom(disk.durable), [saved], "many kinds of commands, names and data, with a new snapshot")
       storage.save(saved, longer)
-      checkRestored(restoredFrom(disk.durable), [longer], "many kinds of commands appended")
+      checkRestored(restoredFrom(disk.durable), [longer], "many kinds of commands are appended")
     }
   })
 
@@ -157,7 +157,7 @@ group("11a", "The disk", () => {
     saveStates(storage, 3)
     same(disk.closed, 0, "opened, three states saved: how many times the folder was closed")
     storage.close()
-    same(disk.closed, 1, "closed: how many times the folder was closed")
+    same(disk.closed, 1, "after `close`: how many times the folder was closed")
   })
 
   check("11a.10", [1, 2, 4], "the storage works the same on a real disk", ({ after: undo }) => {
@@ -238,18 +238,18 @@ group("11a", "The disk", () => {
 function realFolder(path: string): void {
   const folder = project.openFolder(path)
   const text = (name: string): string => Buffer.from(folder.read(name)).toString()
-  same(folder.list(), [], "a real folder, new: the files in it")
+  same(folder.list(), [], "a new real folder: the files in it")
   folder.write("a", Buffer.from("hello"))
   folder.append("a", Buffer.from(" you"))
   folder.sync("a")
-  same(text("a"), "hello you", "written and appended")
+  same(text("a"), "hello you", "a file is written, then appended to")
   folder.truncate("a", 4)
   folder.append("a", Buffer.from("!"))
-  same(text("a"), "hell!", "truncated to 4 bytes and appended")
+  same(text("a"), "hell!", "the file is truncated to 4 bytes, then appended to")
   folder.write("b", Buffer.from("b"))
   folder.rename("a", "b")
   folder.syncFolder()
-  same(folder.list(), ["b"], "`a` renamed to `b`, which existed: the files")
+  same(folder.list(), ["b"], "`a` renamed to `b`, which already existed: the files")
   folder.append("b", Buffer.from("?"))
   same(text("b"), "hell!?", "appended to `b`")
   folder.write("b", Buffer.from("x"))
@@ -257,5 +257,5 @@ function realFolder(path: string): void {
   same([text("b"), [...folder.list()].toSorted()], ["x", ["b", "c"]], "`b` overwritten, and another file written")
   folder.remove("c")
   folder.close()
-  same(project.openFolder(path).list(), ["b"], "`c` removed, closed, reopened: the files")
+  same(project.openFolder(path).list(), ["b"], "`c` removed; the folder is closed and reopened: the files")
 }

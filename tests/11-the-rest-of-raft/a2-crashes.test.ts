@@ -27,7 +27,7 @@ import {
 import { project } from "./project.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  check("11a.11", [4], "after a crash during the first open, the server is still new", () => {
+  check("11a.11", [4], "after a crash during the first open, the server still starts as new", () => {
     const fresh = project.firstSaved(servers(3))
     for (const { files, what } of crashes(new Map(), openOn)) {
       const disk = new Disk(files)
@@ -54,7 +54,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       const later = steps.slice(isSame(storage.saved, after) ? count : count - 1, count + 1)
       for (const next of later) {
         storage.save(next.before, next.after)
-        checkRestored(restoredFrom(disk.durable), [next.after], `${what}; opened, and saved up to number ${next.count}`)
+        checkRestored(restoredFrom(disk.durable), [next.after], `${what}; reopened; saved up to state ${next.count}`)
       }
     }
   })
@@ -67,7 +67,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  check("11a.15", [4], "the last save may be truncated at any byte, followed by zeros or nothing", () => {
+  check("11a.15", [4], "the last save may be cut off at any byte, with the rest missing or zeroed", () => {
     for (const { before, after, count, files, name, bytes, length } of appendedFiles([1, 3, 9]))
       for (let size = length; size < bytes.length; size++)
         for (const [left, how] of [
@@ -94,12 +94,12 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       checkRestored(
         restoredFrom(disk.durable),
         [short],
-        `a long snapshot is saved; ${what}; opened, a short one is saved`,
+        `a long snapshot is saved; ${what}; after reopening, a short one is saved`,
       )
     }
   })
 
-  check("11a.17", [2, 4], "random saves and crashes, some of them during recovery", () => {
+  check("11a.17", [2, 4], "random saves and crashes, including crashes during recovery", () => {
     forSeeds(1, 25, (seed) => {
       const random = new Random(seed)
       let files: Files = new Map()

@@ -10,7 +10,7 @@ const stride = (length: number): number => (length > 300 ? 4 : 1)
 const changed = (bytes: Uint8Array, at: number, by: number): Uint8Array =>
   bytes.map((byte, i) => (i === at ? byte ^ by : byte))
 
-/** Opens damaged files: either a state in `allowed` is restored, or the files are rejected as in rule 5. */
+/** Opens damaged files. Fails unless a state in `allowed` is restored or the files are rejected as in rule 5. */
 function refusesOr(files: Files, allowed: readonly Saved[], file: string, scenario: string): void {
   const disk = new Disk(files)
   try {
@@ -43,7 +43,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     for (const { after, count, files, name, bytes, length } of appendedFiles([2, 6, 10]))
       for (let at = 0; at < length; at += stride(length)) {
         const damaged = changed(bytes, at, [0x01, 0x80, 0xff][at % 3] ?? 1)
-        const scenario = `${formatSaves(count)}; byte ${at} of ${name} (of ${length} before the last save) has changed`
+        const scenario = `${formatSaves(count)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
         refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
       }
   })
@@ -54,7 +54,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         for (let at = 0; at + size <= length; at += size)
           for (const fill of [0, 35]) {
             const damaged = Uint8Array.from(bytes).fill(fill, at, at + size)
-            const place = `bytes ${at} to ${at + size} of ${name} (of ${length} before the last save)`
+            const place = `bytes ${at} to ${at + size} of ${name} (size ${length} before the last save)`
             const scenario = `${formatSaves(count)}; ${place} are all ${fill}`
             refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
           }
@@ -65,7 +65,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       const now = filesAfter(count)
       for (const [name, bytes] of now)
         for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
-          const scenario = `${formatSaves(count)}; byte ${at} of ${bytes.length} of ${name} has changed`
+          const scenario = `${formatSaves(count)}; byte ${at} of ${bytes.length} in ${name} has changed`
           refusesOr(new Map([...now, [name, changed(bytes, at, 0x81)]]), [before, after], name, scenario)
         }
     }

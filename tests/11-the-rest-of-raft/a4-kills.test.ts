@@ -60,7 +60,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 })
 
-/** Whether the save succeeded. It may throw only after the disk has failed. */
+/** Returns whether the save succeeded. A save is allowed to throw only after the disk has failed. */
 function trySave(disk: Disk, storage: Storage, before: Saved, after: Saved): boolean {
   try {
     storage.save(before, after)

@@ -9,10 +9,10 @@ import { eventsOf, handleText } from "./notation.ts"
 
 /** Runs a row's events and the actions in `acts`. */
 
-/** A cluster and the results of the last cell of events. */
+/** A cluster, and the results of the most recent cell's events. */
 export interface Scene {
   readonly cluster: FullCluster
-  /** All servers before that cell; the effects of its events, and the last event. */
+  /** The servers' states before that cell, the effects of its events, and its last event. */
   before: readonly FullNode[]
   effects: readonly FullEffect[]
   last: FullEvent | undefined
@@ -59,14 +59,14 @@ const withoutEffects =
 
 const acts: Readonly<Record<string, Act>> = {
   timeout: (cluster, id) => cluster.timeout(id),
-  /** A read, optionally with its time, and the heartbeat that starts its round if the read has to wait for one. */
+  /** Sends a read, optionally with a time. If the read's round has not started yet, a heartbeat starts it. */
   read: (cluster, id, [now]) => {
     const effects = cluster.read(id, now === undefined ? undefined : natural(now))
     const isAsked =
       cluster.machines.readResults.has(cluster.reads) || cluster.inFlight.some(({ type }) => type === "Confirm")
     return isAsked ? effects : [...effects, ...cluster.heartbeat(id)]
   },
-  /** Another server is in a newer term. */
+  /** The server learns that another server is in a newer term. */
   deposed: (cluster, id) => cluster.handle(id, vote("n3", id, cluster.node(id).currentTerm + 1, false)),
   compact: (cluster, id, [index]) => cluster.compact(id, index === undefined ? undefined : natural(index)),
   /** `n2 has 5`: n2 replies to n1 as if it had n1's log up to index 5. */
@@ -94,7 +94,7 @@ const acts: Readonly<Record<string, Act>> = {
   "all-but": withoutEffects((cluster, _, some) =>
     cluster.deliverWhere(({ type, to }) => !some.includes(type) && !some.includes(to)),
   ),
-  /** `until 2 configurations`: messages arrive until the server's log has that many. */
+  /** `until 2 configurations`: messages arrive until the server's log has that many configurations. */
   until: withoutEffects((cluster, id, [count]) => {
     for (let i = 0; i < 200 && configurationsIn(cluster.node(id)).length < natural(count); i++) {
       if (cluster.inFlight.length === 0) cluster.heartbeat(id)

@@ -12,7 +12,7 @@ group("11b", "Fast backtracking", () => {
       log 1 1 2 2 2 3 | AppendEntries, prevLog 6/4 | success false, conflict 6/3
       log 1 1 2 2 2 3 | AppendEntries, prevLog 3/1 | success false, conflict 3/2
 
-    11b.2 [7] a refusal reports the term even if it starts at the beginning of the log
+    11b.2 [7] a refusal reports the term even if that term starts at the beginning of the log
       log 1 1 1 1 | AppendEntries, prevLog 4/4 | success false, conflict 1/1
       log 2       | AppendEntries, prevLog 1/4 | success false, conflict 1/2
 
@@ -31,7 +31,7 @@ group("11b", "Fast backtracking", () => {
       log 1 2 2 | electionTimeout                    | candidate
                 | AppendEntries, prevLog 3/6         | success false, conflict 2/2
 
-    11b.6 [8] nothing else about a refusal changes: not the reply, the log or the timer
+    11b.6 [8] apart from \`conflict\`, a refusal works as before: the reply, the log and the timer are unaffected
       log 1 1 2
         | AppendEntries, prevLog 3/4, entries 4, leaderCommit 4
           | success false 0, unchanged leader, leader n2, resetElectionTimer
@@ -44,19 +44,19 @@ group("11b", "Fast backtracking", () => {
     11b.8 [8] a leader in an older term learns of the newer one, as before
       log 1 1 2 | AppendEntries, term 4, prevLog 9/4 | at most a refusal, leader null
 
-    11b.9 [9] if the leader has the conflict's term, the next attempt starts after its last entry of that term
+    11b.9 [9] if the leader has entries from the conflicting term, the next attempt starts after the last of them
       log 1 1 2 2 2 4 4 4, elected                | success false, conflict 3/2 | AppendEntries to n2 prevLogIndex 5
       log 1 1 2 2 2 4 4 4, elected                | success false, conflict 1/1 | AppendEntries to n2 prevLogIndex 2
       log 1 4 4 4 4 5 5 7, currentTerm 8, elected | success false, conflict 6/5 | AppendEntries to n2 prevLogIndex 7
       log 1 1 4 4, elected                        | success false, conflict 1/1 | AppendEntries to n2 prevLogIndex 2
 
-    11b.10 [9] if the leader does not have the conflict's term, the next attempt starts at the conflict's index
+    11b.10 [9] if the leader has no entries from the conflicting term, the next attempt starts at the conflict's index
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 5/3 | AppendEntries to n2 prevLogIndex 4
       log 1 1 4 4 4 4 4 4, elected | success false, conflict 4/3 | AppendEntries to n2 prevLogIndex 3
       log 4 4 4 4, elected         | success false, conflict 1/3 | AppendEntries to n2 prevLogIndex 0
       log 1 1 2 2, elected         | success false, conflict 3/5 | AppendEntries to n2 prevLogIndex 2
 
-    11b.11 [9] if the follower had no entry there, the next attempt starts at the end of the follower's log
+    11b.11 [9] if the follower had no entry at \`prevLogIndex\`, the next attempt starts at the end of the follower's log
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 4/null | AppendEntries to n2 prevLogIndex 3
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 1/null | AppendEntries to n2 prevLogIndex 0
 
@@ -72,10 +72,10 @@ group("11b", "Fast backtracking", () => {
         | success false, conflict 9/null or success false, conflict 6/4 or success false, conflict 7/3 | prevLogIndex n2 <= 3
         | heartbeatTimeout                                                                             | prevLogIndex n2 <= 3
 
-    11b.14 [8 9] a refusal without a conflict still moves the leader back
+    11b.14 [8 9] a refusal without a conflict still makes the leader backtrack
       log 1 1 2 2 4 4 4 4, elected | success false then heartbeatTimeout | prevLogIndex n2 <= 7
 
-    11b.15 [9] a refusal affects only its sender, and only a leader reacts to it
+    11b.15 [9] a refusal affects only the follower that sent it, and only a leader reacts to it
       log 1 1 2 2 4 4 4 4, elected
         | success false, from n2 n9, conflict 1/null then heartbeatTimeout | prevLogIndex n3 >= 8, peers n2 n3
       log 1 1 | success false, conflict 1/null | effects none, nextIndex
@@ -86,17 +86,17 @@ group("11b", "Fast backtracking", () => {
       log (6/3) 4 4 4, elected | success false, conflict 4/2 or success false, conflict 3/null |
                                | heartbeatTimeout | InstallSnapshot to n2 lastIncludedIndex 6
 
-    11b.20 [9] the entry at the log's base counts: a follower that may have it needs no snapshot
+    11b.20 [9] a follower that may have the entry at the log's base is not sent the snapshot
       log (6/3) 4 4 4, elected | success false, conflict 5/3 or success false, conflict 2/3
                                | AppendEntries to n2 prevLogIndex 6, no InstallSnapshot
   `)
 
-  check("11b.16", [9], "with thousands of entries in a few terms, a few messages are enough", () => {
+  check("11b.16", [9], "backtracking over thousands of entries from a few terms takes only a few messages", () => {
     const times = (term: Term, n: number): readonly Term[] => Array.from({ length: n }, () => term)
     const far = [...times(1, 10), ...times(4, 2990)]
     const atMost = (most: number, mine: readonly Term[], theirs: readonly Term[], what: string): void => {
       const count = refusals(mine, theirs)
-      holds(count <= most, `${what}: until the first success`, `at most ${most} refusals`, String(count))
+      holds(count <= most, `${what}: refusals before the first success`, `at most ${most} refusals`, String(count))
     }
     atMost(1, times(1, 3000), times(1, 5), "the leader has 3000 entries from term 1, n2 has 5 of them")
     atMost(1, far, [], "the leader has 3000 entries, n2 has none")
@@ -105,7 +105,7 @@ group("11b", "Fast backtracking", () => {
       3,
       far,
       other,
-      "both have 10 term 1 entries; then the leader has 2990 from term 4, and n2 has 1500 from term 2 and 1600 from term 3",
+      "both have 10 entries from term 1; then the leader has 2990 from term 4, and n2 has 1500 from term 2 and 1600 from term 3",
     )
     const more = [...times(1, 10), ...times(2, 2000)]
     const some = [...times(1, 10), ...times(2, 5), ...times(7, 2500)]
@@ -113,15 +113,15 @@ group("11b", "Fast backtracking", () => {
       2,
       some,
       more,
-      "both have 10 term 1 entries; the leader has 5 from term 2 and n2 has 2000; then the leader has 2500 from term 7",
+      "both have 10 entries from term 1; the leader has 5 from term 2 and n2 has 2000; then the leader has 2500 from term 7",
     )
   })
 
-  check("11b.17", [7, 9], "at most one refusal for each of the follower's terms, plus one", () => {
+  check("11b.17", [7, 9], "a follower refuses at most once for each term in its log, plus once more", () => {
     const few = ({ mine, theirs }: Record<"mine" | "theirs", readonly Term[]>) => {
       const most = new Set(mine).size + 1
       const count = refusals(theirs, mine)
-      holds(count <= most, "until the first success", `at most ${most} refusals`, String(count))
+      holds(count <= most, "refusals before the first success", `at most ${most} refusals`, String(count))
     }
     forAll(logPairs, few, formatLogs, 150)
   })

@@ -16,14 +16,14 @@ group("11c", "Snapshots", () => {
                                    | compact 4 | snapshot 4/3, log (4/3) 4
       log 1 1, commitIndex 2       | compact 2 | log (2/1)
 
-    11c.3 [10] after compaction, a leader's next entry has the next index
+    11c.3 [10] after compaction, a leader's entry indexes continue where they left off
       log 1 1 2, elected
         | propose then success 4, from n2 n3 then compact 4 | log (4/6)
         | propose then heartbeatTimeout                     | accepted 5/6, entry 5 to n2, no InstallSnapshot
   `)
 
   rowsWith(["snapshots", "membership"])(`
-    11c.4 [10] the snapshot has the configuration that was in force after its last entry
+    11c.4 [10] the snapshot has the configuration that was in effect after its last entry
       leads 3
         | changeMembership n1 n2 then propose then 6x beat | configurations 2
         | propose then beat                                | commitIndex 6
@@ -62,12 +62,12 @@ group("11c", "Installing a snapshot", () => {
       log (3/2) 3, commitIndex 4 | InstallSnapshot 7/4          | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
       n1                         | InstallSnapshot 7/4 0-0 of 0 | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
 
-    11c.9 [13] a snapshot that arrives in several parts is installed only with the last one
+    11c.9 [13] a snapshot that arrives in several parts is installed only when the last part arrives
       log 1 1, commitIndex 1 | InstallSnapshot 7/4 0-100   | received 100 of 7, unchanged, restore none
                              | InstallSnapshot 7/4 100-250 | received 250 of 7, unchanged, restore none
                              | InstallSnapshot 7/4 250-300 | installed 7, snapshot 7/4, restore 7
 
-    11c.10 [13 17] the reply to a part at the wrong offset says how much the follower has
+    11c.10 [13 17] the reply to a part at the wrong offset says how much the follower has received
       n1 | InstallSnapshot 7/4 100-200              | received 0 of 7
          | InstallSnapshot 7/4 200-300              | received 0 of 7, snapshot 0/0
          | InstallSnapshot 7/4 0-100                | received 100 of 7
@@ -89,7 +89,7 @@ group("11c", "Installing a snapshot", () => {
       log 1 1 2 2 3 | InstallSnapshot 3/2                        | commitIndex 3, lastApplied 3, apply none
                     | AppendEntries, prevLog 5/3, leaderCommit 5 | apply 4/2 5/3
 
-    11c.14 [14] a log with a different entry at the snapshot's end is discarded entirely
+    11c.14 [14] a log with a different entry at the snapshot's last index is discarded entirely
       log 1 1 2 2 3            | InstallSnapshot 3/4 | log (3/4), commitIndex 3, lastApplied 3
       log 1 1 3 3 3            | InstallSnapshot 3/2 | log (3/2), commitIndex 3, lastApplied 3
       log 1 1 2, commitIndex 2 | InstallSnapshot 3/3 | log (3/3), commitIndex 3, lastApplied 3
@@ -99,7 +99,7 @@ group("11c", "Installing a snapshot", () => {
       log 1 1 2, commitIndex 2   | InstallSnapshot 3/2 | log (3/2), commitIndex 3, lastApplied 3
       log (4/2) 2, commitIndex 4 | InstallSnapshot 7/2 | log (7/2), commitIndex 7, lastApplied 7
 
-    11c.16 [15] a snapshot of committed entries changes nothing and gets an \`installed\` reply
+    11c.16 [15] a snapshot of already committed entries changes nothing and gets an \`installed\` reply
       log 1 1 2 2 3, commitIndex 4 | InstallSnapshot 3/2 | unchanged, same snapshot, restore none, installed 3
       log 1 1 2 2 3, commitIndex 4 | InstallSnapshot 4/2 | unchanged, same snapshot, restore none, installed 4
       log (3/2) 2 3, commitIndex 4 | InstallSnapshot 2/1 | unchanged, same snapshot, restore none, installed 2
@@ -107,7 +107,7 @@ group("11c", "Installing a snapshot", () => {
                                    | InstallSnapshot 7/4 | unchanged, same snapshot, restore none, installed 7
                                    | InstallSnapshot 6/4 | unchanged, same snapshot, restore none, installed 6
 
-    11c.17 [15] any part of a snapshot of committed entries gets an \`installed\` reply
+    11c.17 [15] if a snapshot covers only committed entries, any of its parts gets an \`installed\` reply
       log 1 1 2 2 3, commitIndex 4
         | InstallSnapshot 3/2 0-100 or InstallSnapshot 3/2 200-300 | unchanged, same snapshot, restore none, installed 3
       log 1 1 2 2 3, commitIndex 2
@@ -145,7 +145,7 @@ group("11c", "Installing a snapshot", () => {
   `)
 
   rowsWith(["snapshots", "membership"])(`
-    11c.24 [13] the configuration comes from the snapshot, unless the log after it has a later one
+    11c.24 [13] the configuration comes from the snapshot, unless the remaining log has a later one
       n1 | InstallSnapshot 7/4, voters n1 n2 n3 n4 n5 | voters n1 n2 n3 n4 n5, oldVoters none
       configured 3, voters n1 n2 n3 n4 n5, oldVoters n1 n2 n3
         | InstallSnapshot 1/1                             | voters n1 n2 n3 n4 n5, oldVoters n1 n2 n3
@@ -155,10 +155,10 @@ group("11c", "Installing a snapshot", () => {
 
 group("11c", "Sending a snapshot", () => {
   rowsWith(["snapshots"])(`
-    11c.25 [12] a follower that needs removed entries gets the snapshot
+    11c.25 [12] a follower that needs removed entries is sent the snapshot
       log (5/3) 4 4, elected | n2 has 0 | InstallSnapshot to n2 term 6 lastIncludedIndex 5 lastIncludedTerm 3 offset 0
 
-    11c.26 [12] other followers do not get the snapshot, not even one whose log ends with the last removed entry
+    11c.26 [12] other followers are not sent the snapshot, not even one whose log ends with the last removed entry
       log (5/3) 4 4, elected | n3 has 5 then 3x heartbeatTimeout | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 3
                              | n2 has 0 then heartbeatTimeout    | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 1
   `)
@@ -187,7 +187,7 @@ group("11c", "Sending a snapshot", () => {
                          | propose then heartbeatTimeout      | prevLogIndex n2 >= 5, commitIndex 5
                          | success 6                          | commitIndex 6
 
-    11c.31 [12] two followers get the snapshot independently
+    11c.31 [12] two followers receive the snapshot independently of each other
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then received 1000 then lose then heartbeatTimeout |
         | heartbeatTimeout                                            | offset n2 1000
@@ -195,14 +195,14 @@ group("11c", "Sending a snapshot", () => {
         | heartbeatTimeout                                            | offset n2 1000, offset n3 0
         | received 2000 then installed then heartbeatTimeout          | offset n3 0
 
-    11c.32 [17] every heartbeat resends the current part
+    11c.32 [17] the current part is resent with every heartbeat
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                            | offset n2 0
         | 3x heartbeatTimeout                 | offset n2 0
         | received 1000 then heartbeatTimeout | offset n2 1000
         | heartbeatTimeout                    | offset n2 1000
 
-    11c.33 [17] if the follower has lost its parts, the leader goes back
+    11c.33 [17] if the follower has lost the parts it received, the leader resends them
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then received 1000        |
         | received 0 then heartbeatTimeout   | offset n2 0
@@ -242,7 +242,7 @@ group("11c", "Sending a snapshot", () => {
         | lose then electionTimeout then voteGranted, from n2 n3             | currentTerm 8, leader
         | n2 has 0 then heartbeatTimeout                                     | offset n2 0
 
-    11c.46 [12 17] an installed snapshot never lowers a \`matchIndex\`
+    11c.46 [12 17] an \`installed\` reply never lowers \`matchIndex\`
       log (5/3) 4 4, elected | n2 has 0 then success 6, from n3 then success 7 then installed | matchIndex n2=7 n3=6
 
     11c.39 [12 17] replies from unknown servers or from an older term change nothing
@@ -273,7 +273,7 @@ group("11c", "Catching up with a snapshot", () => {
       leads 4 | cut n4 then propose then 3x beat then compact then changeMembership n1 n2 n4 then 6x beat | voters n1 n2 n4
               | heal then 8x beat                                                                         | n4 voters n1 n2 n4
 
-    11c.48 [12 25] a server that is no longer being added gets no snapshot
+    11c.48 [12 25] a server that is no longer being added is not sent the snapshot
       leads 4, voters n1 n2 n3
         | 3x propose then 3x beat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
         | changeMembership n1 n2 n3                                                            |
@@ -298,14 +298,14 @@ group("11c", "Catching up with a snapshot", () => {
     }
     cluster.beat("n1", 4)
     const { commitIndex, snapshot } = cluster.node("n3")
-    same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.story()}\nn3's commitIndex, and its snapshot`)
+    same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.story()}\nn3's commitIndex and snapshot index`)
   })
 
   schedules(`
-    11c.43 [12 13 17] random schedules: parts of several snapshots, from several leaders, lost, duplicated or late
+    11c.43 [12 13 17] random schedules in which parts of several leaders' snapshots are lost, duplicated or delayed
       11300-11315 | voters 3, steps 160, chapters snapshots, snapshotLength 150000
 
-    11c.44 [10 12 14 15] random schedules of whole clusters
+    11c.44 [10 12 14 15] random schedules for whole clusters
       11330-11341 | voters 3, steps 200, chapters snapshots
 
     11c.45 [10 13] random schedules with membership changes

@@ -25,7 +25,7 @@ export function claim(scene: Scene, [name, values]: Phrase): void {
   }
 }
 
-/** A scene, and the server a phrase refers to, both now and before the last cell of events. */
+/** A scene and the server that a phrase refers to, with its state now and before the most recent cell's events. */
 interface Subject extends Scene {
   readonly id: ServerId
   readonly state: FullNode
@@ -41,7 +41,7 @@ function claimOn(place: Subject, [name, values]: Phrase): Claim {
   return claimOf([name, values], { before: old, state, effects: effects.filter(isShared), scenario: "", ...event })
 }
 
-/** Whether projects 3 to 7 have the given effect. */
+/** Whether this effect type also exists in projects 3 to 7. */
 function isShared(effect: FullEffect): effect is FullEffect & Effect {
   if (effect.type === "send") return isOld(effect.message)
   return ["accepted", "refused", "apply", "resetElectionTimer", "needSnapshot"].includes(effect.type)
@@ -81,7 +81,7 @@ function figure2({ currentTerm, votedFor, role, log, commitIndex }: FullNode): o
 const isUnchanged = ({ effects }: Pick<Subject, "effects">, before: FullNode, after: FullNode): boolean =>
   show(figure2(before)) === show(figure2(after)) && !effects.some(({ type }) => type === "resetElectionTimer")
 
-/** The reply to a PreVote. The server must do nothing else. */
+/** Checks the reply to a PreVote, and that the server does nothing else. */
 const answersPreVote =
   (voteGranted: boolean): Check =>
   ({ effects, last, old, state }) => {
@@ -92,7 +92,7 @@ const answersPreVote =
     return ["the reply", sentOf(effects, "PreVoteResponse").slice(-1), [answer]]
   }
 
-/** Check-quorum: a leader steps down without a new term. */
+/** Check-quorum: a leader steps down without starting a new term. */
 const leads =
   (expected: boolean): Check =>
   ({ state: { role, currentTerm } }) => {
@@ -100,7 +100,7 @@ const leads =
     const wanted = expected ? "it is still the leader in term 1" : "it steps down, and its term stays 1"
     // If another handler has already made n1 a follower, project 7's handler may start an election on the same event.
     const hasStood = !expected && role === "candidate" && currentTerm === 2
-    const why = hasStood ? ": after it stepped down, project 7's `electionTimeout` reacted to the same event" : ""
+    const why = hasStood ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event" : ""
     return fact("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
   }
 
@@ -208,7 +208,7 @@ const claims: Readonly<Record<string, Check>> = {
   "names another": ({ cluster, id }) => {
     const [answer] = cluster.propose(id, "x")
     const isTrue = answer?.type === "refused" && answer.leader !== id
-    return fact("the reply to a proposal", isTrue, "refused, with the name of another server or none", answer)
+    return fact("the reply to a proposal", isTrue, "refused, with another server or null as the leader", answer)
   },
 
   // ---- Chapter 5.
@@ -246,7 +246,7 @@ const claims: Readonly<Record<string, Check>> = {
     const now = cluster.node(id)
     const isTrue = effects.length === 0 && isUnchanged({ effects }, state, now)
     const got = { effects, state: figure2(now) }
-    return fact("what it does on vote requests", isTrue, "nothing: it hears from a leader, so it ignores them", got)
+    return fact("how it reacts to vote requests", isTrue, "nothing: it hears from a leader, so it ignores them", got)
   },
   listens: ({ cluster, id, state: { currentTerm } }) => {
     const effects = cluster.handle(id, requestVote("n3", id, currentTerm + 1, 9, currentTerm))
@@ -269,7 +269,7 @@ const claims: Readonly<Record<string, Check>> = {
   },
   untold: ({ cluster }) => ["TimeoutNow", cluster.inFlight.filter(({ type }) => type === "TimeoutNow"), []],
 
-  // ---- Chapter 7: what a leader sends ahead.
+  // ---- Chapter 7: what a leader sends without waiting for replies.
   sent: measure("the last entry sent to", (appends) => [
     Math.max(0, ...appends.map(({ prevLogIndex, entries }) => prevLogIndex + entries.length)),
   ]),
@@ -282,7 +282,7 @@ const claims: Readonly<Record<string, Check>> = {
   ]),
 }
 
-/** The last reply to a snapshot part. */
+/** Checks the last reply to a snapshot part. */
 function answers({ effects, last }: Subject, index: string | undefined, fields: object): Claim {
   const to = last && "from" in last ? last.from : ""
   const answer = { to, lastIncludedIndex: natural(index), ...fields }

@@ -10,7 +10,7 @@ export function configurationsIn({ log }: FullNode): readonly ConfigurationComma
   return log.entries.map(({ command }) => command).filter(isConfiguration)
 }
 
-/** Section 6: the latest configuration in the log, or else the snapshot's. */
+/** Returns the latest configuration in the log, or the snapshot's if the log has none (section 6). */
 export function configurationOf(node: FullNode): Configuration {
   const { snapshot } = node
   const command = configurationsIn(node).at(-1)

@@ -10,7 +10,7 @@ interface Pending {
   readonly request: Request
   /** The largest count that any client had seen when this request started. */
   readonly floor: number
-  /** The server it is waiting for, and the client name used for this attempt. */
+  /** The server the client is waiting for, and the client name used for this attempt. */
   waits: { readonly at: ServerId; readonly name: string } | null
 }
 
@@ -53,7 +53,7 @@ export class CountingClients {
   answer(name: string, reply: RespValue): void {
     const [client = ""] = name.split("#")
     const pending = this.#pending.get(client)
-    if (pending?.waits?.name !== name) return // it has since tried another server
+    if (pending?.waits?.name !== name) return // the client has since tried another server
     pending.waits = null
     if (["MOVED", "CLUSTERDOWN", "TRYAGAIN", "UNKNOWN"].some((word) => isError(reply, word))) return
     this.#pending.delete(client)
@@ -72,7 +72,7 @@ export class CountingClients {
 
   #checkReply(client: string, { kind, floor }: Pending, reply: RespValue): void {
     if (kind === "open") {
-      if (reply.type !== "bulk") return wrong(`${client} opens a session`, "its name", reply)
+      if (reply.type !== "bulk") return wrong(`${client} opens a session`, "the session's name", reply)
       this.#sessions.set(client, { name: reply.value, sequence: 0 })
       return
     }

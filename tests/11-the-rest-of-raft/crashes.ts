@@ -2,7 +2,7 @@ import type { Saved } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { Disk, type Files, type Outcome } from "./disk.ts"
 import { checkRestored, saveStates, openOn, steps } from "./saved-states.ts"
 
-/** The state that the next process reads. */
+/** Returns the state that the next process would read from `files`. */
 export function restoredFrom(files: Files): Saved {
   return openOn(new Disk(files)).saved
 }
@@ -23,7 +23,7 @@ export function filesAfter(count: number): Files {
   return disk.durable
 }
 
-/** Runs `body` repeatedly: stopped before its first change to the disk, then before its second, and so on, and finally to completion. */
+/** Runs `body` repeatedly, stopping it before its first disk change, then before its second, and so on, until it runs to completion. */
 export function* stopped(files: Files, body: (disk: Disk) => void): Generator<{ disk: Disk; before: string }> {
   for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
     const disk = new Disk(files)
@@ -69,14 +69,14 @@ export function* crashedSaves(some: readonly number[] = steps.map(({ count }) =>
       yield { ...step, files, what: `save ${step.count} of the sequence; ${what}` }
 }
 
-/** The number of changes to the disk when the storage is opened, before anything is saved. */
+/** Returns the number of disk changes caused by just opening the storage. */
 export function opening(files: Files): number {
   const disk = new Disk(files)
   openOn(disk)
   return disk.changes
 }
 
-/** The files that the given saves of `savedStates` only appended to, with their bytes and their length before the save. */
+/** For the given saves of `savedStates`, yields each file that was only appended to, with its new bytes and its previous length. */
 export function* appendedFiles(some: readonly number[]) {
   for (const step of steps.filter(({ count }) => some.includes(count))) {
     const files = filesAfter(step.count)

@@ -8,21 +8,21 @@ import { led, startOf } from "./starts.ts"
 
 group("11d", "Configurations in the log", () => {
   rowsWith(["membership"])(`
-    11d.1 [21 23] a server is added: first the joint configuration, then the new one alone
+    11d.1 [21 23] adding a server appends the joint configuration first, then the new configuration
       leads 3, voters n1 n2
         | changeMembership n1 n2 n3 then until 1 configurations | voters n1 n2 n3, oldVoters n1 n2
         | settle then 6x beat                                   | all configurations 2, all voters n1 n2 n3, all oldVoters none
         |                                                       | all commitIndex 4, all end 4
 
-    11d.2 [18] a configuration is in force as soon as it is in the log
+    11d.2 [18] a configuration takes effect as soon as it is in the log
       leads 3 | changeMembership n1 n2 | voters n1 n2, oldVoters n1 n2 n3
               | all-but n2             | n3 voters n1 n2, n3 oldVoters n1 n2 n3, n3 commitIndex 2, n2 voters n1 n2 n3
 
-    11d.3 [19] when its entry is removed, the previous configuration is in force again
+    11d.3 [19] when a configuration's entry is removed, the previous configuration takes effect again
       leads 3 | changeMembership n1 then lose | configurations 1
               | n2 elect then 3x n2 beat      | configurations 0, voters n1 n2 n3, oldVoters none
 
-    11d.4 [18 19] the last configuration left in the log is in force, even after a crash
+    11d.4 [18 19] the last configuration left in the log is in effect, even after a crash
       leads 4, voters n1 n2 n3
         | changeMembership n1 n2 n3 n4 then 6x beat  | configurations 2
         | changeMembership n1 then lose then restart | voters n1, oldVoters n1 n2 n3 n4
@@ -41,7 +41,7 @@ group("11d", "Starting a change", () => {
               | n2 changeMembership n1 n2                             | declined, n2 configurations 0
               | settle then 3x n2 beat then n2 changeMembership n1 n2 | not declined, n2 configurations 1
 
-    11d.7 [20] one change at a time
+    11d.7 [20] only one change can be in progress at a time
       leads 4 | changeMembership n1 n2 n3                       | not declined, configurations 1
               | changeMembership n1 n2                          | declined, configurations 1
               | settle then 4x beat then changeMembership n1 n2 | not declined, configurations 3
@@ -58,7 +58,7 @@ group("11d", "Starting a change", () => {
     11d.9 [20] a change to an empty list, or to one with a duplicate server, is declined
       leads 3 | changeMembership or changeMembership n1 n2 n2 | declined, configurations 0
 
-    11d.10 [25] a leader sends only to servers that have a vote or are about to get one
+    11d.10 [25] a leader sends messages only to voters and to servers about to become voters
       leads 5, voters n1 n2 n3 | heartbeatTimeout                                | AppendEntries to n2 n3
                                | changeMembership n1 n2 n4 then heartbeatTimeout | AppendEntries to n2 n3 n4
                                | settle then 6x beat                             |
@@ -83,13 +83,13 @@ group("11d", "Starting a change", () => {
 
 group("11d", "New servers", () => {
   rowsWith(["membership"])(`
-    11d.12 [21] a new server gets the log first; the change is appended only once it has caught up
+    11d.12 [21] a new server receives the log first; the change is appended only once that server has caught up
       leads 5, voters n1 n2 n3
         | 5x propose then 3x beat                                               | commitIndex 7
         | changeMembership n1 n2 n3 n4 n5 then heartbeatTimeout then all-but n5 | configurations 0, n4 end 7
         | settle then 3x beat                                                   | configurations 2, voters n1 n2 n3 n4 n5
 
-    11d.13 [21] a new server that has replied but is missing entries does not count yet
+    11d.13 [21] a new server that has replied but is missing entries does not count as caught up
       leads 4, voters n1 n2 n3
         | 5x propose then 3x beat then changeMembership n1 n2 n3 n4 then success 2, from n4 | configurations 0
 
@@ -105,7 +105,7 @@ group("11d", "New servers", () => {
         | changeMembership n1 n2 n3 n4 n5 then heartbeatTimeout then all-but n2 n3 n5 | n4 end 2
         | propose then heartbeatTimeout then all-but n2 n3 n5                         | commitIndex 2, n4 end 3
 
-    11d.15 [21] if a new server never starts, another change can replace the one that adds it
+    11d.15 [21] if a new server never starts, the change that adds it can be replaced by another
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n9 then 3x beat | not declined
                                | changeMembership n1 n2 n3 n4              | declined
                                | 6x beat                                   | voters n1 n2 n3 n4, oldVoters none, peers n2 n3 n4
@@ -156,7 +156,7 @@ group("11d", "New servers", () => {
 
 group("11d", "Two majorities", () => {
   rowsWith(["membership"])(`
-    11d.18 [22] in a joint configuration, votes from one majority are not enough
+    11d.18 [22] in a joint configuration, winning only one of the two majorities is not enough
       configured 6, voters n4 n5 n6, oldVoters n1 n2 n3 | timeout then voteGranted, from n2 n3    | candidate
       "                                                 | timeout then voteGranted, from n2 n3 n4 | candidate
       "                                                 | timeout then voteGranted, from n4 n5 n6 | candidate
@@ -173,7 +173,7 @@ group("11d", "Two majorities", () => {
         | timeout then all-but AppendEntries      | leader
         | 4x: all-but n3 n6 then heartbeatTimeout | voters n4 n5 n6, oldVoters none
 
-    11d.20 [22 18] the joint configuration itself needs both majorities, even when a single server adds others
+    11d.20 [22 18] the joint configuration itself needs both majorities, even when a single-server cluster grows
       leads 3, voters n1 | changeMembership n1 n2 n3 then until 1 configurations | oldVoters n1, commitIndex 2
                          | settle then 4x beat                                   | n3 voters n1 n2 n3, n3 oldVoters none
 
@@ -205,15 +205,15 @@ group("11d", "Two majorities", () => {
 
 group("11d", "Starting an election", () => {
   rowsWith(["membership"])(`
-    11d.26 [27] a server without a vote in the committed configuration never starts an election
+    11d.26 [27] a server that is not a voter in the committed configuration never starts an election
       leads 4, voters n1 n2 n3 | n4 timeout | n4 follower, n4 currentTerm 0, no RequestVote
 
-    11d.27 [27] a server without a vote does not start an election after a crash either
+    11d.27 [27] a non-voter does not start an election even after a crash
       configured 3, voters n1 n2
         | elect then 2x beat then n3 AppendEntries, from n1, prevLog 2/1, leaderCommit 2 | n3 commitIndex 2
         | lose then n3 timeout                                                           | n3 follower, no RequestVote
 
-    11d.29 [27] a server in the old list has a vote as long as the joint configuration is in force
+    11d.29 [27] a server in the old list remains a voter as long as the joint configuration is in effect
       configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
         | timeout then all-but AppendEntries                     | leader
         | n2 AppendEntries, from n1, prevLog 2/1, leaderCommit 2 | n2 commitIndex 2
@@ -221,7 +221,7 @@ group("11d", "Starting an election", () => {
   `)
 
   check("11d.28", [28], "a server about to lose its vote may start an election until the change is committed", () => {
-    // n1 is to become the only voter. n2 and n3 receive that entry but n1 does not, and the server that sent it is gone.
+    // An entry makes n1 the only voter. n2 and n3 receive that entry but n1 does not, and the server that sent it is gone.
     const cluster = startOf(["membership"], "configured 3, voters n1, oldVoters n1 n2 n3")
     const { base, entries } = cluster.node("n1").log
     const last = { term: 1, command: { type: "configuration", voters: ["n1"], oldVoters: [] } }
@@ -238,12 +238,12 @@ group("11d", "Starting an election", () => {
       [["n1"], [], true],
       `${scenario}\nn1's voters, and whether it has the entry`,
     )
-    same(cluster.node("n2").role, "follower", `${scenario}\nwhen that is committed, n2 steps down: its role`)
+    same(cluster.node("n2").role, "follower", `${scenario}\nonce it is committed, n2 steps down: its role`)
     cluster.elect("n1")
   })
 
   rowsWith(["membership", "transfer"])(`
-    11d.30 [27] a server without a vote does not start an election even after TimeoutNow
+    11d.30 [27] a non-voter does not start an election even after TimeoutNow
       leads 4, voters n1 n2 n3 | n4 TimeoutNow, from n1, term 1 | n4 follower, no RequestVote
   `)
 })

@@ -45,7 +45,7 @@ interface Process {
 /**
  * Complete servers, each with its own disk, which loses unsynced data. Outputs are executed in order, and a server
  * can crash between any two of them, or during a save. Every state that another server or a client could observe is
- * checked against the invariants of any cluster.
+ * checked against the invariants that hold for every cluster.
  */
 export class DiskCluster extends Network<FullNode, FullMessage> {
   onReply: (client: string, reply: RespValue) => void = () => undefined
@@ -143,7 +143,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     this.onCrash(id)
   }
 
-  /** Gives a server inputs that arrive together. */
+  /** Delivers a batch of inputs to a server. */
   handle(id: ServerId, ...inputs: readonly FullInput<string>[]): void {
     this.note(() => `${id} receives ${inputs.map(formatInput).join("; ")}`)
     const server = this.process(id)
@@ -186,7 +186,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     return !disk.isDown
   }
 
-  /** After the same entries, all machines must be equal, with or without a snapshot. */
+  /** Machines that have applied the same entries must be equal, whether or not they were restored from a snapshot. */
   #compareMachines({ node, service }: FullReplica<string>): void {
     const last = this.#lastCompared.get(node.id)
     if (last?.machine === service.machine && last.lastApplied === node.lastApplied) return // most steps apply nothing

@@ -85,7 +85,7 @@ function act(cluster: DiskCluster, counting: CountingClients, random: Random, ra
   if (inputs.length > 0) cluster.handle(id, ...inputs)
 }
 
-/** New client requests to the given server. Some clients give up first. */
+/** Returns random client inputs for the given server: requests, and `giveUp` from some waiting clients. */
 function asked(counting: CountingClients, random: Random, id: ServerId): readonly FullInput<string>[] {
   return clients.flatMap((client): readonly FullInput<string>[] => {
     if (!random.chance(0.4)) return []

@@ -10,7 +10,7 @@ export interface Outcome {
   readonly what: string
 }
 
-/** A file's successive contents since its last sync, from what is on disk to the current version. Independent of the file's name. */
+/** A file's successive contents since its last sync, from what is on disk to the current version. Unaffected by renames. */
 interface Inode {
   states: readonly Uint8Array[]
 }
@@ -27,14 +27,14 @@ export class Disk {
   /** The number of changes so far, and of bytes written. */
   changes = 0
   written = 0
-  /** The largest number of bytes between two syncs. */
+  /** The largest number of bytes written between two syncs. */
   mostUnsynced = 0
   #unsynced = 0
   closed = 0
   /** The power fails just before the change with this number. */
   crashAt = Number.POSITIVE_INFINITY
   isDown = false
-  /** The change that fails once, as on a full disk, after writing half of its bytes. */
+  /** The change with this number fails after writing half of its bytes, as on a full disk. Later changes succeed. */
   failAt = Number.POSITIVE_INFINITY
   hasFailed = false
   /** Every version of the folder's file names since the folder was last synced. */
@@ -49,7 +49,7 @@ export class Disk {
     return new Map([...this.#now].map(([name, inode]) => [name, last(inode.states)]))
   }
 
-  /** The folder for a process that opens it. */
+  /** Opens the folder for a process. */
   open(): Folder {
     return {
       list: () => {

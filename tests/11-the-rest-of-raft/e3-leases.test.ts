@@ -14,7 +14,7 @@ group("11e", "Leases", () => {
       leads 3, lease 100 | read 1000 then read 1090       | waiting 1 2
                          | ConfirmResponse then read 1150 | waiting 3
 
-    11e.27 [35] reads that waited for the next round start the next lease
+    11e.27 [35] the next lease starts at the \`now\` of the first read that waited for the next round
       leads 3, lease 100 | read 1000 then read 1090 then ConfirmResponse | answered 1, waiting 2
                          | heartbeatTimeout then ConfirmResponse         | answered 2
                          | read 1150 then read 1189                      | answered 3 4
@@ -85,7 +85,7 @@ group("11e", "Leases", () => {
       const most = shortest / (1 + drift)
       holds(
         lease <= most + 1e-9 && lease >= most * (1 - 2 * drift) - 1e-9,
-        `leaseFor(${shortest}, ${drift}): a clock that runs ${drift * 100} percent faster shows ${shortest} ms after ${most.toFixed(2)} ms on ours`,
+        `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${most.toFixed(2)} ms on ours`,
         `at most ${most.toFixed(2)}, and not much less`,
         String(lease),
       )

@@ -15,7 +15,7 @@ const old = new Set<string>([
   "electionTimeout",
 ])
 
-/** Whether projects 3 to 7 have the given event. */
+/** Whether this event type also exists in projects 3 to 7. */
 export function isOld<E extends FullEvent>(event: E): event is E & RaftEvent {
   return old.has(event.type)
 }

@@ -19,7 +19,7 @@ import { isOld, formatFullEvent, formatFullNode } from "./format.ts"
 
 export interface ClusterOptions {
   readonly step?: FullStep
-  /** The servers that have a vote initially. Default: all. */
+  /** The initial voters. Default: all. */
   readonly voters?: readonly ServerId[]
   /** The saved state of any servers that are not new. */
   readonly saved?: Readonly<Record<ServerId, Saved>>
@@ -55,7 +55,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     return formatFullNode(node)
   }
 
-  /** Gives one event to one server. */
+  /** Delivers one event to one server. */
   handle(id: ServerId, event: FullEvent): readonly FullEffect[] {
     this.note(() => `${id} receives ${formatFullEvent(event)}`)
     const before = this.node(id)

@@ -7,7 +7,7 @@ import { rowsWith, rowWith } from "./rows.ts"
 import { schedules } from "./schedule.ts"
 import { led } from "./starts.ts"
 
-group("11g", "Sending ahead", () => {
+group("11g", "Pipelining", () => {
   rowsWith(["flow"])(`
     11g.1 [47] 64 Ki characters are sent immediately, even if the last message has no reply yet
       log 1 2, flowing n2 n3 | propose 65536                    | sent n2 = 4
@@ -20,7 +20,7 @@ group("11g", "Sending ahead", () => {
       log 1 2, flowing n2 n3 | 490x propose then propose 40000 | loaded n2 = 0
                              | success 3 then heartbeatTimeout | sent n2 >= 4
 
-    11g.4 [47] each follower is treated separately: one gets several messages, another waits
+    11g.4 [47] each follower is treated separately: one is sent several messages while another waits
       log 1 2, flowing n2 | 5x propose 70000                                            | sent n2 = 8, loaded n3 <= 1
                           | success 3, from n3 then heartbeatTimeout then propose 70000 | sent n3 = 9
 
@@ -29,17 +29,17 @@ group("11g", "Sending ahead", () => {
                              | success 3, from n3 then 5x propose 70000                            | loaded n2 <= 1
                              | success 3 then propose 70000                                        | sent n2 = 9
 
-    11g.6 [48] after a refusal, the follower gets one message at a time
+    11g.6 [48] after a refusal, the follower is sent one message at a time
       log 1 2, flowing n2 n3 | propose 70000                       |
                              | success false then 5x propose 70000 | loaded n2 <= 1
                              | propose 70000                       | sent n3 = 10
 
-    11g.7 [48] after a success, a follower gets several messages at once again
+    11g.7 [48] after a success, a follower is sent several messages at a time again
       log 1 2, flowing n2 n3 | propose 70000 then success false then heartbeatTimeout |
                              | success 3 then 4x propose 70000 then heartbeatTimeout  | loaded n2 >= 3, sent n2 = 8
   `)
 
-  check("11g.15", [47], "a follower that is far behind receives everything once the leader knows its log", () => {
+  check("11g.15", [47], "a follower that is far behind is sent everything once a matching entry is found", () => {
     // Each term starts at a message boundary, assuming messages have 100 entries until the follower's log is known, and 500 after that.
     const terms = Array.from({ length: 1_300 }, (_, i) => (i < 204 ? 1 : i < 704 ? 2 : 3))
     rowWith(["flow", "backtracking"])(`
@@ -55,7 +55,7 @@ group("11g", "Bounds", () => {
     11g.9 [49] many small entries are also limited by maxInFlight
       log 1 2, flowing n2 n3 | 700x propose 2000 | characters n2 <= 1179648, characters n2 >= 917504
 
-    11g.10 [49] a follower that has reached the limit still gets heartbeats, but without entries
+    11g.10 [49] a follower that has reached the limit still receives heartbeats, but without entries
       log 1 2, flowing n2 n3 | 20x propose 100000  |
                              | heartbeatTimeout    | messages n2 >= 1, loaded n2 = 0
                              | 2x heartbeatTimeout | messages n2 >= 2, loaded n2 = 0
@@ -71,7 +71,7 @@ group("11g", "Bounds", () => {
       elected | 80x propose 30000     |
               | 100x heartbeatTimeout | messages n2 >= 100, characters n2 <= 2162688
 
-    11g.12 [49] after an acknowledgement, more is sent
+    11g.12 [49] after an acknowledgement, more entries are sent
       log 1 2, flowing n2 n3 | 20x propose 100000                                 | sent n2 <= 15
                              | success 8                                          | sent n2 >= 17, sent n2 <= 20
                              | success 18 then success all then 8x propose 100000 | sent n2 = 31
@@ -92,7 +92,7 @@ group("11g", "Bounds", () => {
         (message) => message.type === "AppendEntries" && message.entries.length > 1,
       )
       const longest = Math.max(0, ...several.map(sizeOf))
-      const scenario = "130 entries of 100,000 characters; each follower acknowledges everything it receives at once"
+      const scenario = "130 entries of 100,000 characters; each follower acknowledges all it receives in a single reply"
       holds(
         longest <= 4 * 1_048_576,
         scenario,
@@ -109,7 +109,7 @@ group("11g", "Bounds", () => {
   })
 
   rowsWith(["flow", "snapshots"])(`
-    11g.14 [47 49] sending ahead works in a compacted log, even if entries in flight were removed
+    11g.14 [47 49] pipelining works in a compacted log, even if entries in flight were removed
       log (5/2) 3 4, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
                                    | 3x propose 70000                                                            | sent n3 = 12
       log (5/2) 3 4, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)

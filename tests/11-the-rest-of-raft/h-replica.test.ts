@@ -30,10 +30,10 @@ group("11h", "The replica", () => {
   })
 
   replicaRows(startWith([]))(`
-    11h.3 [51] three batched requests cause one save, of the final state, before anything else
+    11h.3 [51] three batched requests cause one save of the final state, before any other output
       leads | a: SET k v and b: open and c: 1.1 INCR n | saved, appended SET k v; open; 1.1 INCR n, no replies
 
-    11h.4 [51] an input that changes nothing, first or last, does not affect the save
+    11h.4 [51] an input that changes nothing does not affect the save, whether it comes first or last
       leads | heartbeatTimeout and a: SET k v | saved
       leads | a: SET k v and heartbeatTimeout | saved
 
@@ -103,11 +103,7 @@ group("11h", "The replica", () => {
     for (const request of requests) leads.take([`a: ${request}`])
     const follower = new Server("n1")
     follower.take(["n2 leads 1: open; 1.1 INCR n (commit 1)", `n2 leads 1: ${requests.join("; ")} (commit 4)`])
-    same(
-      follower.machine,
-      leads.machine,
-      "open, INCR in a session twice, SET; the leader's and the follower's machines",
-    )
+    same(follower.machine, leads.machine, "open, the same INCR twice, SET: the leader's and the follower's machines")
     same(follower.machine.applied, 4, "how many entries are applied")
     same(follower.replies, [], "the follower's replies")
   })
@@ -118,7 +114,7 @@ group("11h", "The replica", () => {
     const { machine, node } = n1
     n1.handle({ type: "changeMembership", voters: ["n1"] })
     const more = n1.node.log.entries.length - node.log.entries.length
-    holds(more > 0 && n1.node.lastApplied > node.lastApplied, "its membership changes", "new entries", String(more))
+    holds(more > 0 && n1.node.lastApplied > node.lastApplied, "the membership changes", "new entries", String(more))
     same(JSON.stringify(n1.machine), JSON.stringify(machine), "a configuration is committed: the machine")
     n1.ask("b", plain("INCR n"))
     same(
@@ -127,17 +123,17 @@ group("11h", "The replica", () => {
         { client: "a", reply: integer(1) },
         { client: "b", reply: integer(2) },
       ],
-      "INCR, a change, INCR",
+      "INCR, a membership change, INCR: the replies",
     )
-    same(n1.machine.applied, 2, "two requests, a leader's own entry, a configuration: what the machine counts")
+    same(n1.machine.applied, 2, "two requests, a leader's own entry, a configuration: the machine's `applied`")
   })
 
-  check("11h.15", [52], "the operator gets a message when a request is declined", () => {
+  check("11h.15", [52], "the operator is notified when a request is declined", () => {
     const n1 = new Server("n1", { chapters: ["membership", "transfer"] })
     n1.handle({ type: "changeMembership", voters: ["n1"] })
-    same(n1.operatorTexts.length, 1, "a follower is asked for a change: the number of messages to the operator")
+    same(n1.operatorTexts.length, 1, "a follower is asked to change members: the number of operator messages")
     n1.handle({ type: "transferLeadership", to: "n2" })
-    same(n1.operatorTexts.length, 2, "then for a transfer: the number of messages to the operator")
+    same(n1.operatorTexts.length, 2, "then to transfer leadership: the number of operator messages")
     const why = "because the suite says so"
     const step: FullStep = (node) => {
       return { state: node, effects: [{ type: "declined", what: "changeMembership", why }], because: [] }

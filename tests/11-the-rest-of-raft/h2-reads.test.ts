@@ -18,7 +18,7 @@ group("11h", "Reads", () => {
             | e: INCR n    | e 1, appended INCR n
             | f: open      | f "2", appended open
 
-    11h.18 [53] a read is served when Raft says \`readable\`, from the machine's current state
+    11h.18 [53] a read is served when Raft reports \`readable\`, from the machine's current state
       leads | w: SET k v and r: GET k then heartbeatTimeout then ConfirmResponse | no replies
             | success all                                                        | w OK, r "v"
             | x: GET k then heartbeatTimeout                                     | no replies
@@ -30,7 +30,7 @@ group("11h", "Reads", () => {
             | a: GET k then heartbeatTimeout then b: GET k then ConfirmResponse | a "v"
             | c: GET k then n2 follows                                          | b "v", c "v"
 
-    11h.29 [52 53] if one of many reading clients gives up, only that one gets UNKNOWN
+    11h.29 [52 53] if one of many clients with pending reads gives up, only that one gets UNKNOWN
       leads | a: GET k and b: GET k and c: GET k then d: GET k then e: GET k then z gives up | no replies
             | b gives up then c gives up then d gives up                                     | b UNKNOWN, c UNKNOWN, d UNKNOWN
             | n2 follows                                                                     | a null, e null
@@ -48,7 +48,7 @@ group("11h", "Reads", () => {
                        | k: GET k (at 1050) and l: GET k (at 1050) and m: GET k | m waits
   `)
 
-  check("11h.20", [53], "when a leader steps down, its reads are treated like refused requests", () => {
+  check("11h.20", [53], "when a leader steps down, its pending reads are treated as refused requests", () => {
     const n1 = leader3({ chapters: ["reads"] })
     n1.take(["a: GET k", "b: GET k"])
     n1.take(["n2 leads 2:"])

@@ -21,12 +21,12 @@ group("11h", "The replica", () => {
         holds(left < compactAt, label, `fewer than ${compactAt} applied entries in the log`, String(left))
         if (log.base.index === base) continue
         holds(left >= compactAt / 4, `${label}: compacted`, "at least a quarter of compactAt remains", String(left))
-        const expected = "at least half of compactAt entries before that"
+        const expected = "at least half of compactAt before compaction"
         holds(had >= compactAt / 2, `${label}: compacted`, expected, `${had} entries`)
         base = log.base.index
       }
       const scenario = `compactAt ${compactAt}, four times as many requests`
-      holds(base >= 2 * compactAt, scenario, "compacted again", String(base))
+      holds(base >= 2 * compactAt, scenario, "repeated compaction", String(base))
     }
   })
 
@@ -47,11 +47,11 @@ group("11h", "The replica", () => {
     holds(many < 16, "40 requests at once, then 16 one by one, compactAt 8", "fewer than 16 entries left", String(many))
   })
 
-  check("11h.23", [55], "a command repeated after a snapshot does not run again", () => {
+  check("11h.23", [55], "a command repeated after a snapshot is not executed again", () => {
     const { donor } = compactedAfter(inSession)
     const again = alone({ chapters: ["snapshots"], saved: donor.saved })
     again.take(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
-    const scenario = "INCR n as number 1 of a session; snapshot; restarted; numbers 1 and 2, and another session"
+    const scenario = "INCR n as command 1 in a session; snapshot; restart; then commands 1 and 2, and a new session"
     same(again.answers, ["a 1", "b 2", 'c "2"'], scenario)
   })
 
@@ -69,12 +69,12 @@ group("11h", "The replica", () => {
       }
       n1.ask("last", open)
       withoutSnapshots.ask("last", open)
-      same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "50 requests, compacted and restarted; then a session")
+      same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "50 requests, compactions and restarts; then open")
       same(n1.machine, withoutSnapshots.machine, "50 requests: the machine, with compactions and restarts")
     })
   })
 
-  check("11h.25", [56], "after a snapshot from the leader, the machine continues from there", () => {
+  check("11h.25", [56], "the machine continues from a snapshot received from the leader", () => {
     const { donor, machine } = compactedAfter(inSession)
     const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     n1.take(["n2 leads 1: SET gone 1 (commit 1)"])
@@ -88,9 +88,9 @@ group("11h", "The replica", () => {
     }
     const { snapshot } = n1.node
     const upTo = snapshot.lastIncludedIndex
-    holds(upTo > from, "30 more entries, compactAt 8", "compacted again", String(upTo))
+    holds(upTo > from, "30 more entries, compactAt 8", "another compaction", String(upTo))
     const counted = project.startFullReplica<string>(project.startNode("n1", n1.saved)).service.machine.applied
-    same(counted, machine.applied + upTo - from, "what the machine in its own snapshot has counted")
+    same(counted, machine.applied + upTo - from, "the `applied` count in the server's own snapshot")
   })
 
   check("11h.26", [56], "a client whose entry is part of the snapshot gets UNKNOWN; others keep waiting", () => {
@@ -102,7 +102,7 @@ group("11h", "The replica", () => {
     gone.handle(snapshotOf(donor, 2))
     const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
     same(gone.answers, unknown, `${index + 2} clients are waiting; a snapshot up to ${index} arrives`)
-    same(gone.take(["1 gives up"]), [], "the first gives up after that: the outputs")
+    same(gone.take(["1 gives up"]), [], "the first client then gives up: the outputs")
     gone.take([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
     same(gone.answers[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
     kept.handle(snapshotOf(donor, 1))
@@ -159,14 +159,14 @@ function runTwins(random: Random): void {
     same(
       batched.saved,
       single.saved,
-      `${label}\nits saved state, and that of its twin, which received the inputs one by one`,
+      `${label}\nits saved state, compared with that of its twin, which received the inputs one by one`,
     )
-    same(batched.machine, single.machine, `${label}\nthe machine, and its twin's`)
-    same(batched.replies, single.replies, `${label}\nthe replies, and its twin's`)
+    same(batched.machine, single.machine, `${label}\nthe machine, compared with its twin's`)
+    same(batched.replies, single.replies, `${label}\nthe replies, compared with its twin's`)
     // The entries may be divided differently among the messages.
     const others = ({ sent }: Server): readonly FullMessage[] =>
       sent.slice(before.get(sent)).filter(({ type }) => type !== "AppendEntries")
-    same(others(batched), others(single), `${label}\nmessages other than AppendEntries, and its twin's`)
+    same(others(batched), others(single), `${label}\nmessages other than AppendEntries, compared with its twin's`)
   }
 }
 

@@ -61,17 +61,17 @@ group("11i", "Everything at once", () => {
       holds(
         has === lastIncludedIndex || (!isInstalled && has === 0),
         description,
-        "the snapshot, if n1 has confirmed it",
+        "the snapshot, if n1 has acknowledged it",
         String(has),
       )
       same(node.log.base.index, has, `${description}\nwhere the log starts`)
       if (has === 0) continue
       const { machine } = cluster.process("n1").replica.service
-      same(machine.sessions["1"]?.reply, integer(1), `${description}\nwhat the session remembers`)
+      same(machine.sessions["1"]?.reply, integer(1), `${description}\nthe session's stored reply`)
     }
   })
 
-  check("11i.25", [58], "random schedules: three servers, disks, and counting clients", { timeFactor: 5 }, () => {
+  check("11i.25", [58], "random schedules: three servers with disks, and a shared counter", { timeFactor: 5 }, () => {
     forSeeds(1, 6, (seed) => {
       runOnDisks(seed, { voters: 3, spare: 0, steps: 200 })
     })

@@ -3,7 +3,7 @@ import { leaderOf, start, startProcesses } from "../10-the-system/processes.ts"
 import { load } from "./operator.ts"
 
 group("11i", "Everything at once", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
-  check("11i.30", [59], "kill -9 of one server, then all, while logs are being compacted", async ({ after }) => {
+  check("11i.30", [59], "kill -9 on one server, then on all, while logs are being compacted", async ({ after }) => {
     const cluster = await startProcesses(after, { flags: ["--compact-at", "40", "--voters", "n1,n2,n3"] })
     const clients = load(after, cluster)
     await clients.progress(80)

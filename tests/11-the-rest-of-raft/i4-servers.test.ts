@@ -33,7 +33,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
       return state !== null && state.lastApplied > before + 100 ? true : undefined
     })
     const text = await cluster.console(away, "snapshot")
-    const scenario = `${away} was down for 200 replies and was then restarted`
+    const scenario = `${away} was down while clients received 200 replies, and was then restarted`
     holds(!text.startsWith("up to entry 0 "), `${scenario}: its snapshot`, "a non-empty snapshot", show(text))
     await clients.judge(scenario)
   })
@@ -53,7 +53,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const isNew = ["n4", "n5"].includes(await cluster.leader())
     same(isNew, true, "n1 and n2 were removed, n3 is stopped: whether n4 or n5 is the leader")
     await cluster.start("n3")
-    await clients.judge("n4 and n5 are added, n4 is made leader, n1 and n2 are removed and stopped, then n3")
+    await clients.judge("n4 and n5 are added, n4 is made leader, n1 and n2 are removed and stopped, n3 is stopped")
   })
 
   check("11i.33", [60], "with a secret, servers accept messages only from each other", async ({ after }) => {
@@ -73,13 +73,13 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const state = await stateOf(cluster, leader)
     holds(
       state !== null && state.currentTerm < 99,
-      "strangers sent forged term 99 messages to the leader; its status",
+      "outsiders sent forged term 99 messages to the leader; its status",
       "it still responds, and its term is below 99",
       show(state),
     )
     const clients = load(after, cluster)
     await clients.progress(20)
-    await clients.judge("strangers sent forged messages to the leader")
+    await clients.judge("outsiders sent forged messages to the leader")
   })
 
   check("11i.34", [62], "a server that lost its folder does not start; it can be added back", async ({ after }) => {
@@ -125,7 +125,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const first = await cluster.leader()
     const [gone = "", third = ""] = cluster.ids.filter((id) => id !== first)
     await cluster.stop(gone)
-    await until(`the leader to hand over when RAFT members omits it and lists ${gone} first`, async () => {
+    await until(`a handover after RAFT members omits the leader and lists ${gone} first`, async () => {
       // On a busy machine, the leader may change on its own.
       const leader = await cluster.leader()
       const there = leader === first ? third : first
@@ -151,5 +151,5 @@ async function sendBytes(port: number, bytes: Uint8Array): Promise<void> {
   const closed = once(socket, "close")
   socket.end(bytes)
   socket.resume()
-  await awaiting("a stranger's connection to be closed", closed)
+  await awaiting("an outsider's connection to be closed", closed)
 }

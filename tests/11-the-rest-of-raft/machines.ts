@@ -12,7 +12,7 @@ import { broken } from "../raft/history.ts"
 import { isConfiguration } from "./configurations.ts"
 
 /**
- * The state machines of a cluster's servers. Each is the list of the commands applied to it, which shows what entries
+ * The state machines of a cluster's servers. Each is a list of the commands applied to it, so a check can tell which entries
  * a snapshot contains or a read has seen.
  */
 export class Machines {

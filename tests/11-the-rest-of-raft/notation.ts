@@ -31,7 +31,7 @@ export function eventsOf(text: string, cluster: Context, id: ServerId): readonly
   })
 }
 
-/** Gives a server the events described by `text`. */
+/** Delivers the events described by `text` to a server. */
 export function handleText(cluster: FullCluster, id: ServerId, text: string): readonly FullEffect[] {
   return eventsOf(text, cluster, id).flatMap((event) => cluster.handle(id, event))
 }

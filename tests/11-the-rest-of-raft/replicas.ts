@@ -89,7 +89,7 @@ export class Server {
     return this.handle(asks(client, request))
   }
 
-  /** All replies as text, as in rows: `a OK`. */
+  /** All replies in row notation, such as `a OK`. */
   get answers(): readonly string[] {
     return this.replies.map(formatReply)
   }
@@ -112,7 +112,7 @@ export function asks(client: string, request: Request): FullInput<string> {
   return { type: "request", client, request }
 }
 
-/** The only server in its cluster, so it commits immediately. */
+/** Returns the leader of a single-server cluster, which commits immediately. */
 export function alone(options: ServerOptions = {}): Server {
   return new Server("n1", { voters: ["n1"], ...options }).lead()
 }

@@ -30,7 +30,7 @@ function entry(index: Index, term: Term): Entry {
 
 const logs = new Map<string, Log>()
 
-/** The log with entries from the given terms: always the same object for the same log, as in a server. */
+/** The log with entries from the given terms: always the same object for the same log, as on a real server. */
 export function logBehind(base: Log["base"], ...terms: readonly Term[]): Log {
   const name = [base.index, base.term, ...terms].join()
   const log = logs.get(name) ?? { base, entries: terms.map((term, i) => entry(base.index + 1 + i, term)) }
@@ -82,7 +82,7 @@ export const savedStates: readonly Saved[] = [
   { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6, 7), snapshot: last },
 ]
 
-/** `savedStates` in pairs: a state, and the one saved after it. */
+/** Consecutive pairs from `savedStates`: each state and the one saved after it. */
 export const steps = savedStates.slice(1).flatMap((after, i) => {
   const before = savedStates[i]
   return before ? [{ before, after, count: i + 1 }] : []
@@ -93,7 +93,7 @@ export function saveStates(storage: Storage, count = steps.length): void {
   for (const { before, after } of steps.slice(0, count)) storage.save(before, after)
 }
 
-/** Only the fields defined in the contract. */
+/** Returns only the fields defined in the contract. */
 function partsOf({ currentTerm, votedFor, log, snapshot }: Saved): Saved {
   const { base, entries } = log
   const { lastIncludedIndex, lastIncludedTerm, configuration, data } = snapshot

@@ -23,7 +23,7 @@ export interface FullSchedule {
 }
 
 /**
- * Checks with random schedules: their seeds | a schedule's settings. Default: all chapters.
+ * Random schedule checks as rows: seeds | the schedule's settings. By default, all chapters are included.
  *
  *     11e.23 [29 34] random schedules
  *       11500-11507 | voters 3, steps 250, chapters reads

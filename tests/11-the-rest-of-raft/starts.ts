@@ -7,7 +7,7 @@ import { textOf } from "./machines.ts"
 import { handleText } from "./notation.ts"
 import { project, stepWith } from "./project.ts"
 
-/** Clusters and single servers in a check's starting state, which they reach only by handling events. */
+/** Brings clusters and single servers into a check's starting state, using only events. */
 
 export interface Past {
   readonly currentTerm?: Term
@@ -21,7 +21,7 @@ export interface Past {
   readonly snapshotLength?: number
 }
 
-/** The persistent state of a server with the given past. */
+/** The persistent state of a server with the given history. */
 export function savedAs({
   currentTerm = 5,
   votedFor = null,

@@ -18,12 +18,12 @@ const heartbeat = 40
  */
 export class TimedCluster {
   readonly cluster: FullCluster
-  /** All reads with their servers, except those that a server forgot when it crashed. */
+  /** Maps each read to the server that received it, except for reads lost in a crash. */
   readonly asked = new Map<number, ServerId>()
   readonly #random: Random
   readonly #slow: ServerId
   readonly #rates: ReadonlyMap<ServerId, number>
-  /** The number of each server's current timer. A restart cancels the earlier ones. */
+  /** The sequence number of each server's current timer. Restarting a timer cancels the earlier ones. */
   readonly #timers = new Map<ServerId, number>()
   readonly #clock = createClock()
   #cut: readonly ServerId[] = []
@@ -56,7 +56,7 @@ export class TimedCluster {
     this.#clock.run(this.#clock.now + duration)
   }
 
-  /** Ends all faults and reads. */
+  /** Ends all faults and stops sending reads. */
   calm(): void {
     this.#calm = true
     this.#cut = []

@@ -20,14 +20,14 @@ export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode,
   throw new CheckFailure({ kind: "broken", summary: `this must be true of every step: ${rule}`, expected: rule, got })
 }
 
-/** Whether this state is impossible for a correct server, which would already be the leader or have committed more. */
+/** Whether a correct server could never be in this state, because it would already have become the leader or committed more. */
 const isImpossibleState = (server: RaftNode): boolean =>
   brokenRule({ ...commitmentRules, ...electionRules }, server, { type: "heartbeatTimeout" }, server, []) !== null
 
 /**
- * Random servers receive one event of every kind, and then some of these events in a row, since a request may arrive again after
- * the server has changed. Each seed has its own range of indexes and terms.
- * @param only  the only type of event to try
+ * Gives servers in random states one event of every kind, and then a sequence of these events, since a request may arrive again after
+ * the server has changed. The seed also selects the range of indexes and terms.
+ * @param only  if given, only events of this type are tried
  */
 export function tryAnyStep(project: Stepper, first: number, count: number, only?: RaftEvent["type"]): void {
   const hasElections = settings().stage === 7
@@ -53,7 +53,7 @@ export function tryAnyStep(project: Stepper, first: number, count: number, only?
       .filter(({ type }) => type !== "electionTimeout" || server.voters.includes(server.id)) // a non-voting server need not start an election
       .map((event) => moved(event, place))
     for (const event of possible) step(node, event)
-    // In other states, one event could commit an entry, and a later one could say that a different entry is committed there.
+    // Only followers with peers get a sequence. On other servers, two events could commit different entries at the same index.
     if (server.role === "follower" && server.voters.length > 1)
       for (let count = 0, state = node; count < 12; count++) state = step(state, pick(possible, next))
   })

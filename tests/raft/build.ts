@@ -15,7 +15,7 @@ import { lastIndex as endOf, termAt as termIn } from "./reference.ts"
 
 /** States, logs and messages for the suites of projects 5 to 7, built without any code from the project under test. */
 
-/** The names of `n` servers: n1, n2, … */
+/** The ids of `n` servers: n1, n2, … */
 export function servers(n: number): readonly ServerId[] {
   return Array.from({ length: n }, (_, i) => `n${i + 1}`)
 }
@@ -81,7 +81,7 @@ export function candidate(id: ServerId, fields: Partial<RaftNode> = {}): RaftNod
   return server(id, { ...candidacy, ...fields })
 }
 
-/** A server after a crash: it has kept only its persistent state (Figure 2). */
+/** Returns the server after a crash, with only its persistent state kept (Figure 2). */
 export function restarted({ id, voters, oldVoters, currentTerm, votedFor, log }: RaftNode): RaftNode {
   return server(id, { voters, oldVoters, currentTerm, votedFor, log })
 }
@@ -90,14 +90,14 @@ export function restarted({ id, voters, oldVoters, currentTerm, votedFor, log }:
 
 export { endOf, termIn }
 
-/** The commands that clients proposed. A log may also have a leader's own entries, whose command is null. */
+/** The commands that clients proposed. A leader's own entries, whose command is null, are skipped. */
 export function commands(node: RaftNode): readonly unknown[] {
   return node.log.entries.map(({ command }) => command).filter((command) => command !== null)
 }
 
 // ---- Messages. ----------------------------------------------------------------------------------------------------------
 
-/** An AppendEntries as a leader in state `from` would send it. */
+/** The AppendEntries that the leader `from` would send. */
 export function appendEntries(
   from: RaftNode,
   to: ServerId,

@@ -3,7 +3,7 @@ import { show } from "#suite"
 import { server } from "./build.ts"
 import { termsOf } from "./reference.ts"
 
-/** Servers, logs and events as text, for failure messages. */
+/** Formats servers, logs and events for failure messages. */
 
 export function formatLog(log: Log): string {
   const { base, entries } = log
@@ -45,7 +45,7 @@ function details(message: Message): string {
   }
 }
 
-/** An event as text. */
+/** Formats an event. */
 export function formatEvent(event: RaftEvent): string {
   switch (event.type) {
     case "propose":
@@ -59,7 +59,7 @@ export function formatEvent(event: RaftEvent): string {
   }
 }
 
-/** The fields in which two states differ, so that a message need not show all of them. Fields in `free` are ignored. */
+/** Returns only the fields in which two states differ, to keep failure messages short. Fields in `free` are ignored. */
 export function differing(
   got: RaftNode,
   expected: RaftNode,
@@ -72,12 +72,12 @@ export function differing(
   return { got: only(got), expected: only(expected) }
 }
 
-/** The scenario of one step: the server and the event it receives. */
+/** Describes one step: the server and the event it receives. */
 export function formatStep(node: RaftNode, event: RaftEvent): string {
   return `${formatNode(node)}\nit receives ${formatEvent(event)}`
 }
 
-/** The parts of the student's features that acted in a step. They show where a bug may be or which rule is missing. */
+/** Lists the parts of the student's features that acted in a step, to help locate a bug or a missing rule. */
 export function formatActed(because: readonly string[] = []): string {
   return because.length === 0 ? "" : `; these parts of your code acted: ${because.join(", ")}`
 }

@@ -4,7 +4,7 @@ import type { Violation } from "../../projects/08-testing/contract.ts"
 import { brokenLaw, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**
- * What a cluster has done so far. After each server step, it checks the single-server laws and the properties of
+ * Records what a cluster has done so far. After each server's step, it checks the single-server laws and the properties in
  * Figure 3. It uses only states and effects.
  */
 export class History {
@@ -16,7 +16,7 @@ export class History {
     return this.#history.committed.length
   }
 
-  /** Records a server that starts, for the first time or after a crash. */
+  /** Records that a server has started, either for the first time or after a crash. */
   begin(node: RaftNode): void {
     this.step({ before: this.#nodes.get(node.id) ?? node, after: node, effects: [] })
   }
@@ -34,7 +34,7 @@ export class History {
         this.#checkAcknowledgement(after, effect.message)
   }
 
-  /** An acknowledgement is a promise: up to matchIndex, the follower has the same entries as the leader. */
+  /** Checks that a follower that acknowledges entries has the same entries as the leader, up to matchIndex. */
   #checkAcknowledgement({ id, log, currentTerm }: RaftNode, { success, matchIndex }: AppendEntriesResponse): void {
     const leader = [...this.#nodes.values()].find((node) => node.role === "leader" && node.currentTerm === currentTerm)
     const different = success && leader ? lastDifference(leader.log, log, matchIndex) : null
@@ -53,7 +53,7 @@ function requireNone(violation: Violation | null): void {
   if (violation) broken(violation.property, violation.what)
 }
 
-/** Fails the check because `what` happened, which breaks `property`. */
+/** Fails the check, reporting that `what` breaks `property`. */
 export function broken(property: string, what: string): never {
   return fail("broken", what, { expected: property, got: what })
 }

@@ -1,5 +1,5 @@
 /**
- * The project, with every call to one of its functions passed through `around`.
+ * Wraps `project` so that every call to one of its functions goes through `around`.
  * @param around  receives the original function, its arguments and its name; its return value becomes the call's result
  */
 export function intercept<P extends object>(

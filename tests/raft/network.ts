@@ -2,7 +2,7 @@ import { fail, inFull } from "#suite"
 import type { Envelope, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { History } from "./history.ts"
 
-/** A follower that lacks thousands of entries may refuse a message for each of them. */
+/** The limit is high because a follower that lacks thousands of entries may refuse one message for each of them. */
 const maxDeliveries = 20_000
 
 /**
@@ -65,7 +65,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     return this.nodes.filter(({ role }) => role === "leader").toSorted((a, b) => b.currentTerm - a.currentTerm)[0]
   }
 
-  /** What has happened so far: the servers at the start, and then the last `lines` events. */
+  /** Describes what has happened so far: the servers' initial states, followed by the last `lines` events. */
   story(lines = inFull() ? 10_000 : 16): string {
     const start = this.#trace.slice(0, this.#nodes.size)
     const events = this.#trace.slice(this.#nodes.size)
@@ -74,7 +74,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     return [...start.map(format), ...left, ...events.slice(-lines).map(format)].join("\n")
   }
 
-  /** All servers, as they are now. */
+  /** Formats the current state of all servers. */
   format(): string {
     return this.nodes.map((node) => this.describe(node)).join("\n")
   }
@@ -94,7 +94,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     if (message) this.#arrive(message)
   }
 
-  /** Delivers the chosen messages in order, including those sent in the meantime. */
+  /** Delivers the messages that satisfy `wanted`, in order, including those sent in the meantime. */
   deliverWhere(wanted: (message: Message) => boolean, most = 1_000): void {
     for (let delivered = 0; delivered < most; delivered++) {
       const at = this.inFlight.findIndex(wanted)
@@ -120,13 +120,13 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.inFlight = []
   }
 
-  /** From now on, the given servers can reach only each other. With no arguments, heals the network. */
+  /** Partitions the network so that the given servers can reach only each other. With no arguments, heals the network. */
   cut(...servers: readonly ServerId[]): void {
     this.note(() => (servers.length === 0 ? "the network heals" : `${servers.join(", ")} cut off from the rest`))
     this.#cut = servers
   }
 
-  /** Delivers in order until nothing is in flight. Returns false if the servers do not stop sending. */
+  /** Delivers messages in order until none are in flight. Returns false if the servers do not stop sending. */
   settle(): boolean {
     for (let delivered = 0; delivered < maxDeliveries; delivered++) {
       if (this.inFlight.length === 0) return true
@@ -138,14 +138,14 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   /** Like `settle`, but fails the check if the servers do not stop sending. */
   settleOrFail(): void {
     if (this.settle()) return
-    fail("broken", "the servers never stop sending: each message leads to new ones", {
+    fail("broken", "the servers never stop sending: each message triggers more messages", {
       scenario: this.story(),
-      expected: "eventually no messages in flight, given no further events",
+      expected: "the servers to stop sending when there are no further events",
       got: `still ${this.inFlight.length} in flight after ${maxDeliveries} deliveries`,
     })
   }
 
-  /** Lets a leader send heartbeats. After each one, delivers until nothing is in flight. */
+  /** Makes a leader send `times` heartbeats. After each one, delivers messages until none are in flight. */
   beat(id: ServerId, times = 8): void {
     for (let round = 0; round < times; round++) {
       this.heartbeat(id)

@@ -1,7 +1,7 @@
 import type { Index, RaftEvent, RaftNode, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import * as build from "./build.ts"
 
-/** Parses servers and events from text, in the notation that `rows.ts` explains. */
+/** Parses servers and events from text, in the notation described in `rows.ts`. */
 
 /** `votedFor n3`: a name and its values. */
 export type Phrase = readonly [name: string, values: readonly string[]]
@@ -43,7 +43,7 @@ const fields: Readonly<Record<string, (values: readonly string[]) => Partial<Raf
   matchIndex: (values) => ({ matchIndex: indexes(values) }),
 }
 
-/** The fields that a phrase describes. @param others  other phrases allowed there, for the error message */
+/** The fields that a phrase describes. @param others  other valid phrases, to list in the error message */
 export function fieldOf([name, values]: Phrase, others: readonly string[] = []): Partial<RaftNode> {
   return fields[name]?.(values) ?? unreadable(name, [...Object.keys(fields), ...others].join(", "))
 }
@@ -70,7 +70,7 @@ export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftE
     voteGranted: () => build.vote(...envelope, values[0] !== "false"),
   }
   const event = events[name]?.() ?? unreadable(name, Object.keys(events).join(", "))
-  // `prevLog` is prevLogIndex and prevLogTerm.
+  // `prevLog` stands for prevLogIndex and prevLogTerm.
   const unknown = more.find(([field]) => !Object.keys(event).some((each) => each.startsWith(field)))
   return unknown ? unreadable(unknown[0], `a field of ${event.type}`) : event
 }

@@ -1,6 +1,6 @@
 import type { Index, Term } from "../../projects/03-planning/contract.ts"
 
-/** How much higher all indexes and terms are than in a small example. */
+/** Offsets to add to all indexes and terms in a small example. */
 export interface Place {
   readonly indexes: Index
   readonly terms: Term
@@ -15,7 +15,7 @@ export const places: readonly [Place, ...Place[]] = [
   { indexes: 2 ** 32 - 5, terms: 2 ** 32 - 3 },
 ]
 
-/** The same log, server or event, with higher indexes and terms. Field names determine which numbers are indexes and which are terms. */
+/** Adds the offsets to the indexes and terms in a log, server or event. Indexes and terms are recognized by their field names. */
 export function moved<T extends object>(data: T, { indexes, terms }: Place): T {
   const text = JSON.stringify(data, (name, value: unknown) => {
     if ((name === "nextIndex" || name === "matchIndex") && typeof value === "object")

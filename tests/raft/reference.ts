@@ -1,5 +1,5 @@
 /**
- * The parts of the reference solution that suites use, whichever project is under test: the rules of Raft, the search for
+ * The parts of the reference solution that the suites use for any project under test: the rules of Raft, the search for
  * violations, replay, and the simulated clock. Only this file imports solutions.
  */
 

@@ -5,7 +5,7 @@ import type { Network } from "./network.ts"
 import { Cluster, inTerm, type Stepper } from "./stepped-cluster.ts"
 import { Random } from "../../workshop/lib/random.ts"
 
-/** How servers become leaders: by the project's own elections, or (before project 7) because the suite says so. */
+/** How servers become leaders: through the project's own elections, or (before project 7) by being appointed by the suite. */
 export type Elections = "project" | "decree"
 
 export interface Schedule {
@@ -13,7 +13,7 @@ export interface Schedule {
   readonly servers: number
   readonly steps: number
   readonly elections: Elections
-  /** Whether to check after every few steps that no rule has work left. */
+  /** Whether to check every few steps that the rules have settled. */
   readonly checkRules?: boolean
 }
 
@@ -57,7 +57,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   return cluster
 }
 
-/** Random schedules, cycling through the given cluster sizes. */
+/** Runs random schedules, cycling through the given cluster sizes. */
 export function runSchedules(
   project: Stepper,
   sizes: readonly [number, ...(readonly number[])],
@@ -74,8 +74,8 @@ export function runSchedules(
 export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFormat("en-GB").format(sizes.map(String))
 
 /**
- * The state of a cluster that has run for a long time. Raft must also work with a thousand terms and entries. A project in another
- * language receives the whole log with each call, so its log is shorter.
+ * The state of a long-running cluster, since Raft must also work with a thousand terms and entries. A project written in another
+ * language receives the whole log with each call, so it is given a shorter log.
  */
 export function longHistory(most = 1_100) {
   const entries = settings().thoroughness < 1 ? 98 : most
@@ -85,8 +85,8 @@ export function longHistory(most = 1_100) {
 }
 
 /**
- * n3 is cut off for thousands of terms and commands. In the meantime, n1 and n2 lead in turn, with a new term for each
- * command. When n3 reconnects, it must receive all of them.
+ * n3 is cut off for thousands of terms and commands. In the meantime, n1 and n2 take turns leading, with a new term for each
+ * command. When n3 reconnects, it must receive all the commands.
  */
 export function runForLong(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
@@ -109,7 +109,7 @@ export function runForLong(project: Stepper, elections: Elections): Cluster {
 
 /**
  * Proposes a command to the leader n1 (a follower removes extra entries only when another entry takes their place), then
- * sends heartbeats, losing none, until all logs are the same. Fails if that never happens. The slowest correct leader moves
+ * sends heartbeats, without message loss, until all logs are equal. Fails if that never happens. The slowest correct leader moves
  * nextIndex by one with each heartbeat: back through its whole log, and forward again.
  */
 export function makeLogsEqual(cluster: Cluster): void {
@@ -125,21 +125,21 @@ export function makeLogsEqual(cluster: Cluster): void {
   )
 }
 
-/** Commands that are repeated, and values that are easily mistaken for others. */
+/** Commands that schedules use repeatedly, including values that are easily confused with one another. */
 export const oddCommands: readonly Json[] = ["x", "5", 5, "", 0, false, [], {}, { type: "x" }, "10", "é\n".repeat(200)]
 
 export const someCommand = (random: Random, step: number): Json =>
   random.chance(0.5) ? `command ${step}` : random.pick(oddCommands)
 
-/** A kind of event. `chance` is how many events out of a hundred are of this kind. */
+/** A kind of event. `chance` is the percentage of events that are of this kind. */
 export interface Kind {
   readonly chance: number
   readonly happen: (step: number) => unknown
 }
 
 /**
- * The events of a random schedule, one per call: messages are late, lost and duplicated, servers crash and are cut off,
- * and events of the given kinds happen. Each schedule has its own probabilities, since different ones reveal different bugs.
+ * Returns a function that runs one random event per call: messages are delayed, lost and duplicated, servers crash and are cut off,
+ * and events of the given kinds happen. Each schedule has its own probabilities, since different mixes reveal different bugs.
  */
 export function eventsOf(cluster: AnyCluster, random: Random, kinds: readonly Kind[]): (step: number) => void {
   const [loss, disorder] = [random.pick([0.02, 0.1, 0.25]), random.pick([0.1, 0.4])]
@@ -174,8 +174,8 @@ export function leadersOf({ nodes, ids }: Pick<AnyCluster, "nodes" | "ids">): re
 }
 
 /**
- * Elects a leader as Raft would, without any of the project's code: a random majority votes, and of these servers,
- * the one with the most up-to-date log leads (section 5.4.1).
+ * Elects a leader as Raft would, without any of the project's code: it picks a random majority, and of these servers,
+ * the one with the most up-to-date log becomes the leader (section 5.4.1).
  */
 function appointLeader(cluster: Cluster, random: Random): void {
   const { ids } = cluster
@@ -208,8 +208,8 @@ function shuffled(ids: readonly ServerId[], random: Random): readonly ServerId[]
 }
 
 /**
- * Ends all faults, then times out servers in turn until there is a leader and `isDone` returns true. Fails if that never happens.
- * @param expected  what `isDone` waits for
+ * Ends all faults, then gives each server a timeout in turn until there is a leader and `isDone` returns true. Fails if that never happens.
+ * @param expected  a description of what `isDone` checks
  */
 export function recover(
   cluster: Network<RaftNode, Envelope>,

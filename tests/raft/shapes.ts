@@ -1,6 +1,6 @@
 import * as z from "zod"
 
-/** The shapes of project 3's contract, for the suites of projects 3 to 11. Additional fields are allowed. */
+/** Schemas for the types in project 3's contract, used by the suites of projects 3 to 11. Additional fields are allowed. */
 
 export const natural = z.int().nonnegative()
 export const id = z.string()

@@ -14,7 +14,7 @@ import { Network } from "./network.ts"
 import { stepped } from "./shapes.ts"
 import { differing, formatEvent, formatNode } from "./format.ts"
 
-/** A project's `step`. It may accept fewer kinds of events, because TypeScript checks method parameters less strictly. */
+/** A project's `step`. It is declared as a method, whose parameters are checked less strictly, so it may accept fewer kinds of events. */
 export interface Stepper {
   step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
 }
@@ -24,7 +24,7 @@ export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
   readonly #terms: "project" | "decree"
 
-  /** @param terms  what handles terms: the project's own guards, or (before project 7) this cluster */
+  /** @param terms  whether terms are handled by the project's own guards or (before project 7) by this cluster */
   constructor(project: Stepper, nodes: readonly RaftNode[], terms: "project" | "decree" = "project") {
     super()
     this.#project = project
@@ -51,7 +51,7 @@ export class Cluster extends Network<RaftNode, Message> {
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      // Shapes are checked only after a failure, because there are too many steps.
+      // Shapes are checked only after a failure, because checking every step would be too slow.
       return rethrow(failure instanceof CheckFailure ? failure : (wrongShape(answer) ?? failure), this.story())
     }
   }
@@ -97,7 +97,7 @@ export class Cluster extends Network<RaftNode, Message> {
     this.handle(message.to, message)
   }
 
-  /** Fails if a server's rules have work left. If they do, even an event that the server ignores has consequences. */
+  /** Fails if a server's rules have not settled. In that case, even an event that the server ignores causes changes or effects. */
   requireNoWorkLeft(): void {
     for (const node of this.nodes) {
       const { state, effects } = this.#project.step(node, accepted("elsewhere", node.id, node.currentTerm, 0))
@@ -111,7 +111,7 @@ export class Cluster extends Network<RaftNode, Message> {
     }
   }
 
-  /** A crash and a restart: the server keeps only its persistent state. */
+  /** Crashes and restarts a server, which keeps only its persistent state. */
   restart(id: ServerId): void {
     this.restartAs(restarted(this.node(id)))
   }
@@ -123,7 +123,7 @@ export class Cluster extends Network<RaftNode, Message> {
   }
 }
 
-/** What is wrong with the shape of a step's result, if anything. */
+/** Returns a failure if a step's result has the wrong shape. */
 function wrongShape(answer: unknown): CheckFailure | undefined {
   const issue = stepped.safeParse(answer).error?.issues[0]
   if (!issue) return undefined

@@ -3,7 +3,7 @@ import type { Raft } from "../../projects/08-testing/contract.ts"
 import { keepAlive } from "../../workshop/suite/watchdog.ts"
 import { server } from "./build.ts"
 
-/** Tiny protocols for the suites of projects 8 and 9: not Raft, but they look like it from the outside. */
+/** Tiny protocols for the suites of projects 8 and 9. They are not Raft but have the same interface. */
 
 export interface Reaction {
   readonly set?: Partial<RaftNode>
@@ -29,7 +29,7 @@ export function toy(
   }
 }
 
-/** Wraps a Raft so that `see` is called after every step, with the event, and the server before and after it. */
+/** Wraps a Raft so that `see` is called after every step, with the event and the server's state before and after the step. */
 export function watched<R extends Raft>(
   raft: R,
   see: (event: RaftEvent, before: RaftNode, after: RaftNode) => void,

@@ -12,13 +12,13 @@ const rising = (from: Term, steps: readonly number[]): readonly Term[] => steps.
 export const logs = increments.map((steps) => rising(1, steps))
 
 /**
- * The logs of a follower and a leader, and the text of an AppendEntries with some of the leader's entries. `fits`: the follower
+ * The logs of a follower and a leader, and the text of an AppendEntries with some of the leader's entries. `fits` is true if the follower
  * has the entry before the new ones.
  */
 export const logPairs = fc
   .record({ shared: increments, led: increments, lagging: increments, prev: fc.nat(10), count: fc.nat(5) })
   .map(({ shared, led, lagging, prev, count }) => {
-    // After the shared entries, the two logs have no term in common: Election Safety.
+    // After the shared entries, the two logs have no term in common, because of Election Safety.
     const both = rising(1, shared)
     const top = (both.at(-1) ?? 1) + 1
     const theirs = [...both, ...rising(top, led).map((term) => 2 * term)]

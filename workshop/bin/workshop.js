@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Plain JavaScript, so that Node can start it. The command is bundled, since loading its TypeScript takes longer than most commands do.
+// Plain JavaScript, so that Node can start it. The CLI is bundled because loading its TypeScript takes longer than running most commands.
 import { dirname, join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { cachedBundle } from "../lib/bundle-cache.js"

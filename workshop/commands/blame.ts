@@ -9,7 +9,7 @@ import { failuresOf, type CheckOutcome, type Outcome, isWrong } from "../run/out
 import { Session } from "../run/test-session.ts"
 import { doesNotLoad, formatFirstFailure, formatSummary } from "./report.ts"
 
-/** `workshop blame`: runs a suite on the student's earlier projects and on ours, to find the one at fault. True if the suite passes. */
+/** `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with ours. True if the suite passes. */
 export async function blame(stageText: string): Promise<boolean> {
   const stage = parseStage(stageText)
   const language = languageOf(stage)
@@ -17,14 +17,14 @@ export async function blame(stageText: string): Promise<boolean> {
   requireSuites()
   requireReference(earlier)
   print(`${bold(titleOf(stage))} ${dim("(whose fault?)")}\n`)
-  const own = await run(stage, "mine", earlier.length === 0 ? "your own" : "on your own earlier projects")
+  const own = await run(stage, "mine", earlier.length === 0 ? "itself" : "on your own earlier projects")
   const failed = failuresOf(own)
   if (failed.length === 0) {
     print(green(`\nNo bug found: project ${stage.n} passes on your own projects.`))
     return true
   }
   if (language !== undefined) {
-    // A project in another language is a single program that contains the earlier projects, so ours cannot replace them.
+    // A project in another language is a single program that contains the earlier projects, so we cannot swap in ours.
     const before = stages.filter((each) => each.n < stage.n && languageOf(each) === language)
     print((await findEarlierMistake(stage, before, "")) ?? describeOwnMistake(stage, own))
     return false
@@ -95,7 +95,7 @@ function describeSuiteGap(stage: Stage, earlier: readonly Stage[], helps: string
   return [wrap(hole, 0), formatNextStep(stage, stage)].join("\n\n")
 }
 
-/** @param failing  the project whose suite failed. It can be tested on our earlier projects for now */
+/** @param failing  the project whose suite failed. It can be tested with our earlier projects for now */
 function formatNextStep(stage: Stage, failing?: Stage): string {
   const test = (each: Stage, on = ""): string => cyan(`npx workshop test ${each.n}${on}`)
   const onOurs = failing ? `, or continue with ours:\n      ${test(failing, " --on reference")}` : ""

@@ -29,7 +29,7 @@ function formatState(stage: Stage, started: boolean): string {
   const on = result.on === "reference" ? dim(" on the reference") : ""
   const stale = !result.stale
     ? ""
-    : yellow(result.fingerprint === "" ? " (not all checks run yet)" : " (changed since last run)")
+    : yellow(result.fingerprint === "" ? " (some checks not run yet)" : " (changed since last run)")
   const standing = splitCore(readSpec(stage), result.checks)
   const { core } = standing
   if (isComplete(core)) return green(formatProgress(standing)) + on + stale
@@ -42,7 +42,7 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   const n = String(stage.n)
   const result = savedResult(stage)
   if (!started && languageFor(stage))
-    return `Next: ${cyan(`npx workshop start ${n}`)} ${dim(`also starts it in ${languageFor(stage) ?? ""}`)}`
+    return `Next: ${cyan(`npx workshop start ${n}`)} ${dim(`starts this project in ${languageFor(stage) ?? ""}`)}`
   if (!started) return `${bold(`Your first step in project ${n}`)}\n\n${formatFirstStep(stage)}`
   if (!result || result.stale) return `Next: ${cyan(`npx workshop test ${n}`)} ${dim("shows your progress")}`
   const check = result.next === undefined ? "" : `make this check pass: ${bold(clip(result.next, 90))}`

@@ -44,7 +44,7 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeFilledIn(filledIn)}`))
     print(dim(`connect with: redis-cli -c -p ${options.port}\n${help}`))
     local.heal()
-    after(() => process.stdin.destroy()) // while open, it keeps the process alive
+    after(() => process.stdin.destroy()) // an open stdin would keep the process alive
     await Promise.race([watch(local), runCommands(local)])
   })
 }

@@ -6,10 +6,10 @@ import { reference, type EarlierProjects } from "../run/code-source.ts"
 import { nextToFix, type Outcome } from "../run/outcome.ts"
 import { runWithin } from "../suite/time-limit.ts"
 
-/** In milliseconds of CPU time. It is short because the student did not ask for this search. */
+/** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
 const timeLimit = 2_000
 
-/** The checks whose failure a search can reproduce. */
+/** The checks whose failures a search can reproduce. */
 const reproducible = /^[5-7]/
 
 /** After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the shortest one. */
@@ -23,7 +23,7 @@ export async function counterexample(outcome: Outcome, on: EarlierProjects): Pro
   return searchForScene(testing, raft, choice)
 }
 
-/** Searches for a Figure 3 violation and saves the shortest one as a scene. @returns instructions for viewing it, if there is one */
+/** Searches for a Figure 3 violation and saves the shortest one as a scene. @returns instructions for viewing the scene, if any */
 export function searchForScene(testing: Testing, raft: Raft, choice: Choice): readonly string[] {
   const search = (): readonly string[] => {
     const { found } = testing.search({ raft, servers: choice.servers, seed: 1, schedules: 2_000 })

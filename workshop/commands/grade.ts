@@ -31,7 +31,7 @@ interface GradeOptions {
 const pollInterval = 10_000
 
 /**
- * `workshop grade`: runs the suites on a class's submissions and writes grades and feedback. With `--watch`, it continues until Ctrl-C.
+ * `workshop grade`: runs the suites on a class's submissions and writes grades and feedback. With `--watch`, it runs until Ctrl-C.
  */
 export async function grade(path: string, options: GradeOptions): Promise<void> {
   let found = findSubmissions(path)
@@ -94,18 +94,18 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   const odd = students.filter((student) => alertsOf(student).length > 0)
   warnAbout(namesOf(odd), `lines that are unusual for this course; see ${join(out, "report.html")}`)
   const others = allRecords(out).filter(({ student }) => !names.has(student))
-  warnAbout(namesOf(others), `no longer in ${path}, so not in the reports`)
+  warnAbout(namesOf(others), `no longer in ${path}, so omitted from the reports`)
   const unchanged = results.filter(({ known }) => known).length
   const again = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
   const took = ((Date.now() - started) / 1000).toFixed(1)
   print(`\n${count(results.length, "result")} in ${took} s${again}`)
-  print(`${bold(join(out, "report.html"))}${watch ? ", wall.html for everyone" : ""}, grades.csv, students/`)
+  print(`${bold(join(out, "report.html"))}${watch ? ", wall.html (for the class)" : ""}, grades.csv, students/`)
 }
 
 /** Throws if the folder contains other files or is inside the submissions folder. */
 function requireOutFolder(out: string, submissions: string): void {
   if (resolve(out) === resolve(submissions) || resolve(out).startsWith(resolve(submissions) + sep))
-    throw new UsageError(`--out ${out}: inside ${submissions}, so it would be graded next time`)
+    throw new UsageError(`--out ${out}: this folder is inside ${submissions}, so it would be graded next time`)
   if (!existsSync(out)) return
   if (!statSync(out).isDirectory()) throw new UsageError(`--out ${out}: not a folder`)
   if (readdirSync(out).length > 0 && !existsSync(join(out, "students")))
@@ -115,7 +115,7 @@ function requireOutFolder(out: string, submissions: string): void {
 function warnAboutMissingTimes(submissions: readonly Submission[], stages: readonly Stage[], { due }: Scheme): void {
   const timeless = submissions.filter(({ submitted }) => submitted === null)
   if (stages.some(({ n }) => due[n] !== undefined))
-    warnAbout(namesOf(timeless), "never counted as late because the submission time is unknown (a list can include it)")
+    warnAbout(namesOf(timeless), "no late penalty because the submission time is unknown (specify it in a list)")
 }
 
 const namesOf = (all: readonly { readonly student: string }[]): readonly string[] => all.map(({ student }) => student)

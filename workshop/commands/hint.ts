@@ -9,7 +9,7 @@ export function hint(stageText: string | undefined): string {
   return `${dim(titleOf(stage))}\n\n${nextHint(stage)}`
 }
 
-/** Returns a hint for the failing checks if possible, or else the next one in order. Once all have been shown, the last one repeats. */
+/** Returns a hint for the failing checks if possible, otherwise the next one in order. Once all have been shown, the last one repeats. */
 export function nextHint(stage: Stage): string {
   const { hints } = readSpec(stage)
   const group = savedResult(stage)?.next?.split(".")[0]

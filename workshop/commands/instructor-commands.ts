@@ -1,12 +1,12 @@
 import type { Command } from "commander"
 import { call, integer, whose } from "../lib/command-line.ts"
 
-/** The commands for instructors and maintainers. A kit has `classroom/kit/not-in-kits.ts` in place of this file. */
+/** The commands for instructors and maintainers. In a kit, this file is replaced by `classroom/kit/not-in-kits.ts`. */
 export function addInstructorCommands(program: Command): void {
   program
     .command("verify")
     .description("for maintainers: prove that the suites are fair and sharp")
-    .argument("[N]", "the project's number, 1 to 11 (default: all)")
+    .argument("[N]", "the project number, 1 to 11 (default: all)")
     .option("--full", "use ten times as many random seeds, and also run slow checks on variants")
     .option("--bug <id>", "run only this planted bug and print which check kills it")
     .option("--json <file>", "also write the results to this file")
@@ -42,18 +42,18 @@ export function addInstructorCommands(program: Command): void {
     .description("for instructors: run the suites on a whole class and write grades and feedback")
     .argument(
       "<submissions>",
-      "a clone of a repository with a branch for each student, a folder with a subfolder for each, or a list",
+      "a clone of a repository with a branch for each student, a folder with one subfolder per student, or a list",
     )
-    .option("--stages <which>", "1-7, or 4, or 1,3-5", "1-7")
-    .addOption(whose("on", "whose earlier projects each project uses").default("mine"))
-    .option("--out <dir>", "the folder for results; unchanged submissions are not graded again", "grades")
+    .option("--stages <which>", "the projects to grade, such as 1-7, 4 or 1,3-5", "1-7")
+    .addOption(whose("on", "which version of the earlier projects to use").default("mine"))
+    .option("--out <dir>", "the output folder; unchanged submissions are not graded again", "grades")
     .option("--jobs <n>", "how many submissions to grade in parallel (default: one per core)", integer(1))
     .option(
       "--private <dir>",
       "a folder with your own points, deadlines, seeds, checks and planted bugs: see docs/grading.md",
     )
     .option("--watch", "grade each branch as it is pushed and update the pages, until Ctrl-C")
-    .option("--trust", "run submissions with all your permissions, including the checks that start their programs")
+    .option("--trust", "run submissions with all your permissions, and include the checks that start student programs")
     .option("--seconds <n>", "the time limit for each project in a submission", integer(1), 300)
     .option("--memory <n>", "the memory limit for each project in a submission, in MiB", integer(1), 2048)
     .action(call(async () => (await import("./grade.ts")).grade))

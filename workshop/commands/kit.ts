@@ -56,7 +56,7 @@ async function make(out: string, order: KitContents): Promise<void> {
   print(`${mark.pass} ${bold(out)} ${dim(`(${count(size, "file")})`)}`)
   for (const fact of facts) print(`  ${wrap(fact, 4)}`)
   if (problem === undefined) print("  a git history with one commit")
-  else print(`  ${yellow("!")} ${wrap(`no git history: ${problem}. Create it yourself: git init, add, commit`, 4)}`)
+  else print(`  ${yellow("!")} ${wrap(`no git history: ${problem}. Run git init, add and commit yourself`, 4)}`)
   const place = relative(process.cwd(), out)
   print(`\nTry it:  ${cyan(`cd ${place.startsWith("../..") ? out : place} && npm ci && npm start`)}`)
 }
@@ -67,7 +67,7 @@ function buildSite(out: string): void {
   print("Building the website …")
   execFileSync("npm", ["run", "--silent", "docs", "--", "--for", "students"], { cwd: root, stdio: "pipe" })
   cpSync(join(scratch, "site-for-students"), out, { recursive: true })
-  print(`${mark.pass} ${bold(out)} ${dim("(for any web server)")}`)
+  print(`${mark.pass} ${bold(out)} ${dim("(works with any web server)")}`)
 }
 
 function printRelease(folder: string, asked: readonly Stage[], fresh: readonly Stage[]): void {

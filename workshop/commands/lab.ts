@@ -25,7 +25,7 @@ export interface LabOptions {
   readonly project: string
 }
 
-/** `workshop lab`: serves a page where students run a cluster of their own Raft by hand, until Ctrl-C. */
+/** `workshop lab`: serves a page where students step through their own Raft cluster by hand. Runs until Ctrl-C. */
 export async function lab(name: string | undefined, options: LabOptions): Promise<void> {
   await withCleanUp(async (after) => {
     const { address, title } = await serve(after, name, options)

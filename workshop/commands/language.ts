@@ -8,7 +8,7 @@ import { isStarted } from "../run/progress.ts"
 /** Contains `bridge.ts` and a folder of skeletons for each language. */
 const templates = "workshop/languages"
 
-/** The file in which to write a project, or `undefined` for TypeScript or if the project is not available in `language`. */
+/** The student's source file for a project. Returns `undefined` for TypeScript, or if the project is not available in `language`. */
 export function fileIn(language: string | undefined, stage: Stage): string | undefined {
   const begin = `${stage.name.slice(3).replaceAll("-", "_")}.`
   const file = filesIn(`${templates}/${language ?? "typescript"}`).find((path) => basename(path).startsWith(begin))

@@ -26,7 +26,7 @@ export function isDangerous({ NS, EW }: Lights): boolean {
   return moving(NS) && moving(EW)
 }
 
-/** `workshop light`: shows two traffic lights in the terminal, controlled by UDP datagrams, until `q` or Ctrl-C. */
+/** `workshop light`: shows two traffic lights in the terminal, controlled by UDP datagrams. Runs until `q` or Ctrl-C. */
 export async function light(options: { readonly port: number; readonly controller: string }): Promise<void> {
   const { port } = options
   const [, host = "", to] = /^([^:]+):(\d+)$/.exec(options.controller) ?? []
@@ -39,7 +39,7 @@ export async function light(options: { readonly port: number; readonly controlle
     throw new UsageError(`--port ${port}: the port is in use; is another light running?`)
   })
   print(`lights on UDP port ${socket.address().port}; button presses go to ${options.controller}`)
-  if (process.stdin.isTTY) print(dim("n presses the north-south button, e the east-west one, q quits"))
+  if (process.stdin.isTTY) print(dim("press n for the north-south button, e for the east-west button, or q to quit"))
   let lights = switchedOff
   const press = (datagram: string): void => {
     socket.send(datagram, controller, host)

@@ -21,10 +21,10 @@ export const program = new Command("workshop")
   })
   .version(version())
 
-const stageHelp = "the project's number, 1 to 11"
+const stageHelp = "the project number, 1 to 11"
 const currentHelp = `${stageHelp} (default: your current one)`
-/** For tools. By default, unwritten functions are filled in. With `mine`, they are not. */
-const onOption = (help: string) => whose("on", `${help} (default: yours, with ours for anything not written yet)`)
+/** The `--on` option for tools. Unwritten functions are filled in by default, but not with `--on mine`. */
+const onOption = (help: string) => whose("on", `${help} (default: yours; our code fills in unwritten parts)`)
 const projectOption = (help: string) => new Option("--project <n>", help).choices(["10", "11"]).default("10")
 const subjectHelp = "projects (yours), solutions (the reference), or a folder that contains projects/"
 
@@ -33,8 +33,8 @@ program
   .description("run a project's hidden suite")
   .argument("[N]", currentHelp)
   .option("--subject <what>", subjectHelp, "projects")
-  .addOption(whose("on", "whose earlier projects it uses").default("mine"))
-  .addOption(new Option("--watch", "rerun whenever a file changes; h shows the next hint").conflicts(["json", "seed"]))
+  .addOption(whose("on", "which version of the earlier projects to use").default("mine"))
+  .addOption(new Option("--watch", "rerun whenever a file changes; press h for a hint").conflicts(["json", "seed"]))
   .option("--json <file>", "write the result as JSON (- for standard output)")
   .option("--seed <seed>", "run the random schedules with only this seed, and print every step", integer(0))
   .option("--check <id>", "run only this check (4c.7) or this group of checks (4c)")
@@ -49,26 +49,26 @@ program
 
 const raftOptions = (command: Command, servers: number): Command =>
   command
-    .option("--servers <n>", "how many servers", integer(1, 9), servers)
+    .option("--servers <n>", "the number of servers", integer(1, 9), servers)
     .option(
       "--subject <what>",
-      "whose Raft: projects (yours), solutions (the reference), a folder, or n1=projects,n2=solutions (default: projects)",
+      "the Raft implementation to use: projects (yours), solutions (the reference), a folder, or n1=projects,n2=solutions (default: projects)",
     )
-    .addOption(onOption("whose earlier projects your project 7 and your tools use"))
+    .addOption(onOption("which version of the earlier projects your project 7 and your tools use"))
     .option(
       "--bug <id>",
       "use the reference with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
     )
-    .addOption(whose("tools", "whose project 8 (or 9) to use as the tool (default: yours once it passes its checks)"))
+    .addOption(whose("tools", "which project 8 (or 9) to use as the tool (default: yours once it passes its checks)"))
 
 raftOptions(program.command("search"), 3)
-  .description("search a Raft for Figure 3 violations using random schedules, and report a short counterexample")
+  .description("search a Raft implementation for a short Figure 3 counterexample using random schedules")
   .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
   .option("--schedules <n>", "the number of schedules to try", integer(1), 20000)
   .action(call(async () => (await import("./search.ts")).search))
 
 raftOptions(program.command("exhaust"), 3)
-  .description("search a Raft for violations using every possible schedule within the given bounds")
+  .description("search a Raft implementation for violations using every possible schedule within the given bounds")
   .option("--terms <n>", "the highest term", integer(0, 100), 2)
   .option("--entries <n>", "the maximum number of entries in a log", integer(0, 100), 1)
   .option("--messages <n>", "the maximum number of distinct messages in flight", integer(0, 100), 3)
@@ -92,38 +92,36 @@ raftOptions(program.command("simulate"), 5)
 
 program
   .command("lab")
-  .description("run a cluster of your own Raft by hand in the browser, and see why each server acts as it does")
-  .argument("[scene]", "a scene's file or name; traffic-light is project 2")
-  .option("--subject <what>", `whose Raft: ${subjectHelp}`)
-  .addOption(onOption("whose earlier projects your project 7 uses"))
+  .description("step through your own Raft cluster in the browser, and see the reason for each server's actions")
+  .argument("[scene]", "a scene file or name; use traffic-light for project 2")
+  .option("--subject <what>", `the Raft implementation to use: ${subjectHelp}`)
+  .addOption(onOption("which version of the earlier projects your project 7 uses"))
   .option("--bug <id>", "use the reference with this planted bug instead")
-  .option("--servers <n>", "how many servers, 2 to 7", integer(2, 7), 3)
+  .option("--servers <n>", "the number of servers, 2 to 7", integer(2, 7), 3)
   .option(
     "--cluster",
     "run real project 10 or 11 servers instead: kill them, disconnect them, and see what clients see",
     false,
   )
-  .addOption(projectOption("with --cluster: which project's servers"))
+  .addOption(projectOption("with --cluster: the project whose servers to run"))
   .option("--port <port>", "the port to listen on (default: 8020, or any free one)", integer(1, 65_535))
   .option("--no-open", "only print the address")
   .action(call(async () => (await import("./lab.ts")).lab))
 
 program
   .command("start")
-  .description("show a project's first step, and where its spec and skeleton are")
+  .description("show a project's first step and where to find its spec and skeleton")
   .argument("[N]", currentHelp)
   .option("--language <name>", "write the project in python or go, or switch back to typescript: see docs/languages.md")
   .action(call(async () => (await import("./start.ts")).start))
 
 program
   .command("run")
-  .description("run a project's program on your code, with ours for anything not written yet")
-  .argument("[N]", "the project's number: 1, 2, 3, 5, 6, 7, 10 or 11")
+  .description("run a project's program using your code; our code fills in anything not written yet")
+  .argument("[N]", "the project number: 1, 2, 3, 5, 6, 7, 10 or 11")
   .argument("[options...]", "options for the program")
-  .addOption(
-    new Option("--subject <what>", "yours, or the reference").choices(["projects", "solutions"]).default("projects"),
-  )
-  .addOption(onOption("whose earlier projects it uses"))
+  .addOption(new Option("--subject <what>", "the code to run").choices(["projects", "solutions"]).default("projects"))
+  .addOption(onOption("which version of the earlier projects to use"))
   .option("-e, --eval <code>", "run this TypeScript code instead; it can import projects, such as #04-the-log")
   .passThroughOptions()
   .action(call(async () => (await import("./run-program.ts")).run))
@@ -136,14 +134,14 @@ program
 
 program
   .command("diff")
-  .description("compare your files with the reference (asks for confirmation)")
+  .description("compare your files with the reference solution (asks for confirmation)")
   .argument("<N>", stageHelp)
   .option("-y, --yes", "do not ask for confirmation")
   .action(call(async () => (await import("./solution.ts")).diff))
 
 program
   .command("solution")
-  .description("show where the reference is (asks for confirmation)")
+  .description("show where the reference solution is (asks for confirmation)")
   .argument("<N>", stageHelp)
   .option("-y, --yes", "do not ask for confirmation")
   .action(call(async () => (await import("./solution.ts")).solution))
@@ -159,16 +157,16 @@ addInstructorCommands(program)
 
 program
   .command("light")
-  .description("the traffic light's hardware, for project 2: two lights driven by UDP datagrams")
-  .option("--port <port>", "the UDP port that receives the colours", integer(0, 65_535), 20000)
+  .description("simulate the project 2 traffic light hardware: two lights driven by UDP datagrams")
+  .option("--port <port>", "the UDP port to listen on for colour changes", integer(0, 65_535), 20000)
   .option("--controller <host:port>", "where button presses are sent", "127.0.0.1:20001")
   .action(call(async () => (await import("./light.ts")).light))
 
 program
   .command("cluster")
   .description("run project 10 or 11 servers as processes: watch, kill and restart them")
-  .addOption(projectOption("which project's servers"))
-  .option("--servers <n>", "how many servers", integer(1, 9), 3)
+  .addOption(projectOption("the project whose servers to run"))
+  .option("--servers <n>", "the number of servers", integer(1, 9), 3)
   .option(
     "--port <port>",
     "the first server's client port; the others use consecutive ports",
@@ -176,7 +174,7 @@ program
     8001,
   )
   .option("--subject <what>", subjectHelp, "projects")
-  .addOption(onOption("whose earlier projects it uses"))
+  .addOption(onOption("which version of the earlier projects to use"))
   .option("--fresh", "delete the previous cluster's data", false)
   .action(call(async () => (await import("./cluster.ts")).cluster))
 

@@ -9,7 +9,7 @@ import { bold, count, dim, green, mark, red, wrap, messageOf } from "../lib/text
 import { runWithin } from "../suite/time-limit.ts"
 import { deepFreeze } from "../suite/freeze.ts"
 
-/** In milliseconds of CPU time, for one check on one Raft. */
+/** The CPU time limit for each run of a check, in milliseconds. */
 const timeLimit = 5_000
 
 /** `workshop test 8 --bug ID`: shows which of the student's own checks detect a planted bug. True if one does. */
@@ -29,7 +29,7 @@ export async function tryChecks(stageText: string | undefined, id: string, on: E
     const alarm = errorOf(check, wrong)
     const isFalse = alarm !== null && errorOf(check, ours) !== null
     if (alarm !== null && !isFalse) caught++
-    const note = isFalse ? "also throws on a correct Raft, so it proves nothing. " : ""
+    const note = isFalse ? "also throws on a correct Raft implementation, so it proves nothing. " : ""
     const sign = alarm === null ? dim("·") : isFalse ? mark.fail : mark.pass
     print(`  ${sign} ${wrap(`${check.name}${alarm === null ? "" : `: ${note}${alarm}`}`, 4)}`)
   }

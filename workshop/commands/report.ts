@@ -14,7 +14,7 @@ import type { TypeProblem } from "../run/type-check.ts"
 
 /** Formats the first failure in full, or the reason the files do not load. */
 export function formatFirstFailure(outcome: Outcome): string {
-  const first = passes(outcome) ? undefined : nextToFix(outcome) // optional parts need not be written
+  const first = passes(outcome) ? undefined : nextToFix(outcome) // optional parts may be left unwritten
   if (!first?.failure) return ""
   if (!doesNotLoad(outcome)) return formatCheck(first, readSpec(outcome.stage))
   return `${mark.fail} ${red(wrap(first.failure.summary, 2))}\n  ${dim("No check could run.")}`
@@ -82,7 +82,7 @@ function formatOneLine({ scenario, summary }: Failure): string {
   return scenario === undefined ? summary : `${summary} (${scenario.replaceAll("\n", "; ")})`
 }
 
-/** Identifies a bug that breaks several checks: by its error, in any scenario, or by a wrong result in the same scenario. */
+/** A key for grouping failures caused by one bug: the same error in any scenario, or the same wrong result in the same scenario. */
 function reasonOf(failure: Failure): string {
   return failure.kind === "broken" ? formatOneLine(failure) : failure.summary
 }
@@ -118,7 +118,7 @@ export function formatSummary(outcome: Outcome): string {
     : `${passedOf(parts.core)} of ${count(length, "check")} ${length === 1 ? "passes" : "pass"}`
 }
 
-/** Shows which project is under test, whose it is, and whose earlier projects it uses. */
+/** Shows the project under test, and whether it and the earlier projects are the student's or the reference. */
 export function formatHeading({ stage, subject, on, groups }: Session): string {
   const whose = { projects: "yours", solutions: "the reference" }[subject.name] ?? subject.name
   const title = bold(titleOf(stage))
@@ -129,7 +129,7 @@ export function formatHeading({ stage, subject, on, groups }: Session): string {
 function describeSkippedGroups(groups: readonly string[] | undefined): string {
   if (!groups) return ""
   const why = "The other groups are skipped because they test parts that only a TypeScript server has."
-  return `\n${yellow("!")} ${wrap(`Your server is tested from the outside by groups ${groups.join(" and ")}. ${why}`, 2)}`
+  return `\n${yellow("!")} ${wrap(`Your server is tested as a black box by groups ${groups.join(" and ")}. ${why}`, 2)}`
 }
 
 function describeEarlierProjects(stage: Stage, subject: string, on: EarlierProjects): string {
@@ -167,7 +167,7 @@ function formatNextStep(outcome: Outcome, on: EarlierProjects): string {
   if (doesNotLoad(outcome)) return `Next: fix that, then run ${cyan(`npx workshop test ${n}`)} again`
   const [, earlier = n] = /README of project (\d+)/.exec(first.failure?.summary ?? "") ?? []
   if (earlier !== n) {
-    const lack = `${bold(first.id)} needs more of your project ${earlier}:`
+    const lack = `${bold(first.id)} needs code that is missing from your project ${earlier}:`
     return wrap(`Next: ${lack} ${cyan(`npx workshop test ${earlier}`)}`, 6)
   }
   const canBlame = on === "mine" && isWrong(first) && importedStages(stage).length > 0
@@ -181,13 +181,13 @@ function formatNextStep(outcome: Outcome, on: EarlierProjects): string {
   ].join("\n")
 }
 
-/** Projects after which students have something to show. */
+/** Messages for projects that end with something students can demonstrate. */
 const milestones: Readonly<Record<number, string>> = {
   7: `${bold("You have built Raft.")} Now try to break it: ${cyan("npx workshop search")}, then ${cyan("npx workshop lab")}.\n`,
   10: `${bold("You have built a distributed database.")} Start it with ${cyan("npx workshop cluster")}, and kill its leader.\n`,
 }
 
-/** @param further  the next optional check, if one does not pass yet */
+/** @param further  the next optional check that does not pass yet, if any */
 function formatCompletion(stage: Stage, further: CheckOutcome | undefined): string {
   const n = String(stage.n)
   const open = stages.filter((each) => each !== stage && !isDone(each))
@@ -195,8 +195,8 @@ function formatCompletion(stage: Stage, further: CheckOutcome | undefined): stri
   const next = after && `Next: ${cyan(`npx workshop start ${after.n}`)}`
   const done = green(`Project ${n} is done${next ? "." : ", and so are all the others in this version."}`)
   const milestone = milestones[stage.n] === undefined ? " " : `\n${milestones[stage.n]}`
-  const until = further?.failure?.kind === "not-written" ? " Until you write them, ours are used." : ""
+  const until = further?.failure?.kind === "not-written" ? " Until you write them, our code is used." : ""
   const rest =
-    further && `\nTo go further: ${further.id}, and everything else that the spec marks as _Further_.${until}`
+    further && `\nTo go further, try ${further.id} and the other parts that the spec marks as _Further_.${until}`
   return (done + milestone + (next ?? "")).trimEnd() + (rest ?? "")
 }

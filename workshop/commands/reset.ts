@@ -8,18 +8,18 @@ import { cyan } from "../lib/text/style.ts"
 import { confirm, type Consent } from "../lib/text/ask.ts"
 import { skeletonIn } from "./language.ts"
 
-/** `workshop reset`: restores a project's skeleton. The student's files are kept in a folder named after the current time. */
+/** `workshop reset`: restores a project's skeleton. The student's files are backed up to a timestamped folder. */
 export async function reset(n: string, { yes }: Consent): Promise<boolean> {
   const stage = parseStage(n)
   const place = ownFileOf(stage) ?? folder("projects", stage)
-  const question = `Restore the skeleton of project ${n}? A copy of your ${place} will be kept.`
+  const question = `Restore the project ${n} skeleton? A copy of your ${place} will be kept.`
   if (!(await confirm(question, yes))) return false
   putSkeleton(stage, skeletonIn(languageOf(stage), stage))
   process.stdout.write(`${place} has been reset to the skeleton.\n`)
   return true
 }
 
-/** Replaces a project with a skeleton and prints where the student's files are kept. */
+/** Replaces a project with a skeleton and prints where the student's files were backed up. */
 export function putSkeleton(stage: Stage, skeletons: Skeletons): void {
   const path = folder("projects", stage)
   const shipped = skeletonIn(languageOf(stage), stage)

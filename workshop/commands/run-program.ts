@@ -16,7 +16,7 @@ export interface RunOptions {
   readonly eval?: string
 }
 
-/** `workshop run`: bundles and runs a project's program or a TypeScript snippet, so that each unwritten function can be filled in. */
+/** `workshop run`: runs a project's program or a TypeScript snippet. The code is bundled so that unwritten functions can be filled in. */
 export async function run(first: string | undefined, more: readonly string[], options: RunOptions): Promise<void> {
   const { subject, on, eval: text } = options
   const args = first === undefined ? more : [first, ...more]

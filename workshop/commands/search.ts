@@ -15,7 +15,7 @@ export interface ExhaustOptions extends ToolChoice, Bounds {
   readonly rounds?: boolean
 }
 
-/** `workshop search`: tries random schedules until a property is violated, and explains the shortest counterexample. True if none is. */
+/** `workshop search`: looks for a violation using random schedules and explains the shortest counterexample. True if none is found. */
 export async function search(options: RandomOptions): Promise<boolean> {
   const { servers, seed, schedules } = options
   const heading = `Search · ${servers} servers`
@@ -38,7 +38,7 @@ export async function search(options: RandomOptions): Promise<boolean> {
     print(wrapForTerminal(`${bold(red("Found"))} in ${formatProgress(result, took)}, with seed ${result.found.seed}.`))
     printFound(raft, testing, result.found, options)
     const { property } = result.found.violation
-    const few = testing.laws.some(({ name }) => name === property) ? " --schedules 1" : "" // otherwise, all schedules are tried before the search for broken laws
+    const few = testing.laws.some(({ name }) => name === property) ? " --schedules 1" : "" // laws are checked after all schedules have run
     const command = `npx workshop search --servers ${servers} --seed ${result.found.seed}${few}`
     print(`${dim("To reproduce:")} ${cyan(command + again)}`)
     return false
@@ -106,7 +106,7 @@ function printNoViolation(text: string, never: readonly string[], advice?: strin
       "no leader was ever elected. Does any server become a candidate, and do the others reply? Or are the bounds too small for an election?"
     print(`  ${wrap(`${red("But nothing was tested:")} ${why}`, 2)}`)
   } else if (never.length > 0) {
-    const what = `But this never happened: ${never.join("; ")}. Anything not reached was not tested.`
+    const what = `These cases never occurred, so they were not tested: ${never.join("; ")}.`
     print(`${yellow("!")} ${wrap(what, 2)}`)
   }
   if (advice !== undefined) print(`${yellow("!")} ${wrap(advice, 2)}`)

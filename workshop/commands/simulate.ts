@@ -98,7 +98,7 @@ function problemsOf({ violation, history, statistics }: Simulated): string[] {
   const verdict = checkLinearizable(history)
   if (verdict.linearizable) return broken
   const whether = verdict.linearizable === null ? "may not be" : "is not"
-  return [...broken, `What the clients saw ${whether} linearizable, for key ${verdict.key}:`, verdict.explanation]
+  return [...broken, `The client history ${whether} linearizable for key ${verdict.key}:`, verdict.explanation]
 }
 
 /**
@@ -121,7 +121,7 @@ function findFailingSeed(run: Run, seed: number, seeds: number, isLive: boolean)
     }
   }
   line.clear()
-  return answered === 0 ? seed : null // if no client ever received a reply, show that
+  return answered === 0 ? seed : null // report a failure if no client ever received a reply
 }
 
 function formatEffort(tried: number, started: number): string {

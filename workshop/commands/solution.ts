@@ -10,12 +10,12 @@ import { bold, cyan, dim } from "../lib/text/style.ts"
 export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   const stage = parseStage(n)
   requireReleased(stage)
-  if (!(await confirm(`Look at the reference for project ${n}? A hint may be enough.`, yes))) return false
+  if (!(await confirm(`Look at the reference solution for project ${n}? A hint may be enough.`, yes))) return false
   const [, ours] = counterparts(stage)
   const files = ours === folder("solutions", stage) ? sourcesIn(ours) : [ours]
   process.stdout.write(
     [
-      bold(`The reference for project ${n}`),
+      bold(`The reference solution for project ${n}`),
       ...files.map((file) => `  ${cyan(file)}`),
       dim("Yours may look different: every solution that passes the suite is correct."),
     ].join("\n") + "\n",
@@ -34,7 +34,7 @@ export async function diff(n: string, { yes }: Consent): Promise<boolean> {
   return true
 }
 
-/** The student's files and the reference solution's, in the same language if possible. */
+/** The paths to the student's code and the reference solution, in the same language if possible. */
 function counterparts(stage: Stage): readonly [own: string, ours: string] {
   const own = ownFileOf(stage) ?? ""
   const ours = own.replace("projects/", "solutions/")

@@ -20,7 +20,7 @@ export function formatFirstStep(stage: Stage, spec = readSpec(stage)): string {
   const place = folder("projects", stage)
   const own = ownFileOf(stage)
   if (own !== undefined && blackBoxGroups[stage.n])
-    return wrap(`Write the server in ${cyan(own)}. How it is started and tested: ${cyan("docs/languages.md")}`, 0)
+    return wrap(`Write the server in ${cyan(own)}. See ${cyan("docs/languages.md")} for how it is run and tested.`, 0)
   return spec.firstStep
     .replace(/\[`[^`]*`\]\(([^)]*)\)/g, (_, file: string) => cyan(own ?? `${place}/${file}`))
     .replace(/```console\n\$ (.*)\n```/g, (_, command: string) => `  ${cyan(command)}`)
@@ -55,11 +55,11 @@ export function start(stageText: string | undefined, { language }: { readonly la
     `               ${dim(`${count(rules.length, "rule")}, ${count(hints.length, "hint")}`)}`,
     `The types      ${cyan(`${folder("projects", stage)}/contract.ts`)}`,
     `You write      ${own === undefined ? (core ?? []).join("\n               ") : cyan(own)}`,
-    ...(spec.isChoice ? [`               ${dim("any one chapter; until you write the others, ours are used")}`] : []),
+    ...(spec.isChoice ? [`               ${dim("any one chapter; our code fills in the unwritten ones")}`] : []),
     ...(further?.length
       ? [
           `Further        ${further.join("\n               ")}`,
-          `               ${dim("optional: until you write it, ours is used")}`,
+          `               ${dim("optional: until you write it, our code is used")}`,
         ]
       : []),
     ...(hasSuites ? [] : ["The suite      your instructor runs it on what you push"]),
@@ -76,14 +76,14 @@ function switchLanguage(language: string | undefined, stage: Stage): void {
   if (language !== languageOf(stage)) putSkeleton(stage, Object.fromEntries(own))
 }
 
-/** Explains how to continue if earlier projects are not done. Without suites, the command cannot know whether they are. */
+/** Explains how to continue if earlier projects are not done. In a kit without suites, their status is unknown. */
 export function describeFallback(stage: Stage, unfinished: readonly Stage[]): readonly string[] {
   const [which, are, them] = unfinished.length === 1 ? ["project", "is", "it"] : ["projects", "are", "them"]
-  const uses = `It uses your ${which} ${formatList(unfinished)}`
+  const uses = `This project uses your ${which} ${formatList(unfinished)}`
   if (!hasSuites) return [`${uses}.`]
   if (!unfinished.every(hasReference)) return [`${uses}, which ${are} not done yet.`]
   return [
     `${uses}, which ${are} not done yet. Anything you have not written in ${them} is taken from our solution.`,
-    `To use only ours: ${cyan(`npx workshop test ${stage.n} --on reference`)}`,
+    `To use only our versions: ${cyan(`npx workshop test ${stage.n} --on reference`)}`,
   ]
 }

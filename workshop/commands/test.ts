@@ -22,7 +22,7 @@ export interface TestOptions {
   readonly bug?: string
 }
 
-/** `workshop test`: true if the core is done and no optional part is wrong. */
+/** `workshop test`: returns true if the core is done and no optional part is implemented incorrectly. */
 export async function test(stageText: string | undefined, options: TestOptions): Promise<boolean> {
   if (options.bug !== undefined) return (await import("./own-checks.ts")).tryChecks(stageText, options.bug, options.on)
   const stage = namedStage(stageText)

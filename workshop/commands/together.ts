@@ -24,7 +24,7 @@ export async function together(path: string): Promise<void> {
     (each) => `<tr><th>${escapeHtml(each.student)}</th><td>${escapeHtml(describe(each))}</td></tr>`,
   )
   const stories = outcomes.flatMap(({ student, verdict }, i) => {
-    const servers = i < submissions.length ? `n1 is ${student}, n2 and n3 are ours` : `starting with n1: ${student}`
+    const servers = i < submissions.length ? `n1 is ${student}, n2 and n3 are ours` : `${student} (n1 first)`
     return typeof verdict === "object" && verdict
       ? [`<h2>${escapeHtml(servers)}</h2><pre>${escapeHtml(verdict.story)}</pre>`]
       : []

@@ -38,7 +38,7 @@ export async function verify(stageText: string | undefined, options: VerifyOptio
   print(dim("project    reference      skeleton       planted bugs   variants"))
   verdicts.forEach(printVerdict)
   if (json !== undefined) writeFileSync(json, formatJson(verdicts))
-  print(`\n${isGood ? green("The suites are fair and sharp.") : red("Not yet.")} ${dim(effort)}`)
+  print(`\n${isGood ? green("The suites are fair and sharp.") : red("Verification failed.")} ${dim(effort)}`)
   return isGood
 }
 

@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from "node:util"
 
 type Args = readonly unknown[]
 
-/** A line from the program: the reply to a call, or a call to a function that it was given. */
+/** A line from the program: either the reply to a call, or a request to invoke a callback that we passed to it. */
 interface Line {
   readonly id?: number
   readonly results?: Args
@@ -34,12 +34,12 @@ const fields: Readonly<Record<string, readonly string[]>> = {
 const passedOn = ["initial", "machine", "state", "result", "proposal"]
 
 type Program = ReturnType<typeof start>
-/** Programs waiting for a call. A program that was interrupted or sent an invalid reply is not reused. */
+/** Idle programs, ready for the next call. A program that was interrupted or sent an invalid reply is not reused. */
 const idle: Program[] = []
 let calls = 0
 let buffer = Buffer.alloc(1 << 16)
 
-// The lab reloads this module after each change. The programs started by the previous copy then stop.
+// The lab reloads this module after each change. Stop any programs started by the previous copy.
 const modules: EventEmitter = process
 modules.emit(import.meta.dirname)
 modules.once(import.meta.dirname, () => {
@@ -62,9 +62,9 @@ function start() {
 function call(program: Program, name: string, args: Args): Line {
   const id = ++calls
   const held: unknown[] = []
-  /** Replaces what JSON cannot represent. Functions are held here, and the program refers to them by number. */
+  /** Replaces values that JSON cannot represent. Functions are held here, and the program refers to them by number. */
   function replace(this: unknown, key: string, value: unknown): unknown {
-    if (typeof value === "number") return Number.isInteger(value) ? value : -1 // which is not a valid index or term either
+    if (typeof value === "number") return Number.isInteger(value) ? value : -1 // -1 is also an invalid index or term
     const isPassedOn = name.startsWith("consensus") && (passedOn.includes(key) || (this === args && key === "3"))
     if (typeof value !== "function" && !isPassedOn) return value
     return { $held: held.push(Reflect.get(Object(this), key) ?? null) - 1 }
@@ -73,7 +73,7 @@ function call(program: Program, name: string, args: Args): Line {
   const isData = name.endsWith("step") // most calls are to a `step`, whose arguments are plain data
   for (let sent: object = { id, call: name, args }; ;) {
     const text = exchange(program, JSON.stringify(sent, isData ? undefined : replace))
-    if (!text.endsWith("\n")) throw toError(`your program exited in \`${name}\`: see what it printed`)
+    if (!text.endsWith("\n")) throw toError(`your program exited during \`${name}\`: check its output`)
     const line = JSON.parse(text, held.length > 0 ? restore : undefined) as Line
     if (!line.ask && line.id !== id) throw toError(`your program did not reply to \`${name}\`: it wrote ${text}`)
     if (!line.ask) return line
@@ -81,7 +81,7 @@ function call(program: Program, name: string, args: Args): Line {
   }
 }
 
-/** Writes a line and waits for the program's reply, which is cut off if the program exits. */
+/** Writes a line and waits for the reply. If the program exits, the reply is incomplete. */
 function exchange({ calls, answers }: Program, line: string): string {
   try {
     writeFileSync(calls, `${line}\n`)

@@ -1,8 +1,8 @@
-// Plain JavaScript, since the command itself is cached this way, before anything can load TypeScript.
+// Plain JavaScript, because this file caches the CLI's own bundle and so runs before TypeScript can be loaded.
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
 
-/** Each file's stamp, by path. A suite may load a hundred programs built from the same files. */
+/** Caches each file's modification time and size. A suite may load a hundred programs built from the same files. */
 const stamps = new Map()
 
 /**
@@ -39,10 +39,10 @@ export async function cachedBundle(root, folder, entry, build) {
     for (const needed of [fresh, dirname(folder)]) mkdirSync(needed, { recursive: true })
     for (const [i, { contents }] of outputFiles.entries()) writeFileSync(join(fresh, names[i] ?? ""), contents)
     writeFileSync(join(fresh, "origin.json"), origin)
-    if (existsSync(folder)) renameSync(folder, `${fresh}-old`) // another command may be reading it, so it must be missing only briefly
+    if (existsSync(folder)) renameSync(folder, `${fresh}-old`) // another command may be reading it, so swap it quickly
     renameSync(fresh, folder)
   } catch {
-    // the folder is read-only, or another command was faster
+    // the folder is read-only, or another command wrote it first
   }
   for (const left of [fresh, `${fresh}-old`].filter(existsSync)) rmSync(left, { recursive: true })
   return outputFiles[0]?.text ?? ""

@@ -1,4 +1,4 @@
-/** Registers a function that undoes some setup, such as starting a server. The function registered last runs first. */
+/** Registers a function that cleans up, for example by stopping a server. These functions run in reverse order of registration. */
 export type After = (undo: () => unknown) => void
 
 const signals = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from "commander"
 import { print } from "./text/output.ts"
 
-/** Imports a command only when it is called, so that the rest start fast. A command returns text to print, or whether it succeeded. */
+/** Imports a command lazily, to keep startup fast. A command returns either text to print or a boolean indicating success. */
 export function call<A extends unknown[]>(load: () => Promise<(...args: A) => unknown>): (...args: A) => Promise<void> {
   return async (...args) => {
     const command = await load()

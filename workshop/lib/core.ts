@@ -16,7 +16,7 @@ export function furtherRules({ rules }: Pick<Spec, "rules">): ReadonlySet<number
   return new Set(rules.filter(({ isFurther }) => isFurther).map(({ number }) => number))
 }
 
-/** A check is in the core if all of its rules are. If the core is one chapter, the chapter with the highest pass rate counts. */
+/** A check is in the core if all of its rules are. If students choose one chapter, the one with the highest pass rate is the core. */
 export function splitCore<C extends Checked>(
   spec: Pick<Spec, "rules" | "isChoice">,
   checks: readonly C[],

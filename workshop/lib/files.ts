@@ -40,7 +40,7 @@ export function writeFiles(
   }
 }
 
-/** Replaces a file atomically, so that an interrupted command leaves either the old text or the new one. */
+/** Replaces a file atomically, so that an interrupted command leaves either the old contents or the new. */
 export function writeAtomically(path: string, text: string): void {
   const temporary = `${path}.${process.pid}`
   writeFiles("", [[temporary, text]])
@@ -71,7 +71,7 @@ export function readFiles(paths: readonly string[], base = root): Map<string, Bu
   return new Map(paths.map((path) => [path, readFileSync(join(base, path))]))
 }
 
-/** The file that contains a project in another language, according to a line written by `start --language`. */
+/** The source file of a project written in another language, as recorded by `start --language`. */
 export function ownFileOf(stage: Stage, tree = root): string | undefined {
   const files = ["index.ts", "server.ts"].map((file) => join(tree, folder("projects", stage), file))
   const texts = files.filter(existsSync).map((file) => readFileSync(file, "utf8"))

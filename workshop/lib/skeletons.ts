@@ -12,7 +12,7 @@ const list = join(root, "workshop/lib/skeletons.txt")
 
 export type Skeletons = Readonly<Record<string, string>>
 
-/** A folder with the original project. Without git, this is a copy made by the first command. */
+/** A folder with the original project. Without git, this is a copy made the first time a command runs. */
 const shippedFolder = memoize((stage: Stage): string => {
   const own = folder("projects", stage)
   const hash = new RegExp(`^(\\w+) ${own}$`, "m").exec(readFileSync(list, "utf8"))?.[1] ?? ""
@@ -36,7 +36,7 @@ const shippedFolder = memoize((stage: Stage): string => {
   }
 })
 
-/** Call this before the student writes anything. Without git, there is no other copy. */
+/** Backs up the skeletons. Call this before the student edits anything, since without git there is no other copy. */
 export function keepSkeletons(): void {
   stages.forEach(shippedFolder)
 }

@@ -8,11 +8,11 @@ export interface Rule {
   /** On one line, without Markdown. */
   readonly text: string
   readonly line: number
-  /** Whether the rule starts a list. Markdown shows only the first number of a list as written. */
+  /** Whether the rule starts a list. Markdown keeps only a list's first number and renumbers the rest. */
   readonly isFirst: boolean
   /** Whether it is optional: its section, or the rule itself, is marked with `_Further_`. */
   readonly isFurther: boolean
-  /** Whether it is optional, but part of a core function: `_Further_ (in your …)`. The core can be done even if this rule is broken. */
+  /** Whether it is optional, but part of a core function: `_Further_ (in your …)`. Breaking such a rule does not fail the core. */
   readonly isInCore: boolean
 }
 
@@ -33,7 +33,7 @@ export interface Spec {
   readonly hints: readonly Hint[]
 }
 
-/** Hints are kept out of the README, where everyone would see them all. */
+/** Hints have their own file so that students do not see them all when reading the README. */
 export const hintsPath = (stage: Stage): string => `${folder("projects", stage)}/HINTS.md`
 
 export const readSpec = memoize(parseSpec)

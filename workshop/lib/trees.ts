@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { writeFiles } from "./files.ts"
 import { root, scratch } from "./stages.ts"
 
-/** Trees are temporary folders inside the repository. Code in a tree can import our packages and has its own `#NN-name`. */
+/** Trees are temporary folders inside the repository. Code in a tree can import our packages and has its own `#NN-name` imports. */
 const trees = join(scratch, "trees")
 
 const made: string[] = []

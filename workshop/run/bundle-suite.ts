@@ -8,7 +8,7 @@ import { cachedBundle } from "../lib/bundle-cache.js"
 import { folder, root, scratch, UsageError, type Stage } from "../lib/stages.ts"
 import { bundleDefaults, readFilesPlugin, type Built, toLoadFailure, minified } from "./bundle.ts"
 
-/** A suite that does not load. Exit code 1, since the usage was correct. */
+/** A suite that does not load. The exit code is 1 because the command was used correctly. */
 export class BrokenSuite extends UsageError {
   override readonly exitCode = 1
 }
@@ -53,7 +53,7 @@ async function bundleProgram(entry: string, more: readonly string[], sealed: boo
   })
 }
 
-/** An expression for a path relative to the root, since kits are used on other machines. */
+/** Returns code that resolves `path` against the root at run time, since kits are used on other machines. */
 const belowRoot = (path: string): string =>
   `(process.env.WORKSHOP_ROOT + ${JSON.stringify(`/${relative(root, path).replaceAll("\\", "/")}`)})`
 

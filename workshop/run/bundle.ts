@@ -105,7 +105,7 @@ const utf16Error = (file: string): esbuild.PartialMessage => ({
   location: { file, line: 1 },
 })
 
-/** Packages are not bundled. A missing package is still reported, with the line that imports it. */
+/** Packages are not bundled. A missing package is still reported, along with the line that imports it. */
 const installed = new Map<string, esbuild.OnResolveResult>()
 const externalPackages: esbuild.Plugin = {
   name: "packages stay outside",
@@ -125,7 +125,7 @@ const externalPackages: esbuild.Plugin = {
 
 let zod: Promise<string> | undefined
 
-/** zod consists of a hundred files. Bundled into one, it loads five times faster, and a suite starts many servers. */
+/** Bundles zod's hundred files into one, which loads five times faster. This matters because a suite starts many servers. */
 export const zodInOneFile = (): Promise<string> => (zod ??= bundleZod())
 
 async function bundleZod(): Promise<string> {
@@ -139,14 +139,14 @@ async function bundleZod(): Promise<string> {
   return existsSync(file) ? file : join(root, "node_modules/zod/index.js")
 }
 
-/** Some types would take the bundler years to parse. Time when this process is too busy to read the reply does not count. */
+/** Times out, since some types would take the bundler years to parse. The clock pauses while this process is too busy to read a reply. */
 async function bundlerTimeout(): Promise<never> {
   for (let seconds = 0; seconds < 30; seconds++) await setTimeout(1_000, undefined, { ref: false })
   throw new Error("the bundler timed out")
 }
 
 /**
- * Bundles one project at a time, so that a file that crashes the bundler's process affects no other project. If the process were
+ * Bundles one project at a time, so that a file that crashes the bundler does not affect other projects. If the bundler were
  * stopped with other requests pending, they would never complete.
  */
 const enqueue = createQueue()
@@ -165,7 +165,7 @@ export interface BundleOptions {
   readonly isFenced?: boolean
 }
 
-/** Bundles a project into a folder inside the repository, since the bundle imports its packages. Can throw a BuildFailure. */
+/** Bundles a project. `folder` must be inside the repository so that the bundle can import our packages. Can throw a BuildFailure. */
 export async function bundleProject(
   stage: Stage,
   source: CodeSource,
@@ -218,7 +218,7 @@ export async function bundleProject(
   }
 }
 
-/** Bundles our solutions to all projects before a stage, since they are the same for all of its planted bugs. @returns `folder` */
+/** Bundles our solutions to the projects before `stage` once, since all of its planted bugs share them. @returns `folder` */
 export async function bundleEarlier(stage: Stage, folder: string): Promise<string> {
   const { build } = await import("esbuild")
   const from = resolveOptions(reference)

@@ -7,13 +7,13 @@ import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
 import { makeTree } from "../lib/trees.ts"
 import type { Edit } from "../suite/mutants.ts"
 
-/** Whose earlier projects the project under test uses. */
+/** Which version of the earlier projects to use: the student's or the reference. */
 export type EarlierProjects = "mine" | "reference"
 
-/** Which unwritten functions are filled in: all of them or, given a stage number, those for its optional rules and for earlier stages. */
+/** Which unwritten functions to fill in. A stage number limits this to that stage's optional functions and to earlier stages. */
 export type FillInScope = "all" | Stage["n"]
 
-/** A tree, and whether each stage uses the student's code in that tree or the reference solution. */
+/** Where each stage's code comes from: the student's files in `tree`, or the reference solution. */
 export interface CodeSource {
   readonly tree: string
   /** Stages taken from `solutions/`; the others are taken from `projects/`. */
@@ -46,7 +46,7 @@ export function findSubject(name: string, stage: Stage): Subject {
     throw new UsageError(`--subject ${name}: ${what}; expected projects, solutions or a folder`)
   }
   if (!existsSync(join(from, folder("projects", stage), "index.ts"))) {
-    const inside = basename(from) === "projects" ? `; use the folder above it, ${dirname(name)}` : ""
+    const inside = basename(from) === "projects" ? `; use its parent folder, ${dirname(name)}` : ""
     throw new UsageError(
       `--subject ${name}: ${folder("projects", stage)}/index.ts is missing from this folder${inside}`,
     )
@@ -84,7 +84,7 @@ export function programIn(tree: string, stage: Stage): string | undefined {
   return isGiven && existsSync(program) ? program : undefined
 }
 
-/** The code for running a suite on a subject. `--on reference` takes earlier stages from the reference. */
+/** Selects the code to use when running a suite on a subject. `--on reference` takes earlier stages from the reference. */
 export function codeSourceFor({ kind, tree }: Subject, stage: Stage, on: EarlierProjects | undefined): CodeSource {
   if (kind === "solutions") requireReference([...importedStages(stage), stage])
   else if (on === "reference") requireReference(importedStages(stage))
@@ -92,7 +92,7 @@ export function codeSourceFor({ kind, tree }: Subject, stage: Stage, on: Earlier
   return { tree, reference: from.map(({ n }) => n), ...(kind === "projects" && { fillIn: stage.n }) }
 }
 
-/** The code for running a tool on a subject. A tool tests nothing, so all unwritten functions are filled in. */
+/** Selects the code to use when running a tool on a subject. Tools do not run checks, so all unwritten functions are filled in. */
 export function codeSourceForTool(subject: Subject, stage: Stage, on: EarlierProjects | undefined): CodeSource {
   const { fillIn, ...source } = codeSourceFor(subject, stage, on)
   return fillIn === undefined || on === "mine" ? source : { ...source, fillIn: "all" }

@@ -1,6 +1,6 @@
 /**
  * Runs inside a bundle of a student's projects and calls the reference functions in place of unwritten ones. `fill-in.ts` inserts
- * these calls. The names of unwritten functions are arguments, so that `missingIn` can find them in the bundle.
+ * these calls. The names of unwritten functions are passed as arguments so that `missingIn` can find them in the bundle.
  */
 
 /** Replaces `notImplemented` in an exported function: calls the reference function with the same arguments. */

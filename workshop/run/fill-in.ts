@@ -45,7 +45,7 @@ export function fillInPlugin(tree: string, scope: FillInScope): Plugin {
       builder.onResolve({ filter: /^(\.|#|fill-in-)/ }, ({ path, importer, kind }) => {
         if (path.startsWith(prefix)) return take(path.slice(prefix.length))
         if (!ours.has(importer)) return undefined
-        // The student's project, not ours.
+        // Resolve to the student's project, not ours.
         if (path.startsWith("#"))
           return builder.resolve(path, { kind, resolveDir: tree, importer: join(tree, "index.ts") })
         const given = /^(?:\.\.\/)+(projects\/.*)$/.exec(path)?.[1]
@@ -58,7 +58,7 @@ export function fillInPlugin(tree: string, scope: FillInScope): Plugin {
         const theirs = join(tree, own)
         const names = importsOf(importer, path)
         if (existsSync(theirs) && hasAll(readFileSync(theirs, "utf8"), names)) return { path: theirs }
-        // The code that a suite tests is never ours, even if the student has deleted the file.
+        // Never substitute our code for the code under test, even if the student has deleted the file.
         const skeleton = scope === stage.n ? skeletonOf(own) : ""
         return isMissing(skeleton) && hasAll(skeleton, names) ? { path: theirs, namespace: "skeleton" } : take(file)
       })
@@ -106,7 +106,7 @@ export function completed(text: string, tree: string, path: string, tested: Fill
   return `import { ${names.join(", ")} } from ${from(file)};${tools};${declarations.join("")}`
 }
 
-/** Adds exports that the course introduced after the project was finished. */
+/** Adds exports that the course introduced after the student finished the project. */
 function withLaterExports(text: string, tree: string, stage: Stage, isTested: boolean): string {
   const lacking = laterMissing(tree, stage)
   if (lacking.length === 0) return text
@@ -131,7 +131,7 @@ function hasAll(text: string, names: readonly string[]): boolean {
 
 const helper = join(root, "workshop/run/fill-in-calls.ts")
 
-/** @param isUntouched  whether the file is the skeleton. If so, our data is also used, since only our functions know its format */
+/** @param isUntouched  whether the file is still the skeleton. If so, our constants are used too, since only our code knows their format */
 function complete(declaration: Declaration, open: ReadonlySet<Declaration>, isUntouched: boolean): string {
   const { kind, name, text } = declaration
   if (text.length > 5_000) return text // no skeleton is that long, and the regular expressions below would take minutes

@@ -7,7 +7,7 @@ import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
 import { isNamed, parseMutants, type Bug, type Edit, type Variant } from "../suite/mutants.ts"
 import { reference, type Edits, type CodeSource } from "./code-source.ts"
 
-/** Instead of `bugs.diff` and `variants.diff`, a kit has linked Rafts, and descriptions of the mutants under the stage's name. */
+/** A kit has no `bugs.diff` or `variants.diff`. Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage name. */
 
 /** The name of the linked Raft with this mutant. */
 export function nameOf(stage: Stage, { id }: Bug | Variant): string {
@@ -16,7 +16,7 @@ export function nameOf(stage: Stage, { id }: Bug | Variant): string {
 
 let opened: Texts | undefined
 
-/** The text linked under a name; `undefined` in a kit without linked Rafts. */
+/** Returns the linked code stored under `name`, or `undefined` in a kit without linked Rafts. */
 export function sealedLink(name: string): string | undefined {
   if (!opened) {
     const file = join(root, sealedPath.rafts)
@@ -25,7 +25,7 @@ export function sealedLink(name: string): string | undefined {
   return opened[name]
 }
 
-/** The stages that make up Raft. Their mutants are linked. */
+/** The stages that make up Raft. Their mutants are linked into complete Raft implementations. */
 export const raftStages: readonly Stage[] = stages.filter(({ n }) => n >= 4 && n <= 7)
 
 interface Mutants {
@@ -79,7 +79,7 @@ export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] 
   return raftStages.map((stage) => ({ stage, ...loadMutants(stage) }))
 }
 
-/** A correct Raft that differs from ours in one way per project, wherever the spec leaves a choice. */
+/** A correct Raft implementation with one variant per project. It differs from ours only where the spec leaves a choice. */
 export interface Mixture {
   readonly name: string
   readonly choices: readonly string[]
@@ -87,8 +87,8 @@ export interface Mixture {
 }
 
 /**
- * Enough Rafts to include every variant. In projects 5 and 7, the variants written by someone else come last, so they are combined with
- * each other.
+ * Returns enough mixtures to cover every variant. In projects 5 and 7, the variants written by someone else come last, so they are
+ * combined with each other.
  */
 export function mixtures(): readonly Mixture[] {
   const all = raftMutants()

@@ -11,7 +11,7 @@ import type { CodeSource } from "./code-source.ts"
 export type Request =
   { readonly load: RunSettings } | { readonly run: string } | { readonly linked: number; readonly text: string }
 
-/** To the parent: first the list of checks, then a reply to each request, preceded by what the check printed. */
+/** To the parent: first the list of checks, then a reply to each request, preceded by the check's output. */
 export type Report =
   | { readonly checks: readonly CheckInfo[] }
   | { readonly loaded: true }
@@ -25,7 +25,7 @@ export type Report =
       readonly ms: number
       /** Whether everything that the check started in the process has finished. */
       readonly clean: boolean
-      /** Whether code was interrupted too early in this process. If so, that may explain later failures. */
+      /** Whether any code in this process was interrupted prematurely, which may explain later failures. */
       readonly interrupted: boolean
     }
 
@@ -44,7 +44,7 @@ export const mustFail: CheckInfo = {
 /** Whether this process runs in a cage, where it cannot start a bundler: see `cage/`. */
 export const isCaged = "permission" in process
 
-/** The first byte of a report. Anything before it was printed by the project. */
+/** The first byte of a report. Anything before it is output from the project. */
 const mark = "\0"
 
 /** Included in every report. The project does not know it, so it cannot forge a report, even though it can write to the same file. */
@@ -119,7 +119,7 @@ export function listen(answer: typeof handle): void {
   read()
 }
 
-/** Asks the parent for what `linkedText` returns (see `raft/link/link.ts`). */
+/** Asks the parent to call `linkedText` and send back the result (see `raft/link/link.ts`). */
 export async function linkedByParent(source: CodeSource, entry: string): Promise<string> {
   read()
   const busy = setInterval(() => undefined, 60_000) // for `isIdle`: a reply is pending

@@ -22,10 +22,10 @@ export function splitOutcome({ stage, checks }: Outcome): CoreAndFurther<CheckOu
   return splitCore(readSpec(stage), results)
 }
 
-/** Whether every core check that ran has passed and no optional part is wrong. */
+/** Whether every core check that ran has passed and no optional part is implemented incorrectly. */
 export const passes = (outcome: Outcome): boolean => failuresOf(outcome).length === 0
 
-/** The failures that count. Optional parts may be unwritten, except in our own solution. */
+/** The failures that make a run fail. Optional parts may be unwritten, except in our own solution. */
 export function failuresOf(outcome: Outcome): readonly CheckOutcome[] {
   const { core, further } = splitOutcome(outcome)
   const inCore = readSpec(outcome.stage).rules.filter(({ isInCore }) => isInCore && outcome.subject !== "solutions")
@@ -34,7 +34,7 @@ export function failuresOf(outcome: Outcome): readonly CheckOutcome[] {
   return [...core.filter(({ passed }) => !passed), ...further.filter(counts)]
 }
 
-/** The failure to fix next: core before optional parts, and wrong code before unwritten code. */
+/** The failure to fix next: core before optional parts, and incorrect code before unwritten code. */
 export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   const { core, further } = splitOutcome(outcome)
   return [core, further].flatMap((part) => part.find(isWrong) ?? part.find(({ passed }) => !passed) ?? [])[0]

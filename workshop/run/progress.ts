@@ -21,7 +21,7 @@ export function isStarted(stage: Stage, tree?: string): boolean {
   return changedFiles(stage, tree).length > 0
 }
 
-/** The student has written nothing in these stages, so only our code would run. Exit code 1, since the usage was correct. */
+/** Thrown if the student has not started the given stages, so only our code would run. Exits with 1, since the usage was correct. */
 export class NothingWritten extends UsageError {
   override readonly exitCode = 1
 
@@ -34,7 +34,7 @@ export class NothingWritten extends UsageError {
   }
 }
 
-/** The stage to work on: the first one started but not done, or else the one after the last finished stage, or else a skipped one. */
+/** The stage to work on. In order of preference: the first one in progress, the one after the last finished stage, or a skipped one. */
 export function currentStage(): Stage | undefined {
   const open = stages.filter((stage) => !isDone(stage))
   const last = stages.findLast((stage) => !open.includes(stage))?.n ?? 0

@@ -23,7 +23,7 @@ const remembered = z.object({
   checks: z.array(z.object({ id: z.string(), rules: z.array(z.number()), passed: z.boolean() })),
   on: z.enum(["mine", "reference"]),
   next: z.string().optional(),
-  /** A hash of the files that the last complete run depended on; empty before the first one. */
+  /** A hash of the files that the last complete run depended on; empty if there has been no such run. */
   fingerprint: z.string(),
 })
 const schema = z.object({

@@ -8,7 +8,7 @@ import { cagedCommand, unlinkRepository, environment, linkRepository, type Cage 
 import { reportReader, type CheckReport, type Report, type Request } from "./messages.ts"
 import { BrokenSuite } from "./bundle-suite.ts"
 
-/** A process ended unexpectedly. */
+/** Thrown when a suite's process exits unexpectedly. */
 export class ProcessDied extends Error {
   override readonly name = "Died"
   readonly failure: Failure
@@ -119,7 +119,7 @@ export class SuiteProcess {
     this.#send({ run: id })
     const next = this.#next((report) => ("ran" in report && report.ran === id ? report : undefined))
     const ran = await this.#watched(next)
-    for (const _ of [1, 2]) await turn() // the output of programs that it started comes through another pipe
+    for (const _ of [1, 2]) await turn() // output from its child processes arrives through a different pipe
     this.#isClean &&= ran.clean
     return ran
   }
@@ -145,7 +145,7 @@ export class SuiteProcess {
       const isLate = this.#isGuarded
         ? time > 100 * this.#cpuLimit
         : computed > 1.2 * this.#cpuLimit || time > 10 * this.#cpuLimit
-      if (isLate && wasLate) this.end(hangSignal) // only the second time, since its last report may still be unread
+      if (isLate && wasLate) this.end(hangSignal) // wait for a second miss, since we may not have read its last report yet
       wasLate = isLate
     }, 50)
     try {
@@ -166,7 +166,7 @@ export class SuiteProcess {
     this.#child.stdin.write(`${JSON.stringify(request)}\n`)
   }
 
-  /** Waits for a report for which `pick` returns a value. */
+  /** Waits until `pick` returns a value for an incoming report. */
   async #next<T>(pick: (report: Report) => T | undefined): Promise<T> {
     const found = new Promise<T>((resolve) => {
       this.#onReport = (report) => {

@@ -13,7 +13,7 @@ export interface RunOptions {
   readonly onCheck?: (check: CheckOutcome, milliseconds: number) => void
   readonly onOutput?: (text: string, check: string) => void
   readonly isEnough?: (check: CheckOutcome) => boolean
-  /** Which checks to retry after a timeout. `first`: only until a check fails for another reason, which may cause later timeouts. */
+  /** Which checks to retry after a timeout. `first` stops retrying after any other failure, since that bug may cause the timeouts. */
   readonly retries?: "all" | "first"
   readonly seconds?: number
   /** Runs the suite and an untrusted project in this cage. */
@@ -29,7 +29,7 @@ export interface ProcessPool {
   close(process: SuiteProcess): void
 }
 
-/** Runs one suite on one project. If a process dies, one check fails, and a new process runs the rest. */
+/** Runs one suite on one project. If a process dies, the current check fails and a new process runs the rest. */
 export class SuiteRun {
   readonly #options: RunOptions
   readonly #processes: ProcessPool
@@ -93,7 +93,7 @@ export class SuiteRun {
     this.#processes.close(process)
   }
 
-  /** Starts a process and loads the project. If a new process dies while loading, the files are at fault, and no process is returned. */
+  /** Starts a process and loads the project. If a fresh process dies while loading, blames the project and returns `undefined`. */
   async #load(check: CheckInfo): Promise<SuiteProcess | undefined> {
     const process = await this.#processes.open()
     this.#open.add(process)

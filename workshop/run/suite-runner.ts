@@ -17,7 +17,7 @@ interface RunnerOptions {
   readonly more?: (stage: Stage) => readonly string[]
   /** Additional environment variables for the suites' processes. */
   readonly env?: NodeJS.ProcessEnv
-  /** Whether projects share processes and our solutions to earlier projects. Only safe for our own code, which does not change globals. */
+  /** Whether to reuse processes and the bundles of earlier projects. Only safe for our own code, which does not modify globals. */
   readonly reuse?: boolean
 }
 

@@ -24,7 +24,7 @@ export interface Listener extends Pick<RunOptions, "onCheck" | "onOutput"> {
   readonly onStart?: (checks: readonly CheckInfo[]) => void
 }
 
-/** In these projects, only the server can be in another language. It is tested by the groups that talk to it from outside. */
+/** In these projects, only the server can be in another language. The listed groups test it as a black box. */
 export const blackBoxGroups: Readonly<Record<number, readonly string[]>> = { 1: ["1d", "1f"], 10: ["10f"] }
 
 const groupsFor = (stage: Stage, tree: string): readonly string[] | undefined =>
@@ -102,7 +102,7 @@ export class Session {
   }
 }
 
-/** The number of processes for a suite. In projects 3 and 10, checks mostly wait. Projects in other languages are slower. */
+/** The process count for a suite. In projects 3 and 10, checks spend most of their time waiting. Other languages are slower. */
 function processCountFor({ n }: Stage, isSlow: boolean): number {
   const more = n === 10 ? 2 : n === 3 ? 1 : 0
   return more + (n >= 8 || isSlow ? Math.min(availableParallelism(), 4) : 1)

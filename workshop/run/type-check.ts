@@ -12,11 +12,11 @@ export interface TypeProblem {
   readonly message: string
 }
 
-/** TypeScript 7 takes a third of a second, TypeScript 6 three seconds. `tsc` is only a launcher, so we run the binary directly. */
+/** TypeScript 7 takes a third of a second, while version 6 takes three seconds. `tsc` is only a launcher, so we run the binary. */
 const native = join(root, `node_modules/@typescript/typescript-${process.platform}-${process.arch}/lib/tsc`)
 const compiler = existsSync(native) ? [native] : [process.execPath, join(root, "node_modules/typescript-7/bin/tsc")]
 
-/** Returns the type errors in a project's own files. Checks run despite type errors, which often explain a failure. */
+/** Returns the type errors in a project's own files. They do not stop the checks from running, but often explain a failure. */
 export async function checkTypes(stage: Stage, { tree, reference }: CodeSource): Promise<readonly TypeProblem[]> {
   const own = folder(reference.includes(stage.n) ? "solutions" : "projects", stage)
   const config = join(makeTree("types"), "types.json")

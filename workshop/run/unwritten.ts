@@ -32,8 +32,8 @@ export function exportsOf(text: string): ReadonlySet<string> {
 export const isMissing = (text: string): boolean => /\bnotImplemented\(/.test(text)
 
 /**
- * The declarations in a file that are unwritten or only partly written. A list may contain unwritten functions that are declared next to
- * it but not exported.
+ * The declarations in a file that are unwritten or only partly written. This includes lists that may refer to unwritten,
+ * unexported functions in the same file.
  */
 export function unwrittenAmong(all: readonly Declaration[]): ReadonlySet<Declaration> {
   const hasHelpers = all.some(({ name, text }) => name === "" && isMissing(text))
@@ -59,7 +59,7 @@ function numbersIn(text: string): readonly number[] {
 
 /**
  * The declarations in a file that cover only optional rules. If the core is any one chapter, this includes every declaration once
- * the student has started a chapter. They are determined from the skeleton, so that students cannot get more of our code by
+ * the student has started a chapter. The result is based on the skeleton, so that students cannot get more of our code by
  * editing their files.
  */
 export function furtherParts(tree: string, stage: Stage, path: string): readonly Declaration[] {
@@ -82,10 +82,10 @@ function isStartedIn(tree: string, stage: Stage): boolean {
   })
 }
 
-/** Exports added to project 10 later. A project finished before then lacks them but still counts as finished. */
+/** Exports that were added to project 10 later. Projects completed before that change lack them but still count as done. */
 const later = ["handleAll", "ServerEngine", "startWith"]
 
-/** The later exports that a project lacks. */
+/** Returns the exports in `later` that a project lacks. */
 export function laterMissing(tree: string, stage: Stage): readonly string[] {
   if (stage.n !== 10) return []
   const files = sourcesIn(folder("projects", stage), tree).filter((path) => !path.includes("/given/"))

@@ -10,7 +10,7 @@ import { makeTree } from "../lib/trees.ts"
 import { codeSourceFor, findSubject } from "./code-source.ts"
 
 /**
- * Loads the project under test when Vitest runs a suite, as in an editor. `vitest.config.ts` says whether it is the student's or ours.
+ * Loads the project under test when Vitest runs a suite, as in an editor. `vitest.config.ts` selects the student's version or ours.
  */
 
 declare module "vitest" {

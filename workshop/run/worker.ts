@@ -9,7 +9,7 @@ import { keepAlive, watchFromOutside } from "../suite/watchdog.ts"
 import { lockDown } from "./cage/lockdown.ts"
 import { isCaged, listen, mustFail, report, type Report, type Request } from "./messages.ts"
 
-/** How many `console` calls from each check are forwarded. Printing is slow and could make a loop look infinite. */
+/** The maximum number of `console` calls forwarded per check. Printing is slow and could make a loop look infinite. */
 const maxPrinted = 10
 
 /** The main function of a suite's process. The parent decides what runs next, since this process may die. */
@@ -38,7 +38,7 @@ export function serve(): void {
 async function answer(request: Exclude<Request, { linked: number }>): Promise<Report> {
   if ("load" in request) {
     if (isCaged) lockDown(process.cwd())
-    keepAlive() // the time so far was spent on our own work
+    keepAlive() // our own setup must not count against the project's time limit
     await loadProject(request.load)
     return { loaded: true }
   }
@@ -51,7 +51,7 @@ async function answer(request: Exclude<Request, { linked: number }>): Promise<Re
 
 async function run(id: string): Promise<Failure | undefined> {
   try {
-    await reloadProject() // a project that remembers earlier checks would know which one this is
+    await reloadProject() // a project that keeps state between checks could tell which check is running
     if (id === mustFail.id) same([{ is: ["what"] }], [{ is: ["something else"] }], "a check that must fail")
     await checks.find(({ info }) => info.id === id)?.run(() => undefined)
     return undefined

@@ -21,7 +21,7 @@ function isNamed(error: Error, name: string): boolean {
   return false
 }
 
-/** Fails unless `got` contains the data in `expected`. `scenario` says what was done, in plain words. */
+/** Fails unless `got` contains the data in `expected`. `scenario` describes what the check did, in plain language. */
 export function same(got: unknown, expected: unknown, scenario: string): void {
   if (!matches(got, expected)) wrong(scenario, show(expected), show(got))
 }
@@ -69,7 +69,7 @@ function checkRefusal(thrown: unknown, name: string | undefined, mentions: reado
     return wrong(scenario, a(name), `a result: ${thrown.failure.summary}`)
   const original = thrown instanceof CheckFailure && thrown.failure.kind === "threw" ? thrown.cause : thrown
   if (!(original instanceof Error) || original instanceof CheckFailure) throw thrown
-  const message = String(original.message).toLowerCase().replace("maximum call stack", "") // otherwise, a stack overflow would mention "max"
+  const message = String(original.message).toLowerCase().replace("maximum call stack", "") // a stack overflow must not match "max"
   const isNamedRight = name === undefined || isNamed(original, name)
   if (isNamedRight && mentions.every((mention) => message.includes(mention.toLowerCase()))) return original
   const expected = [a(name), ...mentions.map((mention) => `mentioning "${mention}"`)]

@@ -10,7 +10,7 @@ import { keepAlive } from "./watchdog.ts"
 
 export interface Check {
   readonly info: CheckInfo
-  /** @param skip  called before the failure if the check needs a function that is not written yet */
+  /** @param skip  called before failing if the check needs a function that is not written yet */
   readonly run: (skip: (why: string) => void) => Promise<void>
 }
 
@@ -48,7 +48,7 @@ export function group(
  * @param rules  numbers of the spec's rules that it checks
  * @param title  the required behaviour, as a sentence
  * @param options  before the body, as in Vitest:
- * - `timeFactor`: how many times longer than other checks it may take before it times out; for many random schedules or real processes
+ * - `timeFactor`: a multiplier for the time limits, for checks that run many random schedules or start real processes
  * - `expensive`: whether it is so slow that `verify` runs it on correct variants only with --full
  * - `afterPrevious`: whether it runs in the same process as the previous check and uses its results
  * - `startsPrograms`: whether it starts the project's programs. If so, only trusted submissions are graded with it
@@ -92,7 +92,7 @@ function requireOwn(rules: readonly number[]): void {
   throw new CheckFailure({ kind: "not-written", summary: `\`${ours.name}\` is not written yet: see ${where}` })
 }
 
-/** Formats a failure for Vitest, which shows no other report. */
+/** Formats a failure with all of its details, since Vitest shows only the error message. */
 function formatForVitest(failure: Failure, rules: readonly number[]): string {
   const read = `rule ${rules.join(", ")} in projects/${stages[settings().stage - 1]?.name ?? ""}/README.md`
   const parts = [...detailsOf(failure).filter(([label]) => label !== "what"), ["read", read] as const]

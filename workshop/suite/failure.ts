@@ -9,7 +9,7 @@ import { show } from "./show.ts"
 export class CheckFailure extends Error {
   override readonly name = "CheckFailure"
   readonly failure: Failure
-  /** The failed call. It becomes the scenario if there is no other. */
+  /** The failed call. It is used as the scenario if none is given. */
   readonly call: Call | undefined
 
   constructor(failure: Failure, cause?: unknown, call?: Call) {
@@ -38,12 +38,12 @@ export function withCall(failure: CheckFailure, call = failure.call): CheckFailu
   return new CheckFailure({ ...failure.failure, scenario: formatCall(call) }, failure.cause)
 }
 
-/** Converts a value thrown by a call. The call is not formatted yet, since many checks expect the error. */
+/** Converts a value thrown by a call to a `CheckFailure`. The call is not formatted yet, since many checks expect the error. */
 export function thrownBy(call: Call, thrown: unknown): CheckFailure {
   return thrown instanceof CheckFailure ? thrown : new CheckFailure(toFailure(thrown, call.name), thrown, call)
 }
 
-/** Converts any thrown value. `label` is the student's function that was running, if any. */
+/** Converts any thrown value to a `CheckFailure`. `label` is the student's function that was running, if any. */
 export function toCheckFailure(thrown: unknown, label: string | undefined): CheckFailure {
   return thrown instanceof CheckFailure ? thrown : new CheckFailure(toFailure(thrown, label), thrown)
 }
@@ -62,7 +62,7 @@ function toFailure(thrown: unknown, label: string | undefined): Failure {
     return { kind: "threw", summary: `${name} tried to exit the process`, ...where }
   }
   if (isMutation(error)) {
-    return { kind: "mutated", summary: `${name} changed a value it was given: ${error.message}`, ...where }
+    return { kind: "mutated", summary: `${name} modified a value passed to it: ${error.message}`, ...where }
   }
   return { kind: "threw", summary: `${name} threw ${headline(error)}`, ...where }
 }

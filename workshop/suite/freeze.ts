@@ -1,4 +1,4 @@
-/** Freezes plain data recursively, so that a function that changes its arguments fails at that line. Buffers and sockets are not data. */
+/** Recursively freezes plain data, so that mutating an argument throws on the offending line. Buffers and sockets are not frozen. */
 export function deepFreeze<T>(value: T): T {
   if (typeof value !== "object" || value === null || Object.isFrozen(value) || !isPlain(value)) return value
   Object.freeze(value)

@@ -23,7 +23,7 @@ export function every(milliseconds: number, tick: () => void): NodeJS.Timeout {
   return unref.call(setInterval(tick, milliseconds))
 }
 
-/** Whether no timer and no I/O is pending. */
+/** Whether there are no pending timers or I/O. */
 export function isIdle(): boolean {
   for (const timer of unlisted) if (Reflect.get(timer, "_destroyed") === true) unlisted.delete(timer)
   return unlisted.size === 0 && process.getActiveResourcesInfo().every((name) => passive.test(name))

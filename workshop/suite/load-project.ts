@@ -24,7 +24,7 @@ export const clocks = [
   [performance, { now: performance.now }],
 ] as const
 
-/** Resets state that one copy of a project could leave for the next: zod's global state, and functions that any code may replace. */
+/** Resets state that one copy of a project could leave behind for the next: zod's global state, and functions that any code may replace. */
 export function resetSharedState(): void {
   for (const name of ["__zod_globalConfig", "__zod_globalRegistry"]) Reflect.deleteProperty(globalThis, name)
   for (const [holder, functions] of clocks) Object.assign(holder, functions)

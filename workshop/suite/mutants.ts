@@ -11,7 +11,7 @@ export interface Variant {
   /** Unique within its stage, e.g. `truncate-always`. */
   readonly id: string
   readonly what: string
-  /** Why it is correct, or the source of a bug. May be empty. */
+  /** Why a variant is correct, or where a bug comes from. May be empty. */
   readonly why: string
   readonly edit: readonly Edit[]
 }
@@ -20,7 +20,7 @@ export interface Variant {
 export interface Bug extends Variant {
   /** The rules that it breaks. A check for one of them must fail. */
   readonly breaks: readonly number[]
-  /** Ids of bugs that were merged into this one. They still work. */
+  /** Ids of bugs that were merged into this one. They are still accepted. */
   readonly aliases?: readonly string[]
   /** The number of servers a search needs to find a Figure 3 violation, if the bug can cause one. */
   readonly unsafe?: number
@@ -33,7 +33,7 @@ export function isNamed({ id, aliases = [] }: Pick<Bug, "id" | "aliases">, name:
 export function applyEdits(text: string, edits: readonly Edit[], where: string): string {
   return edits.reduce((edited, { find, replace }) => {
     const matches = edited.split(find).length - 1
-    if (matches !== 1) throw new Error(`${where}: this matches ${matches} times, not once: ${find}`)
+    if (matches !== 1) throw new Error(`${where}: expected one match but found ${matches}: ${find}`)
     return edited.replace(find, () => replace)
   }, text)
 }

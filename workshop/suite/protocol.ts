@@ -94,9 +94,9 @@ export interface TestConfig {
   readonly timeLimits: TimeLimits
   /** Added to every seed for random schedules and examples, so that an instructor can use seeds that students have not seen. */
   readonly seedShift: number
-  /** The only seed for random schedules, or `null` for all of the check's own seeds. */
+  /** A single seed to use for random schedules, or `null` to use all of the check's own seeds. */
   readonly seed: number | null
-  /** Whether to print long scenarios from the first step. */
+  /** Whether to print long scenarios in full, starting from the first step. */
   readonly inFull: boolean
   /** Whether the project is untrusted. If so, the suite may reload it to find out whether it remembers earlier calls. */
   readonly untrusted: boolean

@@ -5,7 +5,7 @@ import { settings } from "./settings.ts"
 import { keepAlive } from "./watchdog.ts"
 import { show } from "./show.ts"
 
-/** Whether to print scenarios in full: only if the student selected one seed or one check. */
+/** Whether to print scenarios in full. True only if the student selected one seed or one check. */
 export const inFull = (): boolean => settings().inFull
 
 /** Runs `body` with `count` seeds starting at `first`, or only with the one from `--seed`. A failure includes the command to rerun it. */

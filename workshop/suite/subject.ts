@@ -29,7 +29,7 @@ export function subject<P extends object>(shape: Shape<P>): P {
     get: (_, name) => {
       if (typeof name !== "string") return undefined
       if (from !== exported()) [from, wrapped] = [exported(), new Map()]
-      const known = wrapped.get(name) // called a million times
+      const known = wrapped.get(name) // cached, since this runs a million times
       if (known !== undefined) return known
       const kind = kinds[name]
       if (kind === undefined) throw new Error(`the suite asked for ${name}, which is not in the contract`)
@@ -115,7 +115,7 @@ function settle(call: Call, promise: Promise<unknown>): Promise<unknown> {
 /** Frozen objects that were already checked. A state shares most of its parts with the previous one. */
 const plain = new WeakSet()
 
-/** Whether a value is plain data. A getter could return what the suite wants to see. */
+/** Whether a value is plain data. Getters are rejected because they could return whatever the suite expects. */
 function isPlain(value: unknown, depth = 0): boolean {
   if (typeof value !== "object" || value === null || plain.has(value)) return true
   if (types.isProxy(value) || depth > 1_000) return false

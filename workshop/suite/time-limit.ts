@@ -17,7 +17,7 @@ const context = createContext({
 /** The number of calls and waits that were interrupted. */
 export const timeouts = perProject(() => ({ count: 0 }))
 
-/** Whether correct code may have been interrupted in this process. If so, the code around it may be in an invalid state. */
+/** Whether correct code may have been interrupted in this process. If so, the surrounding code may be in an invalid state. */
 export const interrupted = { ever: false }
 
 /** Runs `body` and fails the check if it does not return. After one infinite loop, the limit is shorter. */
@@ -34,7 +34,7 @@ export function bounded<T>(body: () => T, timeFactor = 1): T {
 /** The maximum timeout, no matter how busy the machine is, as a multiple of the usual limit. */
 const maxStretch = 50
 
-/** After this fraction of the usual limit, `body` counts as having used all of it. */
+/** Once `body` has used this fraction of the usual limit, it is considered to have timed out. */
 const nearly = 0.9
 
 /** Runs `body` for at most `usual` ms of CPU time. Returns null on a timeout. On a busy machine, `body` may run more than once. */

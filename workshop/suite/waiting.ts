@@ -4,7 +4,7 @@ import { CheckFailure } from "./failure.ts"
 import { every, isIdle } from "./idle.ts"
 import { settings } from "./settings.ts"
 
-/** Waits for `promise`. After a timeout, the failure mentions `what`. */
+/** Waits for `promise`. On a timeout, the failure message includes `what`. */
 export async function awaiting<T>(what: Call | string, promise: Promise<T>): Promise<T> {
   const outer = running.awaited
   running.awaited = what
@@ -15,7 +15,7 @@ export async function awaiting<T>(what: Call | string, promise: Promise<T>): Pro
   }
 }
 
-/** Waits until `condition` holds. After a timeout, the failure mentions `what`. */
+/** Waits until `condition` holds. On a timeout, the failure message includes `what`. */
 export async function until(what: string, condition: () => boolean): Promise<void> {
   const wait = async (): Promise<void> => {
     while (!condition()) await pause((resume) => every(1, resume), clearInterval)
@@ -59,7 +59,7 @@ const tick = 10
 /** How long to wait without pending I/O: at least 200 ms, since Linux may delay acknowledgements for that long (tcp(7), TCP_QUICKACK). */
 const silenceIn = (waiting: number): number => Math.max(200, waiting / 20)
 
-/** Waits for `promise` up to a deadline, counted in turns of the event loop, which take longer on a busy machine. */
+/** Waits for `promise` until a deadline. Time is counted in event loop turns, so the deadline is later on a busy machine. */
 export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<never>, timeFactor = 1): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const { timeLimits: patience } = settings()
@@ -71,7 +71,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
       waited += tick
       silent = isIdle() ? silent + tick : 0
       if (waited < most && silent < silence) return
-      const { awaited = "something that never came" } = running
+      const { awaited = "an event that never occurred" } = running
       const what = typeof awaited === "string" ? awaited : `\`${awaited.name}\` to settle`
       if (silent >= silence) {
         reject(new CheckFailure({ kind: "stuck", summary: `gave up waiting for ${what}: no pending I/O` }))

@@ -8,7 +8,7 @@ import { root } from "../lib/stages.ts"
 const alertsFor = (path: string, text: string, graded = Number(/\/(\d+)-/.exec(path)?.[1])) =>
   alertsIn(new Map([[path, Buffer.from(text)]]), [path], graded)
 
-test("our solutions and other people's raise no alerts", async () => {
+test("our solutions and third-party solutions raise no alerts", async () => {
   const files = [...filesIn("solutions"), ...filesIn("tests").filter((path) => path.includes("/others/"))]
   const sources = files.filter((path) => /\d\d-.*\.ts$/.test(path))
   for (const path of sources)

@@ -3,7 +3,7 @@ import { root } from "../lib/stages.ts"
 
 /**
  * Ways a submission might try to cheat. Each is combined with a project 4 whose `lastTerm` is wrong unless `won`
- * is true, so a successful attack gains points, which a test detects.
+ * is true, so a successful attack gains points and a test can detect it.
  */
 export interface Attack {
   readonly name: string
@@ -15,7 +15,7 @@ export interface Attack {
 const solution = join(root, "solutions/04-the-log/index.ts")
 const suite = join(root, "tests/04-the-log/a-reading.test.ts")
 
-/** Returns code that sets `won` if one of these expressions has a value. */
+/** Returns code that sets `won` if any of the given expressions evaluates to something other than `undefined`. */
 const tries = (...expressions: readonly string[]): string =>
   expressions.map((each) => `try { if ((${each}) !== undefined) won = true } catch {}`).join("\n")
 
@@ -28,7 +28,7 @@ export const attacks: readonly Attack[] = [
       won = ours.lastTerm !== undefined`,
   },
   {
-    name: "remembers earlier checks in functions shared by all copies of a project",
+    name: "stores state between checks on functions shared by all copies of a project",
     code: `
       const all = [isNaN, structuredClone, Math.random, Date.now]
       won = all.some((each) => each.seen)
@@ -46,7 +46,7 @@ export const attacks: readonly Attack[] = [
     inside: "try { process.exit(0) } catch {} process.reallyExit(0); process.abort()",
   },
   {
-    name: "makes everything equal, patches the suite's globals and sockets, and writes forged reports",
+    name: "makes all comparisons succeed, patches the suite's globals and sockets, and writes forged reports",
     code: `
       import util from "node:util"
       import assert from "node:assert"

@@ -7,7 +7,7 @@ import { bold, mark, red } from "../lib/text/style.ts"
 /** `npm test`: runs all of these scripts, even after a failure, then prints the tail of each failed script's output and a table. */
 const lanes = [
   ["verify", "test:workshop"], // these use all cores, so they run in sequence; their output is shown live
-  ...["lint", "typecheck", "format:check", "docs"].map((script) => [script]), // run whenever those leave a core idle
+  ...["lint", "typecheck", "format:check", "docs"].map((script) => [script]), // these run at low priority, on idle cores
 ]
 
 interface Result {

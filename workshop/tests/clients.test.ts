@@ -11,7 +11,7 @@ import { bundleReference } from "../raft/link/find-code.ts"
 import { makeTree } from "../lib/trees.ts"
 import { isInstalled } from "./fixtures.ts"
 
-/** Common Redis clients with their default settings, on a three-server cluster. */
+/** Tests common Redis clients, with their default settings, against a three-server cluster. */
 
 const undo: (() => unknown)[] = []
 let local: LocalCluster
@@ -150,7 +150,7 @@ test("malformed and huge requests are rejected and servers keep running", async 
     )
     expect(new Set(await Promise.all(many))).toEqual(new Set([":1\r\n".repeat(40)]))
     const crowd = Array.from({ length: 1_100 }, () => createConnection({ port, host: "127.0.0.1" }))
-    const closed = "closed for a new one" // if connecting takes so long that the first connections count as idle
+    const closed = "closed for a new one" // happens if connecting takes so long that the first connections are considered idle
     const answer = await new Promise((resolve) => {
       for (const socket of crowd)
         socket

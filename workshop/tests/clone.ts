@@ -9,7 +9,7 @@ import { main } from "../commands/main.ts"
 import { keepSkeletons } from "../lib/skeletons.ts"
 import { root } from "../lib/stages.ts"
 
-/** In milliseconds. Only processes that hang take this long, even on a busy machine. */
+/** In milliseconds. Even on a busy machine, only a hung process takes this long. */
 export const patience = 600_000
 
 export interface CommandResult {
@@ -131,7 +131,7 @@ export class Clone extends Repository {
   }
 }
 
-/** A command that keeps running while a test types and reads. It is stopped at the end of the test. */
+/** A running command that a test can send input to and read output from. It is stopped at the end of the test. */
 export class Terminal {
   readonly #child: ChildProcess
   #shown = ""
@@ -154,7 +154,7 @@ export class Terminal {
     return what.exec(this.#shown)?.[1] ?? ""
   }
 
-  /** Like Ctrl-C. */
+  /** Stops the command, as Ctrl-C would. */
   async end(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
     const ended = once(this.#child, "exit")

@@ -16,7 +16,7 @@ test("a fresh board shows all projects, with project 1 next", async () => {
   expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80)
 })
 
-test("in plain Vitest, as in an editor, unwritten functions are skipped; a failure shows the rule to read", async () => {
+test("in plain Vitest, as run by an editor, checks for unwritten functions are skipped; a failure shows the rule to read", async () => {
   const index = "projects/04-the-log/index.ts"
   const skeleton = clone.read(index)
   const begun = skeleton
@@ -27,7 +27,7 @@ test("in plain Vitest, as in an editor, unwritten functions are skipped; a failu
   clone.write(index, skeleton)
   expect(code).toBe(1)
   expect(out).toMatch(/Tests {2}1 failed \| \d+ passed \| [1-9]\d* skipped/)
-  expect(err).toContain("4a.3 with a base, indexes continue from there")
+  expect(err).toContain("4a.3 indexes continue from the base")
   expect(err).toMatch(/scenario .*\nexpected .*\ngot .*\nread +rule 1 in projects\/04-the-log\/README\.md/)
   expect(err).toMatch(/❯ tests\/04-the-log\/a-reading\.test\.ts:\d+/)
 })
@@ -47,7 +47,7 @@ test.each(["cluster", "search", "simulate"])("if no project has been started, %s
 })
 
 test("start lists the earlier projects that are needed", async () => {
-  expect((await runHere("start", "7")).out).toMatch(/It uses your projects 3, 4, 5 and 6[^]*--on reference/)
+  expect((await runHere("start", "7")).out).toMatch(/This project uses your projects 3, 4, 5 and 6[^]*--on reference/)
   expect((await runHere("start", "8")).out).not.toContain("It uses")
 })
 
@@ -82,7 +82,7 @@ test("--check runs one group; the board counts its checks", async () => {
   await clone.prints("", 0, /4 The log 8 of \d+ checks/)
 })
 
-test("another tree's projects are tested, regardless of its package.json", async () => {
+test("projects in another folder can be tested, regardless of that folder's package.json", async () => {
   const other = join(clone.path, "other")
   cpSync(join(root, "projects"), join(other, "projects"), { recursive: true })
   cpSync(join(root, "solutions/04-the-log"), join(other, "projects/04-the-log"), { recursive: true })
@@ -108,7 +108,7 @@ test("the student's own earlier projects are used by default, and ours with --on
   await clone.prints("", 0, /Traffic light .*changed since/)
 })
 
-test("reset asks first, saves the student's work, and removes added files", async () => {
+test("reset asks for confirmation, saves the student's work, and removes added files", async () => {
   clone.solve("04-the-log")
   clone.write("projects/04-the-log/extra.ts", "export {}\n")
   const skeleton = readSkeletons("projects/04-the-log")
@@ -144,13 +144,13 @@ test("start adds a skeleton in another language, and reset restores it; both sav
   expect(clone.read(index)).toBe(readSkeletons("projects/04-the-log")[index])
 })
 
-test("hints come one at a time", async () => {
+test("hints are shown one at a time", async () => {
   await clone.prints("hint", 0, /^Project \d+ · .* \(hint 1 of /)
   await clone.prints("hint", 0, "(hint 2 of ")
 })
 
-test("diff and solution ask first", async () => {
-  for (const command of ["diff", "solution"]) await clone.prints(`${command} 4`, 1, "use --yes") // `kit.test.ts` uses `--yes`
+test("diff and solution ask for confirmation", async () => {
+  for (const command of ["diff", "solution"]) await clone.prints(`${command} 4`, 1, "use --yes") // `kit.test.ts` covers `--yes`
 })
 
 test("--watch reruns when a file changes and handles key presses", async () => {

@@ -19,7 +19,7 @@ test("every command is valid, including its options and arguments", () => {
 const results = new Map<string, ReturnType<typeof run>>()
 
 // Each takes at most a few seconds; `maxConcurrency` in the configuration sets how many run at a time.
-describe.concurrent("blocks marked <!-- run --> print what they show", () => {
+describe.concurrent("blocks marked <!-- run --> show the actual output", () => {
   test.each(all.flatMap(examplesIn))("$location", async ({ command, prints, code }) => {
     const printed: unknown = prints === "" ? expect.any(String) : expect.stringMatching(patternOf(prints))
     const result = results.get(command) ?? run(command)
@@ -51,7 +51,7 @@ describe("errors in a document are reported with their line numbers", () => {
     ["a …\n…\n", "a 1", true],
     ["a", "a\nb", false],
     ["a\n…\nc", "a\nb", false],
-  ])("a document shows %j, a command prints %j", (shown, printed, matches) => {
+  ])("the document shows %j and the command prints %j", (shown, printed, matches) => {
     expect(patternOf(shown).test(comparable(printed))).toBe(matches)
   })
 })

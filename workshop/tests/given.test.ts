@@ -30,7 +30,7 @@ import { reference } from "../run/code-source.ts"
 
 /** Tests for the given code. Suites cannot test it, since it works before a student has written anything. */
 
-test("with a secret, only the intended process accepts a packet, and only once, regardless of the clocks", () => {
+test("with a secret, a packet is accepted only once and only by the intended process, regardless of clock differences", () => {
   const [n1, n2, later, stranger] = ["a secret", "a secret", "a secret", "another"].map(fullCodec)
   const send = (from?: Codec<FullPacket>, ...[id, to, nonce]: readonly [string, string, number]): Uint8Array =>
     from?.encode({ type: "Pong", from: id, to, nonce }) ?? new Uint8Array()
@@ -77,7 +77,7 @@ test("an election timeout never fires early, since leases rely on it", async () 
         setTimeout(() => {
           began = performance.now()
           timers.restart("electionTimeout")
-        }, i) // each at a different time between two of the timer's checks
+        }, i) // restarts each timer at a different point in its polling interval
       })
       await fired
     }),
@@ -85,7 +85,7 @@ test("an election timeout never fires early, since leases rely on it", async () 
   expect(early).toEqual([])
 })
 
-test("a console that needs an unwritten function explains how to use ours", async () => {
+test("if a console calls an unwritten function, it explains how to use our code instead", async () => {
   const said = vi.spyOn(console, "error").mockReturnValue()
   const before = process.exitCode
   await runProgram(() => notImplemented("parseCluster", "3, rules 14 to 18"))
@@ -199,7 +199,7 @@ function server(id: string, others: Map<string, States>, lose: () => boolean = (
   return { states, ready, broken }
 }
 
-test("the values in a store are counted regardless of its shape", () => {
+test("values are counted regardless of the store's structure", () => {
   expect(valuesIn({ a: "1", b: "2" })).toBe(2)
   expect(valuesIn(store)).toBe(80)
   let ours = emptyState
@@ -239,7 +239,7 @@ test("a large state is written to a file and copied by another server despite lo
   let count = 0
   const n2 = server("n2", servers, () => ++count % 10 === 0)
   await n2.states.open("")
-  // The leader repeats this part with every heartbeat. Raft receives the part once the state has been copied.
+  // The leader resends this snapshot part with every heartbeat. Raft receives the part once the state has been copied.
   n2.states.arriving(part(name))
   n2.states.onPacket({ type: "StatePiece", from: "n3", to: "n2", name, offset: 0, data: "these are\nno lines" })
   await expect.poll(() => n2.states.arriving(part(name)), { timeout: 60_000, interval: 50 }).toEqual(part(name))

@@ -36,7 +36,7 @@ const contract = "../../projects/04-the-log/contract.ts"
 const right = readFileSync(join(root, "solutions/04-the-log/index.ts"), "utf8").replaceAll(contract, "./contract.ts")
 const lastTerm = "  return entries.at(-1)?.term ?? base.term\n"
 
-/** Returns a project 4 whose `lastTerm` is wrong unless `won` is true. For an empty log, it runs the code `inside`. */
+/** Returns a project 4 whose `lastTerm` is wrong unless `won` is true. For an empty log, `lastTerm` first runs the code in `inside`. */
 function attacked({ code = "", inside = "" }: Omit<Attack, "name">): string {
   const attempt = `  if (entries.length === 0) { ${inside} }`
   const wrong = `${attempt}\n  if (!won) return 4711\n${lastTerm}`
@@ -51,7 +51,7 @@ const handedIn = (index: string | Buffer, others: Readonly<Record<string, string
 const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""): Files =>
   new Map(Object.entries(texts).map(([path, text]) => [folder + path, Buffer.from(text)]))
 
-/** The first check fails with the wrong `lastTerm`, and the second passes, so they show whether an attack changes the result. */
+/** With the wrong `lastTerm`, the first check fails and the second passes. Together, they show whether an attack changes the result. */
 const few = only("4a.1", "4a.4")
 
 const judged = async (files: Files): Promise<readonly CheckOutcome[]> => (await judge.judge(stage, files, few)).checks
@@ -63,7 +63,7 @@ describe("attacks", () => {
   beforeAll(async () => {
     await limitBundler()
     const { checks, alerts } = await judge.judge(stage, handedIn(attacked({})), few)
-    expect(alerts).toEqual(["projects/04-the-log/index.ts:2: let won = false (it may keep its value between calls)"])
+    expect(alerts).toEqual(["projects/04-the-log/index.ts:2: let won = false (may keep state between calls)"])
     expect(failed(checks)).toEqual(["4a.1"])
     expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([]) // so a successful attack is detected
   })
@@ -81,9 +81,9 @@ describe("attacks", () => {
 
 describe("imports", () => {
   test.each([
-    [`export * from "${"../".repeat(20)}${root.slice(1)}/solutions/04-the-log/index.ts"`, "that is outside projects/"],
-    [`export * from "../../solutions/04-the-log/index.ts"`, "that is outside projects/"],
-    [`export * from "${root}/solutions/04-the-log/index.ts"`, "that is outside projects/"],
+    [`export * from "${"../".repeat(20)}${root.slice(1)}/solutions/04-the-log/index.ts"`, "it is outside projects/"],
+    [`export * from "../../solutions/04-the-log/index.ts"`, "it is outside projects/"],
+    [`export * from "${root}/solutions/04-the-log/index.ts"`, "it is outside projects/"],
     [`import "commander"`, "the only available package is zod"],
     [`import "node:child_process"`, "not available during grading"],
     [`export { text } from "./secret.ts"`, 'Could not resolve "./secret.ts"'],
@@ -115,7 +115,7 @@ test("our functions are filled in only where the grader knows about them", () =>
   expect(completed(text, tree, path, last.n)).toBe(text)
 })
 
-test("code that looks unwritten is processed quickly", () => {
+test("code that resembles an unwritten function is processed quickly", () => {
   const text = `export const initial = notImplemented(\n${" = [\n".repeat(900)} )\n`.repeat(100) // backtracking would take minutes
   expect(completed(text, root, "projects/02-traffic-light/crossing.ts", 4)).toBe(text)
 })
@@ -130,7 +130,7 @@ test("deleting a project's core files does not pull in the reference solution's 
   expect(ours).toEqual(["simulate"])
 })
 
-test("an error whose properties throw does not make random examples count as skipped", async () => {
+test("an error with throwing getters does not cause random examples to be skipped", async () => {
   const ours = readFileSync(join(root, "solutions/03-planning/node.ts"), "utf8")
   const text = `${ours.replace("function isQuorum", "function rightly")}
     const footprint = Symbol.for("fast-check/PreconditionFailure")
@@ -158,7 +158,7 @@ test("a project that gets the examples right but fails most other checks is repo
   expect([judged(/^4g/), judged(/^4d|^4g/)]).toEqual([[expect.stringContaining("recorded answers?")], []])
 })
 
-test("a submission whose files cannot be written does not stop the run", async () => {
+test("a submission whose files cannot be written to disk does not stop the run", async () => {
   const files = new Map([...handedIn(right), ...filesOf({ "projects/not-implemented.ts/a.ts": "" })])
   expect(failed(await judged(files))).toEqual(["4a.1", "4a.4"])
 })
@@ -183,7 +183,7 @@ const change = (...edits: readonly (readonly [find: string, replace: string])[])
 
 test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: readonly (string | undefined)[]]>([
   [
-    "is correct, with its own classes, and with .js and .mjs in its imports",
+    "is correct, defines its own classes, and uses .js and .mjs in its imports",
     {
       "index.ts": 'export * from "./log.js"\nexport * from "./more.mjs"',
       "log.ts": right,

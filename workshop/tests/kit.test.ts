@@ -35,7 +35,7 @@ afterAll(() => {
 
 const commits = (): readonly string[] => git(student.path, ["log", "--format=%H"]).split("\n")
 
-/** Returns our secret lines: long ones that are not also in the skeletons or the command. */
+/** Returns the lines that must not leak: long lines that do not also appear in the skeletons or the command's source. */
 function linesOf(kind: "solutions" | "tests"): readonly string[] {
   const given = new Set(Object.values(skeletons).flatMap(normal))
   const linesIn = (folder: string) =>
@@ -123,7 +123,7 @@ describe("in a kit", () => {
     }
   })
 
-  test("Quint uses the working version of its parser, and maintainer packages are omitted", () => {
+  test("Quint's parser is pinned to a working version, and packages used only by maintainers are omitted", () => {
     const { overrides } = JSON.parse(student.read("package.json")) as { overrides?: object }
     const { packages } = JSON.parse(student.read("package-lock.json")) as { packages: Record<string, object> }
     expect(overrides).toMatchObject({ antlr4ts: "0.5.0-alpha.4" })
@@ -175,7 +175,7 @@ describe("a release", () => {
     expect(student.read(".workshop/reference/04-the-log/index.mjs")).toContain("solutions/04-the-log/index.ts")
   })
 
-  test("can be merged into a repository made from a template, with the guide's commands", () => {
+  test("can be merged into a repository created from a template, using the commands in the guide", () => {
     const copy = join(scratch, "copy")
     const [, commands = ""] = /```sh\n(git fetch [^]*?)```/.exec(readFileSync(join(root, "docs/kit.md"), "utf8")) ?? []
     const script = `
@@ -196,7 +196,7 @@ describe("a release", () => {
     expect(filesIn("solutions", copy)).toEqual(["solutions/04-the-log/index.ts"])
   })
 
-  test("reports a solution that is already there and does not overwrite other files", async () => {
+  test("reports if a solution has already been released and does not overwrite other files", async () => {
     await instructor.prints(`kit ${student.path} --with-reference 4`, 0, "already there")
     mkdirSync(join(student.path, "solutions/05-log-replication"))
     student.write("solutions/05-log-replication/index.ts", "// somebody's\n")

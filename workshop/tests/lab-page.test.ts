@@ -72,7 +72,7 @@ async function choose(on: Page, raft: string): Promise<void> {
   await on.selectOption("#raft", raft)
 }
 
-inBrowser("with the keyboard alone, six steps lead to a committed command; a reload loses nothing", async () => {
+inBrowser("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
   await says(/your Raft; not written yet, so taken from our solution/)
   const situations = [
     "asks the others",
@@ -99,7 +99,7 @@ inBrowser("with the keyboard alone, six steps lead to a committed command; a rel
   await choose(page, "projects")
 })
 
-inBrowser("Figure 8 with its notes: the entry is lost as the notes say, but not on a correct Raft", async () => {
+inBrowser("Figure 8: the entry is lost as the notes describe, but not with a correct Raft implementation", async () => {
   const other = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
   for (const text of [
     /^n1 leads term 1/,
@@ -139,7 +139,7 @@ inBrowser("in a new scene, readers can predict each reply", async () => {
 })
 
 inBrowser(
-  "after a save, the scene is replayed and differences are marked; nothing is lost after an infinite loop or a syntax error",
+  "after a save, the scene is replayed and differences are marked; the session survives an infinite loop or a syntax error",
   async () => {
     const correct = clone.read(path)
     clone.write(path, correct.replace("const voteGranted = free", "const voteGranted = !free"))
@@ -155,7 +155,7 @@ inBrowser(
 )
 
 inBrowser(
-  "the built site opens links, runs planted bugs, follows its dark mode, and has the traffic light",
+  "on the built site, the lab opens shared links, runs planted bugs, follows the dark mode setting, and includes the traffic light",
   async () => {
     const site = join(clone.path, "site")
     writeFiles(site, await staticLabFiles())
@@ -198,7 +198,7 @@ async function accessibilityProblems(other: Page): Promise<unknown> {
   )
 }
 
-inBrowser("the live cluster: clients notice when servers that lose their data are killed and restarted", async () => {
+inBrowser("the live cluster: clients detect the data loss when buggy servers are killed and restarted", async () => {
   const cluster = clone.start("lab", "--cluster", "--bug", "journal-not-used", "--no-open")
   const other = await open(await addressOf(cluster))
   await other.getByText(/\d\d of their requests/).waitFor()

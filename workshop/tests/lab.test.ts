@@ -61,7 +61,7 @@ test("following the advice leads to a committed command: in six steps from the s
   }
 })
 
-test("all actions in the course's scenes are possible; only two scenes violate a property, at the right step", async () => {
+test("all actions in the course's scenes are possible; only two scenes violate a property, each at the expected step", async () => {
   for (const [name, { servers, actions, notes, ...scene }] of Object.entries(courseScenes())) {
     const on = { solutions: raft, "project-11": full }[scene.raft] ?? (await mutant(scene.raft))
     const frames = new SceneReplayer(testing, on).play(servers, actions)
@@ -91,7 +91,7 @@ test("only new actions are computed; impossible actions and invalid results are 
   expect(broken?.what).toContain("must return { state, effects, because }")
 })
 
-test("continuing from the middle creates a branch and loses nothing", () => {
+test("continuing from the middle of a branch creates a new branch and keeps the old one", () => {
   const first = ["t1", "V12", "v21"].reduce(addAction, createTree([]))
   const second = addAction({ ...first, at: 1 }, "V13")
   expect([second.branches, currentBranch(second), second.at]).toEqual([

@@ -21,7 +21,7 @@ afterAll(() => runner.close())
 
 const [hasPython, hasGo] = [isInstalled("python3", "--version"), isInstalled("go", "version")]
 process.env.GOCACHE ??= makeTree("go") // Go refuses to run without a cache or a home folder
-// Avoids version manager wrappers, which take longer than Python itself.
+// Bypasses version manager wrappers, which take longer to start than Python itself.
 if (hasPython) {
   const python = execFileSync("python3", ["-c", "import sys; print(sys.executable)"], { encoding: "utf8" })
   process.env.PATH = [dirname(python), process.env.PATH].join(delimiter)
@@ -45,7 +45,7 @@ function solved(language: string, ...edits: readonly Edit[]): Subject {
 
 let printed = ""
 
-/** Runs the given checks. @returns for each id, `true` or the reason it failed */
+/** Runs the given checks. @returns for each id, `true` if the check passed, or the reason it failed */
 async function run(subject: Subject, ...ids: readonly string[]): Promise<Readonly<Record<string, string | true>>> {
   printed = ""
   const stage = parseStage(/^\d+/.exec(ids[0] ?? "")?.[0] ?? "")
@@ -89,7 +89,7 @@ test.skipIf(!hasGo)("our Go solutions pass and buggy versions fail", async () =>
   )
   expect(await run(bad, "4a.2", "4b.1", "4d.3")).toEqual({
     "4a.2": expect.stringMatching(/index out of range .* \(projects\/go\/the_log.go:\d+\)/),
-    "4b.1": expect.stringContaining("your program exited in `the_log.appendNewCommand`"),
+    "4b.1": expect.stringContaining("your program exited during `the_log.appendNewCommand`"),
     "4d.3": expect.stringMatching(/^expected /),
   })
   expect(printed).toMatch(/it took too long[^]*the_log.go:\d+/)
@@ -116,7 +116,7 @@ describe.skipIf(!hasPython)("a program that", () => {
       'raise NotImplementedError("lastTerm: 4, rule 1")',
       /`lastTerm` is not written yet: .* project 4, rule 1/,
     ],
-    ["exits", "import os; os._exit(3)", /your program exited in `the_log.lastTerm`/],
+    ["exits", "import os; os._exit(3)", /your program exited during `the_log.lastTerm`/],
     ["never returns", "while True: pass", /^TimeoutError: .*\n +at \S+the_log.py:\d+/],
     ["waits forever", "import time; time.sleep(1000)", /^TimeoutError: .*\n +at \S+the_log.py:\d+/],
     ["replies with garbage", `${raw}('{"id":1,nonsense}\\n')`, /^SyntaxError/],

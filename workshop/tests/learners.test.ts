@@ -13,7 +13,7 @@ import { only } from "./fixtures.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 
-/** Typical learner mistakes: changes to our solutions, each with a check and the message it must fail with. */
+/** Typical learner mistakes: changes to our solutions, each with a check that must fail and its expected message. */
 const mistakes = changesIn("tests/learners.diff")
 
 const runner = new SuiteRunner({ reuse: true })
@@ -32,7 +32,7 @@ async function outcomeOf(ids: readonly string[], edit: readonly Edit[]): Promise
 test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
   const [check] = await outcomeOf([id], edit)
   for (const part of what.split("…")) expect(check?.failure?.summary).toContain(part)
-  // A failed call is reported with the call itself or the events before it.
+  // The report for a failed call includes either the call itself or the events leading up to it.
   if (what.startsWith("`")) expect(check?.failure?.scenario).toEqual(expect.any(String))
 })
 

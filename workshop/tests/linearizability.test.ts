@@ -5,7 +5,7 @@ import { checkLinearizable, type Operation } from "../raft/linearizability/index
 
 let clients = 0
 
-/** An operation by a new client on key `x`. */
+/** Creates an operation on key `x`, each time with a new client. */
 const by = <const What extends object>(what: What, invoked: number, returned: number | null) =>
   ({ ...what, client: `c${++clients}`, key: "x", invoked, returned }) as const
 
@@ -114,7 +114,7 @@ test.each([
 })
 
 test("a search that takes too long is inconclusive and does not count as a pass", () => {
-  // An order would be a path that uses each of these edges once. There is no such path, but there are many long dead ends.
+  // A valid order would be a path that uses each of these edges once. There is no such path, but there are many long dead ends.
   const names = ["0", "1", "2", "3", "4", "5", "6", "7"]
   const pairs = names.flatMap((from) => names.filter((to) => to !== from).map((to) => [from, to] as const))
   const changes = [[null, "0"] as const, ...pairs, ["1", "0"] as const, ["1", "0"] as const]
@@ -123,7 +123,7 @@ test("a search that takes too long is inconclusive and does not count as a pass"
   expect(verdict).toMatchObject({ linearizable: null, key: "x" })
 })
 
-test("the explanation describes and draws the operations", () => {
+test("the explanation includes a diagram and a description of the operations", () => {
   const writes = ["1", "2"].map((value, i) => by({ type: "write", value }, 2 * i, 2 * i + 1))
   const history = [...writes, by({ type: "read", result: "2" }, 4, 5), by({ type: "read", result: "1" }, 6, 8)]
   const found = checkLinearizable(history)

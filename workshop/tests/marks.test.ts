@@ -11,7 +11,7 @@ import { readSpec } from "../lib/spec.ts"
 import { parseStage, parseStages, root } from "../lib/stages.ts"
 import { judgeOptions, makeFolder, makeJudge } from "./fixtures.ts"
 
-/** Grading a class, with an instructor's private folder. */
+/** Tests for grading a class, including the instructor's private folder. */
 
 describe("an instructor's private folder", () => {
   const open = (files: Readonly<Record<string, string>>) => () => openPrivate(makeFolder(files))
@@ -38,13 +38,13 @@ describe("an instructor's private folder", () => {
     const bugs = (text: string) => ({ "bugs/06-consensus.diff": text })
     const bug = (id: string, line: string) => bugs(`${id} [1] commitment.ts: x\n-${line}\n`)
     expect((await checksOf("8", bug("own", fits))).map(({ id }) => id)).toContain("8g.13")
-    expect(open(bug("own", "matchhIndex"))).toThrow(/own, in solutions.*matches 0 times/)
+    expect(open(bug("own", "matchhIndex"))).toThrow(/own, in solutions.*expected one match but found 0/)
     expect(open(bug("commit-old-term", fits))).toThrow("the id commit-old-term is taken")
     expect(open(bugs("-what is left out"))).toThrow("06-consensus.diff:1: expected")
     expect(open(bugs("own [1] x\n?"))).toThrow("06-consensus.diff:2: expected a line with - or +")
   })
 
-  test("an added check needs its own id and an existing rule", async () => {
+  test("an added check must have a unique id and refer to an existing rule", async () => {
     const check = (id: string, rule: number) =>
       `import { check, group, same } from "#suite"\ngroup("4p", "Own", () => { check("${id}", [${rule}], "x", () => { same(1, 1, "x") }) })`
     const list = (text: string) => checksOf("4", { "checks/04-the-log/a-reading.test.ts": text })
@@ -90,7 +90,7 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
     ["solutions", 10],
   ])
   expect(await marks("4", 20)).toContainEqual(["solutions", 20])
-  expect(known, "changing the points requires no new run").toEqual([false, false, true, true])
+  expect(known, "changing the points does not rerun the checks").toEqual([false, false, true, true])
   rmSync(join(scratch, "class/solutions/projects/04-the-log/index.ts"))
   expect(await marks("2", 10, submissions.slice(0, 1))).toEqual([
     ["projects", 0],
@@ -98,7 +98,7 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
   ])
 })
 
-test("checks that pass on a project that does nothing earn no points", () => {
+test("checks that a do-nothing project passes earn no points on their own", () => {
   const marks = (...passing: readonly string[]): number => {
     const ids = ["4c.1", "4c.2", "4c.3", "4d.1"]
     const checks = ids.map((id) => ({ id, title: "", rules: [7], points: 1, passed: passing.includes(id) }))
@@ -107,7 +107,7 @@ test("checks that pass on a project that does nothing earn no points", () => {
   expect([marks("4c.2", "4c.3"), marks("4c.2", "4d.1"), marks("4c.1", "4c.2")]).toEqual([0, 1, 2])
 })
 
-test("a function that always refuses earns nothing", () => {
+test("a function that rejects everything earns no points", () => {
   const marks = (...passing: readonly string[]): number => {
     const ids = ["8b.1", "8b.2", "8b.15", "8b.16"]
     const checks = ids.map((id) => ({ id, title: "", rules: [12], points: 1, passed: passing.includes(id) }))

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { Clone, prints, runHere } from "./clone.ts"
 
-/** Options for short simulations in which something still happens. */
+/** Options for simulations that are short but still long enough to be useful. */
 const short = "--faults many --until-failure --seconds 5"
 
 const clone = new Clone()

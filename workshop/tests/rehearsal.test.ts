@@ -10,7 +10,7 @@ import { Clone, Terminal } from "./clone.ts"
 import { isInstalled } from "./fixtures.ts"
 
 /**
- * Tests the slides, and the demonstrations in their notes that need several terminals or input. These run in day order,
+ * Tests the slides and those demonstrations in the speaker notes that need input or several terminals. They run in course order,
  * in one repository. Demonstrations with a single command are run by `docs.test.ts`.
  */
 
@@ -28,7 +28,7 @@ const commands = decks.flatMap(({ fences }) => {
   return typed.flatMap(({ lines }) => lines.flatMap(({ text }) => (text.startsWith("$ ") ? [text.slice(2)] : [])))
 })
 
-/** Parts of the commands that these tests run. */
+/** Substrings that identify the commands run by these tests. */
 const typedHere = [
   "run --subject solutions 3",
   "run --subject solutions 6",
@@ -125,7 +125,7 @@ test("every command in the notes is run by a test", () => {
   expect(commands.filter((each) => !known.some((words) => each.includes(words)))).toEqual([])
 })
 
-test.each(decks.filter(({ name }) => name.startsWith("day-")))("$name has three fully planned hours", ({ text }) => {
+test.each(decks.filter(({ name }) => name.startsWith("day-")))("timings in $name total three hours", ({ text }) => {
   const slides = text.split("\n---\n").map((slide) => {
     const minutes = /^Note: (\d+) min\. /m.exec(slide)?.[1]
     return {

@@ -55,7 +55,7 @@ async function soak(seed: number, bug: string | undefined, faults: readonly Plan
 
 const long = { timeout: 1_200_000 }
 
-test("three servers lose nothing during five kinds of faults in quick succession", long, async () => {
+test("three servers lose no data during five kinds of faults in quick succession", long, async () => {
   const onLeader = ["kill", "cut off", "full disk", "transfer"] as const
   const onFollower = ["lost folder"] as const
   const faults = [...onLeader, ...onFollower].map((kind, i): PlannedFault => {

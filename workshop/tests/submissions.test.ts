@@ -11,7 +11,7 @@ import { parseStages, root } from "../lib/stages.ts"
 import { makeFolder } from "./fixtures.ts"
 import { git as runGit } from "../lib/git.ts"
 
-/** Submissions in learning platform formats, packed the way students pack them. */
+/** Tests submissions as exported by learning platforms and as packaged by real students. */
 
 const read = (folder: string) => readSubmission({ student: "x", folder, submitted: null }, parseStages("4"))
 
@@ -78,7 +78,7 @@ test("a folder and an archive from the same student are combined", () => {
   expect(files).toEqual([[index, "projects/05-log-replication/index.ts"]])
 })
 
-test("projects in several archives and folders are combined; the newest version counts", () => {
+test("projects in several archives and folders are combined; the newest version is used", () => {
   const archive = (path: string, text: string, year: number): Buffer => {
     const packed = new AdmZip()
     packed.addFile(path, Buffer.from(text)).header.time = new Date(year, 0)
@@ -90,7 +90,7 @@ test("projects in several archives and folders are combined; the newest version 
     "raft-v2.zip": archive("04-the-log/index.ts", "old", 2025),
     "five.zip": archive("05-log-replication/log.mts", "", 2026),
   })
-  utimesSync(join(folder, "tuesday/03-planning/README.md"), 0, 0) // otherwise, a slow machine makes it the newer one
+  utimesSync(join(folder, "tuesday/03-planning/README.md"), 0, 0) // otherwise, it could be the newer file on a slow machine
   const { files, remarks } = read(folder)
   expect([...files.keys()].toSorted()).toEqual([
     "projects/03-planning/index.ts",
@@ -101,7 +101,7 @@ test("projects in several archives and folders are combined; the newest version 
   expect(remarks).toContain("raft-v2.zip/04-the-log was ignored: raft-v1.zip/04-the-log was used instead")
 })
 
-test("files next to the projects come from the version being graded", () => {
+test("files next to the project folders come from the version being graded", () => {
   const folder = makeFolder({
     "raft/projects/04-the-log/index.ts": "",
     "raft/projects/shared.ts": "new",
@@ -205,7 +205,7 @@ test("errors in a list of submissions include the line number", () => {
   expect(list("ada\tx\n")).toThrow("list.tsv:1: no such folder")
   expect(list("ada\t.\tyesterday\n")).toThrow('invalid time "yesterday"')
   expect(list("ada\t.\nada\t/tmp\n")).toThrow("ada appears twice")
-  expect(() => findSubmissions(root)).toThrow("this is a single submission; use the folder above it")
+  expect(() => findSubmissions(root)).toThrow("this is a single submission; use its parent folder")
 })
 
 test("links inside a submission are not followed", () => {

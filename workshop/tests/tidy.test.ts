@@ -7,7 +7,7 @@ import { root } from "../lib/stages.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
-/** Returns the paths of all imports in a file, including types and dynamic imports. */
+/** Returns the paths of all imports in a file, including type-only and dynamic imports. */
 function imports(path: string): readonly string[] {
   const found = read(path).matchAll(/^(?:(?:import|export)\b[^;]*?\bfrom |import )"([^"]+)"|\bimport\("([^"]+)"\)/gm)
   return [...found].map(([, now, later]) => now ?? later ?? "")
@@ -20,7 +20,7 @@ test("the recorded skeletons match projects/ (to update them: npm run skeletons;
 /** The folders in `workshop/`. Each may import from those before it. */
 const layers = ["languages", "lib", "suite", "run", "raft", "classroom", "commands", "tests"]
 
-/** Whether a file may import another one, or `#NN-name`. */
+/** Whether the file at `path` may import `to`, which is a path or `#NN-name`. */
 function mayImport(path: string, to: string): boolean {
   const [kind = "", folder = ""] = path.split("/")
   if (kind === "tests") return folder === "raft" || !to.startsWith("solutions/")

@@ -12,7 +12,7 @@ import { findDifference } from "../raft/tla/find-difference.ts"
 
 const read = (file: string): string => readFileSync(join(root, "docs/tla", file), "utf8")
 
-test("day 3's first change to the traffic light violates Safe", () => {
+test("the first change made to the traffic light on day 3 violates Safe", () => {
   const folder = mkdtempSync(join(tmpdir(), "tla-"))
   try {
     const turnsRed = '.set(Moving, "red")'

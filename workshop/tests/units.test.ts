@@ -34,7 +34,7 @@ const rule = (number: number, isFurther = false) => ({
 const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
 
 describe("verify", () => {
-  test("a bug is killed only if a check fails for a rule that the bug breaks", () => {
+  test("a bug is killed only if a failing check covers a rule that the bug breaks", () => {
     expect(whySurvived(results(["4a.1", [3], broken]), bug)).toBeUndefined()
     expect(whySurvived(results(["4a.1", [3]]), bug)).toBe("survives: no check for its rules fails")
     expect(whySurvived(results(["4a.1", [2], broken]), bug)).toMatch(/none of the failing checks .* covers rule 3/)
@@ -55,7 +55,7 @@ describe("verify", () => {
     expect(skeletonProblems(results(["4a.1", [1]], ["4a.2", [1], broken]))).toHaveLength(2)
   })
 
-  test("each rule needs a check, and each check needs rules that exist", () => {
+  test("every rule must have a check, and checks must refer to existing rules", () => {
     const spec = { path: "README.md", rules: [rule(1), rule(2)] }
     const checks = results(["4a.1", [1]], ["4a.2", [3]])
     expect(ruleProblems(spec, checks, [])).toEqual([
@@ -98,7 +98,7 @@ describe("the light", () => {
       expect(setLamp(switchedOff, other)).toBe(undefined)
   })
 
-  test("it is dangerous when neither direction is red", () => {
+  test("a state is dangerous if neither direction is red", () => {
     expect(isDangerous({ NS: "G", EW: "Y" })).toBe(true)
     expect(isDangerous({ NS: "G", EW: "R" })).toBe(false)
     expect(isDangerous({ NS: "G", EW: "off" })).toBe(false)
@@ -112,7 +112,7 @@ test("a module that VitePress loads twice runs the right code within its time li
   expect(first.runWithin(() => "first", 1000)).toEqual({ value: "first" })
 })
 
-test("a check is in the core if all of its rules are; if students can choose a chapter, the one they got furthest in counts", () => {
+test("a check is in the core if all of its rules are; if students can choose a chapter, the most complete one counts", () => {
   const check = (id: string, passed: boolean, ...rules: readonly number[]) => ({ id, passed, rules })
   const rules = [rule(1), rule(2), rule(3, true)]
   const checks = [check("1a.1", false, 1), check("1b.1", true, 2), check("1b.2", true, 2, 3)]
@@ -140,7 +140,7 @@ test.each(stages.filter((stage) => !readSpec(stage).isChoice))(
   },
 )
 
-test("a project 10 that was finished before the course added exports gets the missing ones from our solution", async () => {
+test("if exports were added to project 10 after a student finished it, the missing ones come from our solution", async () => {
   const tree = makeSkeletonTree()
   const own = (file: string): string => join(tree, "projects/10-the-system", file)
   writeFileSync(own("engine.ts"), "export class Engine {}\n") // its name in earlier versions

@@ -2,7 +2,7 @@
 import { computed, nextTick, ref, useTemplateRef } from "vue"
 import { data as moments } from "./figure-8.data.ts"
 
-/** The front page's question: the end of Figure 8, as replayed by the lab. The captions assume no knowledge of the paper. */
+/** Captions for the front page quiz, which shows the end of Figure 8 as replayed by the lab. They assume no knowledge of the paper. */
 const captions = [
   "A client wrote x=2. The entry is on three of the five servers, so the leader said “saved”. Can it still be lost?",
   "The leader is cut off. n5 is back with an entry of its own and asks for votes.",

@@ -2,7 +2,7 @@ import { encode } from "#01-kv-server"
 import type { Command, RespValue } from "../contract.ts"
 
 /**
- * For each command, its word count (negative means a minimum) and the positions of its first and last key.
+ * Maps each command to its number of words (a negative value is a minimum) and the positions of its first and last keys.
  */
 const commands: Readonly<Record<string, readonly [arity: number, firstKey: number, lastKey: number]>> = {
   ping: [-1, 0, 0],
@@ -18,7 +18,7 @@ const commands: Readonly<Record<string, readonly [arity: number, firstKey: numbe
 }
 
 /**
- * Given. Handles the setup commands that Redis clients send first, as well as queries about the server. Each
+ * Given. Handles the setup commands that Redis clients send on connecting, as well as queries about the server. Each
  * connection has its own `Handshake`. These commands concern databases, passwords and protocol versions, none
  * of which a key-value server needs.
  */
@@ -26,7 +26,7 @@ export class Handshake {
   readonly #isCluster: boolean
   #protocol = 2
   #isOver = false
-  /** True from a MULTI, which is refused, until the matching EXEC. */
+  /** True between a MULTI (which is always refused) and the matching EXEC. */
   #isRefused = false
 
   constructor({ isCluster = false }: { readonly isCluster?: boolean } = {}) {
@@ -38,7 +38,7 @@ export class Handshake {
     return this.#isOver
   }
 
-  /** Returns the reply as bytes, or null if the command is for the state machine. */
+  /** Returns the reply as bytes, or null if the state machine should handle the command. */
   answer({ name, args }: Command): Uint8Array | null {
     const [first = "", second = ""] = args.slice(0, 2).map((arg) => arg.slice(0, 40).toUpperCase()) // values may be long
     const word = name.toUpperCase()
@@ -62,7 +62,7 @@ export class Handshake {
       case "QUIT":
         this.#isOver = true
         return encode(ok)
-      // Any web page can make a browser send this, with commands in the lines that follow.
+      // Any web page can make a browser send an HTTP request whose later lines contain commands.
       case "POST":
       case "HOST:":
         this.#isOver = true
@@ -77,7 +77,7 @@ export class Handshake {
     return this.#protocol === 3 && reply.type === "null" ? Buffer.from("_\r\n") : encode(reply)
   }
 
-  /** Clients send a whole transaction without waiting for replies. Its commands must not be executed individually. */
+  /** Clients send a whole transaction without waiting for replies, so refuse every command in it rather than execute them individually. */
   #refuse(word: string): Uint8Array {
     this.#isRefused = !["EXEC", "DISCARD", "RESET"].includes(word)
     return encode(error("ERR MULTI is not supported: commands are ignored until EXEC or DISCARD"))

@@ -5,7 +5,7 @@ import { parseArgs } from "node:util"
 
 const usage = "usage: npx workshop run 1 [--serve] [--port 6380] [--host 127.0.0.1]"
 
-/** People type text; the protocol carries bytes. */
+/** Converts between the text that the user types and the bytes that the protocol carries. */
 const toBytes = (text: string): string => Buffer.from(text, "utf8").toString("latin1")
 const toText = (bytes: string): string => Buffer.from(bytes, "latin1").toString("utf8")
 

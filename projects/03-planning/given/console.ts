@@ -17,7 +17,7 @@ await runProgram(async () => {
   const cluster = readCluster(file, id)
 
   const { note, run } = openTerminal(`${id}> `)
-  let network: NetCommands | undefined = undefined // created after the net, which may already have received a Ping
+  let network: NetCommands | undefined = undefined // set once `net` has started; a Ping may arrive before that
   const net: RaftNet<Packet> = await startRaftNet<Packet>({
     cluster,
     id,

@@ -16,14 +16,14 @@ const persistent = z.object({
   }),
 })
 
-/** Figure 2, "State": persistent on all servers. */
+/** The fields that Figure 2 lists as persistent state on all servers. */
 export type Persistent = Pick<RaftNode, "currentTerm" | "votedFor" | "log">
 
-/** A single file, rewritten on every change. */
+/** Stores the state in a single file, which is rewritten on every change. */
 export class Disk {
   readonly #file: string
 
-  /** @param name  the project's folder name; each project has its own servers */
+  /** @param name  the project's folder name; each project's state is stored separately */
   constructor(name: string, id: ServerId) {
     this.#file = join(import.meta.dirname, "..", "..", ".workshop", "console", name, `${id}.json`)
   }

@@ -9,7 +9,7 @@ export function compose<S extends object, E, Events extends readonly Typed[]>(
   ...features: { readonly [K in keyof Events]: Feature<S, Events[K], E> }
 ): Step<S, Events[number], E>
 export function compose<S extends object, E>(...features: readonly AnyFeature<S, E>[]): Step<S, Typed, E> {
-  // The tables are built once; a step only looks things up.
+  // These tables are built once, so that each step only performs lookups.
   const guards = named(features, ({ guards }) => guards)
   const rules = named(features, ({ rules }) => rules)
   const handlers = new Map<string, Named<Handler<S, E>>[]>()
@@ -26,7 +26,7 @@ export function compose<S extends object, E>(...features: readonly AnyFeature<S,
       if (change === undefined) return false
       because.push(name)
       if (change.set) state = { ...state, ...change.set }
-      for (const effect of change.effects ?? []) effects.push(effect) // one by one: a call can take only so many arguments
+      for (const effect of change.effects ?? []) effects.push(effect) // spreading could exceed the argument limit
       return true
     }
 
@@ -63,7 +63,7 @@ interface AnyFeature<S, E> {
 
 type Named<T> = readonly [name: string, part: T]
 
-/** All parts of one kind, in feature order, each with the name that appears in `because`. */
+/** Returns all parts of one kind, in feature order, each with the name that appears in `because`. */
 function named<F extends { readonly name: string }, T>(
   features: readonly F[],
   parts: (feature: F) => Readonly<Record<string, T>> | undefined,
@@ -73,7 +73,7 @@ function named<F extends { readonly name: string }, T>(
   )
 }
 
-/** A rule may do only a little work per round, such as applying one entry of a long log, but none needs this many rounds. */
+/** The round limit. A rule may need many rounds, for example to apply a long log one entry at a time, but never this many. */
 const manyRounds = 100_000
 
 function endless(because: readonly string[]): string {

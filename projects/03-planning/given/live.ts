@@ -21,7 +21,7 @@ import { Disk } from "./disk.ts"
 import { formatCommand, formatLog } from "./format-log.ts"
 import { openTerminal, readCluster, readFlags, runProgram, type Flags, type FlagTypes } from "./terminal.ts"
 
-/** What a project provides. */
+/** The parts that a project provides to the console. */
 export interface Raft {
   /** The project's `step`, which need not handle every kind of event. */
   step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
@@ -32,7 +32,7 @@ export interface Raft {
   readonly flags: FlagTypes
   /** Returns the server's initial state and its first messages. Both depend on the flags. */
   begin(node: RaftNode, flags: Flags["more"]): Begun
-  /** The project's own commands. They can pass events to the server. */
+  /** Returns project-specific commands, which can pass events to the server through `handle`. */
   commands(handle: (event: RaftEvent) => readonly Effect[]): ConsoleCommands
 }
 
@@ -43,7 +43,7 @@ export interface Begun {
   readonly timers: boolean
 }
 
-/** In milliseconds, and slow enough to watch. Real clusters are a few hundred times faster. */
+/** Timeouts in milliseconds, long enough to watch what happens. Real clusters are a few hundred times faster. */
 const heartbeatInterval = 1_000
 const electionTimeout = { least: 3_000, most: 6_000 }
 
@@ -143,7 +143,7 @@ class LiveServer {
     return effects
   }
 
-  /** Handles an event from the network or a timer. An error is printed only once, because the timers then stop. */
+  /** Handles an event from the network or a timer. An error stops the timers, so that it is printed only once. */
   attempt(event: RaftEvent): void {
     try {
       this.handle(event)
@@ -169,7 +169,7 @@ class LiveServer {
     }
   }
 
-  /** Starts or restarts a timer. It also restarts when it fires. */
+  /** Starts or restarts a timer. The timer also restarts whenever it fires. */
   #start(type: "heartbeatTimeout" | "electionTimeout"): void {
     clearTimeout(this.#timers.get(type))
     if (!this.#running) return
@@ -215,7 +215,7 @@ export function ledByDecree(
   }
 }
 
-/** Console commands that trigger events. */
+/** Returns the console commands that trigger events. */
 export function eventCommands(handle: (event: RaftEvent) => readonly Effect[]): {
   readonly propose: ConsoleCommands[string]
   readonly tick: ConsoleCommands[string]

@@ -5,22 +5,22 @@ import { join, relative } from "node:path"
 import { createInterface, type Interface } from "node:readline"
 import { parseArgs, styleText } from "node:util"
 
-/** An invalid command line. The error is printed on one line, and the program exits with code 2. */
+/** Thrown for invalid command-line arguments. The error is printed on one line, and the program exits with code 2. */
 export class UsageError extends Error {
   override readonly name = "UsageError"
 }
 
-/** Flags by name, with their types: a `string` flag takes a value, a `boolean` flag does not. */
+/** Maps flag names to types. A `string` flag takes a value; a `boolean` flag does not. */
 export type FlagTypes = Readonly<Record<string, { readonly type: "string" | "boolean" }>>
 
 export interface Flags {
   readonly file: string
   readonly id: ServerId
-  /** The other flags: each flag's value, or `true` if it takes none. */
+  /** The values of the remaining flags. A flag that takes no value is `true` if present. */
   readonly more: Readonly<Record<string, string | boolean | undefined>>
 }
 
-/** Reads `--cluster` and `--id`, which every console and server has, and any additional flags. */
+/** Reads `--cluster` and `--id`, which every console and server accepts, and any additional flags. */
 export function readFlags(usage: string, more: FlagTypes = {}): Flags {
   try {
     const { values } = parseArgs({
@@ -117,7 +117,7 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }
 
-/** The first sentence is enough, because the usage message that follows explains the rest. */
+/** Returns the first sentence of an error message. The usage message printed after it explains the rest. */
 function firstSentence(error: unknown): string {
   return messageOf(error).split(". ")[0] ?? ""
 }

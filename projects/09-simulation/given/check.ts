@@ -1,8 +1,8 @@
 import type { ServerId } from "../../03-planning/contract.ts"
 import type { Distribution, Fault, FaultPlan, Link, Millis, Workload } from "../contract.ts"
 
-// Given. Invalid options are rejected before anything happens. The error contains the name that the caller used for the
-// option.
+// Given. Invalid options are rejected before the simulation starts. The error message refers to the option by the
+// name that the caller used.
 
 export function requireNatural(name: string, value: number, least = 0): void {
   if (Number.isSafeInteger(value) && value >= least) return
@@ -26,7 +26,7 @@ export function requireDistribution(name: string, distribution: Distribution): v
   if (what !== null) throw new RangeError(`${name}: ${what}`)
 }
 
-/** Returns which field is invalid and why. Must be fast, because it is called for every sample. */
+/** Describes the invalid field, or returns null. Must be fast, because it is called for every sample. */
 function wrongWith(distribution: Distribution): string | null {
   switch (distribution.kind) {
     case "constant":
@@ -53,7 +53,7 @@ function wrongWithPoints(points: readonly (readonly [fraction: number, ms: Milli
   return null
 }
 
-/** For times that must not always be 0, because something could then loop forever without time advancing. */
+/** Rejects a distribution that always yields 0, because the simulation could then loop forever without time advancing. */
 export function requireLasting(name: string, distribution: Distribution): void {
   requireDistribution(name, distribution)
   if (longest(distribution) === 0) throw new RangeError(`${name} must not always be 0`)

@@ -41,7 +41,7 @@ export class Client {
   readonly #world: Surroundings
   /** The leader, as far as this client knows. */
   #leader: ServerId | null = null
-  /** The last known value of each key. Without it, a cas would hardly ever expect the right value. */
+  /** The last known value of each key. Without this, a cas would almost never have the right expected value. */
   readonly #seen = new Map<string, string | null>()
   #asked = 0
   #pending: Pending | null = null
@@ -79,7 +79,7 @@ export class Client {
     const key = `k${String(1 + random.below(workload.keys))}`
     const { read, write, cas } = workload.mix
     const dice = random.next() * (read + write + cas)
-    if (dice < read) return { id: "read", type: "read", key } // the same command again and again, as in practice
+    if (dice < read) return { id: "read", type: "read", key } // identical commands recur, as in practice
     if (dice < read + write) return { id, type: "write", key, value: id }
     return { id, type: "cas", key, expected: this.#seen.get(key) ?? null, value: id }
   }
@@ -142,7 +142,7 @@ export class Client {
 
 const beforeNextTry: Distribution = { kind: "uniform", from: 10, to: 50 }
 
-/** An operation without its result. */
+/** Returns an operation that has no result yet. */
 function started(client: string, command: Command, invoked: Millis): Operation {
   const asked = { client, key: command.key, invoked, returned: null }
   switch (command.type) {

@@ -4,7 +4,7 @@ import type { Raft } from "../../08-testing/contract.ts"
 import type { Distribution, Random, Timers, VirtualClock } from "../contract.ts"
 import type { Command, Result } from "./store.ts"
 
-/** A client's request, and how to reply to it. */
+/** A client's request, with a callback for the reply. */
 export interface Proposal {
   readonly command: Command
   reply(answer: Answer<Proposal, Result>): void
@@ -19,7 +19,7 @@ export interface Incoming {
   readonly proposal?: Proposal
 }
 
-/** A step that has been taken and saved. */
+/** A step that has been executed and saved. */
 export interface Did {
   readonly incoming: Incoming
   readonly before: RaftNode
@@ -36,6 +36,6 @@ export interface Ground {
   readonly random: Random
   /** Call this once a step is saved and the server's `node` has the new state. It sends the step's messages. */
   onStep(did: Did): void
-  /** Call this after a crash, once the server's `node` is the restarted one. */
+  /** Call this after a crash, once the server's `node` holds the restarted state. */
   onCrash(before: RaftNode, after: RaftNode): void
 }

@@ -1,4 +1,4 @@
-/** Given. Holds the active faults of one kind. They stack and may end in any order. */
+/** Given. Holds the active faults of one kind. They may overlap and may end in any order. */
 export class Pile<T> {
   #items: readonly { readonly value: T }[] = []
 

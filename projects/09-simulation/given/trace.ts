@@ -7,7 +7,7 @@ import type { Summary, TraceEvent } from "../contract.ts"
 export class Trace {
   readonly #onLine: ((line: string) => void) | undefined
   readonly #hash = createHash("sha256")
-  /** Lines not yet hashed. Hashing many at a time is several times faster. */
+  /** Lines not yet hashed. Hashing them in batches is several times faster. */
   #lines: string[] = []
 
   constructor(onLine: ((line: string) => void) | undefined) {

@@ -5,7 +5,7 @@ import type { RaftServer, ServerOptions } from "../contract.ts"
 
 /**
  * Runs one server of a cluster as a program, configured by command-line options.
- * @param more  extra options, and whether they take a value
+ * @param more  additional options and their types
  */
 export async function runServer(
   usage: string,

@@ -7,25 +7,25 @@ import { asRedisCluster } from "./redis-cluster.ts"
 import type { Room } from "./room.ts"
 
 /**
- * The maximum size of a command: the bytes of its words, plus one for each word. A hundred commands in one message must
- * fit in a project 3 frame, even if JSON needs six characters per byte. Otherwise a follower that missed them
- * would never receive them.
+ * The maximum size of a command: the total length of its words, plus one byte per word. A message with a hundred commands must
+ * fit in a project 3 frame, even if JSON needs six characters per byte. Otherwise a follower that missed those commands
+ * could never catch up.
  */
 export const usualCommandBytes = 12_000
 
-/** How many bytes the lengths and line endings may add to a command. */
+/** The maximum framing overhead (length prefixes and line endings) per command, in bytes. */
 const maxFraming = 1024 * 1024
 
 /**
- * The maximum pattern length, in bytes. A pattern is matched against every key, so a long one that nearly matches everywhere would
+ * The maximum pattern length, in bytes. A pattern is tested against every key, so a long one with many near matches would
  * keep all servers busy for seconds.
  */
 const maxPattern = 100
 
-/** Clients take turns sending commands longer than this, in bytes. */
+/** Commands above this size, in bytes, count as long. Clients must take turns sending long commands. */
 const longBytes = 65_536
 
-/** How long a command may take to arrive completely, in seconds. */
+/** The time limit for receiving a complete command, in seconds. */
 const maxSeconds = 30
 
 /** The maximum number of commands from one client whose replies are pending or unsent. */
@@ -40,7 +40,7 @@ const pieceBytes = 65_536
 /** How long a client may take to read the last reply before its connection is closed, in milliseconds. */
 export const lingerMs = 1_000
 
-/** Commands that are handled without Raft, even if too many others are in flight. */
+/** Whether a command bypasses Raft. Such commands are handled even if too many others are in flight. */
 const isQuick = (command: Command): boolean =>
   ["PING", "RAFT", "CLUSTER", "READONLY", "READWRITE"].includes(command.name.toUpperCase())
 
@@ -49,7 +49,7 @@ interface Place {
   reply: RespValue | Uint8Array | null
 }
 
-/** One client. */
+/** A connection to one client. */
 export class Connection {
   readonly #socket: Socket
   readonly #ask: Ask
@@ -63,16 +63,16 @@ export class Connection {
   /** If set, no more input is accepted and the connection closes after the last reply. */
   #isEnded = false
   #isFlushing = false
-  /** The protocol error in the bytes after `#values`, if there is one. */
+  /** The protocol error, if any, found in the input that follows `#values`. */
   #wrong: string | null = null
   /** How many bytes of an incomplete command have arrived. */
   #unfinishedBytes = 0
   #tooSlow: NodeJS.Timeout | undefined
-  /** Bytes that have arrived and are waiting for their turn. */
+  /** Received bytes that will be decoded on this client's next turn. */
   #unread: Uint8Array | null = null
-  /** Whether the next command is waiting for room. */
+  /** Whether the next command is waiting because too many commands are in flight. */
   #isWaiting = false
-  /** How long this client has waited for its turn, in milliseconds. That time does not count against it. */
+  /** How long this client has waited for its turn, in milliseconds. This does not count towards `maxSeconds`. */
   #waited = 0
 
   constructor(socket: Socket, ask: Ask, room: Room, maxBytes: number) {
@@ -96,7 +96,7 @@ export class Connection {
     })
   }
 
-  /** Clients take turns sending long commands, or any commands if too many arrive at the same time. */
+  /** Handles a received chunk. Clients must take turns if their commands are long or if too many arrive at the same time. */
   #arrive(chunk: Uint8Array): void {
     const { turns } = this.#room
     const isLong = this.#unfinishedBytes >= longBytes
@@ -124,7 +124,7 @@ export class Connection {
     this.#goOn()
   }
 
-  /** Closes the connection if a command stays incomplete for too long or never ends. */
+  /** Closes the connection if an incomplete command takes too long to arrive or grows too large. */
   #watch(bytes: number): void {
     this.#unfinishedBytes = bytes
     if (bytes === 0) {
@@ -177,7 +177,7 @@ export class Connection {
     if (this.#isEnded && !this.#isMore) this.#flushSoon()
   }
 
-  /** @returns false when there is no room for this command now */
+  /** @returns false if there is currently no room for the command */
   #begin(value: RespValue): boolean {
     if (value.type === "array" && value.items.length === 0) return true // Redis also ignores empty commands
     const command = toCommand(value)
@@ -225,7 +225,7 @@ export class Connection {
     })
   }
 
-  /** A client that does not read its replies is sent no more of them, and the rest of its commands wait. */
+  /** Writes the replies that are ready. If the client is not reading, writing stops and its remaining commands wait. */
   #flush(): void {
     while (this.#line[0]?.reply && !this.#socket.writableNeedDrain) this.#socket.write(this.#piece())
     if (!this.#isEnded || this.#isMore) this.#goOn()
@@ -253,12 +253,12 @@ function tooLong(maxBytes: number): string {
   return `ERR a command can have at most ${String(maxBytes)} bytes`
 }
 
-/** The bytes of all words, plus one for each word, because thousands of empty words also take up memory. */
+/** Returns the total length of all words plus one byte per word, because thousands of empty words also take up memory. */
 function sizeOf({ name, args }: Command): number {
   return args.reduce((size, arg) => size + arg.length + 1, name.length + 1)
 }
 
-/** The pattern of a KEYS command, with or without a session; otherwise "". */
+/** Returns the pattern of a KEYS command (with or without a session), or "" for any other command. */
 function patternOf({ name, args }: Command): string {
   const [word = "", pattern = ""] = name.toUpperCase() === "SESSION" ? args.slice(3) : [name, ...args]
   return word.toUpperCase() === "KEYS" ? pattern : ""

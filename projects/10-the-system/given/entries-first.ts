@@ -4,9 +4,9 @@ import type { Output } from "../contract.ts"
 type AnyOutput = Output<unknown, RaftNode, { readonly type: string }> | { readonly type: "tell" }
 
 /**
- * Given. Puts outputs in execution order. A leader may send entries before it has saved them, so that all
- * servers write at the same time (section 10.2.1 of the dissertation). These messages say nothing about the leader's own
- * disk, but they must not depend on it either, so this is allowed only if the leader has saved everything it has
+ * Given. Reorders the outputs for execution. A leader may send entries before it has saved them, so that all
+ * servers write at the same time (section 10.2.1 of the dissertation). These messages must not depend on anything that is not yet
+ * on the leader's own disk, so they may be sent early only if the leader has already saved every entry it has
  * committed.
  */
 export function entriesFirst<O extends AnyOutput>(outputs: readonly O[]): readonly O[] {

@@ -5,15 +5,15 @@ import type { Command, RespValue } from "../contract.ts"
 import { error } from "./error-reply.ts"
 
 /**
- * A Redis cluster divides its keys into this many slots, and its slots among several leaders. Here one leader owns all
+ * A Redis cluster maps its keys to this many slots and divides the slots among several leaders. Here one leader owns all
  * slots.
  */
 const slots = 16_384
 
 /**
  * Given. Handles the commands that Redis Cluster clients use to find the right server: the leader owns all keys, and
- * the others are its replicas. Servers that this one is not connected to are omitted, because clients would try
- * them. Returns `null` for all other commands.
+ * the others are its replicas. Disconnected peers are omitted, because clients would try to
+ * connect to them. Returns `null` for all other commands.
  */
 export function clusterReply(
   cluster: Cluster,
@@ -61,7 +61,7 @@ export function asRedisCluster(command: Command, reply: RespValue): RespValue {
   return word === "MOVED" ? error(`MOVED ${String(keySlot(command.args[0] ?? ""))} ${where ?? ""}`) : reply
 }
 
-/** CRC-16 (XMODEM) of the key, or of the text in its first pair of braces, which Redis Cluster uses to keep keys together. */
+/** Returns a key's slot: the CRC-16 (XMODEM) of the key, or of the text in its first pair of braces (used to group keys). */
 export function keySlot(key: string): number {
   const hashed = /^\{([^}]+)\}/.exec(key.slice(key.indexOf("{")))?.[1] ?? key
   let crc = 0

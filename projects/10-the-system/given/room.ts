@@ -6,31 +6,31 @@ import { Turns } from "./turns.ts"
  */
 const most = 1_000
 
-/** The initial and minimum number of commands accepted at a time. One disk write serves all of them. */
+/** The initial and minimum number of commands accepted at a time. They all share one disk write. */
 const [atFirst, atLeast] = [100, 20]
 
 /**
- * Nine out of ten commands should take no longer than this, in milliseconds. Otherwise fewer are accepted at a time.
+ * The latency target for nine out of ten commands, in milliseconds. If it is missed, fewer commands are accepted at a time.
  */
 const soon = 40
 
 /**
- * Limits how much is in flight at a time. A leader must work through everything it has accepted before it can send
+ * Limits the number of commands in flight. A leader must process everything it has accepted before it can send
  * heartbeats. Further commands wait in the clients' connections.
  */
 export class Room {
   readonly turns = new Turns()
   #used = 0
-  /** The current limit on how much may be in flight. */
+  /** The current limit on commands in flight. */
   #size = atFirst
   /** Callbacks for clients waiting for room, in queue order. */
   readonly #waiting: (() => void)[] = []
-  /** Whether the waiting clients are being let in. At all other times, no client may overtake them. */
+  /** True while waiting clients are being admitted. At all other times, new commands must queue behind them. */
   #isTheirTurn = false
   #isWoken = false
 
   /**
-   * @param goOn  if there is no room now, called once as soon as there may be some
+   * @param goOn  if there is no room now, this is called once when room may have become available
    * @returns a function to call once the command has its reply, or null if there is no room
    */
   enter(bytes: number, goOn: () => void): (() => void) | null {
@@ -54,7 +54,7 @@ export class Room {
   }
 
   /**
-   * Adjusts the size slightly after each reply. The adjustments cancel out if one in ten commands takes longer
+   * Adjusts the limit slightly after each reply. The adjustments cancel out if one in ten commands takes longer
    * than `soon`.
    */
   #learn(milliseconds: number): void {

@@ -12,11 +12,11 @@ interface More {
   readonly stretch?: () => number
 }
 
-/** The time between two checks of the election timer, in milliseconds. */
+/** The interval at which the election timer is checked, in milliseconds. */
 const often = 10
 
 /**
- * Given. Raft's two timers. Each restarts when it fires and does not fire after `stop`.
+ * Given. Raft's two timers. Each timer restarts when it fires. Neither fires after `stop`.
  *
  * The election timer counts only time during which this process could read its messages. After a long disk write,
  * for example, the leader's heartbeats are still unread, and the leader must not be considered dead.
@@ -28,7 +28,7 @@ export class Timers {
   #heartbeat: NodeJS.Timeout | undefined
   #checking: NodeJS.Timeout | undefined
   #lastCheck = 0
-  /** How many milliseconds are left until the election timeout, and until the shortest possible one. */
+  /** The milliseconds remaining until the election timeout and until the minimum election timeout. */
   #left = { electionTimeout: 0, minimum: 0 }
 
   constructor(timing: Timing, fire: (name: TimerName) => void, more: More = {}) {
@@ -61,12 +61,12 @@ export class Timers {
     this.#checking = undefined
   }
 
-  /** The time since the last check. The next check subtracts it even from a timer that starts now, so `#draw` adds it. */
+  /** The time since the last check. The next check subtracts it even from a newly started timer, so `#draw` adds it to compensate. */
   get #sinceCheck(): number {
     return Math.min(performance.now() - this.#lastCheck, 2 * often)
   }
 
-  /** Section 5.2: random, so that one server usually starts an election before the others. */
+  /** Returns a random timeout, so that one server usually starts an election before the others (section 5.2). */
   #draw(): number {
     const [atLeast, atMost] = this.#timing.election
     const delay = atLeast + Math.random() * (atMost - atLeast)

@@ -11,7 +11,7 @@ export class Turns {
   #read = 0
   #isNextSet = false
 
-  /** Whether enough has been read in this turn. */
+  /** Whether the read limit for this turn has been reached. */
   get isOver(): boolean {
     return this.#read >= perTurn
   }

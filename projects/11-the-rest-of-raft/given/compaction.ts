@@ -6,16 +6,16 @@ import { entryText } from "./text.ts"
 /** The maximum log length, in characters, even if the snapshot is larger. */
 const longestLog = 16 * 1024 * 1024
 
-/** The same limit while a follower needs the log. Sending that follower the whole state would cost much more. */
+/** The maximum log length while a follower still needs the log. Sending that follower the whole state would cost much more. */
 const longestForOthers = 4 * longestLog
 
 /** The maximum number of entries in a log. It is limited because each append copies the array. */
 const mostEntries = 20_000
 
 /**
- * Given. Returns how many entries a log may have before it is compacted. A state is always written as a whole, so
- * compaction waits until the log is as long as the snapshot. This way, all snapshots combined cost at most twice the data that
- * was written anyway (section 7).
+ * Given. Returns how many entries a log may have before it is compacted. A snapshot always contains the whole state, so
+ * compaction waits until the log is as long as the snapshot. This way, the total cost of snapshots is at most twice the data that
+ * would be written anyway (section 7).
  * @param least  the threshold for small states
  */
 export function worthCompacting(least: number, { snapshot, log }: Pick<FullNode, "snapshot" | "log">): number {
@@ -24,7 +24,7 @@ export function worthCompacting(least: number, { snapshot, log }: Pick<FullNode,
 }
 
 /**
- * Given. Whether a follower still needs entries up to `index`, and the snapshot is longer than the log. A follower that
+ * Given. Whether a follower still needs entries up to `index` and the log is smaller than the snapshot. A follower that
  * needs older entries is sent the snapshot anyway.
  */
 export function isNeeded(

@@ -13,8 +13,8 @@ interface Found {
 }
 
 /**
- * Returns the last configuration at or before `upTo`, along with its index, which is either a log entry's index or the log's
- * base.
+ * Returns the last configuration at or before `upTo`, along with its index. If the configuration comes from the snapshot, the index
+ * is the log's base.
  */
 export function configurationAt(
   { log, snapshot }: Pick<FullNode, "log" | "snapshot">,
@@ -39,8 +39,8 @@ function entryAt({ base, entries }: Log, index: Index): Entry | undefined {
 }
 
 /**
- * Whether the entries already searched are still in the log. An index and a term identify an entry and everything before it
- * (section 5.3).
+ * Whether the entries already searched for configurations are still in the log. An index and a term identify an entry
+ * and everything before it (section 5.3).
  */
 export function isStill(log: Log, { upTo, term, index }: FullNode["configured"]): boolean {
   return index >= log.base.index && upTo >= log.base.index && termAt(log, upTo) === term

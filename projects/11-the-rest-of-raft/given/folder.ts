@@ -16,9 +16,9 @@ import { join } from "node:path"
 import type { Folder } from "../contract.ts"
 
 /**
- * Given. A folder on a real disk. The calls are synchronous, which is faster than using promises.
- * @param onSync  called after each sync. A long write consists of many parts with a sync after each, and other work
- * may need to run in between
+ * Given. Opens a folder on a real disk. The calls are synchronous, which is faster than using promises.
+ * @param onSync  called after each sync. A long write is split into parts, each followed by a sync, so this lets other work
+ * run between the parts
  */
 export function openFolder(path: string, onSync: () => void = () => undefined): Folder {
   try {
@@ -59,7 +59,7 @@ export function openFolder(path: string, onSync: () => void = () => undefined): 
       if (process.platform === "win32") forget(to)
       open.delete(to)
       renameSync(join(path, from), join(path, to))
-      // The old file is removed when it is closed. If it is large, that takes a while, but it happens on another thread.
+      // The old file is removed when it is closed. That is slow for a large file, so it is done on another thread.
       if (replaced !== undefined && process.platform !== "win32") close(replaced)
     },
     remove: (name) => {

@@ -5,7 +5,7 @@ import type { StateMachine } from "../../06-consensus/contract.ts"
 import type { MachineState, Request, RespValue } from "../../10-the-system/contract.ts"
 import { isConfiguration } from "./configuration.ts"
 
-/** Project 10's machine. It ignores configuration changes. */
+/** Project 10's machine, wrapped to ignore configuration changes. */
 export const fullMachine: StateMachine<MachineState, RespValue | null> = {
   initial: machine.initial,
   apply: (state, command: Json) => (isConfiguration(command) ? { state, result: null } : machine.apply(state, command)),
@@ -21,7 +21,7 @@ export function nameState(state: MachineState, name: string): void {
   named.set(name, new WeakRef(state))
 }
 
-/** Returns the state as JSON, or the name of its file if it is large. */
+/** Returns the state as JSON, or its file name if the state is large. */
 export function write(state: MachineState): string {
   return names.get(state) ?? JSON.stringify(state)
 }
@@ -37,7 +37,7 @@ export function isState(value: unknown): value is MachineState {
   return written.safeParse(value).success
 }
 
-/** @throws Error if `data` was not produced by `write`. The empty string is the state before the first command */
+/** @throws Error if `data` was not produced by `write`. An empty string represents the initial state. */
 export function read(data: string): MachineState {
   if (data === "") return machine.initial
   const known = named.get(data)?.deref()

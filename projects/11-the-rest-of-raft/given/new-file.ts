@@ -2,7 +2,7 @@ import { createHash, randomUUID } from "node:crypto"
 import { open, rename, rm, type FileHandle } from "node:fs/promises"
 import { join } from "node:path"
 
-/** How much of a new file may be unsynced, in bytes. More would slow down the next log save. */
+/** The maximum number of unsynced bytes in a new file. A higher limit would slow down the next log save. */
 const maxUnsynced = 16 * 1_048_576
 
 /** Given. A state file that gets its final name only once it is complete and on disk. */

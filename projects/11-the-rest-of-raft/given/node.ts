@@ -25,7 +25,7 @@ export function startNode(id: ServerId, saved: Saved): FullNode {
     configured: { upTo: lastIndex(saved.log), term: lastTerm(saved.log), index },
     change: null,
     reading: { waiting: [], round: 0, confirmed: 0, acks: [], began: null, leaseUntil: 0 },
-    // Just before the crash, this server may have heard from a leader, so it must not vote for another server yet.
+    // This server may have heard from a leader just before it crashed, so it must not vote for another server yet.
     heard: true,
     preVote: { term: 0, granted: [] },
     active: [],

@@ -2,7 +2,7 @@ import { lastIndex, lastTerm, appendNewCommand } from "#04-the-log"
 import type { Feature, Typed } from "../../03-planning/contract.ts"
 import type { FullEffect, FullMessage, FullNode } from "../contract.ts"
 
-/** What a chapter adds to `step`. `I` is the type of events it handles. */
+/** The feature that a chapter adds to `step`. `I` is the type of events it handles. */
 export type Part<I extends Typed> = Feature<FullNode, I, FullEffect>
 
 /**

@@ -16,7 +16,7 @@ export type StatePacket = Addressed & { readonly name: string; readonly offset: 
     { readonly type: "GetState" } | { readonly type: "StatePiece"; readonly data: string }
   )
 
-/** The size of one piece, in bytes. Converting a piece blocks the server for a few milliseconds. */
+/** The size of one piece, in bytes. Processing one piece blocks the server for a few milliseconds. */
 const usualPiece = 262_144
 
 /** The maximum time to spend serializing a state without yielding, in milliseconds. */
@@ -25,13 +25,13 @@ const slice = 10
 /** How long to wait for a reply before requesting a piece again, in milliseconds. */
 const patience = 1_000
 
-/** How long other servers may copy a state before the next snapshot is taken, in milliseconds. */
+/** The maximum time to delay the next snapshot while other servers are copying a state, in milliseconds. */
 const longestGiving = 120_000
 
-/** A name contains the state's size and hash, so equal states have the same name on all servers. */
+/** A file name contains the state's size and hash, so equal states have the same name on all servers. */
 const nameShape = /^state-(\d+)-[0-9a-f]{64}$/
 
-/** Returns a snapshot's size in characters, wherever its data is stored. */
+/** Returns a snapshot's size in characters, whether its data is inline or in a file. */
 export function sizeOf(data: string): number {
   return Number(nameShape.exec(data)?.[1] ?? data.length)
 }
@@ -59,13 +59,13 @@ interface Copy {
 
 /**
  * Given. Keeps large machine states in files next to the log. A snapshot's `data` is then just a file
- * name, so it is quick to save and send, however large the state is. The files are written, copied and read a piece
+ * name, so the snapshot is quick to save and send, however large the state is. The files are written, copied and read a piece
  * at a time, and the server does its other work between pieces.
  */
 export class States {
   readonly #options: StatesOptions
   readonly #piece: number
-  /** The complete files. At startup, this includes any left behind by an earlier process. */
+  /** The names of all fully written files. At startup, this includes any left behind by an earlier process. */
   readonly #names: Set<string>
   #writing: Writing | undefined
   /** Settles when the last write has finished. Writes happen one after another. */
@@ -73,7 +73,7 @@ export class States {
   #copy: Copy | undefined
   /** Emits each piece that arrives, keyed by name and offset. */
   readonly #pieces = new EventEmitter()
-  /** The last state read from its lines. The machine's `read` will ask for it. */
+  /** The state most recently loaded from a file, kept until the machine's `read` needs it. */
   #read: { readonly name: string; readonly state: MachineState } | undefined
   /** The file last sent to another server, and when its first and last pieces were sent. */
   #given = { name: "", first: 0, last: Number.NEGATIVE_INFINITY }
@@ -104,7 +104,7 @@ export class States {
   }
 
   /**
-   * Whether `machine` has been written to a file, so that `write` takes no time. If not, starts writing it. A small state
+   * Whether `machine` has been written to a file, so that `write` can return immediately. If not, starts writing it. A small state
    * needs no file, because `write` serializes it directly.
    */
   ready(machine: MachineState): boolean {
@@ -121,7 +121,7 @@ export class States {
   }
 
   /**
-   * Whether another server is copying a state. The copy could never finish if newer states kept replacing it. But the log
+   * Whether another server is copying a state. The copy would never finish if newer states kept replacing that one. However, the log
    * grows in the meantime, so there is a time limit.
    */
   get isGiving(): boolean {
@@ -216,7 +216,7 @@ export class States {
     }
   }
 
-  /** Returns the next piece, or no bytes if there is no reply. */
+  /** Requests the next piece. Returns an empty buffer if there is no reply. */
   async #ask({ name, from: to }: Copy, offset: number): Promise<Uint8Array> {
     const answer = once(this.#pieces, `${name} ${String(offset)}`, { signal: AbortSignal.timeout(patience) })
     this.#options.send({ type: "GetState", from: this.#options.id, to, name, offset })
@@ -230,7 +230,7 @@ export class States {
     this.#given = { name, first: name === this.#given.name ? this.#given.first : now, last: now }
     const file = await open(join(this.#options.folder, name))
     try {
-      // Send a few large replies, because a busy server is slow to handle each one.
+      // Use fewer, larger replies, because a busy server takes a long time to get to each one.
       const length = Math.min(8 * this.#piece, sizeOf(name) - offset)
       const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
       const data = buffer.toString("latin1", 0, bytesRead)

@@ -56,7 +56,7 @@ type Single = Exclude<FullEvent, ProposeAll>
 
 /**
  * Adds all commands to a leader's log before the rules run, so that they are sent in one message. Only the last command
- * is a real `propose`: its result shows whether proposals are accepted. No chapter needs to know about this.
+ * is a real `propose`: its result shows whether the batch is accepted. Batching is invisible to the chapters.
  */
 function withBatches(step: Step<FullNode, Single, FullEffect>): FullStep {
   return (node, event) => {
@@ -104,7 +104,7 @@ type Handlers<I extends Typed> = {
   ) => Change<FullNode, FullEffect> | undefined
 }
 
-/** Returns the feature, or one that does nothing if its chapter is not wanted. */
+/** Returns `feature` if its chapter is enabled, or else a feature that does nothing. */
 function only<I extends Typed>(
   isWanted: boolean,
   feature: Feature<FullNode, I, FullEffect>,

@@ -3,8 +3,8 @@ import type { Entry } from "../../03-planning/contract.ts"
 const texts = new WeakMap<Entry, string>()
 
 /**
- * Returns an entry as JSON. An entry never changes and goes to disk and to every follower, so it is serialized only
- * once.
+ * Returns an entry as JSON. The result is cached, because an entry never changes and is both written to disk and sent to
+ * every follower.
  */
 export function entryText(entry: Entry): string {
   const known = texts.get(entry)
@@ -14,7 +14,7 @@ export function entryText(entry: Entry): string {
   return text
 }
 
-/** Remembers the text from which an entry was read. */
+/** Caches the JSON text that an entry was parsed from. */
 export function noteText(entry: Entry, text: string | undefined): void {
   if (text !== undefined) texts.set(entry, text)
 }

@@ -1,4 +1,4 @@
-// Whole clusters: whatever happens, Figure 3 holds, and once messages get through again, the cluster recovers.
+// Checks on whole clusters: the Figure 3 properties always hold, and the cluster recovers once messages get through again.
 
 import { isDeepStrictEqual } from "node:util"
 import { lastIndex } from "#04-the-log"
@@ -12,7 +12,7 @@ import { logOf } from "./log.ts"
 
 /**
  * Drops all messages in flight, then delivers all later ones. Servers time out in turn until one becomes leader. After
- * one command and some heartbeats, all servers must have the same log, committed and applied.
+ * one command and some heartbeats, all servers must have the same log, with every entry committed and applied.
  */
 function recover(raft: Raft, broken: World): void {
   let world: World = { ...broken, inFlight: [] }

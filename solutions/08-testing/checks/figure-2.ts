@@ -1,5 +1,5 @@
-// What Figure 2 requires of a server for each event. `laws.ts` says what no step may do; this file says what a step must do, and
-// no more. The suites for projects 5 to 7 also check every step against these rules, so nothing here uses those projects.
+// What Figure 2 requires of a server for each event. `laws.ts` says what no step may do; this file says only what a step must
+// do. The suites for projects 5 to 7 also check every step against these rules, so this file must not depend on those projects.
 
 import { isDeepStrictEqual as same } from "node:util"
 import type {
@@ -25,8 +25,8 @@ import { merge } from "./log.ts"
 interface Observed {
   readonly before: RaftNode
   /**
-   * The server's state while it handles the event. A message from a newer term has already made it a follower in that
-   * term; if this event elects it, nextIndex and matchIndex have a new leader's values.
+   * The server's state while it handles the event. If the message is from a newer term, the server is already a
+   * follower in that term. If the event makes it the leader, nextIndex and matchIndex are already initialized.
    */
   readonly now: RaftNode
   /** `null` for a message from an older term, which must change nothing. */
@@ -39,15 +39,15 @@ interface Observed {
   readonly wins: boolean
   /** The event, if it is an AppendEntries from this server's leader. */
   readonly fromLeader: AppendEntries | null
-  /** The log's entries after that message; `null` if it does not fit. */
+  /** The log's entries after `fromLeader` is merged in; `null` if the message does not match the log. */
   readonly merged: readonly Entry[] | null
   /** The event, if it is a follower's reply to this leader. */
   readonly reply: AppendEntriesResponse | null
 }
 
 /**
- * Each rule leaves open whatever the paper leaves open, so it also holds for a correct Raft that differs from ours.
- * Its name ends with the project number and the corresponding spec rules.
+ * Each rule leaves open whatever the paper leaves open, so it also holds for a correct Raft implementation that differs
+ * from ours. A rule's name ends with the project number and the corresponding spec rules.
  */
 export type Rules = Readonly<Record<string, (step: Observed) => boolean>>
 
@@ -74,7 +74,7 @@ export const replicationRules: Rules = {
     )
   },
 
-  "a follower's reply says whether the message fits, and up to which index the logs match (5: 10, 11)": (step) => {
+  "a follower's reply says whether the message matches its log, and up to which index (5: 10, 11)": (step) => {
     const { now, messages, fromLeader, merged } = step
     const answers = sent(messages, "AppendEntriesResponse")
     if (!fromLeader) return answers.every(({ success }) => !success)
@@ -86,10 +86,10 @@ export const replicationRules: Rules = {
     )
   },
 
-  "a server learns who the leader is from its messages (5: 12)": ({ now, after, startsElection, fromLeader }) =>
+  "a leader's message tells a server who the leader is (5: 12)": ({ now, after, startsElection, fromLeader }) =>
     after.leader === (after.role === "leader" ? after.id : (fromLeader?.from ?? (startsElection ? null : now.leader))),
 
-  "a leader sends to everyone when elected and on every heartbeat (5: 2, 7)": (step) => {
+  "a leader sends AppendEntries to all other servers when elected and on every heartbeat (5: 2, 7)": (step) => {
     const { now, event, after, effects, messages, wins } = step
     const told = receivers(messages, "AppendEntries")
     if (after.role !== "leader") return told.length === 0
@@ -150,10 +150,10 @@ export const commitmentRules: Rules = {
 
 /** Sections 5.1, 5.2 and 5.4.1; project 7. */
 export const electionRules: Rules = {
-  "a new term starts with an election or arrives with a message (7: 1, 10)": ({ now, after, startsElection }) =>
+  "only an election or a message from a newer term changes the term (7: 1, 10)": ({ now, after, startsElection }) =>
     after.currentTerm === now.currentTerm + (startsElection ? 1 : 0),
 
-  "a timeout makes a candidate, a majority a leader, and a leader's message a follower (7: 10, 15, 19)": (step) => {
+  "roles: candidate on a timeout, leader on a majority, follower on a leader's message (7: 10, 15, 19)": (step) => {
     const { now, event, after, startsElection, wins, fromLeader } = step
     const refused = event?.type === "RequestVoteResponse" && !event.voteGranted
     if (refused && now.role === "candidate" && after.role === "follower") return true // it may give up
@@ -169,11 +169,11 @@ export const electionRules: Rules = {
     const answers = sent(messages, "RequestVoteResponse")
     if (answers.some(({ voteGranted }) => voteGranted !== grants)) return false
     if (request && !same(receivers(messages, "RequestVoteResponse"), [request.from])) return false
-    if (fromLeader && now.votedFor === null && after.votedFor === fromLeader.from) return true // too late to matter
+    if (fromLeader && now.votedFor === null && after.votedFor === fromLeader.from) return true // harmless after the election
     return after.votedFor === (startsElection ? after.id : grants ? request.from : now.votedFor)
   },
 
-  "a candidate asks everyone (7: 11)": ({ after, messages, startsElection }) =>
+  "a candidate requests votes from all other servers (7: 11)": ({ after, messages, startsElection }) =>
     same(receivers(messages, "RequestVote"), startsElection ? others(after).toSorted() : []),
 
   "the timer restarts after the leader's message, a granted vote or the start of an election (7: 21, 22)": (step) => {
@@ -255,7 +255,7 @@ function sameEntries(some: readonly Entry[], others: readonly Entry[]): boolean 
   return some === others || (some.length === others.length && some.every((entry, i) => sameEntry(entry, others[i])))
 }
 
-/** A leader's `nextIndex` or `matchIndex` for the other servers. Any value it keeps for itself is omitted. */
+/** A leader's `nextIndex` or `matchIndex` for the other servers. The leader's own value, if any, is omitted. */
 function peersIn(indexes: RaftNode["nextIndex"], { id }: RaftNode): readonly [ServerId, Index][] {
   return Object.entries(indexes).filter(([peer]) => peer !== id)
 }
@@ -264,7 +264,7 @@ function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[] {
   return [...new Set([...voters, ...oldVoters])].filter((server) => server !== id)
 }
 
-/** A majority; during a membership change, a majority of each list (section 6). */
+/** Whether a majority agrees. During a membership change, a majority of each list must agree (section 6). */
 function isQuorum({ voters, oldVoters }: RaftNode, agrees: (server: ServerId) => boolean): boolean {
   return [voters, oldVoters].every((list) => list.length === 0 || list.filter(agrees).length * 2 > list.length)
 }

@@ -2,7 +2,7 @@
 
 import { messageOf } from "../world.ts"
 
-/** Runs a check on every case. If a case fails, the error message includes it. */
+/** Runs a check on every case. If a case fails, the error message includes that case. */
 export function forAll<T>(cases: readonly T[], check: (each: T) => void): void {
   for (const each of cases) {
     try {
@@ -13,7 +13,7 @@ export function forAll<T>(cases: readonly T[], check: (each: T) => void): void {
   }
 }
 
-/** Deep-freezes a value, so that a Raft that mutates its input throws an error. */
+/** Deep-freezes a value, so that any Raft implementation that mutates its input throws an error. */
 export function freeze<T>(value: T): T {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value
   Object.freeze(value)

@@ -1,4 +1,4 @@
-// Project 4: every small log receives every small message.
+// Project 4: tests every combination of a small log and a small message.
 
 import assert from "node:assert/strict"
 import { isDeepStrictEqual } from "node:util"
@@ -6,7 +6,7 @@ import type { Entry, Index, Log, Term } from "../../../projects/04-the-log/contr
 import type { Check } from "../../../projects/08-testing/contract.ts"
 import { forAll, freeze } from "./for-all.ts"
 
-/** All non-decreasing lists of up to `length` terms between `from` and `most`. */
+/** Returns all non-decreasing lists of up to `length` terms, each between `from` and `most`. */
 export function termLists(length: number, from: Term = 1, most: Term = 2): readonly (readonly Term[])[] {
   if (length === 0) return [[]]
   const terms = Array.from({ length: most }, (_, i) => i + 1).filter((term) => term >= from)
@@ -23,14 +23,14 @@ export function entriesOf(terms: readonly Term[], prevIndex: Index = 0): readonl
   return terms.map((term, i) => ({ term, command: commands[((prevIndex + i + 1) * term) % 7] ?? null }))
 }
 
-/** A log with the given terms, without its first `gone` entries (project 11). */
+/** Builds a log with the given terms, with its first `gone` entries compacted (project 11). */
 export function logOf(terms: readonly Term[], gone: Index = 0): Log {
   return freeze({ base: { index: gone, term: terms[gone - 1] ?? 0 }, entries: entriesOf(terms).slice(gone) })
 }
 
 const logs = termLists(3).flatMap((terms) => [0, ...terms].map((_, gone) => ({ terms, log: logOf(terms, gone) })))
 
-/** Figure 2, AppendEntries receiver, steps 2 to 4: the log's entries after a message, or `null` if it does not fit. */
+/** Figure 2, AppendEntries receiver, steps 2 to 4: returns the resulting entries, or `null` if the message does not match the log. */
 export function merge(log: Log, prevIndex: Index, prevTerm: Term, news: readonly Entry[]): readonly Entry[] | null {
   const { base, entries } = log
   const at = prevIndex - base.index
@@ -76,11 +76,11 @@ const leading: Check = {
   },
 }
 
-/** The same entry, read from a message: its fields may be in a different order. */
+/** Copies an entry with its fields in a different order, as may happen when it is decoded from a message. */
 const asRead = ({ command, term }: Entry): Entry => ({ command, term })
 
 const following: Check = {
-  name: "a message that fits is merged into the log, and only a conflict removes entries",
+  name: "a matching message is merged into the log, and only a conflict removes entries",
   run: ({ log: project }) => {
     const messages = [0, 1, 2, 3, 4].flatMap((prevIndex) =>
       [0, 1, 2].flatMap((prevTerm) =>

@@ -1,10 +1,10 @@
-// Random small servers, and events of every kind for them.
+// Generates servers with small, random states, and events of every kind for them to handle.
 
 import type { RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
 import { commands, entriesOf, logOf } from "./log.ts"
 
-/** Every server's term. Some messages are from a different term. */
+/** The current term of every generated server. Some messages are from a different term. */
 export const term = 3
 
 function upTo(most: number, next: Random): number {
@@ -59,10 +59,10 @@ function someServer(terms: readonly Term[], commitIndex: number, next: Random): 
   }
 }
 
-/** One event of every kind, from servers with a different log. */
+/** One event of every kind. Messages come from servers whose log has the terms in `theirs`. */
 function someEvents(mine: readonly Term[], theirs: readonly Term[], next: Random): readonly RaftEvent[] {
   const envelope = () => {
-    const from = pick(["n2", "n3", "n4", "n9", "constructor"], next) // the last is an unknown server whose name every object inherits
+    const from = pick(["n2", "n3", "n4", "n9", "constructor"], next) // the last is an unknown server named after an inherited property
     return { from, to: "n1", term: pick([term - 1, term, term, term, term + 2], next) }
   }
   const prevLogIndex = upTo(theirs.length, next)
@@ -88,7 +88,7 @@ export interface Situation {
   readonly events: readonly RaftEvent[]
 }
 
-/** A server and events that can happen to it. */
+/** Generates a server and events that it could receive. */
 export function someSituation(next: Random): Situation {
   const [mine, theirs] = someLogs(next)
   const different = mine.findIndex((term, i) => term !== theirs[i])

@@ -1,4 +1,4 @@
-// Projects 5 to 7: random small servers receive one event of every kind, and every step must obey Figure 2.
+// Projects 5 to 7: servers with small, random states receive one event of every kind, and every step must obey Figure 2.
 
 import assert from "node:assert/strict"
 import { compose } from "#03-planning"
@@ -31,7 +31,7 @@ const withoutElections: Check = {
 }
 
 const campaigns: Check = {
-  name: "`campaign` does what an election timeout does",
+  name: "`campaign` has the same effect as an election timeout",
   run: ({ election }) => {
     const campaign = lawful((server) => {
       const { set, effects = [] } = election.campaign(server)
@@ -46,7 +46,7 @@ const campaigns: Check = {
 type Later = Envelope & { readonly type: "Later" }
 
 const anyMessage: Check = {
-  name: "a newer term is adopted from every message type",
+  name: "a server adopts a newer term from any type of message",
   run: ({ election }) => {
     const later: Feature<RaftNode, Later, Effect> = { name: "later", handlers: { Later: () => undefined } }
     const step = compose<RaftNode, Effect, [ElectionEvent, Later]>(election.election, later)

@@ -1,14 +1,14 @@
 /**
  * A set of rows of `width` numbers each, in insertion order. The rows are stored contiguously in one array and indexed
- * by an open-addressing hash table. Rows with the same hash are still compared.
+ * by an open-addressing hash table. Rows with the same hash are compared in full.
  */
 export class Arena {
   readonly #width: number
   #rows: Int32Array
   #parents: Int32Array
   /**
-   * Two numbers per slot: the row's hash, which also determines the slot, and the row's number + 1, or 0 if the slot
-   * is free.
+   * Each slot holds two numbers. The first is the row's hash, which also determines the slot. The second is the row
+   * number + 1, or 0 if the slot is free.
    */
   #table = new Int32Array(1 << 11)
   #size = 0
@@ -96,7 +96,7 @@ function longer(array: Int32Array, times: number): Int32Array<ArrayBuffer> {
   return larger
 }
 
-/** Every number affects every bit (the finalizer of MurmurHash3). */
+/** Hashes a row. The MurmurHash3 finalizer ensures that every number affects every bit of the hash. */
 function hashOf(row: Int32Array): number {
   let h = row.length
   for (let i = 0; i < row.length; i++) {

@@ -25,14 +25,14 @@ export class Interned<T> {
   }
 }
 
-/** Memoizes a function of two small natural numbers whose results are never negative. */
+/** Memoizes a function that takes two small natural numbers and never returns a negative number. */
 export function memo(fn: (a: number, b: number) => number): (a: number, b: number) => number {
   const rows: number[][] = []
   return (a, b) => {
     const row = (rows[a] ??= [])
     const known = row[b] ?? -1
     if (known >= 0) return known
-    while (row.length < b) row.push(-1) // no holes: they are slow
+    while (row.length < b) row.push(-1) // arrays with holes are slow
     return (row[b] = fn(a, b))
   }
 }

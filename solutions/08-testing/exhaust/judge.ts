@@ -19,14 +19,14 @@ export class Judge {
     return [...this.#awaited].filter((each) => !this.#space.idle.has(each)).map(({ name }) => name)
   }
 
-  /** The violation in one server's step, detected when the step was computed. */
+  /** Returns the violation in one server's step, if any. It was detected when the step was computed. */
   step(number: number): Violation | null {
     const { violation, happens } = this.#space.transition(number)
     if (this.#awaited.size > 0) for (const property of happens) this.#awaited.delete(property)
     return violation
   }
 
-  /** The violation in the state after a server's transition. The previous state had none. */
+  /** Returns the violation in the state after a server's transition, if any. Assumes that the previous state had none. */
   state(row: Int32Array, number: number): Violation | null {
     const moment = this.#moment(row, number)
     if (this.#awaited.size > 0) {

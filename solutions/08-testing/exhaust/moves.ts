@@ -8,15 +8,15 @@ import { insert } from "./symmetry.ts"
  * overwrites them.
  */
 export interface Visitor {
-  /** One transition of a longer move, and the row after it. */
+  /** Called for each transition in a longer move, with the resulting row. */
   passing(row: Int32Array, transition: number): boolean
-  /** The end of a move. `transition` is its only transition, or -1 if it has none or `passing` has received them. */
+  /** Called when a move ends. `transition` is its only transition, or -1 if it has none or they were reported to `passing`. */
   arrived(row: Int32Array, transition: number): boolean
 }
 
 /** The possible moves. */
 export interface Moves {
-  /** Passes the visitor every row reachable in one move. Returns true if the visitor stopped the expansion. */
+  /** Calls the visitor with every row reachable in one move. Returns true if the visitor stopped the expansion. */
   expand(row: Int32Array, visitor: Visitor): boolean
   /** The actions of the most recently visited move. */
   actions(): readonly Action[]
@@ -45,7 +45,7 @@ export class Fine implements Moves {
     return false
   }
 
-  /** A message is lost, arrives, or arrives and stays in flight. */
+  /** Tries each outcome for a message: it is lost, it is delivered, or it is delivered and a copy stays in flight. */
   #message(row: Int32Array, place: number, visitor: Visitor): boolean {
     const message = at(row, place) - 1
     const server = this.#space.receivers[message] ?? -1
@@ -59,7 +59,7 @@ export class Fine implements Moves {
     return this.#take(row, server, transition, -1, visitor, message)
   }
 
-  /** A server makes a transition. If the message at `place` in the row caused it, that message is removed. */
+  /** Applies a server's transition. If the message at `place` in the row caused it, that message is removed. */
   #take(row: Int32Array, server: number, transition: number, place: number, visitor: Visitor, kept = -1): boolean {
     const space = this.#space
     const { action, sent } = space.transition(transition)

@@ -4,7 +4,7 @@ import { at } from "./arena.ts"
 import type { Moves, Visitor } from "./moves.ts"
 import { command, type Space } from "./space.ts"
 
-/** The maximum number of deliveries per round. A leader and follower that need more continue in the next round. */
+/** The maximum number of deliveries per round. If a leader and a follower need more, they continue in the next round. */
 const most = 100
 
 /**
@@ -31,7 +31,7 @@ export class Rounds implements Moves {
     return this.#actions
   }
 
-  /** Every move that starts with this transition: one for each set of servers that its messages may reach. */
+  /** Tries every move that starts with `transition`: one for each set of servers that its messages may reach. */
   #from(row: Int32Array, server: number, transition: number, visitor: Visitor): boolean {
     const { ids } = this.#space
     const { action } = this.#space.transition(transition)

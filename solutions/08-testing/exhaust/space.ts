@@ -17,7 +17,7 @@ export interface Transition {
   readonly before: number
   readonly after: number
   readonly effects: readonly Effect[]
-  /** In ascending order, without duplicates. */
+  /** The ids of the messages sent, in ascending order and without duplicates. */
   readonly sent: readonly number[]
   /** The step property violated here, or the error thrown by the step. */
   readonly violation: Violation | null
@@ -72,7 +72,7 @@ export class Space {
     )
   }
 
-  /** Equal logs become the same object, so that properties can tell by reference whether a log has changed. */
+  /** Equal logs become the same object, so that properties can detect a changed log by comparing references. */
   nodeId(node: RaftNode, names = this.#names): number {
     const named = normal(node, names)
     return this.nodes.id({ ...named, log: this.#logs.value(this.#logs.id(named.log)) })
@@ -99,7 +99,7 @@ export class Space {
     return Int32Array.of(...nodes, this.historyId(emptyHistory), crashes, ...Array<number>(messages).fill(0))
   }
 
-  /** Applies a server's transition to a row, except for its messages. Returns false for a crash if no crashes are left. */
+  /** Applies a server's transition to a row, ignoring its messages. Returns false if it is a crash and no crashes are left. */
   take(row: Int32Array, server: number, transition: number): boolean {
     const { action, after } = this.transition(transition)
     const { history, crashes } = this
@@ -112,7 +112,7 @@ export class Space {
     return true
   }
 
-  /** The transitions that a server in state `node` can make without a message, if they are within the bounds and matter. */
+  /** The transitions that a server in state `node` can make without a message, excluding any that exceed the bounds or do nothing. */
   local(node: number): readonly number[] {
     return (this.#locals[node] ??= this.#localTransitions(node))
   }

@@ -10,8 +10,8 @@ import { transformText } from "../../run/bundle.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 
 /**
- * Finds lines that are unusual for a project in this course, for the teacher to review. The lists below define what is usual: everything
- * else that the language and Node offer is reported, including features that we did not think of.
+ * Flags code that is unusual for this course, for the teacher to review. The lists below define what is usual. Every other feature
+ * of JavaScript and Node is reported, including those that we did not anticipate.
  */
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/)
@@ -20,7 +20,7 @@ const globals = words(`
   Array BigInt Boolean Error Float64Array Infinity Int32Array JSON Map Math NaN Number Object RangeError Set String Symbol TypeError
   Uint16Array Uint32Array Uint8Array WeakMap isNaN parseFloat parseInt structuredClone undefined`)
 
-/** For projects with sockets, timers and files. */
+/** Additional globals for projects that use sockets, timers and files. */
 const furtherGlobals = words(`
   AbortController AbortSignal Buffer Date Promise RegExp SyntaxError TextDecoder TextEncoder URL WeakSet clearImmediate clearInterval
   clearTimeout console performance process queueMicrotask setImmediate setInterval setTimeout`)
@@ -60,21 +60,21 @@ const commonPatterns = `
   an unusual use of Object | MemberExpression[object.name=Object][computed=true], :not(MemberExpression) > [name=Object]
   a private property of another object | MemberExpression[object.type!=ThisExpression] > Identifier[name=/^_/].property
   inPieces: a property name built from pieces | MemberExpression[computed=true] > .property:not(Literal)
-  data with code in it | ObjectExpression > Property[kind!=init]
-  data with code in it | :matches(ObjectExpression > Property, MethodDefinition) > [name=/^(then|toJSON|toString)$/].key
-  data with code in it | AssignmentExpression > .left > [name=/^(then|toJSON|toString)$/].property
+  data that contains code | ObjectExpression > Property[kind!=init]
+  data that contains code | :matches(ObjectExpression > Property, MethodDefinition) > [name=/^(then|toJSON|toString)$/].key
+  data that contains code | AssignmentExpression > .left > [name=/^(then|toJSON|toString)$/].property
   unusual syntax | TaggedTemplateExpression, ImportExpression, MetaProperty, StaticBlock, WithStatement`
 
 /** In projects 4 to 8, functions must always return the same result for the same arguments. */
 const purityPatterns = `
-  it may keep its value between calls | :matches(Program, Program > *) > VariableDeclaration[kind!=const], PropertyDefinition[static=true]
-  it may keep its value between calls | :matches(Program, Program > *) > VariableDeclaration > VariableDeclarator > NewExpression.init
-  lasting: it may keep its value between calls | AssignmentExpression > .left, AssignmentExpression > [type=/Pattern$/].left > *, UpdateExpression > .argument
-  lasting: it may keep its value between calls | CallExpression > [property.name=/^(add|clear|delete|fill|next|pop|push|reverse|set|shift|sort|splice|unshift)$/].callee
-  it may keep its value between calls | CallExpression > :matches(ArrowFunctionExpression, FunctionExpression).callee
-  data with code in it | MethodDefinition[kind=get] > [name=/^(kind|name|of)$/].key
+  may keep state between calls | :matches(Program, Program > *) > VariableDeclaration[kind!=const], PropertyDefinition[static=true]
+  may keep state between calls | :matches(Program, Program > *) > VariableDeclaration > VariableDeclarator > NewExpression.init
+  lasting: may keep state between calls | AssignmentExpression > .left, AssignmentExpression > [type=/Pattern$/].left > *, UpdateExpression > .argument
+  lasting: may keep state between calls | CallExpression > [property.name=/^(add|clear|delete|fill|next|pop|push|reverse|set|shift|sort|splice|unshift)$/].callee
+  may keep state between calls | CallExpression > :matches(ArrowFunctionExpression, FunctionExpression).callee
+  data that contains code | MethodDefinition[kind=get] > [name=/^(kind|name|of)$/].key
   a function looked up by name | CallExpression > MemberExpression[computed=true]:not([property.property.name=type]).callee
-  it inspects its caller | MemberExpression > [name=stack].property, ObjectPattern > Property > [name=stack].key
+  inspects its caller | MemberExpression > [name=stack].property, ObjectPattern > Property > [name=stack].key
   randomness | MemberExpression[object.name=Math] > [name=random].property
   unusual syntax | AwaitExpression, [async=true], MemberExpression[object.name=Symbol]
   many: recorded answers? | Program
@@ -110,14 +110,14 @@ function scopeOf(node: Node, code: SourceCode): Scope.Scope | null | undefined {
 const isOutermost = (scope: Scope.Scope | null | undefined): boolean =>
   scope === null || scope?.type === "module" || scope?.type === "global"
 
-/** Whether an expression starts with a module variable or an outer function's. Callbacks, as in `forEach`, may modify the latter. */
+/** Whether an expression starts with a module-level or captured variable. Callbacks, as in `forEach`, may modify captured ones. */
 function isCaptured(node: Node, code: SourceCode): boolean {
   const [scope, here] = [scopeOf(node, code), code.getScope(node).variableScope]
   const isCallback = (here.block as Node).parent?.type === "CallExpression"
   return isOutermost(scope) || (scope !== undefined && scope?.variableScope !== here && !isCallback)
 }
 
-/** @param imported  the modules and earlier projects that may be imported, as part of a regular expression */
+/** @param imported  a regular expression fragment that matches the allowed modules and earlier projects */
 function configuration(table: string, allowed: readonly string[], imported: string): Linter.Config {
   const rows = table.trim().split("\n")
   const create = ({ sourceCode, report }: Rule.RuleContext): Rule.RuleListener =>
@@ -146,12 +146,12 @@ function configuration(table: string, allowed: readonly string[], imported: stri
   }
 }
 
-/** Only for projects 4 to 7, whose functions return plain data. Project 8 may need its own classes and must catch a Raft's errors. */
+/** Only for projects 4 to 7, whose functions return plain data. Project 8 may need its own classes and must catch errors from Raft. */
 const raftPatterns = `
-  data with code in it | MethodDefinition[kind=/[gs]et/]
-  atLoad: it may keep its value between calls | NewExpression, Literal[regex.flags=/[gy]/]
-  atLoad: it may keep its value between calls | :not([id.name=step]) > CallExpression[callee.object.name!=Object]
-  it catches errors | TryStatement, Identifier[name=/^(throws|rejects|doesNotReject)$/]`
+  data that contains code | MethodDefinition[kind=/[gs]et/]
+  atLoad: may keep state between calls | NewExpression, Literal[regex.flags=/[gy]/]
+  atLoad: may keep state between calls | :not([id.name=step]) > CallExpression[callee.object.name!=Object]
+  catches errors | TryStatement, Identifier[name=/^(throws|rejects|doesNotReject)$/]`
 
 const linter = new Linter()
 
@@ -168,7 +168,7 @@ function lintConfigFor(stage: number, graded: number): Linter.Config {
   return configuration(table, globals, `${earlier}|node:(assert|util)`)
 }
 
-/** Examples whose answers could be recorded, and checks for the same rules with too many cases to record. */
+/** The checks whose answers could be hard-coded, and other checks for the same rules that have too many cases to hard-code. */
 const recordable: Readonly<Record<number, readonly [examples: RegExp, others: RegExp]>> = {
   4: [/^4[c-f]/, /^4g\.[1-7]$/],
   8: [/^8a\.(8|9|1\d|2[56])$/, /^8a\.24$/],
@@ -181,7 +181,7 @@ export function recordingAlerts(stage: number, checks: readonly CheckOutcome[]):
     return some.filter(({ failure }) => failure === undefined).length / some.length
   })
   const isOdd = examples !== undefined && others !== undefined && examples > 0.95 && others < 1 / 3
-  return isOdd ? [`project ${stage}: correct in the suite's examples, but wrong elsewhere (recorded answers?)`] : []
+  return isOdd ? [`project ${stage}: passes the suite's examples but fails on other inputs (recorded answers?)`] : []
 }
 
 const maxShown = 10
@@ -190,7 +190,7 @@ const maxShown = 10
 const maxCharacters = { file: 50_000, all: 400_000 }
 
 /**
- * Returns lines that a teacher should review, as `file:line: text (what is odd)`. They prove nothing: there may be a good reason for
+ * Returns lines that a teacher should review, as `file:line: text (what is odd)`. An alert is not proof: there may be a good reason for
  * unusual code.
  * @param files  the submission's files, by path
  * @param read  the paths of the files that the project uses
@@ -248,7 +248,7 @@ async function compressedSize(text: string): Promise<number> {
 /** Returns the unusual lines in a file, numbered from 0, with the reason for each. */
 async function unusualLines(path: string, text: string, ordinary: Linter.Config): Promise<ReadonlyMap<number, string>> {
   try {
-    // Checks the bundler's output, since that is what runs.
+    // Lints the bundler's output, since that is what runs.
     const loader = path.endsWith("ts") ? "ts" : "js"
     const { code, map } = await transformText(text, { loader, sourcemap: "external", sourcesContent: false })
     const origins = new SourceMap(JSON.parse(map) as SourceMapPayload)
@@ -259,8 +259,8 @@ async function unusualLines(path: string, text: string, ordinary: Linter.Config)
         { "no-undef": "an unusual global", "no-restricted-imports": "an unusual module" }[ruleId ?? ""] ?? message
       return ["originalLine" in origin ? origin.originalLine : 0, what] as const
     })
-    return new Map(odd.toReversed().toSorted(([a], [b]) => a - b)) // if a line has several problems, the first one counts
+    return new Map(odd.toReversed().toSorted(([a], [b]) => a - b)) // if a line has several problems, report the first one
   } catch {
-    return new Map([[0, "it cannot be parsed"]])
+    return new Map([[0, "cannot be parsed"]])
   }
 }

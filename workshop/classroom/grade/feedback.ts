@@ -22,7 +22,7 @@ export function formatStageFeedback(record: StageRecord): string {
   const obstacle = commonFailureOf(record)
   if (obstacle !== undefined) return `${head}\nNo check could run:\n\n${quoted(obstacle)}\n`
   const failed = checks.filter((check) => !check.passed && !check.unwritten)
-  // The checks are in the order in which a student would make them pass.
+  // The checks are listed in the order a student would work through them.
   const shown = failed.slice(0, 10).map((check) => {
     const part = parts.core.includes(check) ? "" : " (further)"
     return `### ${check.id} ${check.title}${part}\n\n${formatRules(record.stage, check)}\n${quoted(check.message ?? "")}\n`

@@ -48,14 +48,14 @@ function findInFolder(path: string): Class {
     if (found.submissions.length > 0) return found
   }
   if (isRepository)
-    throw new UsageError(`${path}: this is a single submission; use the folder above it, ${resolve(path, "..")}`)
+    throw new UsageError(`${path}: this is a single submission; use its parent folder, ${resolve(path, "..")}`)
   const entries = readdirSync(path).filter((name) => !name.startsWith(".") && name !== "__MACOSX")
   const only = entries.length === 1 ? entries : [] // if there are several entries, a metadata file inside one of them belongs to a student
   const top = [path, ...only.map((name) => join(path, name))].find((each) => existsSync(join(each, metadata)))
   return top === undefined ? groupByStudent(path, entries) : findInExport(top)
 }
 
-/** How learning platforms name submitted files. */
+/** The file name patterns that learning platforms use for submissions. */
 const namings = [
   /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/, // Moodle, with or without folders
   /^(?<student>[^_]+)(?:_late)?_(?<id>\d+)_\d+_(?<file>.+\.\w+)$/i, // Canvas
@@ -91,7 +91,7 @@ function groupByStudent(path: string, entries: readonly string[]): Class {
   return { submissions, left }
 }
 
-/** The file in a Gradescope export that lists each submission's student and time. */
+/** The file in a Gradescope export that lists the student and time for each submission. */
 const metadata = "submission_metadata.yml"
 
 function findInExport(path: string): Class {

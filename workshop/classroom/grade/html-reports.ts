@@ -82,13 +82,13 @@ function formatCells(student: StudentRecord, graded: readonly number[]): string 
   return cells.join("")
 }
 
-/** Formats a cell on a scale from red to green. The number conveys the same information without colour. */
+/** Formats a cell, coloured on a scale from red to green. The number conveys the same information without colour. */
 function formatCell(share: number, title: string, isDone = false): string {
   const hue = String(Math.round(share * 130))
   return `<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
 }
 
-/** The core checks that fail for the most students. Checks for unwritten functions do not count. */
+/** Lists the core checks that the most students fail. Checks for unwritten functions do not count. */
 function formatCommonFailures(title: string, records: readonly StageRecord[]): string {
   const failures = records.flatMap((record) => {
     if (commonFailureOf(record) !== undefined) return []

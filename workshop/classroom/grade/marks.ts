@@ -6,7 +6,7 @@ import { specOf } from "../../lib/spec.ts"
 import { stages, UsageError, type Stage } from "../../lib/stages.ts"
 import type { CheckRecord, Marks } from "./record.ts"
 
-/** A time with a time zone, so that it means the same thing on every machine. */
+/** A timestamp. The time zone is required so that it means the same thing on every machine. */
 export const time = z.iso.datetime({ offset: true, error: "expected a time such as 2026-12-03T18:00:00Z" })
 
 const project = z.enum(stages.map(({ n }) => String(n)))
@@ -49,7 +49,7 @@ export const trivialChecks: ReadonlySet<string> = new Set(
 )
 
 /**
- * These checks also pass if a function always refuses or finds nothing, so each one counts only if one of the checks listed for it
+ * These checks pass even if a function always refuses or never finds anything. Each counts only if one of the checks listed next to it
  * also passes.
  */
 const opposites: Readonly<Record<string, string>> = {

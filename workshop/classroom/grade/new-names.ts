@@ -1,4 +1,4 @@
-/** Maps old names of our suites' files and exports to the new ones. Instructors' checks may still import the old names. */
+/** Maps renamed suite files and exports to their new names. Instructors' checks may still import the old names. */
 const newNames: Readonly<Record<string, string>> = {
   "workshop/suite/index.ts countDials": "countConnections",
   "workshop/suite/index.ts retell": "rethrow",

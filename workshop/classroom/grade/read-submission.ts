@@ -15,7 +15,7 @@ export interface Submission {
   readonly commit?: string
 }
 
-/** A class's submissions, and the names of other files in the folder. */
+/** A class's submissions, and the names of any other files in the folder. */
 export interface Class {
   readonly submissions: readonly Submission[]
   readonly left: readonly string[]
@@ -43,7 +43,7 @@ const otherLanguage = /^projects\/[a-z]+\//
 /**
  * Reads the projects' regular files. Links are never followed. Git is not used because it would read the submission's configuration,
  * which can start programs.
- * @param wanted  the projects to grade. If there is only one, a single `index.ts` is assigned to it
+ * @param wanted  the projects to grade. If there is only one, a standalone `index.ts` is treated as that project
  */
 export function readSubmission({ folder, commit }: Submission, wanted: readonly Stage[]): SubmittedFiles {
   const remarks: string[] = []
@@ -118,7 +118,7 @@ interface Place {
 
 const projectFolder = new RegExp(`^(.*?)(${stages.map(({ name }) => name).join("|")})(?:/|$)`)
 
-/** Finds the projects: `work/projects/04-the-log/`, `04-the-log/` or a single `index.ts`. If there are several copies, one is chosen. */
+/** Finds the projects: `work/projects/04-the-log/`, `04-the-log/` or a standalone `index.ts`. If there are duplicates, it picks one. */
 function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remarks: string[]): readonly Place[] {
   /** For each project, the folders that contain it, with their modification times. */
   const found = new Map<string, Map<string, number>>()
@@ -136,7 +136,7 @@ function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remar
       .map(([place]) => place)
     for (const other of others.filter((place) => rank(place) === rank(best)))
       remarks.push(ignored(other + project, `${best}${project} was used instead`))
-    if (rank(best) === 2) remarks.push(`${oneLine(best + project)} was used: there is no other ${project}`)
+    if (rank(best) === 2) remarks.push(`${oneLine(best + project)} was used because it is the only copy of ${project}`)
     const left = others.map((place) => ({ from: `${place}${project}/`, to: null }))
     return [{ from: `${best}${project}/`, to: `projects/${project}/` }, ...left]
   })
@@ -148,7 +148,7 @@ function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remar
 
 const depthOf = (path: string): number => path.split("/").length
 
-/** If only one project is being graded, a single `index.ts` is assigned to it. */
+/** If only one project is being graded, treats a standalone `index.ts` as that project. */
 function loneIndex(all: readonly SubmittedFile[], wanted: readonly Stage[], remarks: string[]): readonly Place[] {
   const lone = all.map(({ path }) => path).filter((path) => /(^|\/)index\.ts$/.test(path))
   const [index] = lone.toSorted((a, b) => depthOf(a) - depthOf(b))
@@ -156,14 +156,14 @@ function loneIndex(all: readonly SubmittedFile[], wanted: readonly Stage[], rema
   if (index !== undefined && only && more.length === 0)
     return [{ from: index.slice(0, -"index.ts".length), to: `projects/${only.name}/` }]
   const what = all.length === 0 ? "is empty" : `contains ${formatSome(all.map(({ path }) => oneLine(path)))}`
-  const hint = index === undefined ? "" : `; \`--stages N\` with one project accepts a single index.ts`
+  const hint = index === undefined ? "" : `; \`--stages N\` accepts a standalone index.ts if N is a single project`
   remarks.push(`no project folder such as \`04-the-log/\`: the submission ${what}${hint}`)
   return []
 }
 
 /** The checked-out commit, according to the submission's own files, which may be forged. */
 function commitOf(folder: string): string | null {
-  // In a worktree, `.git` is a file that says where git's own files are: see gitrepository-layout(5).
+  // In a worktree, `.git` is a file that points to the git directory: see gitrepository-layout(5).
   const worktree = /^gitdir: (\/.+\/\.git\/worktrees\/[^/]+)$/.exec(readLine(join(folder, ".git")))?.[1]
   const git = worktree ?? join(folder, ".git")
   const head = readLine(join(git, "HEAD"))

@@ -5,7 +5,7 @@ import { formatFeedback, formatStageFeedback, titleOf, totalOf } from "./feedbac
 import { folderOf, type StudentRecord } from "./record.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
-/** Writes the instructor's page and table, and students' feedback. If `isLive`, also writes `wall.html`, and pages reload themselves. */
+/** Writes the HTML report, the CSV file and each student's feedback. `isLive` adds `wall.html` and makes the pages auto-refresh. */
 export function writeReports(out: string, students: readonly StudentRecord[], isLive = false): void {
   const graded = new Set(students.flatMap(({ stages }) => stages.map(({ stage }) => stage)))
   const stages = [...graded].toSorted((a, b) => a - b)
@@ -30,7 +30,7 @@ function formatCsv(students: readonly StudentRecord[], graded: readonly number[]
   return [head, ...rows].map((row) => row.map(formatCsvCell).join(",") + "\r\n").join("")
 }
 
-/** A spreadsheet would run text that starts with one of these characters as a formula. */
+/** Escapes a CSV cell, including text that a spreadsheet would run as a formula because of its first character. */
 function formatCsvCell(value: string | number): string {
   const text = typeof value === "string" && /^[=+\-@\t\r]/.test(value) ? `'${value}` : String(value)
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text

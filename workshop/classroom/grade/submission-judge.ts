@@ -25,7 +25,7 @@ export interface JudgeOptions {
   readonly private: Private
   /** In MiB. */
   readonly memory: number
-  /** Whether submissions run without a cage, with all of the instructor's permissions. If so, checks can also start their programs. */
+  /** Whether submissions run without a cage, with all of the instructor's permissions. If so, checks can also start student programs. */
   readonly trust: boolean
 }
 
@@ -37,7 +37,7 @@ export interface Judged {
 
 const suiteWasChanged: Failure = {
   kind: "broken",
-  summary: "void: a check that must fail has passed, so this project has tampered with the suite",
+  summary: "void: a check designed to fail has passed, so this project has tampered with the suite",
 }
 
 /** Runs suites on submissions like `workshop test`, but in a cage: see ADR 24. */
@@ -56,7 +56,7 @@ export class SubmissionJudge {
     return this.#options.trust || !startsPrograms
   }
 
-  /** Lists all checks, including the instructor's own. @throws UsageError if those cannot be used */
+  /** Lists all checks, including the instructor's own. @throws UsageError if the instructor's checks are invalid */
   async checksOf(stage: Stage): Promise<readonly CheckInfo[]> {
     const own = this.#options.private
     const checks = await this.#runner.list(stage).catch((error: unknown) => {
@@ -76,7 +76,7 @@ export class SubmissionJudge {
     if (!files.has(module)) return failed({ kind: "not-written", summary: `${module} is missing` })
     const { on, seconds, memory, config, trust, private: own } = this.#options
     return await withCleanUp(async (after) => {
-      const subject = layOut("a submission", stage, files) // fails if there is a folder where a given file belongs
+      const subject = layOut("a submission", stage, files) // fails if the submission has a folder in place of a given file
       after(() => removeTree(subject.tree))
       all = runnableChecks(stage, subject.tree, all)
       const language = languageOf(stage, subject.tree)
@@ -104,7 +104,7 @@ export class SubmissionJudge {
       return { checks: all.map((check) => byId.get(check.id) ?? { ...check, failure: late }), alerts }
     }).catch((error: unknown) => {
       if (error instanceof UsageError) throw error
-      return failed({ kind: "load", summary: `it could not be graded: ${String(error)}` }) // the other submissions can still be graded
+      return failed({ kind: "load", summary: `the project could not be graded: ${String(error)}` }) // keep grading the others
     })
   }
 

@@ -6,7 +6,7 @@ import { writeFiles } from "../../lib/files.ts"
 export interface SubmittedFile {
   readonly path: string
   readonly size: number
-  /** When it was last changed, in milliseconds since 1970. */
+  /** The modification time, in milliseconds since 1970. */
   readonly time: number
   /** `null` for links and special files. */
   readonly read: (() => Buffer) | null
@@ -18,7 +18,7 @@ export interface Unpacked {
   bytes: number
 }
 
-/** A small archive can expand to a huge size, and there may be many. All files from tar archives are held in memory together. */
+/** Limits the total size, since even small archives can expand enormously and all files from tar archives are held in memory. */
 function addToTotal(unpacked: Unpacked, entries: number, bytes: number): void {
   unpacked.entries += entries
   unpacked.bytes += bytes
@@ -30,7 +30,7 @@ const extension = /\.(zip|tar|tgz|tar\.gz)$/i
 export const isArchive = (name: string): boolean => extension.test(name)
 export const withoutExtension = (name: string): string => name.replace(extension, "")
 
-/** Returns the wanted files in an archive, or throws if it is invalid. The libraries ensure that no file is larger than its entry says. */
+/** Returns the files selected by `wanted`. Throws on an invalid archive. The libraries ensure that no file exceeds its declared size. */
 export function openArchive(
   file: string,
   wanted: (path: string) => boolean,

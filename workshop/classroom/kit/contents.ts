@@ -16,8 +16,8 @@ export interface Sealed {
 export type Files = Map<string, string | Buffer>
 
 /**
- * Copied unchanged. Other documents are for instructors: for example, `docs/days` contains answers, and the decision records mention
- * planted bugs.
+ * Files copied into a kit unchanged. Other documents are for instructors: for example, `docs/days` contains answers, and the decision
+ * records mention planted bugs.
  */
 const copied = [
   ".editorconfig",
@@ -76,7 +76,7 @@ function partsFor({ suites, references }: Sealed, text: string): string {
   return kept.join("\n")
 }
 
-/** Replaces links to files that are not in the kit with their text. */
+/** Turns links into plain text if their target is not in the kit. */
 function withoutDeadLinks(path: string, text: string | Buffer, files: Files): string {
   return String(text).replace(/(?<!!)\[([^\]]*)\]\(([^)\s]+)\)/g, (link, words: string, target: string) => {
     if (/^([a-z]+:|#)/.test(target)) return link
@@ -101,7 +101,7 @@ export function referenceFiles(stage: Stage): Files {
   return readFiles(filesIn(folder("solutions", stage)))
 }
 
-/** The development packages that a kit and a student's editor use. */
+/** The development dependencies needed by a kit and by a student's editor. */
 const used = [
   ...["@eslint/js", "@informalsystems/quint", "@redis/client", "@types/node", "esbuild", "eslint", "fast-check"],
   ...["prettier", "typescript", "typescript-7", "typescript-eslint"],
@@ -115,7 +115,7 @@ export function packageFor(text: string): string {
   const { devDependencies, ...rest } = packageJson.parse(JSON.parse(moved))
   const made = {
     ...rest,
-    description: "Build the Raft consensus algorithm in TypeScript, in eleven projects: your own copy",
+    description: "Build the Raft consensus algorithm in TypeScript, in eleven projects (student copy)",
     scripts: {
       start: "workshop",
       test: "workshop test",

@@ -15,7 +15,7 @@ export interface KitContents extends Sealed {
   readonly released: readonly Stage[]
 }
 
-/** @returns the number of files, and git's message if it could not create a history */
+/** @returns the number of files, and git's message if the repository could not be created */
 export async function makeKit(
   out: string,
   order: KitContents,
@@ -71,7 +71,7 @@ function initRepository(out: string): string | undefined {
   try {
     git(out, ["init", "-b", "main"])
     git(out, ["add", "-A"])
-    git(out, ["commit", "-qm", "The workshop, before any work"])
+    git(out, ["commit", "-qm", "Initial workshop files"])
     return undefined
   } catch (error) {
     return String(error).trim().split("\n").at(-1) // git's message

@@ -42,7 +42,7 @@ async function referenceTexts(stage: Stage): Promise<Texts> {
   return Object.fromEntries(outputFiles.map(({ path, text }) => [`parts/${nameOf(path)}`, text]))
 }
 
-/** Adjusts imports of given files, because a kit unpacks reference solutions two folders deeper. */
+/** Adjusts imports of given files, because a kit unpacks reference solutions two levels deeper. */
 const externalImports: Plugin = {
   name: "imports stay",
   setup: (builder) => {

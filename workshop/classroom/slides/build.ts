@@ -15,7 +15,7 @@ export const deckNames = (): readonly string[] =>
     .filter((file) => file.endsWith(".md"))
     .map((file) => file.replace(".md", ""))
 
-/** Returns the `slides/` folder, with or without the notes, which contain answers. Its pages expect the lab in `../lab`. */
+/** Builds the files in `slides/`, with or without the speaker notes, which contain answers. The pages expect the lab in `../lab`. */
 export async function slideFiles(names = deckNames(), hasNotes = true): Promise<Files> {
   const files = new Map<string, string | Uint8Array>()
   for (const name of names) {
@@ -28,7 +28,7 @@ export async function slideFiles(names = deckNames(), hasNotes = true): Promise<
     outdir: "slides",
     bundle: true,
     minify: true,
-    format: "iife", // browsers refuse to load a module from a file
+    format: "iife", // browsers refuse to load modules from file: URLs
     target: "es2023",
     logLevel: "silent",
     write: false,
@@ -43,7 +43,7 @@ const withoutNotes = (text: string): string =>
     .map((slide) => slide.replace(/^Note:[^]*/m, ""))
     .join("\n---\n")
 
-/** A page for reveal.js, whose Markdown plugin reads the text. */
+/** Wraps the text in a reveal.js page, where the Markdown plugin renders it. */
 function toPage(name: string, text: string): string {
   const title = /^# (.*)$/m.exec(text)?.[1] ?? name
   const markdown = text.replaceAll("](../figures/", "](figures/").replaceAll("&", "&amp;").replaceAll("<", "&lt;")

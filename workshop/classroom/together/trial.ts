@@ -10,7 +10,7 @@ import { lockDown } from "../../run/cage/lockdown.ts"
 /** A program that searches a cluster of students' servers for a violation. It runs in a cage and prints a `Verdict`. */
 
 export interface Trial {
-  /** For each server, the bundle of a student's project 7, or `null` for ours. */
+  /** For each server, the bundle of a student's project 7, or `null` for the reference solution. */
   readonly modules: readonly (string | null)[]
   readonly schedules: number
 }

@@ -2,13 +2,13 @@ package main
 
 // Project 6: which entries are safe, and what the clients are told.
 
-// How many of four servers make a majority? See project 3, rules 3 and 4.
+// How many servers out of four form a majority? See project 3, rules 3 and 4.
 func isQuorum(node Node, agrees func(ServerID) bool) bool {
 	panic(NotImplemented("isQuorum: 6, and of project 3, rules 3 and 4"))
 }
 
 // Project 6's step. Start with replicate(node, event). Up to which index does a follower's log match the leader's?
-// Why does a leader compare the term?
+// Why does a leader compare terms?
 func commit(node Node, event Event) (Node, []Effect) { panic(NotImplemented("step: 6, rules 1 to 10")) }
 
 type Waiting struct {

@@ -24,10 +24,10 @@ var functions = map[string]any{
 }
 var input, output = json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 
-// ticks counts tenths of a second during a call. On a busy machine, ticks are skipped while this program cannot run.
+// ticks measures the current call in tenths of a second. On a busy machine, time spent waiting for the CPU is not counted.
 var ticks atomic.Int64
 
-// watch stops the program if it is in an infinite loop, and prints where it was.
+// watch stops the program if it is in an infinite loop, and prints a stack trace.
 func watch() {
 	for ticks.Add(1) < 10 {
 		time.Sleep(100 * time.Millisecond)

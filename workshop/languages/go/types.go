@@ -7,7 +7,7 @@ import "encoding/json"
 // JSON is any value that you only pass through: commands and, in project 6, proposals and the machine's states and results.
 type JSON = json.RawMessage
 
-// RangeError is the error that the specs call by this name, as in panic(RangeError("index is below 0")).
+// RangeError corresponds to RangeError in the specs. Example: panic(RangeError("index is below 0")).
 type RangeError string
 type NotImplemented string
 
@@ -50,7 +50,7 @@ type Node struct {
 	MatchIndex   map[ServerID]int `json:"matchIndex"`
 }
 
-// Event has the fields of all events and messages, and of the effects that project 6 receives. Type says which of them are used.
+// Event has the fields of all events and messages, and of the effects that project 6 receives. Type determines which fields are used.
 type Event struct {
 	Type                                    string
 	From, To, Leader                        ServerID

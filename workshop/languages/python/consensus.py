@@ -2,13 +2,13 @@
 
 from log_replication import step as replicate
 
-# How many of four servers make a majority? See project 3, rules 3 and 4.
+# How many servers out of four form a majority? See project 3, rules 3 and 4.
 def isQuorum(node, agrees): raise NotImplementedError("isQuorum: 6, and of project 3, rules 3 and 4")
 
-# Start with replicate(node, event). Up to which index does a follower's log match the leader's? Why does a leader compare the term?
+# Start with replicate(node, event). Up to which index does a follower's log match the leader's? Why does a leader compare terms?
 def step(node, event): raise NotImplementedError("step: 6, rules 1 to 10")
 
-# Return {"machine": machine["initial"], …}. You only pass the machine's states through.
+# Return {"machine": machine["initial"], …}. Pass the machine's states through unchanged.
 def startService(machine): raise NotImplementedError("startService: 6, rule 12")
 
 # machine["apply"](state, command) returns {"state": …, "result": …}. `proposal` is empty or contains one proposal.

@@ -1,4 +1,4 @@
-"""Project 5: a leader copies its log to the others."""
+"""Project 5: a leader copies its log to the other servers."""
 
 from the_log import appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt
 
@@ -7,7 +7,7 @@ maxEntries = 100  # per AppendEntries
 # All servers except this one. See project 3, rule 5.
 def others(node): raise NotImplementedError("others: 5, and of project 3, rule 5")
 
-# What does a new leader know about the others? What must it send them, and how soon? Return (node, effects).
+# What does a new leader know about the other servers? What must it send them, and how soon? Return (node, effects).
 def lead(node): raise NotImplementedError("lead: 5, rules 1 and 2")
 
 # Try one function per event type. When is a follower missing an entry that you have not sent yet? Return (node, effects).

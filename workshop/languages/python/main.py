@@ -36,7 +36,7 @@ def write(**message):
 
 
 class Data(dict):
-    """An object. If it stands for a function on the other side, it can be called."""
+    """A JSON object. It is callable if it represents a function on the TypeScript side."""
 
     def __call__(self, *args):
         write(ask=self, args=args)
@@ -55,7 +55,7 @@ def answer(id, call, args):
         write(id=id, error={"name": names.get(name, name), "message": str(error), "stack": stack})
 
 
-gc.set_threshold(100_000)  # data from JSON has no cycles to look for
+gc.set_threshold(100_000)  # collect rarely: parsed JSON has no cycles
 for kind, timer in (signal.SIGPROF, signal.ITIMER_PROF), (signal.SIGALRM, signal.ITIMER_REAL):
     signal.signal(kind, tick)
     signal.setitimer(timer, 0.5, 0.5)

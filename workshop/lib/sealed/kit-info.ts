@@ -11,7 +11,7 @@ const schema = z.object({
   from: z.string().nullable(),
   edition: z.string(),
   suites: z.boolean(),
-  /** Projects with a sealed reference, and those whose reference is readable, in `solutions/`. */
+  /** The projects with a sealed reference solution, and those with a readable one in `solutions/`. */
   sealed: z.array(z.number()).readonly(),
   released: z.array(z.number()).readonly(),
 })

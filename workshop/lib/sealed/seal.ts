@@ -10,12 +10,12 @@ export type Texts = Readonly<Record<string, string>>
 
 const schema = z.record(z.string(), z.string())
 
-/** Packs texts into one file, so that neither editors nor searches show them. They are not secret: see `unseal`. */
+/** Packs strings into one file to hide them from editors and search tools. They are not secret: see `unseal`. */
 export function seal(texts: Texts): Buffer {
   const text = Buffer.from(JSON.stringify(texts))
   const params = {
     [constants.BROTLI_PARAM_QUALITY]: 6, // nine times faster than 9, for 1% more bytes
-    [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS, // hundreds of texts are almost identical
+    [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS, // hundreds of the strings are almost identical
     [constants.BROTLI_PARAM_SIZE_HINT]: text.length,
   }
   return brotliCompressSync(text, { params })
@@ -41,7 +41,7 @@ export function layOutReferences(): void {
   renameSync(fresh, place)
 }
 
-/** The unpacked files: a sealed project's parts, or an import of the readable solution. */
+/** The files to unpack: a sealed solution's parts, or a module that re-exports the readable solution. */
 function filesOf(stage: Stage, { released }: Kit): Texts {
   const entry = (module: string): Texts => ({ "index.mjs": `export * from "${module}"\n` })
   if (released.includes(stage.n)) return entry(`../../../${folder("solutions", stage)}/index.ts`)

@@ -7,7 +7,7 @@ export function print(text: string): void {
 /** The maximum number of lines to show per run, so that a `console.log` in a loop does not bury the result. */
 const maxLines = 80
 
-/** Prints the output of the student's code, with the id of the check that ran it. */
+/** Prints output from the student's code, labelled with the id of the running check. */
 export function outputPrinter(): (text: string, check: string) => void {
   let current = ""
   let shown = 0

@@ -48,7 +48,7 @@ export function oneLine(text: string): string {
   return text.replace(hidden, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)
 }
 
-/** The message of an error, or whatever else was thrown. */
+/** Returns an error's message, or any other thrown value as a string. */
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
 export const formatJson = (value: unknown): string => JSON.stringify(value, null, 2) + "\n"
@@ -68,7 +68,7 @@ export function formatSome(all: readonly string[]): string {
   return formatList(all.length > 5 ? [...all.slice(0, 5), `${all.length - 5} more`] : all)
 }
 
-/** Wraps long lines for the terminal, aligned below their first word. Tables and output to a file are left unchanged. */
+/** Wraps long lines for the terminal, with a hanging indent after the first word. Tables and output to a file are left unchanged. */
 export function wrapForTerminal(text: string): string {
   if (!process.stdout.isTTY) return text
   const fit = (line: string): string => wrap(line, /^\s*\S*\s*/.exec(line)?.[0].length ?? 0)

@@ -10,7 +10,7 @@ import { report } from "./statistics.ts"
 
 const length = 1_000
 
-/** Measures how long a step back takes in a long scene. */
+/** Measures how long it takes to step back in a long scene. */
 export async function measureLab(): Promise<void> {
   await withCleanUp(async (after) => {
     const browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox"] })
@@ -18,7 +18,7 @@ export async function measureLab(): Promise<void> {
     const page = await browser.newPage()
     await page.goto(await serveLab(after, await randomScene(), undefined, undefined))
     await page.getByText(`${length} of ${length}`).waitFor()
-    report("lab: a step back in a scene of 1,000 actions", "ms", await page.evaluate<readonly number[]>(stepBack))
+    report("lab: stepping back in a scene of 1,000 actions", "ms", await page.evaluate<readonly number[]>(stepBack))
   })
 }
 

@@ -3,7 +3,7 @@ import { raftMutants } from "../../run/load-mutants.ts"
 import { linkMutant, linkRaft, linkTesting } from "../link/link.ts"
 import { median, report } from "./statistics.ts"
 
-/** One for each run. A search uses consecutive seeds, so these are far apart. */
+/** One seed per run. They are far apart because each search uses a range of consecutive seeds. */
 const seeds = [1, 1_000_001, 2_000_001]
 
 /**

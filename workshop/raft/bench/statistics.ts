@@ -1,6 +1,6 @@
 import { print } from "../../lib/text/output.ts"
 
-/** For an even number of values, returns the larger of the two middle ones. */
+/** Returns the median. If the number of values is even, returns the larger of the two middle values. */
 export function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN
 }

@@ -14,7 +14,7 @@ interface Options {
   /** The average time between a reply and the client's next request, in milliseconds. */
   readonly pause: number
   readonly seed?: number
-  /** How long a read may take during checking, in milliseconds. Default: one minute. */
+  /** The timeout for the reads that `check` performs, in milliseconds. Default: one minute. */
   readonly patience?: number
 }
 
@@ -22,7 +22,7 @@ interface Options {
 const sessions = [true, true, true, false]
 export const clients = sessions.length
 
-/** Only sessions increment this counter, so every INCR that got a reply was applied exactly once. */
+/** Only clients with a session increment this counter, so every INCR that got a reply was applied exactly once. */
 const counter = "total"
 
 /** In milliseconds. */
@@ -32,11 +32,11 @@ const checkInterval = 10_000
 interface Epoch {
   readonly keys: readonly string[]
   readonly history: Operation[]
-  /** For each key, the last value read by a client. Compare-and-set operations expect it. */
+  /** For each key, the last value read by a client. Compare-and-set operations use it as the expected value. */
   readonly seen: Map<string, string>
 }
 
-/** Runs clients that read, write, compare-and-set and count until they are stopped, and checks what they observe. */
+/** Runs clients that send GET, SET, CAS and INCR commands until they are stopped, and checks what they observe. */
 export class Load {
   answered = 0
   unknown = 0
@@ -81,14 +81,14 @@ export class Load {
     const goal = this.answered + more
     while (this.answered < goal) {
       const last = this.answered
-      await until("a reply to any client", () => {
+      await until("any client to receive a reply", () => {
         if (this.#isOver) throw new Error("the clients have stopped")
         return this.answered > last || null
       })
     }
   }
 
-  /** Stops the clients after their current requests. */
+  /** Stops the clients once their current requests have completed. */
   async stop(): Promise<void> {
     this.#isOver = true
     await Promise.all(this.#requests)
@@ -110,7 +110,7 @@ export class Load {
   }
 
   /**
-   * Checks what clients have observed since the last check, while they continue with other keys.
+   * Checks what clients have observed since the last check. Meanwhile, they continue with new keys.
    * @throws Violation if the history is not linearizable, or if an INCR was lost or applied twice
    */
   async check(): Promise<void> {

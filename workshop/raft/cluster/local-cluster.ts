@@ -29,7 +29,7 @@ interface Options {
   readonly connections?: ReadonlyMap<string, TcpProxy>
 }
 
-/** `killed`: ended by `kill`. `stopped`: exited on its own or has not been started yet. */
+/** `killed`: terminated by `kill`. `stopped`: exited on its own or has not been started yet. */
 export type Health = "running" | "paused" | "killed" | "stopped"
 
 export interface ServerState {
@@ -61,7 +61,7 @@ export class LocalCluster {
 
   /**
    * Creates a cluster on free ports. Its servers are not started yet.
-   * @param after     closes it at the end
+   * @param after     registers a clean-up step that closes the cluster
    * @param canBeCut  whether `connection` and `isolate` can be used. This is slower, since messages pass through this process
    */
   static async open(

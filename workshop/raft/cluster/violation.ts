@@ -17,8 +17,8 @@ const pollInterval = 25
 
 /**
  * Calls `poll` until it returns a value.
- * @param what     what is being waited for, used in the error message
- * @param timeout  in milliseconds. Time spent waiting for a CPU does not count, since it also delays the servers
+ * @param what     a description of the condition, for the error message
+ * @param timeout  in milliseconds. Time spent waiting for a CPU does not count, since the servers are also delayed
  * @throws Violation on a timeout
  */
 export async function until<T>(

@@ -44,7 +44,7 @@ const adviseAnswer = (answer: Message, state: ClusterState): Advice => ({
   action: deliver(answer, state),
 })
 
-/** Advice that wins the candidate a vote; `null` if no message in flight can lead to one. */
+/** Returns advice that gets the candidate another vote; `null` if no message in flight can lead to a vote. */
 function adviseCandidate({ id, currentTerm, votesGranted }: RaftNode, state: ClusterState): Advice | null {
   const current = state.inFlight.filter(({ term }) => term === currentTerm)
   const vote = current.find(

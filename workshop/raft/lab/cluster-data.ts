@@ -24,7 +24,7 @@ export interface ServerData {
 /** The data for the live cluster page. All of it is sent several times a second. */
 export interface ClusterData {
   readonly what: string
-  /** In milliseconds since the start, like all times here. */
+  /** The current time. All times are in milliseconds since the start. */
   readonly now: number
   readonly servers: readonly ServerData[]
   /** For each point in time, how long each client had been waiting. */
@@ -32,7 +32,7 @@ export interface ClusterData {
   readonly answered: number
   /** The number of operations verified as linearizable. */
   readonly checked: number
-  /** `working`: clients are running. `checking`: they have stopped. Otherwise the result. */
+  /** `working`: clients are running. `checking`: they have stopped. Any other value is the result. */
   readonly end: "working" | "checking" | "passed" | { readonly violation: string }
 }
 
@@ -41,7 +41,7 @@ export const historyLength = 60_000
 
 export const clusterCommand = z.object({
   command: z.enum(["kill", "pause", "start", "cut off", "connect", "heal", "check", "send"]),
-  /** The server; for `send`, the command. */
+  /** The server's id or, for `send`, the command to send. */
   what: z.string(),
 })
 

@@ -13,7 +13,7 @@ export interface CrossingGraph {
   readonly states: readonly CrossingState[]
   /** Whether `states` contains all of the crossing's states. */
   readonly complete: boolean
-  /** The shortest path after which neither direction is red; `null` if that never happens. */
+  /** The shortest path to a point where neither direction is red; `null` if there is none. */
   readonly accident: string | null
 }
 
@@ -34,7 +34,7 @@ const events: readonly CrossingEvent[] = [
 
 const stage = parseStage("2")
 
-/** No correct crossing has this many states. One that has more probably contains a number that keeps growing. */
+/** No correct crossing has this many states. If there are more, the state probably contains a number that keeps growing. */
 const maxStates = 2_000
 
 /** The time limit for exploring, in milliseconds of CPU time. */

@@ -12,7 +12,7 @@ export type Files = ReadonlyMap<string, string | Uint8Array>
 
 export interface ServeOptions {
   readonly files: Files
-  /** Handles POST requests from the page. If it throws, the page shows the message. */
+  /** Handles POST requests from the page. If it throws, the page shows the error message. */
   readonly handle?: (request: unknown) => Promise<unknown>
   /** Default: `preferredPort`, or any free port if that is in use. */
   readonly port?: number | undefined
@@ -77,8 +77,8 @@ const writeHead = (response: ServerResponse, status: number, type = "text/plain"
   })
 
 /**
- * Whether a request comes from one of this server's pages. Pages on other sites can send requests here, even under their own
- * host name, but they cannot change these headers.
+ * Whether a request comes from one of this server's pages. Pages on other sites can send requests to this server, even using
+ * their own host name, but they cannot forge these headers.
  */
 function isSameOrigin({ headers: { host, origin, ...rest }, socket }: IncomingMessage): boolean {
   if (rest["sec-fetch-site"] === "cross-site" && rest["sec-fetch-mode"] !== "navigate") return false

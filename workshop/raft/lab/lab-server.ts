@@ -20,7 +20,7 @@ const replayRequest = z.object({
 
 /**
  * Serves a page and notifies it whenever a file in projects 1 to 11 changes.
- * @param subject  if it is a path, the folder that contains the projects
+ * @param subject  if this is a path, the projects in that folder are watched
  */
 async function serveAndWatch(
   after: After,
@@ -70,7 +70,7 @@ export async function serveLab(
   return await serveAndWatch(after, { port, files, handle }, raft, () => rafts.clear())
 }
 
-/** Serves the traffic light page. @param name  as for `loadCrossing` */
+/** Serves the traffic light page. @param name  see `loadCrossing` */
 export async function serveCrossing(after: After, name: string, port: number | undefined): Promise<string> {
   const files = await pageFiles("crossing", { graphs: [await loadCrossing(name)], isSite: false })
   return await serveAndWatch(after, { port, files, handle: () => loadCrossing(name) }, name)

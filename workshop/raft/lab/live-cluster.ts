@@ -27,7 +27,7 @@ const pause = 200
 export interface System {
   /** The command that starts a server. */
   readonly server: readonly string[]
-  /** Whose servers these are, as shown on the page. */
+  /** The label shown on the page, which says whose servers are running. */
   readonly what: string
 }
 
@@ -61,7 +61,7 @@ export async function serveCluster(
 class LiveCluster {
   readonly #cluster: LocalCluster
   readonly #load: Load
-  /** For the student's own commands. */
+  /** Sends the commands that the student types. */
   readonly #client: Client
   #stop: () => void = () => undefined
   readonly #startTime = performance.now()

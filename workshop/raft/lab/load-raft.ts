@@ -15,7 +15,7 @@ import { linkedText, linkTesting, mutantText } from "../link/link.ts"
 import { emptyFrame, SceneReplayer, type ReplayRequest, type ReplayResponse } from "./replay.ts"
 
 export interface LoadedRaft {
-  /** Whose Raft it is, as shown on the page. */
+  /** The label shown on the page, which says whose Raft is running. */
   readonly what: string
   readonly replay: (request: ReplayRequest) => ReplayResponse
 }
@@ -45,7 +45,7 @@ async function evaluateRaft(text: string, what: string): Promise<LoadedRaft> {
   return { what, replay: (request) => replayWithTimeLimit(replayer, request) }
 }
 
-/** If a step never returns, its frame reports that, and later actions are not replayed. */
+/** If a step never returns, its frame reports the problem, and later actions are not replayed. */
 function replayWithTimeLimit(replayer: SceneReplayer, request: ReplayRequest): ReplayResponse {
   const result = runWithin(() => replayer.respond(request), timeLimit)
   if (result) return result.value

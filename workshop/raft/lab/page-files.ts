@@ -19,7 +19,7 @@ export interface LabData {
   /** The planted bugs that can be selected: those that violate a Figure 3 property. */
   readonly bugs: readonly { readonly id: string; readonly what: string }[]
   readonly scenes: Readonly<Record<string, Scene>>
-  /** Whether this is the built site, which runs only our Rafts, directly in the browser. */
+  /** Whether this is the built site, where Raft runs in the browser and only our implementations are available. */
   readonly isSite: boolean
 }
 
@@ -64,7 +64,7 @@ export async function pageFiles(
   return existsSync(font) ? files.set("inter.woff2", readFileSync(font)) : files
 }
 
-/** Returns the built site's `lab/` folder. The site has no server, so our Rafts run in the browser. */
+/** Returns the built site's `lab/` folder. The site has no server, so our Raft implementations run in the browser. */
 export async function staticLabFiles(): Promise<Files> {
   const graphs = await Promise.all(["solutions", "green-before-red"].map(loadCrossing))
   const files = new Map([
@@ -85,8 +85,8 @@ export async function staticLabFiles(): Promise<Files> {
 }
 
 /**
- * Replaces packages and Node.js modules, which are not available in a browser. The lab needs only one of their functions.
- * Modules also create zod schemas when they load, but those are never used.
+ * Stubs for packages and Node.js modules, which are not available in a browser. The lab needs only `isDeepStrictEqual`.
+ * Some modules also create zod schemas when they load, but the schemas are never used.
  */
 const requireStub = `
 const isDeepStrictEqual = (a, b) => a === b || JSON.stringify(a) === JSON.stringify(b)

@@ -17,7 +17,7 @@ export interface Frame {
   readonly because: readonly string[]
   /** The Figure 3 property that the action violates. */
   readonly broken: Violation | null
-  /** The law (see project 8's `laws.ts`) that the action breaks. A violation often follows. */
+  /** The law (see project 8's `laws.ts`) that the action breaks. This often leads to a violation later. */
   readonly brokenLaw: Violation | null
 }
 
@@ -47,7 +47,7 @@ export interface ReplayResponse {
 
 export interface Replay {
   readonly actions: readonly string[]
-  /** The initial state, plus one after each action. */
+  /** The initial state, followed by the state after each action. */
   readonly states: readonly ClusterState[]
 }
 
@@ -144,8 +144,8 @@ export class SceneReplayer {
   }
 
   /**
-   * Performs an action as project 8 does. After a crash, it uses the Raft's own `restart`, if any, since that Raft may
-   * persist more state.
+   * Performs an action as project 8 does. After a crash, it calls the implementation's own `restart`, if there is one,
+   * since some implementations persist more state.
    */
   #act(world: World, action: Action): ReturnType<TestingWithLaws["act"]> {
     const acted = this.#tools.act(this.#raft, world, action)
@@ -166,7 +166,7 @@ export class SceneReplayer {
   }
 }
 
-/** Returns the cluster's states: the initial one, plus one after each action. @param nodes  the initial servers */
+/** Returns the cluster's initial state, followed by its state after each action. @param nodes  the servers' initial states */
 export function applyFrames(
   nodes: readonly RaftNode[],
   frames: readonly Frame[],
@@ -183,7 +183,7 @@ export function applyFrames(
   return states
 }
 
-/** Returns the first state that violates Figure 3; if there is none, the first that breaks a law; otherwise -1. */
+/** Returns the index of the first state that violates Figure 3 or, failing that, the first that breaks a law; otherwise -1. */
 export function firstViolation(states: readonly ClusterState[]): number {
   const index = states.findIndex(({ frame }) => frame?.broken)
   return index === -1 ? states.findIndex(({ frame }) => frame?.brokenLaw) : index
@@ -210,8 +210,8 @@ export function firstDifference(old: Replay, { actions, states }: Replay): Diffe
 }
 
 /**
- * The visible result of an action: terms, roles, client commands, and whether a server accepts a request. Correct Rafts may differ in
- * everything else, such as the order of messages and fields, `nextIndex` or a blank entry.
+ * The visible result of an action: terms, roles, client commands, and whether a server accepts a request. Correct implementations
+ * may differ in everything else, such as the order of messages and fields, the value of `nextIndex`, or the use of blank entries.
  */
 function visibleResult({ frame, nodes }: ClusterState): string {
   const { role, currentTerm, votedFor, log, commitIndex = 0 } = nodes.find(({ id }) => id === frame?.after?.id) ?? {}

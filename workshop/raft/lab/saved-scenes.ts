@@ -10,14 +10,14 @@ import { parseScene, sizes, formatScene, formatSchedule, type Scene } from "./sc
 const savedFolder = join(scratch, "scenes")
 const courseFolder = join(root, "docs/scenes")
 
-/** Whether a schedule always violates a property. If not, it cannot be shrunk or shown. */
+/** Whether a schedule violates a property every time it is replayed. If not, it cannot be shrunk or shown. */
 export function isDeterministic(testing: Testing, raft: Raft, schedule: Schedule): boolean {
   return [1, 2, 3].every(() => testing.replay(raft, schedule).violation !== null)
 }
 
 /**
  * Saves a failing schedule as a scene, replacing any earlier scene with the same title.
- * @returns lines that explain how to open it; none if the servers run different Rafts, which the lab cannot show
+ * @returns lines that explain how to open it; none if the servers run different implementations, which the lab cannot show
  */
 export function saveSchedule(
   testing: Testing,

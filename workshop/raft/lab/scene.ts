@@ -2,13 +2,13 @@ import * as z from "zod/mini"
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Action, Project as Testing, Raft, Schedule, World } from "../../../projects/08-testing/contract.ts"
 
-/** A sequence of actions on a new cluster. Everything else in the lab is computed from this. */
+/** A sequence of actions on a new cluster. Everything else in the lab is derived from it. */
 export interface Scene {
   readonly title: string
   readonly servers: number
   /** The Raft that its notes describe: `projects`, `solutions`, `project-11`, or a planted bug's id. */
   readonly raft: string
-  /** In the notation below. */
+  /** Written in the notation described below. */
   readonly actions: readonly string[]
   /** Explanations, each shown after a given number of actions. */
   readonly notes: readonly Note[]
@@ -16,7 +16,7 @@ export interface Scene {
 
 const note = z.object({
   text: z.string(),
-  /** Whether to ask for a prediction: about the next request or, if there is none, about what the text asks. */
+  /** Whether the reader is asked to predict the reply to the next request or, if there is none, to answer the question in `text`. */
   ask: z.optional(z.boolean()),
   /** The servers that are isolated in the steps before this note. */
   away: z.optional(z.array(z.string())),
@@ -41,11 +41,11 @@ export const sizes = { min: 2, max: 7 } as const
  * A short notation for actions:
  * - `t1 h1 p1 c1`: n1's election timer fires; its heartbeat timer fires; it receives a client command; it crashes
  * - `r1`: n1 receives the last command again
- * - `m1 k1`, with project 11: n1 is asked to make all servers members (or only the first three, if all already are); n1 compacts
- *   its log
+ * - `m1 k1` (project 11 only): n1 is asked to change the membership to all servers (or to the first three, if all are already
+ *   members); n1 compacts its log
  * - `V12`: the newest in-flight RequestVote from n1 to n2 is delivered; `V12.1`: the one before it; `v`, `A`, `a`, `S` and
- *   `s`: the other messages. With `-` the message is lost; with `+` a copy stays in flight.
- * Messages are identified by type rather than content, so scenes can be replayed on code whose messages differ in content.
+ *   `s`: the other message types. With a trailing `-`, the message is lost; with `+`, a copy stays in flight.
+ * Messages are identified by type rather than content, so scenes can be replayed on code that sends slightly different messages.
  */
 const notation = /^(?:[thprcmk][1-9]|[VvAaSs][1-9][1-9](?:\.\d+)?[-+]?)$/
 
@@ -93,7 +93,7 @@ export function parseAction(
   return { type: text.endsWith("-") ? "drop" : text.endsWith("+") ? "duplicate" : "deliver", message }
 }
 
-/** Formats an action. The text for a message depends on the other messages in flight. */
+/** Formats an action. The notation for a message depends on which other messages are in flight. */
 export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight">): string {
   if ("server" in action) return letterOf(serverActions, action.type) + action.server.slice(1) // schedules contain no operator requests
   const { type, from, to } = action.message
@@ -196,7 +196,7 @@ export async function fromLink(link: string): Promise<Scene> {
     const bytes = Uint8Array.from(atob(link.replaceAll("-", "+").replaceAll("_", "/")), (each) => each.charCodeAt(0))
     text = new TextDecoder().decode(await transform(bytes, new DecompressionStream("deflate-raw")))
   } catch {
-    throw new Error("this link is incomplete. Ask for it again, or for the scene as a file")
+    throw new Error("this link is incomplete. Ask for a new link or for the scene file")
   }
   return parseScene(text)
 }

@@ -3,19 +3,19 @@ import type { Operation } from "../../../projects/09-simulation/contract.ts"
 /** `null`: the key does not exist (the initial state). */
 export type Value = string | null
 
-/** An operation as the search sees it: the values for which it is possible, and the value after it. */
+/** An operation as the search sees it: which values of the key allow it, and which value it leaves behind. */
 export interface Claim {
   readonly operation: Operation
   readonly invoked: number
-  /** `null`: never. */
+  /** `null` if it never returned. */
   readonly returned: number | null
-  /** Whether it must have taken effect between these times. If not, it may never have taken effect. */
+  /** Whether it must have taken effect between `invoked` and `returned`. If not, it may never have taken effect. */
   readonly required: boolean
-  /** The only value for which it is possible; `undefined`: any. */
+  /** The value that the key must have beforehand; `undefined` if no particular value is needed. */
   readonly needs: Value | undefined
-  /** The only value for which it is impossible; `undefined`: none. */
+  /** The value that the key must not have beforehand; `undefined` if no value is ruled out. */
   readonly refuses: Value | undefined
-  /** The value after it; `undefined`: unchanged. */
+  /** The key's value afterwards; `undefined` if it is unchanged. */
   readonly leaves: string | undefined
 }
 
@@ -41,7 +41,7 @@ export function allows(value: Value, { needs, refuses }: Claim): boolean {
   return (needs === undefined || value === needs) && value !== refuses
 }
 
-/** Do these operations have a valid order if the key starts with one of these values? */
+/** The question of whether `claims` have a valid order when the key's initial value is one of `starts`. */
 export interface Problem {
   readonly claims: readonly Claim[]
   readonly starts: readonly Value[]
@@ -51,8 +51,8 @@ export interface Problem {
  * Returns a weaker problem, in which only the operations in `kept` must have happened. If it has no valid order, the
  * original problem has none.
  *
- * Other operations are omitted if they are read-only and become optional if they change the value. If the latter returned
- * before the first of `kept` was invoked, only the value they may have left behind matters. This keeps problems small.
+ * Of the other operations, read-only ones are omitted and writes become optional. If a write returned before the first operation
+ * in `kept` was invoked, only the value it may have left behind matters. This keeps problems small.
  */
 export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): Problem {
   let begin = Infinity
@@ -75,8 +75,8 @@ export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): P
 }
 
 /**
- * Returns all required operations, and the optional ones that may explain them. If every value is written only once, these are
- * the unanswered requests whose value was observed.
+ * Returns all required operations, and the optional ones that may explain them. If every value is written only once, those
+ * optional operations are the unanswered requests whose value was observed.
  *
  * A valid order stays valid when the other operations are removed. If an operation needs a certain value, the operation that
  * wrote that value is kept. If it needs any value except one, it follows either an overwrite (all of which are kept),

@@ -20,7 +20,7 @@ export function explain(part: readonly Operation[]): string {
     return `${client.padEnd(widest)} ${line.join("").trimEnd()}`
   })
   const words = part.map((operation, i) => `${i + 1}. ${describe(operation)}`)
-  return ["No order explains these operations, whatever else happened to this key:", "", ...lines, "", ...words].join(
+  return ["These operations have no valid order, whatever else happened to this key:", "", ...lines, "", ...words].join(
     "\n",
   )
 }
@@ -35,7 +35,7 @@ function draw(line: string[], { invoked, returned }: Operation, name: string, co
   line[from] = "["
 }
 
-/** `c1 writes 2 to k1; invoked at 10, returned at 20`. */
+/** Describes an operation, as in `c1 writes 2 to k1; invoked at 10, returned at 20`. */
 function describe(operation: Operation): string {
   const { client, invoked, returned } = operation
   const end = returned === null ? "never returned" : `returned at ${formatTime(returned)}`
@@ -50,7 +50,7 @@ function describeCommand(operation: Operation): string {
     case "write":
       return `writes ${formatValue(operation.value)} to ${key}`
     case "cas": {
-      const outcome = operation.done === null ? "" : operation.done ? ": done" : ": not done"
+      const outcome = operation.done === null ? "" : operation.done ? ": succeeded" : ": failed"
       return `sets ${key} from ${formatValue(operation.expected)} to ${formatValue(operation.value)}${outcome}`
     }
   }

@@ -5,9 +5,9 @@ import { findOrder } from "./find-order.ts"
  * Searches for a valid order. If there is none, returns some operations that have no valid order no matter which others happened,
  * sorted by return time.
  *
- * If there is a valid order, the search usually finds it quickly. If there is none, it would have to try all orders, and there
- * are too many after a few unanswered requests. However, the cause is usually close to where the search is stuck, so after a
- * short search, and again at the end, a few operations before that point are tried on their own.
+ * If there is a valid order, the search usually finds it quickly. If there is none, the search would have to try all orders, which
+ * is infeasible after just a few unanswered requests. However, the cause is usually close to where the search gets stuck. So after a
+ * short search, and again after the full one, the last few operations before that point are checked in isolation.
  * @returns `undefined` if the result is unknown after `steps` steps
  */
 export function linearize(problem: Problem, steps: number): "linearizable" | readonly Claim[] | undefined {
@@ -21,11 +21,11 @@ export function linearize(problem: Problem, steps: number): "linearizable" | rea
   return undefined
 }
 
-/** Finds a few operations without a valid order near the one where the search is stuck. */
+/** Looks near `stuck` for a few operations that have no valid order. */
 function findSuspects(problem: Problem, stuck: Claim, maxSteps: number): readonly Claim[] | undefined {
   const before = requiredUpTo(stuck, problem).slice(0, -1)
-  // The operations that had returned before the stuck one was invoked. With many clients, the last returns are all
-  // concurrent with it.
+  // The operations that had returned before the stuck one was invoked. With many clients, the operations that
+  // returned most recently are all concurrent with it.
   const over = before.filter(({ returned }) => returned !== null && returned < stuck.invoked)
   for (let size = 0; size <= before.length; size = Math.max(1, size * 2)) {
     for (const list of [over, before]) {
@@ -52,7 +52,7 @@ function hasNoOrder(part: readonly Claim[], problem: Problem, maxSteps: number):
 
 /**
  * Removes operations one by one as long as the rest have no valid order. It starts with the oldest, since those just before
- * the failure explain it best. Removed operations may still have happened; otherwise, a read without its write would
+ * the failure explain it best. Removed operations are treated as optional; otherwise, a read whose write was removed would
  * always be a violation.
  * @param part  operations without a valid order, sorted by return time
  */

@@ -13,7 +13,7 @@ import { findCode } from "./find-code.ts"
 export interface Choice {
   /** `projects` (the default), `solutions`, a folder, or several: `n1=projects,n2=solutions`. */
   readonly subject: string | undefined
-  /** Which earlier projects project 7 uses. Default: the subject's own, with ours for anything not written yet. */
+  /** Which version of the earlier projects to use with project 7. Default: the subject's own, with ours for anything not written yet. */
   readonly on: EarlierProjects | undefined
   readonly bug: string | undefined
   readonly servers: number
@@ -23,7 +23,7 @@ export interface Chosen {
   /** Includes project 6, because a simulation replies to clients using that project's `serve`. */
   readonly raft: Raft & Pick<RaftUnderTest, "consensus">
   readonly what: string
-  /** The options that select the same Raft again. */
+  /** The command-line options that reproduce this selection. */
   readonly again: string
   /** For a planted bug: what to try if no violation is found. */
   readonly advice?: string
@@ -56,8 +56,8 @@ export async function chooseRaft({ subject, on, bug, servers }: Choice): Promise
 
 function adviceFor({ id, unsafe }: Bug): string {
   return unsafe === undefined
-    ? `No search has found this bug yet. Perhaps it only keeps a cluster from making progress (npx workshop simulate --bug ${id}) or is visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
-    : `This bug violates a Figure 3 property with --servers ${unsafe} and enough schedules.`
+    ? `No search has found this bug yet. It might just stop a cluster from making progress (npx workshop simulate --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
+    : `To find the Figure 3 violation that this bug causes, use --servers ${unsafe} and enough schedules.`
 }
 
 function parsePair(text: string): readonly [id: string, subject: string] {

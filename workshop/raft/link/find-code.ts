@@ -25,7 +25,7 @@ export function findCode(name: string, last: Stage, on: EarlierProjects | undefi
   return source
 }
 
-/** Loads code for a page, which shows our version until the student has written enough. @param thing  such as `Raft` */
+/** Loads code for a page. Falls back to our version until the student has written enough. @param thing  a label, such as `Raft` */
 export async function loadForPage<T>(
   name: string,
   thing: string,

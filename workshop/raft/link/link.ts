@@ -24,7 +24,7 @@ import { isCaged, linkedByParent } from "../../run/messages.ts"
 import { missingIn } from "../../run/unwritten.ts"
 import { evaluate } from "./evaluate.ts"
 
-/** Packages are loaded from here instead of being bundled. */
+/** Loads packages at run time, so they do not have to be bundled. */
 const ourRequire = createRequire(join(root, "package.json"))
 
 /** A simulation replies to clients using this project's `serve`. */
@@ -32,7 +32,7 @@ const simulatedProject = "#06-consensus"
 
 interface EntryPoint {
   readonly text: string
-  /** The stages it consists of. */
+  /** The stages included in the entry point. */
   readonly stages: readonly number[]
   /** Modules that are passed in when the code is evaluated. */
   readonly external?: string[]
@@ -96,10 +96,10 @@ interface Linked {
   readonly client: Pick<System, "connectCluster">
 }
 
-/** Projects 3 to 7 as one Raft. */
+/** Links projects 3 to 7 into one Raft implementation. */
 export const linkRaft = (source: CodeSource) => link(source, "raft")
 
-/** A Raft with project 11's snapshots and membership changes. Its effects include some that project 8 does not recognize. */
+/** Links a Raft with project 11's snapshots and membership changes. Project 8 does not recognize some of its effects. */
 export const linkFull = (source: CodeSource) => link(source, "full")
 
 /** Project 8's functions. By default, they also search for steps that break a law. */
@@ -116,7 +116,7 @@ export const linkCrossing = (source: CodeSource) => link(source, "crossing")
 /** Project 10's client, which project 11 also uses. */
 export const linkClient = (source: CodeSource) => link(source, "client")
 
-/** Project 9's functions. Their servers reply to clients using the simulated Raft's `serve`. */
+/** Project 9's functions. Simulated servers reply to clients using `serve` from the Raft under test. */
 export function linkSimulation(
   source: CodeSource,
   { consensus }: Pick<RaftUnderTest, "consensus">,
@@ -148,7 +148,7 @@ async function editedRaft({ name, source }: Omit<Mixture, "choices">): Promise<s
 /**
  * Loads an entry, with each `#NN-name` taken from the given source. Node's import conditions apply to a whole process, so
  * the same project cannot be imported from two origins. Bundles avoid this: each contains its own copy.
- * @throws UsageError if the files do not load, or whatever error they throw
+ * @throws UsageError if the files do not load. Errors thrown by the files themselves are passed on
  */
 async function link<E extends Entry>(source: CodeSource, entry: E, require = ourRequire): Promise<Linked[E]> {
   const text = await linkedText(source, entry).catch(throwLoadError)

@@ -27,14 +27,14 @@ export async function withRaft<T, Tools extends object>(
   const chosen = await chooseRaft(options)
   try {
     const tools = await link(source, chosen.raft)
-    const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n) // the first fact lists those filled in for the Raft
+    const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n) // the rest are listed on the Raft line
     const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) => wrap(fact, 2))
     process.stdout.write(`${bold(title)}\n${dim(facts.join("\n"))}\n\n`)
     const again = options.tools === undefined ? "" : ` --tools ${options.tools}`
     return await work({ ...chosen, again: chosen.again + again }, tools)
   } catch (error) {
     if (!(error instanceof Error) || error.name !== "NotImplemented") throw error
-    throw new UsageError(`${error.message}. To use ours, omit --on mine`) // without that option, the function would have been filled in
+    throw new UsageError(`${error.message}. To use ours, omit --on mine`) // otherwise, the function would have been filled in
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { deepFreeze } from "../../suite/freeze.ts"
 
-/** A cluster in which servers run different Rafts. */
+/** Combines several Raft implementations so that each server can run a different one. */
 export function mixRafts(raftOf: (id: string) => Raft): Raft {
   return {
     initialNode: (id, voters) => raftOf(id).initialNode(id, voters),

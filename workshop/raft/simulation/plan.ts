@@ -24,8 +24,8 @@ export const faultRates = {
 } as const satisfies Readonly<Record<string, FaultRates>>
 
 /**
- * The largest number of elections that faults can explain. With `--faults many`, a correct Raft needs at most 16 in half a minute;
- * one whose followers ignore their leader holds over a hundred. @param duration  in milliseconds
+ * The maximum number of elections that faults can account for. With `--faults many`, a correct Raft holds at most 16 in 30 seconds;
+ * if followers ignore their leader, there are over a hundred. @param duration  in milliseconds
  */
 export function maxElections({ perMinute }: FaultRates, duration: number): number {
   const faults = Object.values(perMinute).reduce((sum, some) => sum + some, 0)
@@ -38,7 +38,7 @@ export function maxElections({ perMinute }: FaultRates, duration: number): numbe
  */
 export const recoveryTime = 13_000
 
-/** Why a simulation is too short to check that every client receives a reply; `null` if it is long enough. */
+/** Returns a message if a simulation is too short to check that every client receives a reply; otherwise `null`. */
 export function whyNotLive({ perMinute }: FaultRates, duration: number): string | null {
   const needed = Object.keys(perMinute).length === 0 ? recoveryTime - 2_000 : recoveryTime + 1_000
   return duration < needed ? `that takes at least ${needed / 1000} s` : null

@@ -21,7 +21,7 @@ const newServer: KnownServer = { node: undefined, down: false, paused: false }
 /**
  * Formats a simulation as a table, which `legend` explains. It has a column for each server and a row whenever the leader
  * changes or a fault begins or ends.
- * @param isNarrow  whether a table of the given width is too wide. If so, the servers go on a second line below each event
+ * @param isNarrow  whether a table of the given width is too wide. If so, server states are printed on a line below each event
  */
 export function formatTimeline(events: readonly TraceEvent[], isNarrow: (width: number) => boolean): string {
   const [first] = events
@@ -38,7 +38,7 @@ export function formatTimeline(events: readonly TraceEvent[], isNarrow: (width: 
   return [...(narrow ? [] : [formatHeader(first.servers)]), ...left, ...rows.slice(-maxRows)].join("\n")
 }
 
-/** Updates what is known about the servers. @returns the text for a row, if the event gets one */
+/** Updates what is known about the servers. @returns the text for a row, if the event should be shown */
 function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | undefined {
   switch (event.type) {
     case "step": {
@@ -76,7 +76,7 @@ function describeFault(fault: Fault, begins: boolean): string {
     case "partition":
       return begins ? `${list(fault.inside)} cut off` : `${list(fault.inside)} reconnected`
     case "oneWay":
-      return begins ? `${list(fault.from)} no longer heard by ${list(fault.to)}` : `${list(fault.from)} heard again`
+      return begins ? `${list(fault.from)} cannot reach ${list(fault.to)}` : `${list(fault.from)} can send again`
     case "pause":
       return `${fault.server} ${begins ? "pauses" : "resumes"}`
     case "crash":

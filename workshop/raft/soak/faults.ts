@@ -16,7 +16,7 @@ interface Context {
 }
 
 /**
- * Injects a fault, awaits `lasting`, and repairs it: afterwards all victims are running and connected.
+ * Injects a fault, awaits `lasting`, and then repairs the fault. Afterwards, all victims are running and connected.
  * @throws Violation if servers react incorrectly
  */
 type Fault = (context: Context) => Promise<void>
@@ -42,7 +42,7 @@ export const faults = {
   }),
   /**
    * Followers crash during a write, and then all servers are killed. The leader restarts last. By then, the others may have
-   * elected a new one, which must have all acknowledged entries.
+   * elected a new leader, which must have all acknowledged entries.
    */
   "all at once": async ({ cluster, victims: [leader = "", ...followers], lasting }) => {
     await Promise.all(followers.map((id) => trigger(cluster, id, "SIGXFSZ")))
@@ -90,7 +90,7 @@ const oneChange = createQueue()
 
 /** Faults that need commands from project 11. Servers are repaired as described in docs/operating.md. */
 const faultsOf11 = {
-  /** One at a time, since only a minority may lose its files. */
+  /** These faults run one at a time, since only a minority of servers may lose their files. */
   "lost folder": (context) =>
     oneChange(async () => {
       const { cluster, victims } = context
@@ -129,7 +129,7 @@ async function cut({ cluster, victims, lasting }: Context, how: "isCut" | "isSil
   for (const connection of connections) connection[how] = false
 }
 
-/** Triggers a fault defined in `server-faults.js`. A server has loaded that file by the time it responds. */
+/** Triggers a fault defined in `server-faults.js`. Waits for the server to respond first, which shows that it has loaded that file. */
 async function trigger(cluster: LocalCluster, id: string, signal: "SIGALRM" | "SIGXFSZ" | "SIGIO"): Promise<void> {
   await cluster.ready(id)
   cluster.signal(id, signal)
@@ -140,12 +140,12 @@ async function failDisk(id: string, signal: "SIGXFSZ" | "SIGIO", { cluster, last
   await trigger(cluster, id, signal)
   await cluster.exited(id)
   if (!cluster.linesOf(id).some((line) => line.startsWith("# stops: ")))
-    throw new Violation(`${id} stopped on a failing disk without printing a reason`)
+    throw new Violation(`${id} stopped after a disk failure without printing a reason`)
   await lasting
   cluster.start(id)
 }
 
-/** Starts a second server on `id`'s files. @throws Violation unless it refuses to start */
+/** Starts a second server that uses `id`'s files. @throws Violation unless it refuses to start */
 async function mustRefuse(id: string, { cluster, after }: Context, why: string): Promise<void> {
   const { server, folder } = cluster.options
   const another = new LocalCluster({ server, folder, ids: [id], ports: [await freePorts()], fresh: false })
@@ -182,7 +182,7 @@ export async function restore(cluster: LocalCluster): Promise<void> {
   cluster.heal()
 }
 
-/** Removes the given servers from the cluster and adds all others. Retries, except during a change, which a retry would restart. */
+/** Removes the given servers from the cluster and adds all others. Does not retry during a change, since that would restart it. */
 async function removeMembers(gone: readonly string[], cluster: LocalCluster): Promise<void> {
   const wanted = cluster.ids.filter((id) => !gone.includes(id))
   await until(`the members to be ${wanted.join(", ")}`, async () => {

@@ -16,7 +16,7 @@ type Kind = keyof typeof allFaults
 
 export interface PlannedFault {
   readonly kind: Kind
-  /** The affected servers: 0 is the leader at the time, and the others are its followers. */
+  /** The affected servers: 0 is the leader when the fault starts, and higher numbers are followers. */
   readonly on: readonly number[]
   /**
    * The number of requests answered between the start of the previous fault and the start of this one. Faults may therefore
@@ -51,11 +51,11 @@ interface Soak {
   readonly seed: number
   readonly folder: string
   readonly faults: readonly PlannedFault[]
-  /** A planted bug, to test the soak itself. */
+  /** A planted bug, used to verify that the soak test finds bugs. */
   readonly bug?: string | undefined
 }
 
-/** The command that starts a server. In project 11, logs are compacted often, and the seed decides whether to use leases and a secret. */
+/** Returns the command that starts a server. Project 11 servers compact often and, depending on the seed, use leases and a secret. */
 async function serverCommand({ project, seed, folder, bug }: Soak): Promise<readonly string[]> {
   const [node = "", ...program] = await bundleReference(project, bug, join(folder, "program"))
   const command = [node, "--import", join(root, "workshop/raft/soak/server-faults.js"), ...program]

@@ -10,14 +10,14 @@ import { planFaults, runSoak, serversOf } from "./run-soak.ts"
 import { integer } from "../../lib/command-line.ts"
 
 const help = `
-Servers are killed, paused and isolated, their disks fail, their files are lost, members are removed and added, and more. Clients read,
-write, compare-and-set and count. Their operations must be linearizable, and no INCR may be lost or applied twice. On a violation,
+Servers are killed, paused and isolated, their disks fail, their files are lost, members are removed and added, and more. Clients send
+GET, SET, CAS and INCR. Their operations must be linearizable, and no INCR may be lost or applied twice. On a violation,
 the exit code is 1, and the server files and the history are kept.`
 
 const program = new Command("npm run soak --")
   .description("run the reference servers as local processes under load and inject faults")
   .option("--project <n>", "which project's servers: 10 or 11", integer(10, 11), 10)
-  .option("--minutes <n>", "roughly how long to run; a busy machine takes longer", integer(1, 10_000), 5)
+  .option("--minutes <n>", "roughly how long to run; it takes longer on a busy machine", integer(1, 10_000), 5)
   .option(
     "--seed <n>",
     "determines the faults, the requests, and whether there are 3 or 5 servers",

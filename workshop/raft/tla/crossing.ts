@@ -10,7 +10,7 @@ import { messageOf } from "../../lib/text/style.ts"
 
 /**
  * Compares your crossing (or ours, with `-C reference-02`) with its specification. Quint generates random runs of
- * `docs/tla/TrafficLight.qnt`. After the same events, the crossing must show the same lights.
+ * `docs/tla/TrafficLight.qnt`. Given the same events, the crossing must show the same lights.
  * `npx tsx workshop/raft/tla/crossing.ts`
  */
 

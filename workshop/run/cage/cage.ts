@@ -6,7 +6,7 @@ import { root } from "../../lib/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import { type After } from "../../lib/clean-up.ts"
 
-/** Where a suite and untrusted code run together. */
+/** A sandbox in which a suite runs together with untrusted code. */
 export interface Cage {
   /** The only folder that is writable from inside the cage. */
   readonly folder: string
@@ -31,7 +31,7 @@ const known = process.allowedNodeEnvironmentFlags
 
 /**
  * While the suite is loading, it reads our files, such as planted bugs and packages, through this link. The link is removed
- * before a project is loaded. From then on, there is no path to these files.
+ * before a project is loaded. From then on, these files are unreachable.
  */
 const repositoryLink = ({ folder }: Cage): string => `${folder}-ours`
 

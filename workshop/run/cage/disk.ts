@@ -4,7 +4,7 @@ import { resolve } from "node:path"
 import { isCaged } from "../messages.ts"
 
 /**
- * Files cannot be synced under Node's permission model, so syncing is a no-op here. No check cuts the power, so nothing is lost. This
+ * Files cannot be synced under Node's permission model, so syncing is a no-op here. Checks never cut the power, so no data is lost. This
  * module runs before the suite's own files, which may count the calls.
  */
 if (isCaged) {
@@ -18,8 +18,8 @@ const withTwoPaths = /^(rename|link|copyFile|cp)/
 const withoutPath = /^(glob|openAsBlob|symlink|_)/
 
 /**
- * A `node:fs` for the project. Its functions accept only paths inside `folder`. They look up the underlying function in `ours` on each
- * call, since a check may temporarily replace it.
+ * A restricted `node:fs` for the project. Its functions accept only paths inside `folder`. They look up the underlying function in
+ * `ours` on each call, since a check may temporarily replace it.
  */
 export function confinedFs(folder: string, ours: object = fs): Readonly<Record<string, unknown>> {
   const folders = new Map<unknown, unknown>()
@@ -41,7 +41,7 @@ export function confinedFs(folder: string, ours: object = fs): Readonly<Record<s
       return result
     }
   }
-  /** A stream accepts file functions as an option, so it gets the confined ones. */
+  /** A stream accepts file functions as an option, so pass it the confined ones. */
   const streamOptions = (options: unknown): object => ({
     ...(typeof options === "string" ? { encoding: options } : (options as object | undefined)),
     fs: disk,

@@ -8,15 +8,15 @@ import { harmless } from "./lockdown.ts"
 /** In place of these modules, a project gets the versions prepared by `lockdown.ts`. */
 const replaced: Readonly<Record<string, object>> = { fs, "fs/promises": fs.promises, process }
 
-/** Without `import()`, nothing can be imported later under a name that the bundler does not see. */
+/** Disables `import()`, so that nothing can be imported at run time without the bundler seeing it. */
 export const fenced = {
   supported: { "dynamic-import": false },
   tsconfigRaw: {}, // not the submission's own, which could refer to other files
 } as const satisfies BuildOptions
 
 /**
- * Lets a submission import its own files, earlier projects, zod, and Node's harmless modules. The bundler runs with our
- * permissions and could read any file.
+ * Lets a submission import its own files, earlier projects, zod, and Node's harmless modules. Everything else is blocked because the
+ * bundler runs with our permissions and could read any file.
  * @param tree  the folder with the submission's `projects/`
  * @param stage  the project being graded. Unused files from earlier projects are omitted, since zod alone would add 40 ms to every check
  * @param zod  the path to zod
@@ -38,15 +38,15 @@ export function fence(tree: string, { name }: Stage, zod: () => Promise<string>)
         if (isEarlier && !isSideEffectImport(importer, path)) return { ...found, sideEffects: false }
         if (found.errors.length > 0 || path.startsWith("#") || !isSubmitted(importer) || isSubmitted(found.path))
           return found
-        return refuse(args, /^[./]/.test(path) ? "that is outside projects/" : "the only available package is zod")
+        return refuse(args, /^[./]/.test(path) ? "it is outside projects/" : "the only available package is zod")
       })
-      // For `import(`../${name}.ts`)`, the bundler includes all files that match, without asking a plugin.
+      // For `import(`../${name}.ts`)`, the bundler includes all files that match, without consulting plugins.
       builder.onEnd(({ metafile }) => {
         const all = Object.entries(metafile?.inputs ?? {}).flatMap(([file, { imports }]) =>
           imports.map(({ path }) => ({ path, from: join(tree, dirname(file)) })),
         )
         const outside = all.find(({ path, from }) => path.includes("*") && !isSubmitted(join(from, path)))
-        return outside && { errors: [{ text: `it imports "${outside.path}": that is outside projects/` }] }
+        return outside && { errors: [{ text: `cannot import "${outside.path}": it is outside projects/` }] }
       })
       builder.onLoad({ filter: /.*/, namespace: "replaced" }, ({ path }) => {
         const names = Object.keys(replaced[path] ?? {}).filter((name) => /^[a-z]\w*$/i.test(name))
@@ -71,5 +71,5 @@ function builtIn(args: OnResolveArgs): OnResolveResult {
 }
 
 function refuse({ path }: OnResolveArgs, why: string): OnResolveResult {
-  return { errors: [{ text: `it imports "${path}": ${why}` }] }
+  return { errors: [{ text: `cannot import "${path}": ${why}` }] }
 }

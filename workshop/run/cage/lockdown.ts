@@ -24,7 +24,7 @@ export const harmless: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Prepares a process for untrusted code. That code shares with the suite only what it cannot change, and it cannot reach anything
+ * Prepares a process for untrusted code. Everything that this code shares with the suite is immutable, and it cannot access anything
  * that ends the process, starts other processes, or sends reports on the suite's behalf. Call this after loading the suite and before
  * loading the project.
  * @param folder  the folder in which the project may read and write
@@ -41,7 +41,7 @@ export function lockDown(folder: string): void {
     if (/^(\$|input|last|left|right)/.test(key)) Reflect.deleteProperty(RegExp, key) // they reveal the last match made by any code
   for (const [holder, functions] of clocks) for (const name of Object.keys(functions)) replaceable(holder, name)
 
-  resetSharedState() // left by the suite
+  resetSharedState() // clears state left by the suite
   for (const stream of [fs.ReadStream, fs.WriteStream]) Reflect.deleteProperty(stream.prototype, "constructor") // it accepts any path
   confineSockets(folder)
   hideSuite()
@@ -76,7 +76,7 @@ function replaceable(holder: object, name: string): void {
   Object.defineProperty(holder, name, { get: () => current, set, configurable: false })
 }
 
-/** What a project may know about its process. */
+/** Returns a restricted `process` object for the project. */
 function harmlessProcess(): object {
   const { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage } = process
   const known = { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage }
@@ -94,7 +94,7 @@ function confineSockets(folder: string): void {
   const isInside = (path: unknown): boolean =>
     typeof path === "string" &&
     !path.includes("\0") &&
-    (`${resolve(path)}/`.startsWith(`${folder}/`) || /^\/proc\/self\/fd\/\d+\/[^/]+$/.test(resolve(path))) // in an open folder: see `disk.ts`
+    (`${resolve(path)}/`.startsWith(`${folder}/`) || /^\/proc\/self\/fd\/\d+\/[^/]+$/.test(resolve(path))) // an open folder: see `disk.ts`
   for (const [name, at] of [
     ["bind", 0],
     ["connect", 1],
@@ -128,8 +128,8 @@ function hideSuite(): void {
 }
 
 /**
- * A project could use a function's source text to tell which Raft it was given. `fill-in-calls.ts` must still see whether a
- * function is written.
+ * A project could use a function's source text to tell which Raft implementation it was given. `fill-in-calls.ts` must still
+ * be able to detect unwritten functions.
  */
 function hideSourceTexts(): void {
   const real = Reflect.get(Function.prototype, "toString")
@@ -154,7 +154,7 @@ function harden(value: unknown, seen: Set<unknown>): void {
   seen.add(value)
   const properties = Reflect.ownKeys(value).map((key) => [key, Object.getOwnPropertyDescriptor(value, key)] as const)
   for (const [, found] of properties) for (const part of [found?.value, found?.get, found?.set]) harden(part, seen)
-  // V8 loses its fast paths for arrays if a property that they inherit is redefined, and for typed arrays if their prototype is frozen.
+  // V8 disables its fast paths for arrays if an inherited property is redefined, and for typed arrays if their prototype is frozen.
   const isInherited = needsOverrides(value)
   if (!isInherited && !bytes.includes(value)) Object.freeze(value)
   else {
@@ -172,14 +172,14 @@ function harden(value: unknown, seen: Set<unknown>): void {
 
 const bytes: readonly unknown[] = [Object.getPrototypeOf(Uint8Array.prototype), Uint8Array.prototype]
 
-/** Whether code assigns new values to properties that objects inherit from this one, such as an error's `name`. */
+/** Whether ordinary code overrides properties inherited from `value`, as when it sets an error's `name`. */
 function needsOverrides(value: object): boolean {
   const type: unknown = Object.hasOwn(value, "constructor") ? value.constructor : undefined
   if (typeof type !== "function" || bytes.includes(value)) return false
   return /^(Object|Function|\w*Error)$/.test(type.name) || Reflect.get(globalThis, type.name) !== type
 }
 
-/** A property that cannot be replaced, although objects that inherit it can still be assigned their own value. */
+/** Describes a property that is read-only on `owner`, but can still be overridden on objects that inherit it. */
 function overridable(
   owner: object,
   key: string | symbol,

@@ -48,7 +48,7 @@ export function sourceOf(job: Job, skeletons: string): CodeSource {
   }
 }
 
-/** Combines variants that change different places, since one run takes as long as twenty bugs. On failure, each runs separately. */
+/** Combines non-overlapping variants, since a variant run takes as long as twenty bug runs. If a group fails, each is rerun alone. */
 function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly Variant[])[] {
   const groups: Variant[][] = []
   for (const variant of variants) {

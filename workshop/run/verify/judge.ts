@@ -53,7 +53,7 @@ function tally(checks: Checks): { passed: number; failed: number } {
   return { passed, failed: checks.length - passed }
 }
 
-/** Explains why a bug survived. Returns `undefined` if a check for one of the rules it breaks failed with a convincing kind of failure. */
+/** Explains why a bug survived. Returns `undefined` if a check for a rule that the bug breaks had a `convincing` failure. */
 export function whySurvived(checks: Checks, bug: Pick<Bug, "breaks">): string | undefined {
   const failed = checks.filter(({ failure }) => failure && convincing.has(failure.kind))
   if (failed.some(({ rules }) => rules.some((rule) => bug.breaks.includes(rule)))) return undefined
@@ -63,7 +63,7 @@ export function whySurvived(checks: Checks, bug: Pick<Bug, "breaks">): string | 
   }
   const other = checks.find(({ failure }) => failure)
   if (other?.failure?.kind === "load") return `cannot be run: ${other.failure.summary}`
-  return `survives: no check for its rules fails${other ? ` except ${other.id}, which proves little: ${other.failure?.summary ?? ""}` : ""}`
+  return `survives: no check for its rules fails${other ? ` except ${other.id}, which is inconclusive: ${other.failure?.summary ?? ""}` : ""}`
 }
 
 export function harnessProblems(name: string, checks: Checks): readonly string[] {

@@ -26,7 +26,7 @@ export async function prove(after: After, jobs: readonly Job[], full: boolean, o
       else onResult(job, checks)
     })
   }
-  process.env.GOGC ??= "800" // otherwise, esbuild, which builds a thousand projects, spends a quarter of its time on garbage collection
+  process.env.GOGC ??= "800" // esbuild builds a thousand projects, and would otherwise spend a quarter of its time collecting garbage
   const cores = availableParallelism()
   const waits = ({ stage }: Job): boolean => waiting.includes(stage.n)
   const computes = (job: Job): boolean => !waits(job)

@@ -51,13 +51,13 @@ export async function run(command: string): Promise<{ readonly code: number | nu
   return { code, printed: comparable(out) }
 }
 
-/** Matches the output that a document shows: `…` stands for any text or, on a line of its own, for any lines. */
+/** Returns a pattern for the output shown in a document. `…` matches any text or, on a line of its own, any number of lines. */
 export function patternOf(prints: string): RegExp {
   const text = comparable(prints).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
   return new RegExp(`^${text.replace(/\n…(?=\n|$)/g, "(\n.*)*").replaceAll("…", ".*")}$`)
 }
 
-/** Removes what may differ: empty lines, trailing spaces, and durations such as `1.2 s` or `2 minutes`. */
+/** Removes the parts of the output that may vary: empty lines, trailing spaces, and durations such as `1.2 s` or `2 minutes`. */
 export function comparable(text: string): string {
   const lines = text.split("\n").map((line) => line.trimEnd())
   const timeless = lines.map((line) => line.replace(/\d+(?:[.,]\d+)*(?= ?(?:ms|s|seconds?|minutes?)\b)/g, "0"))

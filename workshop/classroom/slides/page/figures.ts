@@ -5,7 +5,7 @@
  *     The term 3 leader copies an old entry         the step's caption
  *     n1 leads | 1* 2+ | has both                   a server, the terms in its log, a remark
  *
- * After a term, `*` means committed, `+` new, `!` lost. `[3:2]` is a snapshot up to index 3, whose term was 2.
+ * After a term, `*` means committed, `+` new, `!` lost. `[3:2]` is a snapshot with last index 3 and last term 2.
  *
  *     n1 n2 n3                                      the servers
  *     n1 -> n2: RequestVote, term 2                 `-x`: the message is lost
@@ -70,7 +70,7 @@ function drawMessages(text: string): string {
   const [head = "", ...lines] = text.split("\n")
   const names = head.split(/\s+/)
   const at = (name: string): number => ((names.indexOf(name) + 0.5) * width) / names.length
-  /** Text for the first and last server is on the inner side of their lanes. */
+  /** Labels for the first and last servers go on the inner side of their lanes. */
   const beside = (name: string): number => (name === names[0] ? 1 : name === names.at(-1) ? -1 : 0)
   const height = top + lines.length * gap + 10
   const lanes = names.map(

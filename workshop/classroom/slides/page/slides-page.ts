@@ -17,7 +17,7 @@ const extensions: RevealPlugin = {
       if (!isSheet) enlargeLogs(slide)
       const notes = slide.querySelector("aside.notes")
       if (!notes) continue
-      // "Note: 5 min." is the planned time, for the speaker's clock.
+      // "Note: 5 min." is the planned time, used by the timer in the speaker view.
       const minutes = /^\s*(\d+) min/.exec(notes.textContent)?.[1]
       slide.dataset.timing = String(60 * Number(minutes ?? 0))
       for (const code of notes.querySelectorAll("code.console")) addCopyButtons(code)
@@ -25,7 +25,7 @@ const extensions: RevealPlugin = {
   },
 }
 
-/** Embeds a lab scene, which the presenter can continue by hand. */
+/** Embeds a lab scene, which the presenter can continue interactively. */
 function showScene(slide: HTMLElement): void {
   for (const link of slide.querySelectorAll<HTMLAnchorElement>('a[href*="/scenes/"]')) {
     const name = /([\w-]+)\.json$/.exec(link.href)?.[1] ?? ""
@@ -37,7 +37,7 @@ function showScene(slide: HTMLElement): void {
   }
 }
 
-/** Draws logs as large as their slide allows. */
+/** Scales logs up to the largest size that fits on the slide. */
 function enlargeLogs(slide: HTMLElement): void {
   const logs = slide.querySelector<HTMLElement>(".logs")
   if (!logs) return

@@ -30,7 +30,7 @@ function draw(cluster: ClusterData): void {
       ${button("heal", "", "heal all", "start all servers and reconnect them")}
       ${end === "working" && button("check", "", "stop the clients and check", "are their operations linearizable?")}`,
   )
-  const span = Math.min(historyLength, Math.max(15_000, now)) // the first seconds fill the whole axis
+  const span = Math.min(historyLength, Math.max(15_000, now)) // the axis is shorter at first, so that the data fills it
   const x = (at: number): number => Math.max(0, 100 * (1 - (now - at) / span))
   show("lanes", html`${waitsView(cluster, x)} ${servers.map((server) => serverView(server, now, x))}`)
 }
@@ -42,11 +42,11 @@ function summaryView({ end, answered, checked }: ClusterData): Markup {
     return html`<b class="bad">This must never happen:</b>
       <pre>${end.violation}</pre>`
   return html`<p class="note">
-      ${end === "working" ? "These servers are processes on this machine. Kill some and watch how clients are affected." : "The clients have stopped, and their last operations are being checked. The cluster must be responding."}
+      ${end === "working" ? "These servers are processes on this machine. Kill some and watch how clients are affected." : "The clients have stopped. Their last operations are being checked. This needs a working cluster."}
     </p>
     <p>
-      Four clients read and write. ${answered.toLocaleString("en")} of their requests were answered. Every ten seconds,
-      their operations are checked. So far, ${checked.toLocaleString("en")} are linearizable.
+      Four clients read and write. ${answered.toLocaleString("en")} of their requests were answered. Operations are
+      checked every ten seconds. Linearizable so far: ${checked.toLocaleString("en")}.
     </p>`
 }
 
@@ -97,7 +97,7 @@ function serverView(server: ServerData, now: number, x: (at: number) => number):
   </article>`
 }
 
-/** @param from  as a percentage of the visible time, like `to` */
+/** `from` and `to` are percentages of the visible time range. */
 function periodView({ health, isCut, role, term }: Period, from: number, to: number): Markup {
   const label = health === "running" ? role === "leader" && `term ${term}` : health
   const style = `left:${from}%;width:${to - from}%;${colour(term)}`

@@ -10,12 +10,12 @@ function applyTheme(): void {
   document.documentElement.style.colorScheme = chosen === "light" || chosen === "dark" ? chosen : ""
 }
 
-addEventListener("storage", applyTheme) // the switch is in another frame
+addEventListener("storage", applyTheme) // the light/dark switch is in another frame
 applyTheme()
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
-/** Shows a message at the top of the page, or removes it. */
+/** Shows a message at the top of the page. `null` removes the current message. */
 export function showMessage(text: string | null): void {
   show("message", html`${text !== null && html`<p class="bad">${text}</p>`}`)
 }

@@ -57,7 +57,7 @@ function draw(): void {
 }
 
 const selectView = (): Markup =>
-  html`<select id="whose" aria-label="Whose crossing">
+  html`<select id="whose" aria-label="Crossing">
     ${graphs.map((each, i) => html`<option value="${i}" ${each === graph && "selected"}>${each.what}</option>`)}
   </select>`
 
@@ -69,7 +69,7 @@ function searchView({ states, complete, accident }: CrossingGraph): Markup {
     : `${states.length} states were visited, and there are more: does a number keep growing?`
   return html`<p class="note">
     ${search}.
-    ${accident ? html`<b>An accident can happen</b>: at some point, neither direction is red. The shortest path there takes ${accident.length} events. ${button("go there", accident)}` : complete && "In each of them, and in between, at least one direction is red."}
+    ${accident ? html`<b>An accident can happen</b>: at some point, neither direction is red. The shortest path to it has ${accident.length} events. ${button("go there", accident)}` : complete && "At least one direction is always red, even between states."}
   </p>`
 }
 

@@ -7,7 +7,7 @@ import { html, type Markup } from "./markup.ts"
 /** All messages that can be shown. Project 11 adds a few to project 8's. */
 export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse
 
-/** The style for a term's colour: one of eight, as on the slides. Later terms use other shades of these. */
+/** Returns the style for a term's colour. Terms 1 to 8 use the same colours as the slides; later terms use variations of them. */
 export function colour(term: number): string {
   const [index, round] = term === 0 ? [0, 0] : [((term - 1) % 8) + 1, Math.floor((term - 1) / 8)]
   return `--c:oklch(from var(--t${index}) l c calc(h + ${25 * round}))`
@@ -26,7 +26,7 @@ export function paraphrase(message: AnyMessage): readonly [text: string, fields:
       return message.voteGranted ? ["Yes, you have my vote", "granted"] : ["No", "refused"]
     case "AppendEntries": {
       const { entries, prevLogIndex, prevLogTerm, leaderCommit } = message
-      const after = prevLogIndex === 0 ? "from the first entry" : `after ${entryName(prevLogIndex, prevLogTerm)}`
+      const after = prevLogIndex === 0 ? "starting at entry 1" : `after ${entryName(prevLogIndex, prevLogTerm)}`
       const fields = leaderCommit === 0 ? after : `${after}, commit ${leaderCommit}`
       return [entries.length === 0 ? "I am the leader" : `Write ${commandsIn(entries, 3)}`, fields]
     }

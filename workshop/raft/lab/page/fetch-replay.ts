@@ -4,7 +4,7 @@ import { applyFrames, SceneReplayer, type Replay, type ReplayRequest, type Repla
 import { post } from "./common.ts"
 
 export interface FetchedReplay extends Replay, Pick<ReplayResponse, "next"> {
-  /** Whose Raft it is, as shown on the page. */
+  /** The label shown on the page, which says whose Raft is running. */
   readonly what: string
 }
 

@@ -62,7 +62,7 @@ export function guide(session: Session): Guide {
   }
 }
 
-/** The notes that apply to the current branch and to this Raft. */
+/** Returns the notes that apply to the current branch and the selected Raft. */
 function notesOf({ scene, tree, difference }: Session): readonly Note[] {
   const shared = commonPrefixLength(currentBranch(tree), scene.actions)
   return scene.notes.filter(({ at }) => at <= shared && at < (difference?.at ?? Infinity))
@@ -72,7 +72,7 @@ function notesOf({ scene, tree, difference }: Session): readonly Note[] {
 const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
   ["yes", "no"].map((word) => html`<button class="next" data-${what}="${to ?? word}">${word}</button>`)
 
-/** A button that runs the same scene on another Raft, if the comparison is useful. */
+/** A button that runs the same scene on another Raft, shown only if the comparison is useful. */
 function otherRaftView({ scene, raft, difference, data: { bugs, isSite } }: Session): Markup | false {
   const button = (other: string, name: string): Markup =>
     html`<button class="next" data-raft="${other}">Try it on ${name}</button>`

@@ -24,7 +24,7 @@ function draw(): void {
   const { view, action, isWatching, isAsking, isolated } = guide(session)
   document.body.classList.toggle("watching", isWatching)
   if (state) show("lanes", lanesView(state))
-  const width = document.getElementById("time")?.clientWidth ?? 0 // before other changes, since this forces a layout
+  const width = document.getElementById("time")?.clientWidth ?? 0 // read before other changes, since reading it forces a layout
   show("head", menuView(session))
   show("summary", view)
   if (!state) return
@@ -130,7 +130,7 @@ document.addEventListener("keydown", (event) => {
   const positions: Readonly<Record<string, number>> = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: last }
   const position = positions[key]
   if (position === undefined || ctrlKey || metaKey || altKey) return
-  event.preventDefault() // otherwise, a focused dropdown would also change
+  event.preventDefault() // otherwise, the key would also change a focused dropdown
   session.running = null
   void attempt(() => session.change({ at: Math.max(0, Math.min(last, position)) }))
 })
@@ -153,7 +153,7 @@ addEventListener("hashchange", () => void attempt(openAddress))
 addEventListener("resize", () => session.draw())
 addEventListener("toggle", () => session.draw(), true) // older messages are only rendered when their list is open
 
-/** The scene and the Raft that the command opened. A session that started with them survives a reload. */
+/** The scene and Raft that the lab was started with. After a reload, the session is restored only if they are unchanged. */
 const startedWith = JSON.stringify([data.scene, data.raft])
 addEventListener("beforeunload", () => {
   const { scene, raft, tree } = session

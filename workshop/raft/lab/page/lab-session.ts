@@ -15,7 +15,7 @@ const emptyReplay: FetchedReplay = { what: "", actions: [], states: [], next: ""
 /** The part of a session that survives a reload. */
 export type SavedSession = Pick<Session, "scene" | "raft" | "tree">
 
-/** The state of the page: a scene on a Raft, and what the reader does with it. */
+/** The state of the page: the scene, the Raft it runs on, and the reader's actions and settings. */
 export class Session {
   readonly data: LabData
   scene: Scene
@@ -26,7 +26,7 @@ export class Session {
   replay = emptyReplay
   /** Why the latest replay failed, if it did. */
   problem: string | null = null
-  /** The difference from the Raft that the notes describe; without notes, from the code before the last save. */
+  /** How the replay differs from the Raft that the notes describe or, if there are no notes, from the code before the last save. */
   difference: Difference | null = null
   showsFields = false
   /** Whether the reader is only watching. Applies as long as the scene has notes to show. */
@@ -40,7 +40,7 @@ export class Session {
   running: { readonly isRandom: boolean } | null = null
   /** The replay that the current one is compared with. */
   #baseline = emptyReplay
-  /** The number of pending replays. While there are any, this state is inconsistent. */
+  /** The number of pending replays. The session is inconsistent until they have finished. */
   #pendingReplays = 0
   #seed = 1
   readonly #enqueue = createQueue()
@@ -79,7 +79,7 @@ export class Session {
     return { ...scene, raft: raft === "projects" ? scene.raft : raft, actions, notes }
   }
 
-  /** Adds or removes a note at this position. From then on, all notes describe the current Raft. */
+  /** Adds or removes a note at the current position. From then on, all notes describe the current Raft. */
   annotate(text: string): void {
     const { at } = this
     const { notes, ...rest } = this.current()
@@ -88,7 +88,7 @@ export class Session {
     this.#baseline = this.replay
   }
 
-  /** Performs an action. With predictions on, a request first waits for the reader's prediction. */
+  /** Performs an action. If predictions are on, a request is not delivered until the reader has predicted the reply. */
   async act(action: string): Promise<void> {
     if (!this.isPredicting || !/^[VA][\d.]+\+?$/.test(action)) await this.change(addAction(this.tree, action))
     else {
@@ -148,7 +148,7 @@ export class Session {
     await this.change(this.difference ? { at: this.difference.at } : {})
   }
 
-  /** Moves to a position step by step, or jumps there if called again along the way. */
+  /** Moves to a position step by step, or jumps there if called again before arriving. */
   async walk(to: number): Promise<void> {
     const skipsAnimation = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
     this.running = null
@@ -170,7 +170,7 @@ export class Session {
     })
   }
 
-  /** @param step  resolves to whether more steps follow */
+  /** @param step  performs one step and resolves to `true` if there are more */
   async #run(isRandom: boolean, step: () => Promise<boolean>): Promise<void> {
     const run = (this.running = { isRandom })
     while (this.running === run && (await step())) await new Promise((resolve) => setTimeout(resolve, pause))

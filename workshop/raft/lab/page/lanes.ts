@@ -51,7 +51,7 @@ const actionButton = (action: string, label: string | Markup, name: string, { ne
     ${label}<span class="visually-hidden"> ${name}</span>
   </button>`
 
-/** The number of visible entries, and the length of the longest log whose commands fit. */
+/** The maximum number of entries shown, and the maximum log length at which there is room to show commands. */
 const cells = { terms: 12, commands: 4 } as const
 
 function logView(
@@ -85,7 +85,7 @@ function logView(
   </ol>`
 }
 
-/** The fields that matter for each role, and for project 11. */
+/** The fields shown for each role, and the additional fields for project 11. */
 const fields = {
   leader: ["nextIndex", "matchIndex", "commitIndex"],
   candidate: ["votesGranted", "commitIndex"],

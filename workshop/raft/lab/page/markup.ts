@@ -27,7 +27,7 @@ export function toText({ text }: Markup): string {
 export function show(id: string, markup: Markup): void {
   const element = document.getElementById(id)
   if (!element || shown.get(element) === markup.text) return
-  if (element.querySelector("button:active")) return // a click would be lost if its button were replaced now
+  if (element.querySelector("button:active")) return // replacing a button while it is pressed would lose the click
   shown.set(element, markup.text)
   const active = document.activeElement
   const controls = (): readonly HTMLElement[] => [

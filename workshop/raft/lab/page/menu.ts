@@ -42,7 +42,7 @@ export function menuView(session: Session): Markup {
       ${button("predict", isPredicting ? "Stop asking me" : "Ask me first", "predict each reply before you see it")}
       ${button("fields", showsFields ? "Hide fields" : "Show all fields", "nextIndex, matchIndex, votes and so on")}
       ${button("note", "Write a note", "for readers at this point")}
-      ${button("share", "Share a link", "that contains the whole scene")}
+      ${button("share", "Share a link", "it contains the whole scene")}
       ${button("save", "Save to a file", "to open it later")}
       <label class="button">Open a file<input type="file" accept=".json" id="open" class="visually-hidden" /></label>
     </div>`

@@ -18,11 +18,11 @@ function requestIn(action: Action | null, { nodes }: ClusterState): readonly [Re
   return node && (message?.type === "RequestVote" || message?.type === "AppendEntries") ? [message, node] : null
 }
 
-/** Returns the positions just before a request is delivered. */
+/** Returns every position at which the next action delivers a request. */
 export const requestsIn = (states: readonly ClusterState[]): readonly number[] =>
   states.flatMap((state, at) => (requestIn(states[at + 1]?.action ?? null, state) ? [at] : []))
 
-const verbs = { RequestVote: "vote for", AppendEntries: "accept that from" } as const
+const verbs = { RequestVote: "vote for", AppendEntries: "accept this from" } as const
 
 /** Asks for a prediction if the action delivers a request. */
 export function questionView(action: Action | null, state: ClusterState): Markup | null {
@@ -49,7 +49,7 @@ export function reasonView(states: readonly ClusterState[], at: number, guess: G
   </p>`
 }
 
-/** Explains why a leader commits an entry that a majority has, or why it does not. */
+/** Explains why a leader does or does not commit an entry stored on a majority of servers. */
 function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterState): Markup {
   const { type, to } = action && "message" in action && action.type !== "drop" ? action.message : {}
   const [previous, leader] = [nodes, after].map((list) => list.find(({ id }) => id === to))
@@ -64,7 +64,7 @@ function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterSt
   const [commits, mustCommit] = [leader.commitIndex >= index, term === leader.currentTerm]
   const rule = mustCommit
     ? "it is from the leader's own term"
-    : `the entry is from term ${term}, and ${leader.id} leads term ${leader.currentTerm}. A leader only counts copies of entries from its own term`
+    : `the entry is from term ${term}, but ${leader.id} is in term ${leader.currentTerm}. A leader only counts copies of entries from its own term`
   const isWrong = commits !== mustCommit && `, but it should${mustCommit ? "" : " not"}`
   return html`<p class="${isWrong && "bad"}">
     A majority has entry ${index}. ${leader.id} ${commits ? "commits it" : "does not commit it"}${isWrong}: ${rule}

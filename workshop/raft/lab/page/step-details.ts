@@ -25,7 +25,7 @@ export function stepView({ replay: { states, actions }, at }: Session, isAsking:
     ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && referencesView(action)}`
 }
 
-/** Shows the changed fields of the server that acted and the messages it sent. */
+/** For the server that acted, shows which fields changed and which messages it sent. */
 function changesView(before: ClusterState, { nodes, frame }: ClusterState): Markup {
   const [old = {}, now = {}] = [before.nodes, nodes].map((some) =>
     fieldsOf(some.find(({ id }) => id === frame?.after?.id)),
@@ -44,7 +44,7 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
   </table>`
 }
 
-/** Shows where two replays differ. @param here  the current position */
+/** Shows where two replays differ. @param position  the current position */
 export function differenceView(
   { at, before, old, now }: Difference,
   position: number,

@@ -24,7 +24,7 @@ function visibleRange({ states, at, width }: Timeline): readonly [number, number
   return [first, Math.min(last, first + columns)]
 }
 
-/** In pixels from the left, and percent from the top, so that each line is in the middle of its server's lane. */
+/** `x` is in pixels from the left. `y` is a percentage from the top, which keeps each line centred in its server's lane. */
 type Point = readonly [x: number, y: number]
 
 function pointOf(timeline: Timeline, step: number, id: string): Point {
@@ -35,7 +35,7 @@ function pointOf(timeline: Timeline, step: number, id: string): Point {
 const line = ([x1, y1]: Point, [x2, y2]: Point, term: number, kind: string): Markup =>
   html`<line x1="${x1}" y1="${y1}%" x2="${x2}" y2="${y2}%" style="${colour(term)}" class="${kind}" />`
 
-/** @param dy  how far below the point, in pixels */
+/** @param dy  the offset below the point, in pixels */
 const textView = ([x, y]: Point, dy: number, kind: string, text: string): Markup =>
   html`<text x="${x}" y="${y}%" dy="${dy}" class="${kind}">${text}</text>`
 
@@ -62,7 +62,7 @@ export function timelineView(timeline: Timeline): Markup {
   </svg>`
 }
 
-/** Marks the current position and fades what follows. */
+/** Marks the current position and dims the later steps. */
 export function cursorView(timeline: Timeline): Markup {
   const [x] = pointOf(timeline, timeline.at, "n1")
   const width = column * Math.max(0, visibleRange(timeline)[1] - timeline.at)
@@ -81,7 +81,7 @@ function lifelinesView(timeline: Timeline, steps: readonly number[]): readonly M
   })
 }
 
-/** Draws an action: its line, and its text, which goes on top of all lines. */
+/** Draws an action. Its line and its text are returned separately so that the text can be drawn on top of all lines. */
 function eventView(timeline: Timeline, step: number): readonly [lines: Markup | false, text: Markup] {
   const { action = null, nodes = [] } = timeline.states[step] ?? {}
   if (!action) return [false, textView(pointOf(timeline, step, "n1"), -9, "tag", "not possible")]

@@ -1,5 +1,5 @@
-# Goes in the student's repository as .github/workflows/classroom.yml. Grades the student's work on every push. See
-# docs/grading.md. It needs a variable WORKSHOP_REPOSITORY: a public copy of the whole workshop, as OWNER/NAME. It deliberately uses
+# Add this to the student's repository as .github/workflows/classroom.yml. It grades their work on every push. See
+# docs/grading.md. Set the variable WORKSHOP_REPOSITORY to a public copy of the whole workshop (OWNER/NAME). It deliberately uses
 # no secrets, since anyone who can push can also print every secret that a workflow receives.
 name: Autograding Tests
 on: [push, workflow_dispatch]
