@@ -212,3 +212,10 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
   expect(graded?.checks).toEqual(tested?.checks)
   expect(graded?.checks.map(({ failure }) => failure?.kind)).toEqual(kinds)
 })
+
+test("a project can be graded when the earlier projects that it uses are not written", async () => {
+  const path = "07-leader-election/index.ts"
+  const files = filesOf({ [path]: readFileSync(join(root, "solutions", path)) }, "projects/")
+  const { checks } = await judge.judge(parseStage("7"), files, only("7b.2"))
+  expect(checks).toMatchObject([{ id: "7b.2", failure: undefined }])
+})

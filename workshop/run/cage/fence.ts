@@ -1,4 +1,4 @@
-import fs, { readFileSync } from "node:fs"
+import fs, { existsSync, readFileSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { dirname, join, sep } from "node:path"
 import type { BuildOptions, OnResolveArgs, OnResolveResult, Plugin } from "esbuild"
@@ -58,8 +58,9 @@ export function fence(tree: string, { name }: Stage, zod: () => Promise<string>)
   }
 }
 
-/** Whether a file has a bare `import "path"`. */
+/** Whether a file has a bare `import "path"`. Code that is filled in from our solution may have no file at its path. */
 function isSideEffectImport(file: string, path: string): boolean {
+  if (!existsSync(file)) return false
   const found = readFileSync(file, "utf8").matchAll(/import\s*["']([^"']+)["']/g)
   return [...found].some(([, name]) => name === path)
 }
