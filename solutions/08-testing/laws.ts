@@ -29,7 +29,7 @@ export const laws: readonly Law[] = [
     return `${after.id} went from term ${String(before.currentTerm)} to term ${String(after.currentTerm)}`
   }),
 
-  law("One vote in a term (section 5.2)", ({ before, after }) => {
+  law("One vote per term (section 5.2)", ({ before, after }) => {
     if (after.currentTerm !== before.currentTerm || before.votedFor === null) return null
     if (after.votedFor === before.votedFor) return null
     const then = after.votedFor === null ? "then forgot it" : `then for ${after.votedFor}`

@@ -277,7 +277,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.23", [10], "correct Rafts break no property in random schedules", { timeFactor: 6 }, () => {
+  check("8a.23", [10], "correct Rafts violate no property under random schedules", { timeFactor: 6 }, () => {
     forSeeds(800, 3, (seed) => {
       for (const { id, raft } of correctRafts) {
         const servers = [3, 5, 4][seed % 3] ?? 3

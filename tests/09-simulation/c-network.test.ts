@@ -171,7 +171,7 @@ group("9c", "The network", () => {
   })
 
   check("9c.11", [17], "a free arrival is not delayed and does not delay others", () => {
-    // The second message is delayed only if it is fast, the first is slow, and `reorder` exempts neither from arriving in order.
+    // The second message is delayed only if it is fast, the first is slow, and neither is selected for reordering.
     for (const reorder of [0.25, 0.8]) {
       const some = network({ latency: fastOrSlow, reorder })
       const seconds = many(8_000, (i) => {

@@ -130,7 +130,7 @@ group("9e", "The run", () => {
       counter | heartbeat 100, drift n1 2 150-550, drift n1 2.5 190-290, duration 420 | n1 steps 100 200 220 240 260 280 300 350 400
       counter | heartbeat 100, drift n1 2 150-550, drift n1 2 190-290, duration 420 | n1 steps 100 200 225 250 275 300 350 400
 
-    9e.24 [37] a partition stops messages between inside and outside, in both directions, and no others
+    9e.24 [37] a partition blocks only the messages that cross it, in either direction
       gossip | servers 4, heartbeat 100, partition n1 n3 250-450, duration 590
         | silentAt 205, silentAt 305 n1>n2 n1>n4 n2>n1 n2>n3 n3>n2 n3>n4 n4>n1 n4>n3
       " | " | silentAt 405 n1>n2 n1>n4 n2>n1 n2>n3 n3>n2 n3>n4 n4>n1 n4>n3, silentAt 505

@@ -62,7 +62,7 @@ group("9e", "The run", () => {
     const node = { ...counter, step }
     const { violation } = run({ node, servers: 1, timers: { heartbeat: 100 }, properties: [quiet] })
     const expected = { property: "has no effects", what: "it has one", at: 100 }
-    same(violation, expected, "at a heartbeatTimeout, `step` returns an effect and the same state: violation")
+    same(violation, expected, "on a heartbeatTimeout, `step` returns an effect and the same state: violation")
   })
 
   check("9e.44", [45], "crashes are also checked; project 8's properties are the default", () => {

@@ -140,7 +140,7 @@ group("11a", "The disk", () => {
     })
     const [short = 0, ...long] = bytes
     const scenario =
-      "1, 1,000 or 5,000 entries in the log; then ten more, a vote, and the last one replaced, each saved"
+      "1, 1,000 or 5,000 entries in the log; then ten more entries, a vote and a replaced entry, saved one by one"
     const expected = "the same number of bytes, apart from the extra digits in larger numbers"
     holds(
       long.every((each) => each <= 1.2 * short + 200),

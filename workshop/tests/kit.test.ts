@@ -214,7 +214,7 @@ test("a kit without suites or solutions says who has them", async () => {
   await student.prints("start 5", 0, /your instructor runs it on what you push.*your projects 3 and 4\. $/)
   await student.prints("test 1", 2, "no suites")
   await student.prints("search --bug commit-old-term", 2, "no planted bugs")
-  await student.prints("simulate --subject solutions", 2, "not in this kit: our solution to project 3, 4, 5, 6 and 7")
+  await student.prints("simulate --subject solutions", 2, "not in this kit: our solution to projects 3, 4, 5, 6 and 7")
   await student.prints("solution 2 --yes", 0, "")
 })
 

@@ -36,7 +36,7 @@ test("a counterexample saved as a scene violates the same property; pages recons
   }
 })
 
-test("when a scene is replayed on other code, the first difference is found", () => {
+test("when a scene is replayed against different code, the first difference is found", () => {
   const on = (each: typeof raft) => ({ actions: figure8, states: play(new SceneReplayer(testing, each), figure8) })
   const difference = firstDifference(on(wrong), on(raft))
   expect(difference?.old.frame?.after?.commitIndex).toBeGreaterThan(difference?.now.frame?.after?.commitIndex ?? 9)

@@ -29,7 +29,7 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
 })
 
 test("the first step that breaks a rule is reported, even if no Figure 3 property is violated", async () => {
-  const story = /Election Safety: broken.*First broken rule, at action \d: One vote in a term .* n\d voted for/
+  const story = /Election Safety: broken.*First broken rule, at action \d: One vote per term .* n\d voted for/
   await prints("search --bug vote-twice", 1, story)
   for (const args of [
     "search --schedules 20",

@@ -120,7 +120,7 @@ export const replicationRules: Rules = {
       const most = Math.max(old, match + 1, ...tried.map((each) => lastNew(each) + 1))
       if (next <= match || next > most) return false
       if (reply?.from !== peer) return next >= old || event?.type === "heartbeatTimeout" // it may resend unacknowledged entries
-      const isLate = old === match + 1 // a refusal of entries that have since matched
+      const isLate = old === match + 1 // a stale refusal of entries that the follower has since accepted
       return reply.success || isLate || Math.min(next, ...tried.map(({ prevLogIndex }) => prevLogIndex + 1)) < old
     }),
 }

@@ -97,6 +97,6 @@ export function someSituation(next: Random): Situation {
 }
 
 export function situations(count: number): readonly Situation[] {
-  const next = random(7) // with any seed, these situations find nearly all known bugs
+  const next = random(7) // with any seed, these scenarios expose nearly all known bugs
   return Array.from({ length: count }, () => someSituation(next))
 }

@@ -47,7 +47,7 @@ export function requireReference(needed: readonly Stage[]): void {
   const missing = needed.filter((stage) => !hasReference(stage))
   if (missing.length === 0) return
   throw new UsageError(
-    `not in this kit: our solution to project ${formatList(missing)}; your instructor can release it`,
+    `not in this kit: our solution to ${missing.length === 1 ? "project" : "projects"} ${formatList(missing)}; your instructor can release it`,
   )
 }
 
