@@ -10,7 +10,7 @@ import { cachedBundle } from "../lib/bundle-cache.js"
 import { root, scratch, stages, stagesOf, UsageError, type Stage } from "../lib/stages.ts"
 import { applyEdits } from "../suite/mutants.ts"
 import type { Failure, FilledIn } from "../suite/protocol.ts"
-import { fence, fenced } from "./cage/fence.ts"
+import { fence } from "./cage/fence.ts"
 import { fillInPlugin } from "./fill-in.ts"
 import { furtherMissing, missingIn } from "./unwritten.ts"
 import { conditionsOf, moduleIn, programIn, reference, type Edits, type CodeSource } from "./code-source.ts"
@@ -173,20 +173,21 @@ export async function bundleProject(
   { maps = false, earlier, isFenced = false }: BundleOptions = {},
 ): Promise<Bundled> {
   const { tree, fillIn } = source
-  const program = programIn(tree, stage)
+  const program = isFenced ? undefined : programIn(tree, stage)
   const { build, stop } = await import("esbuild") // most processes that import this module bundle nothing
   const from = resolveOptions(source)
   const { outputFiles: files, metafile } = await enqueue(async () => {
     const built = build({
       ...bundleDefaults,
-      ...(isFenced && fenced),
+      tsconfigRaw: {}, // not the student's own, which could refer to other files
+      supported: { "dynamic-import": !isFenced }, // in a cage, the bundler must see every import
       ...from,
       entryPoints: [moduleIn(source, stage), program ?? []].flat(),
       entryNames: "[name]",
       outdir: folder,
       write: false,
       metafile: true,
-      splitting: true,
+      splitting: !isFenced, // a cage starts no servers, and can reload only a single file
       sourcemap: maps && "inline",
       sourcesContent: false,
       plugins: [

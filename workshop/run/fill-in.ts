@@ -42,12 +42,12 @@ export function fillInPlugin(tree: string, scope: FillInScope): Plugin {
   return {
     name: "fill in",
     setup: (builder) => {
-      builder.onResolve({ filter: /^(\.|#|fill-in-)/ }, ({ path, importer, kind }) => {
+      builder.onResolve({ filter: /^(\.|#|fill-in-)/ }, ({ path, importer, kind, resolveDir }) => {
         if (path.startsWith(prefix)) return take(path.slice(prefix.length))
-        if (!ours.has(importer)) return undefined
-        // Resolve to the student's project, not ours.
-        if (path.startsWith("#"))
-          return builder.resolve(path, { kind, resolveDir: tree, importer: join(tree, "index.ts") })
+        // `#NN-name` always means the student's project, even in our files or next to a package.json of the student's own.
+        if (path.startsWith("#") && resolveDir !== tree)
+          return builder.resolve(path, { kind, importer, resolveDir: tree })
+        if (path.startsWith("#") || !ours.has(importer)) return undefined
         const given = /^(?:\.\.\/)+(projects\/.*)$/.exec(path)?.[1]
         if (given !== undefined) return { path: join(tree, given) }
         const stage = stages.find((each) => importer.startsWith(partsOf(each)))

@@ -195,6 +195,20 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
     ids.map(() => undefined),
   ],
   [
+    "uses import(), CommonJS, argv, and configuration files of its own",
+    {
+      "index.ts": `${right}
+        import "#03-planning"
+        const [{ two }, { format }] = [await import("./two.ts"), await import("node:util")]
+        if (format("%d", two) !== process.argv[1].slice(0, 0) + "2") throw new Error()`,
+      "two.ts": 'export { two } from "./old.cjs"',
+      "old.cjs": "exports.two = 2",
+      "package.json": '{ "type": "module" }',
+      "tsconfig.json": '{ "extends": "./missing.json" }',
+    },
+    ids.map(() => undefined),
+  ],
+  [
     "returns a promise, exits, never returns, or mutates its arguments",
     {
       "index.ts": change(

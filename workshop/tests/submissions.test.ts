@@ -111,6 +111,34 @@ test("files next to the project folders come from the version being graded", () 
   expect(String(read(folder).files.get("projects/shared.ts"))).toBe("new")
 })
 
+test("the newest version is used even if it is nested more deeply", () => {
+  const folder = makeFolder({ [`v1/${index}`]: "old", [`v2/raft/${index}`]: "new" })
+  utimesSync(join(folder, "v1", index), 0, 0)
+  expect(String(read(folder).files.get(index))).toBe("new")
+})
+
+test("thousands of other files do not displace the project being graded", () => {
+  const data = Array.from({ length: 2_100 }, (_, i) => [`projects/01-kv-server/${i}.json`, ""] as const)
+  const { files, remarks } = read(makeFolder({ ...Object.fromEntries(data), [index]: "" }))
+  expect([files.has(index), remarks.length, remarks.at(-1)]).toEqual([true, 21, "and 81 more"])
+})
+
+test.skipIf(process.platform !== "linux")(
+  "a link loop, Latin-1 names and online text cost no student their work",
+  () => {
+    const all = makeFolder({
+      [`Al_1_assignsubmission_file/${index}`]: "",
+      "Al_1_assignsubmission_onlinetext/a.html": "",
+    })
+    symlinkSync("self", join(all, "self"))
+    const folder = Buffer.concat([Buffer.from(all), Buffer.from("/Müller/Übung/04-the-log/", "latin1")])
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(Buffer.concat([folder, Buffer.from("index.ts")]), "")
+    const { projects, left } = seen(all)
+    expect([...projects, left]).toEqual([["Al", index], ["Müller", index], ["self"]])
+  },
+)
+
 test("Canvas: all students' files in one folder", () => {
   const class_ = zip({
     "lovelaceada_LATE_17_230_raft-2.zip": zip({ [index]: "" }),

@@ -1,4 +1,15 @@
-import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync } from "node:fs"
+import { isUtf8 } from "node:buffer"
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+} from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { folder as folderOf, stages, UsageError } from "../../lib/stages.ts"
 import { oneLine, messageOf } from "../../lib/text/style.ts"
@@ -6,7 +17,7 @@ import { makeTree } from "../../lib/trees.ts"
 import { time } from "./marks.ts"
 import type { Class, Submission } from "./read-submission.ts"
 import { submissionsInBranches } from "./branches.ts"
-import { isArchive, unpackInto, withoutExtension } from "./unpack.ts"
+import { isArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts"
 
 /** Finds the submissions in a folder, an archive, a list (see `readList`), or a clone of a repository with a branch for each student. */
 export function findSubmissions(path: string): Class {
@@ -49,10 +60,12 @@ function findInFolder(path: string): Class {
   }
   if (isRepository)
     throw new UsageError(`${path}: this is a single submission; use its parent folder, ${resolve(path, "..")}`)
-  const entries = readdirSync(path).filter((name) => !name.startsWith(".") && name !== "__MACOSX")
+  const entries = listFolder(Buffer.from(resolve(path))).filter(
+    ([name]) => !name.startsWith(".") && name !== "__MACOSX",
+  )
   const only = entries.length === 1 ? entries : [] // if there are several entries, a metadata file inside one of them belongs to a student
-  const top = [path, ...only.map((name) => join(path, name))].find((each) => existsSync(join(each, metadata)))
-  return top === undefined ? groupByStudent(path, entries) : findInExport(top)
+  const top = [path, ...only.map(([name]) => join(path, name))].find((each) => existsSync(join(each, metadata)))
+  return top === undefined ? groupByStudent(entries) : findInExport(top)
 }
 
 /** The file name patterns that learning platforms use for submissions. */
@@ -62,20 +75,20 @@ const namings = [
 ]
 
 /** Groups the submissions in a folder by student. Loose files are copied into a folder for each student. */
-function groupByStudent(path: string, entries: readonly string[]): Class {
+function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
   const people = new Map<string, { student: string; id: string; folder: string }>()
   const left: string[] = []
   const scratch = scratchFolder()
-  for (const name of entries) {
-    const there = join(path, name)
-    const stat = statSync(there, { throwIfNoEntry: false }) // follows links, since the instructor made this folder
+  for (const [name, path] of entries) {
+    const there = isUtf8(path) ? String(path) : linkTo(path)
+    const stat = existsSync(there) ? statSync(there) : undefined // follows links, since the instructor made this folder
     const found = namings.map((naming) => naming.exec(name)?.groups).find((groups) => groups !== undefined)
     const { student = withoutExtension(name), id = "", file = name } = found ?? {}
     const key = `${student}\0${id}`
     const known = people.get(key)?.folder
     const folder = known?.startsWith(scratch) === true ? known : join(scratch, String(people.size))
     if (stat?.isDirectory() === true) {
-      if (!name.endsWith("_onlinetext_")) people.set(key, { student, id, folder: there })
+      if (!/_onlinetext_?$/.test(name)) people.set(key, { student, id, folder: there })
     } else if (stat?.isFile() === true && (found !== undefined || isArchive(name))) {
       people.set(key, { student, id, folder })
       mkdirSync(folder, { recursive: true })
@@ -89,6 +102,13 @@ function groupByStudent(path: string, entries: readonly string[]): Class {
     return { student: oneLine(isAlone(student) ? student : `${student} ${id}`), folder, submitted: null }
   })
   return { submissions, left }
+}
+
+/** Returns a path to the same file that is valid UTF-8. */
+function linkTo(path: Buffer): string {
+  const link = join(scratchFolder(), "link")
+  symlinkSync(path, link)
+  return link
 }
 
 /** The file in a Gradescope export that lists the student and time for each submission. */

@@ -1,8 +1,8 @@
-import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs"
+import { existsSync, lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import { stages, type Stage } from "../../lib/stages.ts"
 import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
-import { isArchive, openArchive, type SubmittedFile, type Unpacked } from "./unpack.ts"
+import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
 import { hashFiles } from "../../lib/files.ts"
 
 export interface Submission {
@@ -33,7 +33,7 @@ export interface SubmittedFiles {
   readonly remarks: readonly string[]
 }
 
-const limits = { files: 2_000, source: 250_000, bytes: 20 * 2 ** 20, depth: 16, entries: 50_000 }
+const limits = { files: 2_000, source: 250_000, bytes: 20 * 2 ** 20, depth: 17, entries: 50_000, remarks: 20 }
 
 const ignored = (path: string, why: string): string => oneLine(`${path} was ignored: ${why}`)
 
@@ -51,14 +51,16 @@ export function readSubmission({ folder, commit }: Submission, wanted: readonly 
   const places = placesOf(all, wanted, remarks)
   const files = new Map<string, Buffer>()
   let total = 0
-  for (const { path, size, read } of all) {
+  // The projects being graded are read first, so that other files cannot use up the limits.
+  const isGraded = ({ path }: SubmittedFile): boolean => wanted.some(({ name }) => path.includes(name))
+  for (const { path, size, read } of [...all.filter(isGraded), ...all.filter((file) => !isGraded(file))]) {
     const place = places.find(({ from }) => path.startsWith(from))
     if (place === undefined || place.to === null) continue
     const to = place.to + path.slice(place.from.length)
     if (posix.normalize(to) !== to || /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u.test(to))
       remarks.push(ignored(to, "its path may contain only letters, digits, spaces and _./@()+,~-"))
     else if (read === null) remarks.push(ignored(to, "it is a link or a special file"))
-    else if (!/\.(m?ts|m?js|json)$/.test(path) && !otherLanguage.test(to)) continue
+    else if (!/\.([cm]?[jt]s|json)$/.test(path) && !otherLanguage.test(to)) continue
     else if (size > limits.source || files.size >= limits.files || total + size > limits.bytes)
       remarks.push(ignored(to, `${size > limits.source ? "it" : "the submission"} is too large`))
     else
@@ -70,8 +72,10 @@ export function readSubmission({ folder, commit }: Submission, wanted: readonly 
       }
   }
   const [{ from = "" } = {}] = places
-  const repository = join(folder, (projectFolder.exec(from)?.[1] ?? from).replace(/(^|\/)projects\/$/, "$1"))
-  return { files, digest: hashFiles(files), commit: commit ?? commitOf(repository), remarks }
+  const repository = join(folder, repositoryOf(projectFolder.exec(from)?.[1] ?? from))
+  if (remarks.length > limits.remarks) remarks.push(`and ${remarks.splice(limits.remarks).length} more`)
+  const digest = hashFiles([...files].toSorted(([a], [b]) => (a < b ? -1 : 1)))
+  return { files, digest, commit: commit ?? commitOf(repository), remarks }
 }
 
 /** Removes the word `sourceMappingURL`, since the bundler would open any file that such a comment points to. */
@@ -82,33 +86,28 @@ const withoutMaps = (bytes: Buffer): Buffer =>
 function filesIn(folder: string, remarks: string[]): readonly SubmittedFile[] {
   const found: SubmittedFile[] = []
   const total: Unpacked = { entries: 0, bytes: 0 }
-  const visit = (path: string, depth: number): void => {
-    const there = join(folder, path)
-    if (isToolFile(path) || found.length >= limits.entries) return
+  const visit = (path: string, there: Buffer): void => {
+    if (!isWanted(path) || found.length >= limits.entries) return
     try {
       const stat = path === "" ? statSync(there) : lstatSync(there)
-      if (stat.isDirectory()) {
-        for (const name of depth > limits.depth ? [] : readdirSync(there).toSorted())
-          visit(posix.join(path, name), depth + 1)
-      } else if (!stat.isFile()) found.push({ path, size: 0, time: 0, read: null })
+      if (stat.isDirectory()) for (const [name, entry] of listFolder(there)) visit(posix.join(path, name), entry)
+      else if (!stat.isFile()) found.push({ path, size: 0, time: 0, read: null })
       else if (path === "" || isArchive(path))
-        for (const file of openArchive(there, isWanted, total))
+        for (const file of openArchive(String(there), isWanted, total))
           found.push({ ...file, path: posix.join(path, file.path) })
       else found.push({ path, size: stat.size, time: stat.mtimeMs, read: () => readFileSync(there) })
     } catch (error) {
-      const why = isArchive(there) ? `it cannot be unpacked (${messageOf(error)})` : messageOf(error)
-      remarks.push(ignored(path || basename(there), why))
+      const why = isArchive(String(there)) ? `it cannot be unpacked (${messageOf(error)})` : messageOf(error)
+      remarks.push(ignored(path || basename(folder), why))
     }
   }
-  visit("", 0)
+  visit("", Buffer.from(folder))
   return found
 }
 
-/** Whether the file was created by a tool rather than by the student. */
-const isToolFile = (path: string): boolean =>
-  /(^|\/)(node_modules|\.git|\.workshop|__MACOSX|\.DS_Store|\._[^/]*)(\/|$)/.test(path)
-
-const isWanted = (path: string): boolean => !isToolFile(path) && !path.split("/").includes("..")
+/** Files created by tools rather than by the student, and paths that lead out of a folder. */
+const unwanted = /(^|\/)(node_modules|\.git|\.workshop|__MACOSX|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
+const isWanted = (path: string): boolean => !unwanted.test(path) && depthOf(path) <= limits.depth
 
 /** A path prefix and its replacement, or `null` if these files are ignored. */
 interface Place {
@@ -131,13 +130,19 @@ function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remar
   const rank = (place: string): number =>
     /(^|\/)projects\/$/.test(place) ? 0 : /(^|\/)(solutions|tests)\/$/.test(place) ? 2 : 1
   const chosen = [...found].flatMap(([project, places]): readonly Place[] => {
+    // The newest copy counts, unless it is a backup inside another copy.
+    const copies = new Set([...places.keys()].map(repositoryOf))
+    const nesting = (place: string) =>
+      [...place.matchAll(/^|\//g)].filter(({ 0: slash, index }) => copies.has(place.slice(0, index) + slash)).length
     const [best = "", ...others] = [...places]
-      .toSorted(([a, timeA], [b, timeB]) => rank(a) - rank(b) || depthOf(a) - depthOf(b) || timeB - timeA)
+      .toSorted(([a, timeA], [b, timeB]) => rank(a) - rank(b) || nesting(a) - nesting(b) || timeB - timeA)
       .map(([place]) => place)
     for (const other of others.filter((place) => rank(place) === rank(best)))
       remarks.push(ignored(other + project, `${best}${project} was used instead`))
     if (rank(best) === 2) remarks.push(`${oneLine(best + project)} was used because it is the only copy of ${project}`)
-    const left = others.map((place) => ({ from: `${place}${project}/`, to: null }))
+    const left = others
+      .filter((place) => /(^|\/)$/.test(place))
+      .map((place) => ({ from: `${place}${project}/`, to: null }))
     return [{ from: `${best}${project}/`, to: `projects/${project}/` }, ...left]
   })
   if (chosen.length === 0) return loneIndex(all, wanted, remarks)
@@ -146,6 +151,7 @@ function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remar
   return [...chosen, ...[...beside].filter((place) => rank(place) === 0).map((from) => ({ from, to: "projects/" }))]
 }
 
+const repositoryOf = (place: string): string => place.replace(/(^|\/)projects\/$/, "$1")
 const depthOf = (path: string): number => path.split("/").length
 
 /** If only one project is being graded, treats a standalone `index.ts` as that project. */

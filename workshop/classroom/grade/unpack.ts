@@ -1,3 +1,5 @@
+import { isUtf8 } from "node:buffer"
+import { readdirSync } from "node:fs"
 import { join, relative } from "node:path"
 import AdmZip from "adm-zip"
 import { list } from "tar"
@@ -59,13 +61,16 @@ const letters = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×�
 
 /** Decodes a file name. Windows archives use the machine's code page, but do not say which. A wrong guess still keeps names distinct. */
 function decodeName(bytes: Uint8Array): string {
-  try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes)
-  } catch {
-    const isOld = bytes.every((byte) => byte < 0x80 + letters.length)
-    const text = new TextDecoder("windows-1252").decode(bytes)
-    return isOld ? [...bytes].map((byte, i) => letters[byte - 0x80] ?? text[i]).join("") : text
-  }
+  if (isUtf8(bytes)) return new TextDecoder().decode(bytes)
+  const isOld = bytes.every((byte) => byte < 0x80 + letters.length)
+  const text = new TextDecoder("windows-1252").decode(bytes)
+  return isOld ? [...bytes].map((byte, i) => letters[byte - 0x80] ?? text[i]).join("") : text
+}
+
+/** Returns the decoded name and the path of each entry. Paths are bytes, since they may not be valid UTF-8. */
+export function listFolder(folder: Buffer): readonly (readonly [name: string, path: Buffer])[] {
+  const names = readdirSync(folder, "buffer").toSorted(Buffer.compare)
+  return names.map((name) => [decodeName(name), Buffer.concat([folder, Buffer.from("/"), name])])
 }
 
 function listTar(file: string, wanted: (path: string) => boolean, unpacked: Unpacked): readonly SubmittedFile[] {

@@ -1,18 +1,12 @@
 import fs, { existsSync, readFileSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { dirname, join, sep } from "node:path"
-import type { BuildOptions, OnResolveArgs, OnResolveResult, Plugin } from "esbuild"
+import type { OnResolveArgs, OnResolveResult, Plugin } from "esbuild"
 import type { Stage } from "../../lib/stages.ts"
 import { harmless } from "./lockdown.ts"
 
 /** In place of these modules, a project gets the versions prepared by `lockdown.ts`. */
 const replaced: Readonly<Record<string, object>> = { fs, "fs/promises": fs.promises, process }
-
-/** Disables `import()`, so that nothing can be imported at run time without the bundler seeing it. */
-export const fenced = {
-  supported: { "dynamic-import": false },
-  tsconfigRaw: {}, // not the submission's own, which could refer to other files
-} as const satisfies BuildOptions
 
 /**
  * Lets a submission import its own files, earlier projects, zod, and Node's harmless modules. Everything else is blocked because the
@@ -48,6 +42,10 @@ export function fence(tree: string, { name }: Stage, zod: () => Promise<string>)
         const outside = all.find(({ path, from }) => path.includes("*") && !isSubmitted(join(from, path)))
         return outside && { errors: [{ text: `cannot import "${outside.path}": it is outside projects/` }] }
       })
+      // `import()` of a module is served by a static import.
+      builder.onLoad({ filter: /.*/, namespace: "imported" }, ({ path }) => ({
+        contents: `export * from "node:${path}"\nexport { default } from "node:${path}"`,
+      }))
       builder.onLoad({ filter: /.*/, namespace: "replaced" }, ({ path }) => {
         const names = Object.keys(replaced[path] ?? {}).filter((name) => /^[a-z]\w*$/i.test(name))
         return {
@@ -68,7 +66,8 @@ function isSideEffectImport(file: string, path: string): boolean {
 function builtIn(args: OnResolveArgs): OnResolveResult {
   const name = args.path.replace(/^node:/, "")
   if (Object.hasOwn(replaced, name)) return { path: name, namespace: "replaced" }
-  return harmless.has(name) ? { path: args.path, external: true } : refuse(args, "not available during grading")
+  if (!harmless.has(name)) return refuse(args, "not available during grading")
+  return args.kind === "import-statement" ? { path: args.path, external: true } : { path: name, namespace: "imported" }
 }
 
 function refuse({ path }: OnResolveArgs, why: string): OnResolveResult {

@@ -80,12 +80,12 @@ function replaceable(holder: object, name: string): void {
 function harmlessProcess(): object {
   const { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage } = process
   const known = { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage }
-  const stream = { write: noop, isTTY: false }
+  const ignored = { on: noop, once: noop, off: noop, emitWarning: noop }
+  const stream = { ...ignored, write: noop, isTTY: false }
   const exit = (code?: unknown): never => {
     throw new Error(`process.exit unexpectedly called with "${String(code)}"`) // the same message as Vitest's
   }
-  const ignored = { on: noop, once: noop, off: noop, emitWarning: noop }
-  return { ...known, ...ignored, exit, env: {}, argv: ["node"], execArgv: [], stdout: stream, stderr: stream }
+  return { ...known, ...ignored, exit, env: {}, argv: ["node", "suite"], execArgv: [], stdout: stream, stderr: stream }
 }
 
 /** A socket's name may be a path, which the permission model does not check. */
