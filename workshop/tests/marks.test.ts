@@ -50,7 +50,7 @@ describe("an instructor's private folder", () => {
     const list = (text: string) => checksOf("4", { "checks/04-the-log/a-reading.test.ts": text })
     expect((await list(check("4p.1", 1))).at(-1)?.id).toBe("4p.1")
     await expect(list(check("4a.1", 1))).rejects.toThrow("two checks have the id 4a.1")
-    await expect(list(check("4p.1", 999))).rejects.toThrow("check 4p.1 refers to a rule")
+    await expect(list(check("4p.1", 999))).rejects.toThrow(/check 4p.1 .* rule 999/)
     await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: the suite does not load: Error: oh$/)
     await expect(list("\nconst = 1")).rejects.toThrow(/reading.test.ts:2: Expected identifier .* \(a syntax error\)$/)
   })

@@ -119,17 +119,14 @@ function isCaptured(node: Node, code: SourceCode): boolean {
 
 /** @param imported  a regular expression fragment that matches the allowed modules and earlier projects */
 function configuration(table: string, allowed: readonly string[], imported: string): Linter.Config {
-  const rows = table.trim().split("\n")
-  const create = ({ sourceCode, report }: Rule.RuleContext): Rule.RuleListener =>
-    Object.fromEntries(
-      rows.map((row) => {
-        const [, condition = "", message = "", where = ""] = /^ *(?:(\w+): )?(.*?) \| (.*)$/.exec(row) ?? []
-        const look = (node: Node): void => {
-          if (conditions[condition]?.(node, sourceCode) ?? true) report({ node, message })
-        }
-        return [where, look]
-      }),
-    )
+  const create = ({ sourceCode, report }: Rule.RuleContext): Rule.RuleListener => {
+    const listeners: Rule.RuleListener = {}
+    for (const [, condition = "", message = "", selector = ""] of table.matchAll(/^ *(?:(\w+): )?(.*?) \| (.*)$/gm))
+      listeners[selector] = (node: Node) => {
+        if (conditions[condition]?.(node, sourceCode) ?? true) report({ node, message })
+      }
+    return listeners
+  }
   const all = Object.getOwnPropertyNames(globalThis)
   const known = Object.fromEntries(all.map((name) => [name, allowed.includes(name) ? "readonly" : "off"] as const))
   // Allows source files (but not data files) from the same project, and only given files from other projects.

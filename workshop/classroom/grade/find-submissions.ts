@@ -22,11 +22,8 @@ import { isArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts
 /** Finds the submissions in a folder, an archive, a list (see `readList`), or a clone of a repository with a branch for each student. */
 export function findSubmissions(path: string): Class {
   if (!existsSync(path)) throw new UsageError(`${path}: no such file or folder`)
-  const found = statSync(path).isDirectory()
-    ? findInFolder(path)
-    : isArchive(path)
-      ? findInFolder(unpacked(path))
-      : { submissions: readList(path), left: [] }
+  const folder = statSync(path).isDirectory() ? path : isArchive(path) ? unpacked(path) : undefined
+  const found = folder === undefined ? { submissions: readList(path), left: [] } : findInFolder(folder)
   if (found.submissions.length === 0)
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
   const names = found.submissions.map(({ student }) => student)

@@ -23,7 +23,7 @@ export function formatReportPage(
     count(students.length, "student"),
     `<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Click a name to see what failed.</p>
 <div class="scroll"><table>
-<tr><th>student</th>${columns.map(({ title }) => `<th>${title}</th>`).join("")}<th>total</th></tr>
+<tr><th>student</th>${formatHeadings(graded)}<th>total</th></tr>
 ${rows.join("\n")}
 <tr><th>mean</th>${means.join("")}<td></td></tr>
 </table></div>
@@ -37,16 +37,12 @@ ${students.map((student) => `<pre id="${anchor(student)}">${escapeHtml(formatFee
 
 /** Formats each student's progress in large type, without failure details, for a screen that everyone can see. */
 export function formatWallPage(students: readonly StudentRecord[], graded: readonly number[]): string {
-  const head = graded.map((n) => `<th>${escapeHtml(titleOf(n))}</th>`)
-  const rows = students.map(
-    (student) => `<tr><th>${escapeHtml(student.student)}</th>${formatCells(student, graded)}</tr>`,
-  )
-  return formatPage(
-    "Class progress",
-    `<table class="wall"><tr><th></th>${head.join("")}</tr>${rows.join("\n")}</table>`,
-    true,
-  )
+  const rows = students.map((each) => `<tr><th>${escapeHtml(each.student)}</th>${formatCells(each, graded)}</tr>`)
+  const table = `<table class="wall"><tr><th></th>${formatHeadings(graded)}</tr>${rows.join("\n")}</table>`
+  return formatPage("Class progress", table, true)
 }
+
+const formatHeadings = (graded: readonly number[]): string => graded.map((n) => `<th>${titleOf(n)}</th>`).join("")
 
 export function formatPage(title: string, body: string, isLive = false): string {
   return `<!doctype html>

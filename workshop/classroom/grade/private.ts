@@ -1,11 +1,9 @@
 import { readFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
-import { readSpec } from "../../lib/spec.ts"
 import { root, stages, UsageError, type Stage } from "../../lib/stages.ts"
 import { loadMutants, codeSourceOf, privateBugs, raftStages } from "../../run/load-mutants.ts"
 import { applyEdits, isNamed } from "../../suite/mutants.ts"
-import type { CheckInfo } from "../../suite/protocol.ts"
 import { messageOf } from "../../lib/text/style.ts"
 
 /**
@@ -60,14 +58,4 @@ function requireBugs(folder: string): void {
   } catch (error) {
     throw new UsageError(`--private ${folder}: ${messageOf(error)}; see docs/grading.md`)
   }
-}
-
-/** @throws UsageError if a check refers to a rule that does not exist */
-export function requireKnownRules(stage: Stage, checks: readonly CheckInfo[], { folder }: Private): void {
-  const known = new Set(readSpec(stage).rules.map(({ number }) => number))
-  const { id } = checks.find(({ rules }) => rules.some((rule) => !known.has(rule))) ?? {}
-  if (id !== undefined)
-    throw new UsageError(
-      `--private ${folder}: project ${stage.n}: check ${id} refers to a rule that is not in the README`,
-    )
 }

@@ -14,8 +14,10 @@ import { BrokenSuite } from "../../run/bundle-suite.ts"
 import type { CheckInfo, Failure, TestConfig } from "../../suite/protocol.ts"
 import { alertsIn, recordingAlerts } from "./alerts.ts"
 import { withNewName } from "./new-names.ts"
-import { requireKnownRules, type Private } from "./private.ts"
+import type { Private } from "./private.ts"
 import type { Files } from "./read-submission.ts"
+import { readSpec } from "../../lib/spec.ts"
+import { ruleProblems } from "../../run/verify/judge.ts"
 
 export interface JudgeOptions {
   readonly on: EarlierProjects
@@ -58,14 +60,17 @@ export class SubmissionJudge {
 
   /** Lists all checks, including the instructor's own. @throws UsageError if the instructor's checks are invalid */
   async checksOf(stage: Stage): Promise<readonly CheckInfo[]> {
-    const own = this.#options.private
-    const checks = await this.#runner.list(stage).catch((error: unknown) => {
-      if (own.folder === "" || !(error instanceof BrokenSuite)) throw error
+    const { folder } = this.#options.private
+    try {
+      const checks = await this.#runner.list(stage)
+      const [problem] = folder === "" ? [] : ruleProblems(readSpec(stage), checks, [])
+      if (problem !== undefined) throw new BrokenSuite(problem)
+      return checks
+    } catch (error) {
+      if (folder === "" || !(error instanceof BrokenSuite)) throw error
       const what = withNewName(error.message.replace(/\n\s+at .*/g, "")) // without the stack trace
-      throw new UsageError(`--private ${own.folder}: project ${stage.n}: ${what}`)
-    })
-    requireKnownRules(stage, checks, own)
-    return checks
+      throw new UsageError(`--private ${folder}: project ${stage.n}: ${what}`)
+    }
   }
 
   /** Runs a project's checks on one submission: either all of them or those selected by `some`. */

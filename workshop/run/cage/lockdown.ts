@@ -1,5 +1,5 @@
 import fs from "node:fs"
-import { createRequire, findSourceMap, syncBuiltinESMExports } from "node:module"
+import { createRequire, findSourceMap, syncBuiltinESMExports, type SourceOrigin } from "node:module"
 import os from "node:os"
 import { resolve } from "node:path"
 import process from "node:process"
@@ -95,10 +95,7 @@ function confineSockets(folder: string): void {
     typeof path === "string" &&
     !path.includes("\0") &&
     (`${resolve(path)}/`.startsWith(`${folder}/`) || /^\/proc\/self\/fd\/\d+\/[^/]+$/.test(resolve(path))) // an open folder: see `disk.ts`
-  for (const [name, at] of [
-    ["bind", 0],
-    ["connect", 1],
-  ] as const) {
+  for (const [name, at] of Object.entries({ bind: 0, connect: 1 })) {
     const real = Reflect.get(pipe, name) as () => unknown
     const confined = function (this: unknown, ...args: readonly unknown[]): unknown {
       if (!isInside(args[at])) throw new Error(`EACCES: permission denied, ${name}`)
@@ -116,11 +113,8 @@ function hideSuite(): void {
     const own = sites.filter((site) => site.getFileName()?.startsWith("file:") === true && site.getFileName() !== suite)
     const lines = own.map((site) => {
       const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1]
-      const origin = findSourceMap(file)?.findOrigin(line, column)
-      const place =
-        origin && "fileName" in origin
-          ? [origin.fileName, origin.lineNumber, origin.columnNumber]
-          : [file, line, column]
+      const origin: Partial<SourceOrigin> = findSourceMap(file)?.findOrigin(line, column) ?? {}
+      const place = [origin.fileName ?? file, origin.lineNumber ?? line, origin.columnNumber ?? column]
       return `    at ${site.getFunctionName() ?? "<anonymous>"} (${place.join(":")})`
     })
     return [String(error), ...lines].join("\n")
@@ -158,13 +152,10 @@ function harden(value: unknown, seen: Set<unknown>): void {
   const isInherited = needsOverrides(value)
   if (!isInherited && !bytes.includes(value)) Object.freeze(value)
   else {
+    const readOnly = { writable: false, configurable: false }
     for (const [key, found] of properties)
       if (found?.writable === true && found.configurable === true)
-        Object.defineProperty(
-          value,
-          key,
-          isInherited ? overridable(value, key, found) : { writable: false, configurable: false },
-        )
+        Object.defineProperty(value, key, isInherited ? overridable(value, key, found) : readOnly)
     Object.preventExtensions(value)
   }
   harden(Object.getPrototypeOf(value), seen)
@@ -180,19 +171,14 @@ function needsOverrides(value: object): boolean {
 }
 
 /** Describes a property that is read-only on `owner`, but can still be overridden on objects that inherit it. */
-function overridable(
-  owner: object,
-  key: string | symbol,
-  { value, enumerable = false }: PropertyDescriptor,
-): PropertyDescriptor {
-  const fixed: unknown = value
+function overridable(owner: object, key: string | symbol, original: PropertyDescriptor): PropertyDescriptor {
+  const fixed: unknown = original.value
   return {
     get: () => fixed,
     set(this: object, own: unknown) {
       if (this === owner) throw new TypeError(`${String(key)} is shared and cannot be replaced during grading`)
       Object.defineProperty(this, key, { value: own, writable: true, enumerable: true, configurable: true })
     },
-    enumerable,
     configurable: false,
   }
 }

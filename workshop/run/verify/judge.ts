@@ -1,7 +1,7 @@
 import { readSpec, type Spec } from "../../lib/spec.ts"
 import type { Stage } from "../../lib/stages.ts"
 import type { Bug } from "../../suite/mutants.ts"
-import { convincing } from "../../suite/protocol.ts"
+import { convincing, type CheckInfo } from "../../suite/protocol.ts"
 import type { CheckOutcome } from "../outcome.ts"
 import { jobName, type Job } from "./jobs.ts"
 
@@ -93,7 +93,7 @@ export function skeletonProblems(checks: Checks): readonly string[] {
 /** Compares the rules in the spec with those in the suite, and checks the ids. */
 export function ruleProblems(
   spec: Pick<Spec, "path" | "rules">,
-  checks: Checks,
+  checks: readonly CheckInfo[],
   bugs: readonly Bug[],
 ): readonly string[] {
   const problems: string[] = []
