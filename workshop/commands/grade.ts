@@ -7,7 +7,7 @@ import { partsOf, totalOf } from "../classroom/grade/feedback.ts"
 import { grade as run, type GradeProgress } from "../classroom/grade/grading.ts"
 import { readScheme, type Scheme } from "../classroom/grade/marks.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
-import { alertsOf, allRecords, type StudentRecord } from "../classroom/grade/record.ts"
+import { alertsOf, allRecords, type StudentRecord, commonFailureOf } from "../classroom/grade/record.ts"
 import { writeReports } from "../classroom/grade/reports.ts"
 import type { Class, Submission } from "../classroom/grade/read-submission.ts"
 import { formatProgress } from "../lib/core.ts"
@@ -91,6 +91,8 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   )
   const partly = students.filter(({ remarks }) => remarks.length > 0)
   warnAbout(namesOf(partly), "some files were ignored, or a project was submitted twice; see the students' feedback")
+  const unloadable = students.filter(({ stages }) => stages.some((record) => commonFailureOf(record) !== undefined))
+  warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
   const odd = students.filter((student) => alertsOf(student).length > 0)
   warnAbout(namesOf(odd), `lines that are unusual for this course; see ${join(out, "report.html")}`)
   const others = allRecords(out).filter(({ student }) => !names.has(student))

@@ -92,7 +92,7 @@ export class SubmissionJudge {
       const readable = own.folder === "" ? [] : [own.folder]
       let used: readonly string[] = []
       const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
-        config: { untrusted: !trust, ...config },
+        config: { untrusted: !trust && stage.n < 10, ...config }, // projects 10 and 11 are too large to reload for every check
         select: () => [...all, mustFail],
         shuffle: true, // so that a submission cannot return prepared answers in the right order
         maps: true,
