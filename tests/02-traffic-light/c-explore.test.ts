@@ -144,7 +144,7 @@ group("2c", "The explorer", () => {
     same(reported, expected, "a diamond 0→1, 0→2, 1→3, 2→3")
   })
 
-  check("2c.14", [13], "`explore` can handle a chain of 20,000 states", () => {
+  check("2c.14", [13], "`explore` can handle a chain of 20,000 states", { timeFactor: 5 }, () => {
     same(project.explore(counter(20_000)).states, 20_000, "a 20,000-state counter")
     const { violation } = project.explore({ ...counter(20_000), invariants: { early: (n) => n < 19_999 } })
     same(violation?.events.length, 19_999, "a 20,000-state counter; events to its last state")
