@@ -11,7 +11,7 @@ import { findCode } from "../raft/link/find-code.ts"
 import { bundleServer } from "../run/bundle.ts"
 import { describeFilledIn } from "../run/fill-in.ts"
 import { makeTree } from "../lib/trees.ts"
-import { type EarlierProjects } from "../run/code-source.ts"
+import type { EarlierProjects } from "../run/code-source.ts"
 
 export interface ClusterOptions {
   readonly servers: number

@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { sourcesIn } from "../lib/files.ts"
 import { folder, root, scratch, type Stage } from "../lib/stages.ts"
-import { makeTree } from "../lib/trees.ts"
+import { makeTree, removeTree } from "../lib/trees.ts"
 import type { CodeSource } from "./code-source.ts"
 
 export interface TypeProblem {
@@ -19,7 +19,8 @@ const compiler = existsSync(native) ? [native] : [process.execPath, join(root, "
 /** Returns the type errors in a project's own files. They do not stop the checks from running, but often explain a failure. */
 export async function checkTypes(stage: Stage, { tree, reference }: CodeSource): Promise<readonly TypeProblem[]> {
   const own = folder(reference.includes(stage.n) ? "solutions" : "projects", stage)
-  const config = join(makeTree("types"), "types.json")
+  const temporary = makeTree("types")
+  const config = join(temporary, "types.json")
   const settings = {
     extends: join(root, "tsconfig.json"),
     // Reuses results for unchanged files, which halves the time.
@@ -34,6 +35,7 @@ export async function checkTypes(stage: Stage, { tree, reference }: CodeSource):
       resolve(stdout)
     })
   })
+  removeTree(temporary)
   return [...text.matchAll(/^(\S+)\((\d+),\d+\): error \w+: (.*)$/gm)].flatMap(([, file = "", line, message = ""]) =>
     file.startsWith(`${own}/`) && !file.startsWith(`${own}/given/`) ? [{ file, line: Number(line), message }] : [],
   )

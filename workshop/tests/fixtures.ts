@@ -6,7 +6,7 @@ import { nothingPrivate } from "../classroom/grade/private.ts"
 import { SubmissionJudge, type JudgeOptions } from "../classroom/grade/submission-judge.ts"
 import { writeFiles } from "../lib/files.ts"
 import { makeTree } from "../lib/trees.ts"
-import { type CheckInfo } from "../suite/protocol.ts"
+import type { CheckInfo } from "../suite/protocol.ts"
 
 /** Creates a folder with the given files, keyed by path. It is removed after the tests. */
 export function makeFolder(files: Readonly<Record<string, string | Buffer>> = {}): string {

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
 import { type Failure, detailsOf } from "../../suite/protocol.ts"
-import { type CheckOutcome } from "../../run/outcome.ts"
+import type { CheckOutcome } from "../../run/outcome.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
 const maxLength = 2_000

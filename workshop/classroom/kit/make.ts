@@ -2,13 +2,13 @@ import { execSync } from "node:child_process"
 import { chmodSync, existsSync, readdirSync, statSync, readFileSync } from "node:fs"
 import { join, relative } from "node:path"
 import { filesIn, version, writeFiles, hashFiles } from "../../lib/files.ts"
+import { git } from "../../lib/git.ts"
 import type { Kit } from "../../lib/sealed/kit-info.ts"
 import { UsageError, folder, kitFile, root, stages, type Stage } from "../../lib/stages.ts"
 import { commandFiles, plainFiles, referenceFiles, type Files, type Sealed } from "./contents.ts"
 import { sealReferences, sealSuites } from "./seals.ts"
 import { skeletonOf } from "../../lib/skeletons.ts"
 import { formatList, formatJson } from "../../lib/text/style.ts"
-import { git } from "../../lib/git.ts"
 
 export interface KitContents extends Sealed {
   /** The projects with a readable reference solution. */
@@ -48,8 +48,11 @@ async function composeKit({ suites, references, released }: KitContents): Promis
 }
 
 function commit(): string | null {
-  const command = "git rev-parse --short=12 HEAD || exit 0"
-  return execSync(command, { cwd: root, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim() || null
+  try {
+    return git(root, ["rev-parse", "--short=12", "HEAD"])
+  } catch {
+    return null // not a clone, or git is not installed
+  }
 }
 
 /** Throws if the folder is not empty or is inside this repository. */

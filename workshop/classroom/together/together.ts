@@ -6,7 +6,7 @@ import { withCleanUp } from "../../lib/clean-up.ts"
 import { parseStage, parseStages } from "../../lib/stages.ts"
 import { bundleText, bundleProject } from "../../run/bundle.ts"
 import { cagedCommand, environment, limitBundler, openCage } from "../../run/cage/cage.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTree, removeTree } from "../../lib/trees.ts"
 import { codeSourceForTool, reference, layOut } from "../../run/code-source.ts"
 import { isStarted } from "../../run/progress.ts"
 import { readSubmission, type Submission } from "../grade/read-submission.ts"
@@ -58,13 +58,12 @@ async function bundleRaft(
   folder: string,
 ): Promise<{ readonly module: string | null; readonly problem?: "not started" | "does not load" }> {
   const { files } = readSubmission(submission, parseStages("3-7"))
-  try {
+  return await withCleanUp(async (after) => {
     const subject = layOut("a submission", lastStage, files)
-    if (!isStarted(lastStage, subject.tree)) return { module: null, problem: "not started" }
+    after(() => removeTree(subject.tree))
+    if (!isStarted(lastStage, subject.tree)) return { module: null, problem: "not started" } as const
     return await bundleProject(lastStage, codeSourceForTool(subject, lastStage, undefined), folder, { isFenced: true })
-  } catch {
-    return { module: null, problem: "does not load" }
-  }
+  }).catch(() => ({ module: null, problem: "does not load" }) as const)
 }
 
 function runTrial(program: string, trial: Trial): Promise<Outcome["verdict"]> {

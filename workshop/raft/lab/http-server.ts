@@ -6,6 +6,7 @@ import { json } from "node:stream/consumers"
 import type { After } from "../../lib/clean-up.ts"
 import { isFree } from "../../lib/ports.ts"
 import { UsageError } from "../../lib/stages.ts"
+import { messageOf } from "../../lib/text/style.ts"
 
 /** File contents, keyed by path. */
 export type Files = ReadonlyMap<string, string | Uint8Array>
@@ -51,7 +52,7 @@ export async function serve(
   }
   const server = createServer((request, response) => {
     respond(request, response).catch((error: unknown) => {
-      writeHead(response, 400).end(error instanceof Error ? error.message : String(error))
+      writeHead(response, 400).end(messageOf(error))
     })
   })
   after(() => {

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from "node:path"
 import type { Project as Testing, Raft, Schedule } from "../../../projects/08-testing/contract.ts"
 import { root, scratch, UsageError } from "../../lib/stages.ts"
-import { cyan, dim } from "../../lib/text/style.ts"
+import { messageOf, cyan, dim } from "../../lib/text/style.ts"
 import type { Choice } from "../link/choose.ts"
 import { parseScene, sizes, formatScene, formatSchedule, type Scene } from "./scene.ts"
 
@@ -51,7 +51,7 @@ export function findScene(name: string): Scene {
   try {
     return parseScene(readFileSync(file, "utf8"))
   } catch (error) {
-    throw new UsageError(`${file}: ${error instanceof Error ? error.message : String(error)}`)
+    throw new UsageError(`${file}: ${messageOf(error)}`)
   }
 }
 

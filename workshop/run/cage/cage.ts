@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { root } from "../../lib/stages.ts"
 import type { CodeSource } from "../code-source.ts"
-import { type After } from "../../lib/clean-up.ts"
+import type { After } from "../../lib/clean-up.ts"
 
 /** A sandbox in which a suite runs together with untrusted code. */
 export interface Cage {
