@@ -39,7 +39,7 @@ export interface DecoderLimits {
 export interface Decoded {
   /** The messages completed by this chunk, in order. */
   readonly values: readonly RespValue[]
-  /** An error message starting with `Protocol error` if invalid bytes follow these messages; otherwise `null`. */
+  /** If invalid bytes follow these messages, an error message starting with `Protocol error`; otherwise `null`. */
   readonly error: string | null
 }
 
@@ -60,7 +60,7 @@ export interface AsyncQueue<T> extends AsyncIterable<T> {
 }
 
 /** A client's command for the state machine. */
-// eslint-disable-next-line @typescript-eslint/consistent-type-definitions -- an interface is not assignable to `Json`, as project 10 requires
+// eslint-disable-next-line @typescript-eslint/consistent-type-definitions -- project 10 needs this to be assignable to `Json`, and an interface is not
 export type Command = {
   /** Case-insensitive: `get` means `GET`. */
   readonly name: ByteString

@@ -23,7 +23,7 @@ export interface Stepped<State, Effect> {
   readonly effects: readonly Effect[]
 }
 
-/** The state machine to explore. Its `step` must be pure. In project 8, it is a whole Raft cluster. */
+/** The state machine to explore. Its `step` must be pure. In project 8, the state machine is a whole Raft cluster. */
 export interface Exploration<State, Event> {
   readonly initial: State
   /** Returns the events that can occur in `state`. */

@@ -30,7 +30,7 @@ export function appendNewCommand(log: Log, term: Term, command: Json): Log {
   return notImplemented("appendNewCommand", "4, rule 4")
 }
 
-// 4c to 4f. The follower's side. When may the log accept the new entries? When it does, which of its old
+// 4c to 4f. The follower's side. When may the log accept the new entries? If it accepts them, which of its old
 // entries must be removed, and which must stay?
 
 export function appendEntries(log: Log, prevIndex: Index, prevTerm: Term, entries: readonly Entry[]): AppendResult {

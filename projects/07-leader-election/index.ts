@@ -8,7 +8,7 @@ import type { ElectionEvent } from "./contract.ts"
 
 export type { ElectionEvent } from "./contract.ts"
 
-// 7c. What does a server do first when it wants to become the leader? Which vote does it already have?
+// 7c. What does a server do first when it wants to become the leader? Whose vote does it already have?
 
 export function campaign(node: RaftNode): Change<RaftNode, Effect> {
   return notImplemented("campaign", "7, rules 10, 11 and 13")

@@ -57,7 +57,7 @@ export interface Schedule {
   readonly actions: readonly Action[]
 }
 
-// ---- What must hold. --------------------------------------------------------------------------------------------------
+// ---- Properties. ------------------------------------------------------------------------------------------------------
 
 /** What the properties need to know about the past. */
 export interface History {
@@ -90,7 +90,7 @@ export interface Moment {
 export type Scope =
   /** One server's step: only `before`, `after` and `effects`. */
   | "step"
-  /** The resulting state: `nodes` and `history`. The property may use the other fields as an optimization. */
+  /** The resulting state: `nodes` and `history`. The property may use the other fields only to skip unnecessary work. */
   | "state"
 
 /** A property that must hold at every moment. */

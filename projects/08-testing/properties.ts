@@ -1,7 +1,7 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { Always, Moment, Property, Sometimes, Violation } from "./contract.ts"
 
-// 8a. The Figure 3 properties, each checked at a single moment. Which ones can break only when a particular field
+// 8a. The Figure 3 properties, each checked at a single moment. Which ones can be violated only when a particular field
 // has changed? What must a violation's description include to help someone find the bug?
 
 const electionSafety: Always = {

@@ -282,7 +282,7 @@ export interface Project {
   /** @throws RangeError if `seed` is not a natural number. The message includes the parameter's name. */
   createRandom(seed: number): Random
 
-  /** Returns a random time. @throws RangeError that mentions the field if a time is negative, `from` > `to`, or `points` is unsorted */
+  /** Returns a random time. @throws RangeError (naming the field) if a time is negative, `from` > `to`, or `points` is unsorted */
   sample(distribution: Distribution, random: Random): Millis
 
   createClock(): VirtualClock

@@ -8,7 +8,7 @@ import type { Millis } from "./contract.ts"
 /** Safety: nothing bad ever happens. */
 export class SafetyJudge {
   constructor(properties: readonly Property[], nodes: readonly RaftNode[]) {
-    // What does a project 8 `Moment` consist of?
+    // What does a `Moment` from project 8 consist of?
   }
 
   /** How many entries have been committed. */
@@ -24,7 +24,7 @@ export class SafetyJudge {
 
 /** Liveness: once all faults are over, there is a leader and clients get replies. */
 export class LivenessJudge {
-  /** There must have been a leader by this time, and clients must get replies from then on. */
+  /** A leader must be elected by this time, and clients must receive replies from then on. */
   readonly deadline: Millis
 
   constructor(lastFaultEnds: Millis, recovery: Millis, patience: Millis) {
@@ -41,7 +41,7 @@ export class LivenessJudge {
   }
 
   gaveUp(client: string, invoked: Millis): void {
-    // Which requests count? And what does a reply change?
+    // Which requests count as failures? How does a reply affect the count?
     notImplemented("simulate (liveness)", "9, rule 48")
   }
 }

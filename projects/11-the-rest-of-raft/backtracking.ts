@@ -2,7 +2,7 @@ import { notImplemented } from "../not-implemented.ts"
 import type { FullStep } from "./contract.ts"
 import type { Part } from "./given/parts.ts"
 
-// 11b: see the end of section 5.3. Neither the follower's nor the leader's side requires changes to project 5. Why not?
+// 11b: see the end of section 5.3. Neither the follower's side nor the leader's requires changes to project 5. Why not?
 
 /** The follower's side. Wraps `step` so that each refusal describes the follower's log at `prevLogIndex`. */
 export function withConflicts(step: FullStep): FullStep {
@@ -12,6 +12,6 @@ export function withConflicts(step: FullStep): FullStep {
 /** The leader's side. A guard sees each refusal first. Then project 5's handler backs up by one index and retries. */
 export const backtracking: Part<never> = {
   name: "backtracking",
-  guards: { skip: () => notImplemented("backtracking: the leader's half", "11, rule 9") },
+  guards: { skip: () => notImplemented("backtracking: skip", "11, rule 9") },
   handlers: {},
 }

@@ -77,7 +77,7 @@ export interface FullNode extends RaftNode {
 
   /** Chapter 6: whether this server heard from a leader within the shortest election timeout (rule 37). */
   readonly heard: boolean
-  /** Chapter 6: the servers that would vote for this one in `term`, the next term. */
+  /** Chapter 6: the servers that would vote for this one in the next term, `term`. */
   readonly preVote: { readonly term: Term; readonly granted: readonly ServerId[] }
   /** Chapter 6, on leaders: the servers that have replied since the last `electionTimeout`. */
   readonly active: readonly ServerId[]
@@ -139,7 +139,7 @@ export interface FullRequestVote extends RequestVote {
   readonly leadershipTransfer?: true
 }
 
-/** Chapter 3 (Figure 13): a part of a snapshot. */
+/** Chapter 3 (Figure 13): one part of a snapshot. */
 export interface InstallSnapshot extends Envelope {
   readonly type: "InstallSnapshot"
   readonly lastIncludedIndex: Index

@@ -3,16 +3,16 @@ import type { ChangeMembership } from "./contract.ts"
 import type { Part } from "./given/parts.ts"
 
 // 11d: section 6. When does a configuration take effect? What must be true before a change starts, before the joint
-// configuration starts, and before it ends? Which servers must not start an election? Which must still be able to?
+// configuration starts, and before it ends? Which servers must not start an election? Which must still be able to start one?
 
 export const membership: Part<ChangeMembership> = {
   name: "membership",
-  guards: { noVote: () => notImplemented("membership: who has no vote", "11, rules 27 and 28") },
+  guards: { noVote: () => notImplemented("membership: noVote", "11, rules 27 and 28") },
   handlers: {
     changeMembership: () => notImplemented("membership: changeMembership", "11, rules 20 and 21"),
   },
   // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
   rules: {
-    followLog: () => notImplemented("membership: the configuration in the log", "11, rules 18, 19 and 22 to 26"),
+    followLog: () => notImplemented("membership: followLog", "11, rules 18, 19 and 22 to 26"),
   },
 }

@@ -16,16 +16,16 @@ type ToLeader = AppendEntriesResponse | InstallSnapshotResponse | ConfirmRespons
 type PreVoteEvent = PreVote | PreVoteResponse | MinimumElectionTimeout | FromLeader | ToLeader
 
 // 11f: section 6 of the paper and 9.6 of the dissertation. These guards run before project 7's, so they can stop a vote request
-// before its term has any effect. What must a server not do before it knows that others would vote for it? Which
+// before its term has any effect. What must a server avoid doing until it knows that others would vote for it? Which
 // other parts react to the same `electionTimeout` if these guards do not stop it?
 
 const hear = (): undefined => notImplemented("prevote: hearing from a leader", "11, rule 37")
-const note = (): undefined => notImplemented("prevote: the leader is answered", "11, rule 41")
+const note = (): undefined => notImplemented("prevote: replies to the leader", "11, rule 41")
 
 export const prevote: Part<PreVoteEvent> = {
   name: "prevote",
   guards: {
-    loyal: () => notImplemented("prevote: who hears from a leader", "11, rule 36"),
+    loyal: () => notImplemented("prevote: loyal", "11, rule 36"),
     timesOut: (_, { type }) =>
       type === "electionTimeout" ? notImplemented("prevote: electionTimeout", "11, rules 38 and 41") : undefined,
   },

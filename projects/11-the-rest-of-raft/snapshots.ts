@@ -18,6 +18,6 @@ export const snapshots: Part<Compact | InstallSnapshot | InstallSnapshotResponse
   },
   // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
   rules: {
-    beginToSend: () => notImplemented("snapshots: who needs one, on leaders", "11, rule 12"),
+    beginToSend: () => notImplemented("snapshots: beginToSend", "11, rule 12"),
   },
 }

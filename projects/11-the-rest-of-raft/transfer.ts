@@ -9,7 +9,7 @@ import type { Part } from "./given/parts.ts"
 export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> = {
   name: "transfer",
   guards: {
-    takeNothingNew: () => notImplemented("transfer: what is proposed meanwhile", "11, rule 44"),
+    takeNothingNew: () => notImplemented("transfer: takeNothingNew", "11, rule 44"),
   },
   handlers: {
     transferLeadership: () => notImplemented("transfer: transferLeadership", "11, rules 42 and 43"),

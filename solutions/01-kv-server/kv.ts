@@ -80,7 +80,7 @@ function change(state: KvState, key: string, edit: (bucket: Bucket) => Bucket): 
   return state.with(row, buckets.with(at, edit(buckets[at] ?? [])))
 }
 
-/** Twelve bits of the key's FNV-1a hash. */
+/** Derives the key's row and bucket from twelve bits of its FNV-1a hash. */
 function placeOf(key: string): readonly [row: number, bucket: number] {
   let hash = 0x811c9dc5
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)

@@ -9,7 +9,7 @@ interface Waiter<T> {
   readonly reject: (error: Error) => void
 }
 
-/** Either items are waiting for consumers or consumers are waiting for items, never both. */
+/** At any given time, either the list of items or the list of waiting consumers is empty. */
 export class AsyncQueue<T> implements Contract<T> {
   readonly #items: T[] = []
   readonly #waiters: Waiter<T>[] = []

@@ -144,7 +144,7 @@ export class RespDecoder implements Contract {
   #takeBulk(length: number): RespValue | null {
     if (this.#buffer.length < length + 2) return null
     if (this.#buffer[length] !== CR || this.#buffer[length + 1] !== LF) {
-      throw new ProtocolError("a bulk string does not match its length")
+      throw new ProtocolError("a bulk string does not match its declared length")
     }
     const value = this.#buffer.toString("latin1", 0, length)
     this.#consume(length + 2)

@@ -14,7 +14,7 @@ export function parseCluster(json: unknown): Cluster {
   return Object.fromEntries(members.flatMap(({ id, raft, client }) => (raft && client ? [[id, { raft, client }]] : [])))
 }
 
-/** A server that may be only partly parsed. Checking continues after an error. */
+/** A server entry, which may be only partly parsed because validation continues after an error. */
 interface Parsed {
   readonly id: ServerId
   /** How error messages refer to the server: by its id or by its position in the file. */

@@ -227,11 +227,11 @@ class Peer {
   send(bytes: Uint8Array): void {
     this.#queue.push(bytes)
     this.#flush()
-    // Drop the oldest message: Raft resends whatever matters, and newer messages carry more information.
+    // Drop the oldest message: Raft resends anything important, and newer messages are more up to date.
     for (; this.#queue.length > this.#maxQueue; this.dropped++) this.#queue.shift()
   }
 
-  /** Writes until the socket's buffer is full. The rest stays in the queue, which is bounded, unlike the buffer. */
+  /** Writes until the socket's buffer is full. The remaining frames stay in the queue, which, unlike the buffer, is bounded. */
   #flush(): void {
     const socket = this.#socket
     while (this.#connected && socket?.writable === true && !socket.writableNeedDrain) {
@@ -289,7 +289,7 @@ class Peer {
 }
 
 function tooLong(length: number, maxFrame: number): string {
-  return `a frame of ${String(length)} bytes, where at most ${String(maxFrame)} are allowed`
+  return `a frame of ${String(length)} bytes exceeds the limit of ${String(maxFrame)}`
 }
 
 function reason(error: unknown): string {

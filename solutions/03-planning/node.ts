@@ -25,7 +25,7 @@ export function initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
 
 export function isQuorum({ voters, oldVoters }: RaftNode, agrees: (server: ServerId) => boolean): boolean {
   const isMajority = (list: readonly ServerId[]): boolean => list.filter(agrees).length * 2 > list.length
-  // Two majorities of the same list have a server in common; majorities of two different lists might not.
+  // Two majorities of the same list always have a server in common; majorities of two different lists might not.
   return isMajority(voters) && (oldVoters.length === 0 || isMajority(oldVoters))
 }
 

@@ -34,7 +34,7 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
     heartbeatTimeout: (node) => (node.role === "leader" ? { effects: heartbeats(node) } : undefined),
 
     AppendEntries: (node, { from, prevLogIndex, prevLogTerm, entries }) => {
-      if (node.role === "leader") return undefined // a term has one leader (section 5.2), and this is it
+      if (node.role === "leader") return undefined // each term has only one leader (section 5.2)
       const { success, log } = appendEntries(node.log, prevLogIndex, prevLogTerm, entries)
       // Do not report the log's last index, because entries after the new ones may come from another leader.
       const matchIndex = success ? prevLogIndex + entries.length : 0
@@ -50,7 +50,7 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
       const match = Object.hasOwn(node.matchIndex, from) ? node.matchIndex[from] : undefined
       if (node.role !== "leader" || next === undefined || match === undefined) return undefined
       if (success) {
-        if (matchIndex <= match) return undefined // late: nothing new
+        if (matchIndex <= match) return undefined // a stale reply with no new information
         return {
           set: {
             matchIndex: { ...node.matchIndex, [from]: matchIndex },
@@ -58,7 +58,7 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
           },
         }
       }
-      // Entries that have matched once in this term keep matching, so this refusal must be stale.
+      // Once an entry has matched in this term, it cannot stop matching, so this refusal must be stale.
       if (next === match + 1) return undefined
       const back = { ...node, nextIndex: { ...node.nextIndex, [from]: next - 1 } }
       // Retry immediately, unless nextIndex is now matchIndex + 1, in which case the rule below sends the entries.

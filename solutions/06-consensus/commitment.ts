@@ -35,7 +35,7 @@ function advanceCommitIndex(node: RaftNode): Change<RaftNode, Effect> | undefine
   const ends = [lastIndex(node.log), ...Object.values(node.matchIndex)].toSorted((a, b) => b - a)
   for (const n of ends) {
     if (n <= node.commitIndex) return undefined
-    if (termAt(node.log, n) !== node.currentTerm) return undefined // and earlier entries are older still
+    if (termAt(node.log, n) !== node.currentTerm) return undefined // earlier entries are also from older terms
     const has = (server: string) => server === node.id || (node.matchIndex[server] ?? 0) >= n
     if (isQuorum(node, has)) return { set: { commitIndex: n } }
   }

@@ -87,7 +87,7 @@ function send(message: Message): Effect {
   return { type: "send", message }
 }
 
-/** Section 5.4.1: the log that ends with the higher term wins; on a tie, the longer log wins. An equal log counts as up to date. */
+/** Section 5.4.1: the log that ends with the higher term wins; on a tie, the longer log wins. Equal logs count as up to date. */
 function isUpToDate({ log }: RaftNode, { lastLogIndex, lastLogTerm }: RequestVote): boolean {
   if (lastLogTerm !== lastTerm(log)) return lastLogTerm > lastTerm(log)
   return lastLogIndex >= lastIndex(log)

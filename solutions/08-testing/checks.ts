@@ -1,4 +1,4 @@
-// How do you know that your Raft implementation is correct? State each rule once and check it on thousands of generated cases.
+// Checks that a Raft implementation is correct. Each rule is stated once and tested on thousands of generated cases.
 
 import type { Check } from "../../projects/08-testing/contract.ts"
 import { clusterChecks } from "./checks/clusters.ts"

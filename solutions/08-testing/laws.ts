@@ -21,7 +21,7 @@ export interface Law extends Always {
 /**
  * Rules that no step may break, on any server, for any event, and with any set of project 11 chapters. All the tools
  * check these laws, as do the suites for projects 5 to 7 and 11. The Figure 3 properties cover the whole cluster, and a
- * lot may have to go wrong before one is violated. A law, by contrast, is broken by the faulty step itself.
+ * lot may have to go wrong before one is violated. A law, by contrast, is broken as soon as the faulty step occurs.
  */
 export const laws: readonly Law[] = [
   law("Terms never go down (section 5.1)", ({ before, after }) => {
@@ -32,7 +32,7 @@ export const laws: readonly Law[] = [
   law("One vote per term (section 5.2)", ({ before, after }) => {
     if (after.currentTerm !== before.currentTerm || before.votedFor === null) return null
     if (after.votedFor === before.votedFor) return null
-    const then = after.votedFor === null ? "then forgot it" : `then for ${after.votedFor}`
+    const then = after.votedFor === null ? "then forgot its vote" : `then for ${after.votedFor}`
     return `in term ${String(after.currentTerm)}, ${after.id} voted for ${before.votedFor} and ${then}`
   }),
 
@@ -42,7 +42,7 @@ export const laws: readonly Law[] = [
     return `leader ${after.id} had ${formatLog(before.log)} and now has ${formatLog(after.log)}`
   }),
 
-  law("What is committed stays in the log (section 5.3)", ({ before, after }) => {
+  law("Committed entries stay in the log (section 5.3)", ({ before, after }) => {
     if (lastDifference(before.log, after.log, before.commitIndex) !== null || after.commitIndex > lastIndex(after.log))
       return `${after.id} had committed up to ${String(before.commitIndex)} of ${formatLog(before.log)}, and has now committed up to ${String(after.commitIndex)} of ${formatLog(after.log)}`
     if (after.commitIndex >= before.commitIndex || hasRestarted(after)) return null
@@ -75,7 +75,7 @@ export const laws: readonly Law[] = [
     return null
   }),
 
-  law("A snapshot is needed only for entries that are gone (project 5)", ({ after, effects }) => {
+  law("A snapshot is needed only for compacted entries (project 5)", ({ after, effects }) => {
     if (after.log.base.index > 0 || !effects.some(({ type }) => type === "needSnapshot")) return null
     return `${after.id} asks for a snapshot, but still has its whole log: ${formatLog(after.log)}`
   }),

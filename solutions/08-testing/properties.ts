@@ -3,7 +3,7 @@ import type { Always, Moment, Property, Sometimes, Violation } from "../../proje
 import { entryAt, lastDifference, lastIndex, sameEntry, termAt } from "./log.ts"
 import { formatLog } from "./words.ts"
 
-/** Whether everything a property depends on is unchanged. Used only by `inspect`, as an optimization. */
+/** Reports whether a property's inputs are unchanged. Used only by `inspect`, as an optimization. */
 interface Unchanged {
   isAsBefore(was: RaftNode, is: RaftNode): boolean
 }

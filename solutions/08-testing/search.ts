@@ -94,7 +94,7 @@ function weatherOf(next: Random): Weather {
   return luck < 0.5 ? restless(next) : { ...slow(next), absence: luck < 0.9 ? 0 : 10 }
 }
 
-/** Leaders change often, and most messages arrive, but late, sometimes in a later term. */
+/** Leaders change often. Most messages arrive, but they are delayed, sometimes until a later term. */
 function restless(next: Random): Weather {
   const lost = pick([0, 0, 10], next)
   return {
@@ -110,7 +110,7 @@ function restless(next: Random): Weather {
   }
 }
 
-/** Entries are lost but votes are not, so logs diverge. Replies to leaders are slow, so stale ones arrive late. */
+/** Entries are lost but votes are not, so logs diverge. Replies to leaders are slow, so many are stale when they arrive. */
 function slow(next: Random): Weather {
   return {
     timeout: pick([4, 6], next),
@@ -152,10 +152,10 @@ function choose({ nodes, inFlight }: World, weather: Weather, next: Random, coun
   return { type: "deliver", message }
 }
 
-/** Clients repeat commands, even committed ones, and some commands look like others. */
+/** Commonly used commands. Clients repeat commands, even committed ones, and some distinct commands look alike. */
 const usual: readonly Json[] = ["x", "5", 5, null, "", ["x"], "long ".repeat(20)]
 
-/** Every other command is a new one, so that two leaders' entries differ. */
+/** Every second command is unique, so that entries from different leaders differ. */
 function commandFor(count: number): Json {
   return count % 2 === 0 ? `c${String(count)}` : (usual[count % usual.length] ?? null)
 }

@@ -1,12 +1,12 @@
 import type { Project, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
 import { brokenLaw, laws } from "./laws.ts"
 
-/** How many steps are checked against the laws. Checking is slow, and a bug breaks a law directly, so violations appear early. */
+/** How many steps are checked against the laws. Checking is slow, and broken laws tend to show up early anyway. */
 const watchedSteps = 50_000
 
 /**
  * First searches for violations that are easy to see, such as two leaders or a lost entry. If there are none but a step
- * has broken a law, it searches for broken laws instead.
+ * has broken a law, searches for broken laws instead.
  * @param search  looks for the given properties (by default, project 8's); `found` is `null` when it finds nothing
  */
 export function storyFirst<Result extends { readonly found: unknown }>(

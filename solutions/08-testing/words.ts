@@ -59,7 +59,7 @@ function place(index: number, term: number): string {
   return index === 0 ? "index 0" : `entry ${String(index)} of term ${String(term)}`
 }
 
-/** Describes what the server did, in enough detail for a reader to follow the story. */
+/** Describes what the server did, in enough detail for a reader to follow what happened. */
 export function formatReaction({ before, after, effects }: Moment): string {
   const { log, commitIndex, matchIndex } = after
   const learned = Object.entries(matchIndex).filter(

@@ -17,7 +17,7 @@ class Clock implements VirtualClock {
     this.#requireFuture("time", time)
     const due: Due = { time, order: this.#asked++, callback }
     this.#due.push(due)
-    // A cancelled callback stays in the heap until it is due, because searching for it would cost more.
+    // A cancelled callback stays in the heap until it is due, because finding and removing it would be slower.
     return () => {
       due.callback = null
     }

@@ -36,7 +36,7 @@ function isSaved(before: RaftNode, after: RaftNode): boolean {
   )
 }
 
-/** A copy with the same entries counts as unchanged. */
+/** Compares logs by value, so a copy with the same entries counts as unchanged. */
 function isSameLog(a: Log, b: Log): boolean {
   if (a.entries.length !== b.entries.length || a.base.index !== b.base.index) return false
   return a.entries.every((entry, i) => {

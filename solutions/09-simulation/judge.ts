@@ -29,7 +29,7 @@ export class SafetyJudge {
   }
 }
 
-/** Liveness: once all faults are over, something good happens and keeps happening. */
+/** Liveness: once all faults are over, there is a leader and clients get replies. */
 export class LivenessJudge {
   /** A leader must be elected by this time, and clients must receive replies from then on. */
   readonly deadline: Millis

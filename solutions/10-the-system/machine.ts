@@ -69,7 +69,7 @@ function once(state: MachineState, { session: name, sequence, command }: Request
   return { state: { ...after, sessions: { ...after.sessions, [name]: used } }, result }
 }
 
-/** Writes have short replies. A long reply comes from a read, which can be repeated, so it is not worth storing. */
+/** Writes have short replies. Long replies are not worth storing, because they come from reads, which can safely be repeated. */
 function isShort(reply: RespValue): boolean {
   return reply.type === "null" || (reply.type !== "array" && reply.value.length <= maxRemembered)
 }

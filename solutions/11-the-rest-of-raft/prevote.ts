@@ -129,7 +129,7 @@ function noteAnswer({ role, active }: FullNode, { from }: ToLeader): Change<Full
   return role !== "leader" || active.includes(from) ? undefined : { set: { active: [...active, from] } }
 }
 
-/** Whether an event is a PreVote or a RequestVote. Requests for a leadership transfer are exempt. */
+/** Whether an event is a PreVote or a RequestVote, excluding vote requests made during a leadership transfer. */
 function isAsking(event: Typed): boolean {
   if (event.type === "PreVote") return true
   return event.type === "RequestVote" && !("leadershipTransfer" in event && event.leadershipTransfer === true)

@@ -64,7 +64,7 @@ export function reads(lease: number | null): Part<Read | Confirm | ConfirmRespon
 }
 
 /**
- * There is no lease once this leader has told a server to start an election, because that server gets votes even from
+ * This leader holds no lease once it has told a server to start an election, because that server gets votes even from
  * servers that still hear from this leader.
  */
 function isLeased({ reading, currentTerm, toldIn }: FullNode, now: number | undefined): boolean {

@@ -212,7 +212,7 @@ function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
 }
 
 /**
- * Takes the snapshot from an earlier state, `checkpoint`, so that `compactAt / 4` entries stay in the log. Followers
+ * Creates the snapshot from an earlier state, `checkpoint`, so that `compactAt / 4` entries stay in the log. Followers
  * that are slightly behind need these entries, and sending them a snapshot would cost much more. Keeping the earlier
  * state is cheap, since states are immutable.
  */

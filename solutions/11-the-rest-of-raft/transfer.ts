@@ -33,7 +33,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       return { ...(set && { set }), effects: effects.map(flagged) }
     },
 
-    /** The successor has not taken over in time and may never do so, so this server stays leader. */
+    /** The successor has not taken over in time and might never take over, so this server remains the leader. */
     electionTimeout: ({ role, transfer }) =>
       role === "leader" && transfer !== null
         ? { set: { transfer: null }, effects: [declined(`${transfer.to} did not take over in time`)] }

@@ -102,7 +102,7 @@ def read(stream, isNested=False):
     if kind == b"$":
         data = stream.read(number + 2)
         if len(data) == number + 2 and not data.endswith(b"\r\n"):
-            raise ValueError("a bulk string does not match its length")
+            raise ValueError("a bulk string does not match its declared length")
         return data[:-2] if len(data) == number + 2 else EOFError
     items = [read(stream, True) for _ in range(number)]
     return EOFError if EOFError in items else items

@@ -156,7 +156,7 @@ group("1e", "The client", () => {
   })
 })
 
-group("1f", "Where to count", () => {
+group("1f", "Concurrent increments", () => {
   check("1f.1", [40], "when two clients count with GET and SET, an update is lost", async ({ after }) => {
     const { port } = await startServer(after)
     const [one, two] = [await connect(port, after), await connect(port, after)]

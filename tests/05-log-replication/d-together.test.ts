@@ -41,7 +41,7 @@ function runWithFaults(cluster: Cluster, random: Random, steps: number): void {
   }
 }
 
-group("5g", "Together", () => {
+group("5g", "The whole cluster", () => {
   check("5g.1", [21], "a command is replicated from the leader to every follower", () => {
     for (const n of [2, 3, 5]) {
       const cluster = clusterOf(Array<[]>(n).fill([]), 1)

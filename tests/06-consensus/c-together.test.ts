@@ -47,7 +47,7 @@ function figure8b(): Cluster {
   return cluster
 }
 
-group("6d", "Together", () => {
+group("6d", "The whole cluster", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
     check(
       `6d.${i + 1}`,

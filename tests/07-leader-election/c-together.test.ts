@@ -28,7 +28,7 @@ function allHaveCommitted(cluster: Cluster): void {
 
 const isVote = ({ type }: { readonly type: string }) => type === "RequestVote" || type === "RequestVoteResponse"
 
-group("7g", "Together", () => {
+group("7g", "The whole cluster", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
     check(`7g.${i + 1}`, [15, 23], `${n} ${n === 1 ? "server" : "servers"}: a leader is elected`, () => {
       const cluster = fresh(n)

@@ -50,7 +50,7 @@ function passes(what: string, options: SimulateOptions): Simulated {
   return simulated
 }
 
-group("9g", "Together", () => {
+group("9g", "The whole simulation", () => {
   check("9g.1", [57], "the same options give the same result and hash; a different seed gives a different run", () => {
     const first = project.simulate(withFaults(1, raft, 4_000))
     same(project.simulate(withFaults(1, raft, 4_000)), first, "the same simulation twice (seed 1)")

@@ -143,7 +143,7 @@ test("malformed and huge requests are rejected and servers keep running", async 
     expect(await ask("EXISTS", k)).toBe(":0\r\n")
     expect(await send(port, `*2\r\n$3\r\nGET\r\n$9999999\r\n${"x".repeat(3_000_000)}`)).toMatch(/^-ERR/)
     expect(await ask("SET", k, "x".repeat(1_000_000))).toBe("+OK\r\n")
-    expect(await ask("SET", k, "x".repeat(1_100_000))).toMatch(/^-ERR a command can have at most/)
+    expect(await ask("SET", k, "x".repeat(1_100_000))).toMatch(/^-ERR a command must not exceed/)
     expect(await ask("KEYS", "*a".repeat(51))).toMatch(/^-ERR a pattern/)
     const many = Array.from({ length: 250 }, () =>
       send(port, encodeCommand("EXISTS", k).repeat(40), (reply) => reply.split("\r\n").length > 40),

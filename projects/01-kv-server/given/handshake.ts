@@ -62,7 +62,7 @@ export class Handshake {
       case "QUIT":
         this.#isOver = true
         return encode(ok)
-      // Any web page can make a browser send an HTTP request whose later lines contain commands.
+      // Reject HTTP: any web page can make a browser send a request with commands embedded in it.
       case "POST":
       case "HOST:":
         this.#isOver = true

@@ -119,7 +119,7 @@ class LiveServer {
   get commands(): ConsoleCommands {
     return {
       state: { usage: "state", help: "this server's role, term and votes", run: () => formatState(this.#node) },
-      log: { usage: "log", help: "this server's log and what is committed", run: () => formatLog(this.#node) },
+      log: { usage: "log", help: "this server's log, with committed entries marked", run: () => formatLog(this.#node) },
       why: {
         usage: "why",
         help: "recent events and which parts of your code handled them",

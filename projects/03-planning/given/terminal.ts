@@ -31,7 +31,7 @@ export function readFlags(usage: string, more: FlagTypes = {}): Flags {
       },
     })
     const { id, cluster, ...others } = values
-    if (id === undefined) throw new Error("--id is missing: which server in the cluster is this?")
+    if (id === undefined) throw new Error("--id is missing: specify which server in the cluster to run")
     return { file: cluster, id, more: others }
   } catch (error) {
     throw new UsageError(`${firstSentence(error)}; usage: ${usage}`, { cause: error })
@@ -55,7 +55,7 @@ export function readCluster(file: string, id: ServerId): Cluster {
     throw new UsageError(`${file}: ${messageOf(error).replaceAll("\n", `\n${file}: `)}`, { cause: error })
   }
   if (!Object.hasOwn(cluster, id)) {
-    throw new UsageError(`--id ${id}: not in ${file}, which has ${Object.keys(cluster).join(", ")}`)
+    throw new UsageError(`--id ${id}: not in ${file}, which lists ${Object.keys(cluster).join(", ")}`)
   }
   return cluster
 }

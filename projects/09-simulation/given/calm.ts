@@ -12,7 +12,7 @@ export class CalmJudge {
 
   /** @param arrivals  how many times the message will arrive */
   sent(arrivals: number, now: Millis): void {
-    // Without latency, few messages are in flight at any point and time never advances, so messages sent
+    // With zero latency, time never advances and only a few messages are in flight at once, so messages sent
     // at the same instant are also counted.
     if (now !== this.#now) this.#sentNow = 0
     this.#now = now

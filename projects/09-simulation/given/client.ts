@@ -79,7 +79,7 @@ export class Client {
     const key = `k${String(1 + random.below(workload.keys))}`
     const { read, write, cas } = workload.mix
     const dice = random.next() * (read + write + cas)
-    if (dice < read) return { id: "read", type: "read", key } // identical commands recur, as in practice
+    if (dice < read) return { id: "read", type: "read", key } // real workloads also repeat identical commands
     if (dice < read + write) return { id, type: "write", key, value: id }
     return { id, type: "cas", key, expected: this.#seen.get(key) ?? null, value: id }
   }
@@ -108,7 +108,7 @@ export class Client {
         return
       case "refused":
         this.#leader = answer.leader
-        // Two non-leaders may redirect clients to each other, so only the first hint is followed immediately.
+        // Two non-leaders may redirect clients to each other, so only the first redirect is followed immediately.
         if (answer.leader !== null && pending.refusals++ === 0) this.#send(pending)
         else
           this.#later(sample(beforeNextTry, this.#world.random), () => {

@@ -22,7 +22,7 @@ const maxFraming = 1024 * 1024
  */
 const maxPattern = 100
 
-/** Commands above this size, in bytes, count as long. Clients must take turns sending long commands. */
+/** Commands larger than this many bytes count as long. Clients must take turns sending long commands. */
 const longBytes = 65_536
 
 /** The time limit for receiving a complete command, in seconds. */
@@ -65,7 +65,7 @@ export class Connection {
   #isFlushing = false
   /** The protocol error, if any, found in the input that follows `#values`. */
   #wrong: string | null = null
-  /** How many bytes of an incomplete command have arrived. */
+  /** The number of bytes received so far for an incomplete command. */
   #unfinishedBytes = 0
   #tooSlow: NodeJS.Timeout | undefined
   /** Received bytes that will be decoded on this client's next turn. */
@@ -190,7 +190,7 @@ export class Connection {
     if (!command) place.reply = error("ERR Protocol error: a command must be an array of bulk strings")
     else if (bytes > this.#maxBytes) place.reply = error(tooLong(this.#maxBytes))
     else if (patternOf(command).length > maxPattern)
-      place.reply = error(`ERR a pattern can have at most ${String(maxPattern)} bytes`)
+      place.reply = error(`ERR a pattern must not exceed ${String(maxPattern)} bytes`)
     else if (!place.reply && !this.#send(command, bytes, place)) return false
     this.#line.push(place)
     this.#flushSoon()
@@ -250,7 +250,7 @@ export class Connection {
 }
 
 function tooLong(maxBytes: number): string {
-  return `ERR a command can have at most ${String(maxBytes)} bytes`
+  return `ERR a command must not exceed ${String(maxBytes)} bytes`
 }
 
 /** Returns the total length of all words plus one byte per word, because thousands of empty words also take up memory. */

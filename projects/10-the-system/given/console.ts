@@ -11,16 +11,16 @@ export function consoleCommands(engine: Operated): ConsoleCommands {
       help: "this server's role, term and leader, and the length of its log",
       run: () => describe(engine.node),
     },
-    status: { usage: "status", help: "the same information as JSON, for programs", run: () => status(engine.node) },
+    status: { usage: "status", help: "the same information in JSON, for scripts", run: () => status(engine.node) },
     log: {
       usage: "log",
-      help: "the end of this server's log, and what is committed",
+      help: "the end of this server's log, with committed entries marked",
       run: () => formatLog(engine.node),
     },
     leader: {
       usage: "leader",
       help: "the leader, as far as this server knows",
-      run: () => engine.node.leader ?? "this server knows no leader",
+      run: () => engine.node.leader ?? "this server does not know of a leader",
     },
     pause: {
       usage: "pause",

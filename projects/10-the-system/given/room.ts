@@ -1,16 +1,16 @@
 import { Turns } from "./turns.ts"
 
 /**
- * The maximum number of commands awaiting a reply, across all clients. A long command counts once for
+ * The maximum number of commands awaiting a reply, across all clients. A long command counts as one command for
  * every 2 KiB.
  */
 const most = 1_000
 
-/** The initial and minimum number of commands accepted at a time. They all share one disk write. */
+/** The initial and minimum number of commands accepted at a time. Commands accepted together share one disk write. */
 const [atFirst, atLeast] = [100, 20]
 
 /**
- * The latency target for nine out of ten commands, in milliseconds. If it is missed, fewer commands are accepted at a time.
+ * The 90th-percentile latency target, in milliseconds. If the target is missed, fewer commands are accepted at a time.
  */
 const soon = 40
 
@@ -30,7 +30,7 @@ export class Room {
   #isWoken = false
 
   /**
-   * @param goOn  if there is no room now, this is called once when room may have become available
+   * @param goOn  if there is no room now, this is called once, as soon as there may be room again
    * @returns a function to call once the command has its reply, or null if there is no room
    */
   enter(bytes: number, goOn: () => void): (() => void) | null {

@@ -18,7 +18,7 @@ const often = 10
 /**
  * Given. Raft's two timers. Each timer restarts when it fires. Neither fires after `stop`.
  *
- * The election timer counts only time during which this process could read its messages. After a long disk write,
+ * The election timer counts only the time during which this process is able to read messages. After a long disk write,
  * for example, the leader's heartbeats are still unread, and the leader must not be considered dead.
  */
 export class Timers {

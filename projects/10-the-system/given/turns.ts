@@ -1,7 +1,7 @@
 /** How many commands are read in one turn of the event loop. Reading more would delay a leader's heartbeats. */
 const perTurn = 2_000
 
-/** A long command counts as several: one for each block of this many bytes. */
+/** A long command counts as several commands, one for each block of this many bytes. */
 const bytesPerCommand = 128
 
 /** Given. Makes clients take turns when they send more than a server can read between two heartbeats. */

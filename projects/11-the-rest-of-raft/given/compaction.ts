@@ -3,20 +3,20 @@ import type { FullNode } from "../contract.ts"
 import { sizeOf } from "./states.ts"
 import { entryText } from "./text.ts"
 
-/** The maximum log length, in characters, even if the snapshot is larger. */
+/** The maximum log length, in characters, regardless of the snapshot's size. */
 const longestLog = 16 * 1024 * 1024
 
 /** The maximum log length while a follower still needs the log. Sending that follower the whole state would cost much more. */
 const longestForOthers = 4 * longestLog
 
-/** The maximum number of entries in a log. It is limited because each append copies the array. */
+/** The maximum number of entries in a log. A limit is needed because each append copies the array. */
 const mostEntries = 20_000
 
 /**
  * Given. Returns how many entries a log may have before it is compacted. A snapshot always contains the whole state, so
  * compaction waits until the log is as long as the snapshot. This way, the total cost of snapshots is at most twice the data that
  * would be written anyway (section 7).
- * @param least  the threshold for small states
+ * @param least  the minimum threshold, which applies when the state is small
  */
 export function worthCompacting(least: number, { snapshot, log }: Pick<FullNode, "snapshot" | "log">): number {
   const average = averageOf(log)

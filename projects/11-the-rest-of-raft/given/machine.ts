@@ -49,12 +49,12 @@ export function read(data: string): MachineState {
 
 const readers = new Set(["GET", "EXISTS", "KEYS", "ECHO"])
 
-/** Whether a request is read-only. A read in a session is not, because the session stores its reply. */
+/** Whether a request is read-only. A read within a session does not qualify, because the session stores its reply. */
 export function isRead(request: Request): boolean {
   return request.type === "plain" && readers.has(request.command.name.toUpperCase())
 }
 
-/** Serves a read without changing the state. Even the entry count is unchanged, since it must be the same on all servers. */
+/** Serves a read without changing the state. Even `applied` is unchanged, since it must be the same on all servers. */
 export function look(state: MachineState, request: Request): RespValue {
   return machine.apply(state, toEntry(request)).result
 }

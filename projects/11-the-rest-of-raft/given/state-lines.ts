@@ -48,7 +48,7 @@ function put(into: object, path: Path, value: unknown): void {
     const next = path[i + 1]
     const inner: unknown = Object.getOwnPropertyDescriptor(into, key)?.value
     const here = next === undefined ? value : isObject(inner) ? inner : typeof next === "number" ? [] : {}
-    // An assignment would not create a property named `__proto__`.
+    // Use `defineProperty`, because an assignment cannot create a property named `__proto__`.
     if (here !== inner)
       Object.defineProperty(into, key, { value: here, enumerable: true, configurable: true, writable: true })
     if (isObject(here)) into = here

@@ -121,7 +121,7 @@ export class States {
   }
 
   /**
-   * Whether another server is copying a state. The copy would never finish if newer states kept replacing that one. However, the log
+   * Whether another server is copying a state. The copy would never finish if newer states kept replacing it. However, the log
    * grows in the meantime, so there is a time limit.
    */
   get isGiving(): boolean {
@@ -183,7 +183,7 @@ export class States {
       file ??= new NewFile(folder)
       await file.append(Buffer.from(text))
       text = ""
-      await wait(slice) // a cluster's servers do this at the same time and may share a processor
+      await wait(slice) // other servers may be doing this at the same time on the same processor
       if (!isWanted()) {
         await file.drop()
         return
@@ -230,7 +230,7 @@ export class States {
     this.#given = { name, first: name === this.#given.name ? this.#given.first : now, last: now }
     const file = await open(join(this.#options.folder, name))
     try {
-      // Use fewer, larger replies, because a busy server takes a long time to get to each one.
+      // Send a few large replies rather than many small ones, because a busy server is slow to get around to each one.
       const length = Math.min(8 * this.#piece, sizeOf(name) - offset)
       const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
       const data = buffer.toString("latin1", 0, bytesRead)

@@ -80,7 +80,7 @@ function withBatches(step: Step<FullNode, Single, FullEffect>): FullStep {
   }
 }
 
-/** The events of the features above, in the same order. */
+/** The events handled by the features above, in the same order. */
 type Events = readonly [
   EventOf<typeof membership>,
   EventOf<typeof prevote>,

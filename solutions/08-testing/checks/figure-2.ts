@@ -46,7 +46,7 @@ interface Observed {
 }
 
 /**
- * Each rule leaves open whatever the paper leaves open, so it also holds for a correct Raft implementation that differs
+ * The rules are no stricter than the paper, so they also hold for a correct Raft implementation that differs
  * from ours. A rule's name ends with the project number and the corresponding spec rules.
  */
 export type Rules = Readonly<Record<string, (step: Observed) => boolean>>
@@ -119,7 +119,7 @@ export const replicationRules: Rules = {
       const tried = sent(messages, "AppendEntries").filter(({ to }) => to === peer)
       const most = Math.max(old, match + 1, ...tried.map((each) => lastNew(each) + 1))
       if (next <= match || next > most) return false
-      if (reply?.from !== peer) return next >= old || event?.type === "heartbeatTimeout" // it may resend unacknowledged entries
+      if (reply?.from !== peer) return next >= old || event?.type === "heartbeatTimeout" // a heartbeat may resend unacknowledged entries
       const isLate = old === match + 1 // a stale refusal of entries that the follower has since accepted
       return reply.success || isLate || Math.min(next, ...tried.map(({ prevLogIndex }) => prevLogIndex + 1)) < old
     }),
@@ -156,7 +156,7 @@ export const electionRules: Rules = {
   "roles: candidate on a timeout, leader on a majority, follower on a leader's message (7: 10, 15, 19)": (step) => {
     const { now, event, after, startsElection, wins, fromLeader } = step
     const refused = event?.type === "RequestVoteResponse" && !event.voteGranted
-    if (refused && now.role === "candidate" && after.role === "follower") return true // it may give up
+    if (refused && now.role === "candidate" && after.role === "follower") return true // a candidate may give up after a refusal
     if (startsElection && after.votesGranted.length > 1) return false // votes from an earlier term
     if (now.role === "leader" || wins) return after.role === "leader"
     return after.role === (fromLeader ? "follower" : startsElection ? "candidate" : now.role)
@@ -169,7 +169,7 @@ export const electionRules: Rules = {
     const answers = sent(messages, "RequestVoteResponse")
     if (answers.some(({ voteGranted }) => voteGranted !== grants)) return false
     if (request && !same(receivers(messages, "RequestVoteResponse"), [request.from])) return false
-    if (fromLeader && now.votedFor === null && after.votedFor === fromLeader.from) return true // harmless after the election
+    if (fromLeader && now.votedFor === null && after.votedFor === fromLeader.from) return true // voting for an already elected leader is harmless
     return after.votedFor === (startsElection ? after.id : grants ? request.from : now.votedFor)
   },
 

@@ -13,7 +13,7 @@ const machine: StateMachine<readonly Json[], number> = {
   apply: (state, command) => ({ state: [...state, command], result: state.length + 1 }),
 }
 
-/** The values that identify the clients for entries 1 to 3. Any value is allowed, and a copy counts as a different client. */
+/** The values that identify the clients for entries 1 to 3. Any value is allowed, and values are compared by identity. */
 const clients = [0, "", Symbol("a connection")] as const
 type Client = (typeof clients)[number]
 

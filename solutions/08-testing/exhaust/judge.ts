@@ -19,7 +19,7 @@ export class Judge {
     return [...this.#awaited].filter((each) => !this.#space.idle.has(each)).map(({ name }) => name)
   }
 
-  /** Returns the violation in one server's step, if any. It was detected when the step was computed. */
+  /** Returns the violation, if any, that was detected when this step was computed. */
   step(number: number): Violation | null {
     const { violation, happens } = this.#space.transition(number)
     if (this.#awaited.size > 0) for (const property of happens) this.#awaited.delete(property)

@@ -14,7 +14,7 @@ export interface Visitor {
   arrived(row: Int32Array, transition: number): boolean
 }
 
-/** The possible moves. */
+/** Generates the moves that are possible in a state. */
 export interface Moves {
   /** Calls the visitor with every row reachable in one move. Returns true if the visitor stopped the expansion. */
   expand(row: Int32Array, visitor: Visitor): boolean
@@ -22,7 +22,7 @@ export interface Moves {
   actions(): readonly Action[]
 }
 
-/** Small moves: each is a single action. */
+/** Fine-grained moves, each consisting of a single action. */
 export class Fine implements Moves {
   readonly #space: Space
   readonly #next: Int32Array
@@ -54,7 +54,7 @@ export class Fine implements Moves {
     if (this.#show("drop", server, message, -1, visitor)) return true
     if (server === -1) return false
     const transition = this.#space.delivery(at(row, server), message)
-    if (!this.#space.matters(transition)) return false // the same as losing it
+    if (!this.#space.matters(transition)) return false // equivalent to losing the message
     if (this.#take(row, server, transition, place, visitor)) return true
     return this.#take(row, server, transition, -1, visitor, message)
   }

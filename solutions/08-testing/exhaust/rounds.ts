@@ -8,7 +8,7 @@ import { command, type Space } from "./space.ts"
 const most = 100
 
 /**
- * Large moves: a whole election, or a whole exchange between a leader and some of the others. No message is in flight
+ * Coarse-grained moves: a whole election, or a whole exchange between a leader and some followers. No message is in flight
  * between moves: any message that does not arrive in its round is lost.
  */
 export class Rounds implements Moves {

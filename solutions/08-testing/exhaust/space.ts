@@ -72,7 +72,7 @@ export class Space {
     )
   }
 
-  /** Equal logs become the same object, so that properties can detect a changed log by comparing references. */
+  /** Equal logs are stored as a single object, so that properties can detect a changed log by comparing references. */
   nodeId(node: RaftNode, names = this.#names): number {
     const named = normal(node, names)
     return this.nodes.id({ ...named, log: this.#logs.value(this.#logs.id(named.log)) })

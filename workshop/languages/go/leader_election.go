@@ -2,7 +2,7 @@ package main
 
 // Project 7: terms, votes, and electing a new leader when the old one crashes.
 
-// What does a server do first when it wants to become leader? Which vote does it already have?
+// What does a server do first when it wants to become leader? Whose vote does it already have?
 func campaign(node Node) (Node, []Effect) { panic(NotImplemented("campaign: 7, rules 10, 11 and 13")) }
 
 // First, what does a message from another term mean? When has a candidate won? End with commit(node, event).

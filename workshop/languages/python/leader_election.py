@@ -3,7 +3,7 @@
 from consensus import isQuorum, step as commit
 from log_replication import lead, others
 
-# What does a server do first when it wants to become leader? Which vote does it already have? Return (node, effects).
+# What does a server do first when it wants to become leader? Whose vote does it already have? Return (node, effects).
 def campaign(node): raise NotImplementedError("campaign: 7, rules 10, 11 and 13")
 
 # First, what does a message from another term mean? When has a candidate won? End with commit(node, event).
