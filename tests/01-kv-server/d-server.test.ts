@@ -19,7 +19,7 @@ async function requireServing(port: number, after: After, scenario: string): Pro
 /** Returns the replies, with each error reply replaced by "error". */
 const kindsOf = (replies: readonly string[]) => replies.map((reply) => (reply.startsWith("-ERR") ? "error" : reply))
 
-/** Connects using the npm package @redis/client, which is imported lazily because loading it takes longer than the other checks do. */
+/** Connects using the npm package @redis/client, which is imported lazily because it takes longer to load than the other checks take to run. */
 async function redisClient(after: After, port: number, options: object = {}) {
   const { createClient } = await import("@redis/client")
   const client = createClient({ socket: { port, host: "127.0.0.1", reconnectStrategy: false }, ...options })
@@ -195,7 +195,7 @@ group("1d", "The server", () => {
     const { port } = await startServer(after)
     const other = await Wire.open(port, after)
     await other.ask("SET", "big", "x".repeat(32_768))
-    runInNewContext("gc()") // if old buffers were freed later, that would hide the memory used by the replies
+    runInNewContext("gc()") // collect old buffers now; freeing them later would mask the memory used by the replies
     const before = process.memoryUsage().arrayBuffers
     const silent = await Wire.open(port, after)
     silent.socket.pause()
@@ -261,7 +261,7 @@ group("1d", "The server", () => {
     await rejects(client.sendCommand(["NOPE"]), undefined, ["unknown command"], "an unknown command")
   })
 
-  check("1d.19", [34, 41], "Redis clients work by default; web pages cannot run commands", async ({ after }) => {
+  check("1d.19", [34, 41], "Redis clients work with defaults; web pages cannot run commands", async ({ after }) => {
     const { port } = await startServer(after)
     const client = await redisClient(after, port)
     same([await client.get("none"), await client.incr("n")], [null, 1], "get of a missing key, and incr")

@@ -130,8 +130,8 @@ group("1e", "The client", () => {
     const client = await connect((await startServer(after)).port, after)
     await rejects(client.command(), undefined, [], "command() with no arguments")
     same(await client.command("PING"), simple("PONG"), "command() with no arguments; then PING")
-    await rejects(client.command("ECHO", "€"), undefined, [], "a word that contains “€”")
-    same(await client.command("PING"), simple("PONG"), "a word that contains “€”; then PING")
+    await rejects(client.command("ECHO", "€"), undefined, [], "an argument that contains “€”")
+    same(await client.command("PING"), simple("PONG"), "an argument that contains “€”; then PING")
   })
 
   check("1e.13", [38], "a partial reply is discarded when the connection is lost", async ({ after }) => {

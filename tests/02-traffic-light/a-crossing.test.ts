@@ -79,7 +79,7 @@ group("2a", "The basic cycle", () => {
 })
 
 group("2b", "Buttons", () => {
-  check("2b.1", [6, 7], "a press ends the other direction's green immediately if it has lasted 15 seconds", () => {
+  check("2b.1", [6, 7], "a press immediately ends the opposing green phase if it has lasted 15 seconds", () => {
     shows([...ticks(15), press("NS")], ewYellow)
     shows([...ticks(22), press("NS")], ewYellow)
     shows([...ticks(29), press("NS")], ewYellow)
@@ -97,7 +97,7 @@ group("2b", "Buttons", () => {
     shows([...ticks(40), press("EW"), ...ticks(10)], nsYellow)
   })
 
-  check("2b.3", [8], "the 15 seconds are counted from when the light turned green, in every cycle", () => {
+  check("2b.3", [8], "in every cycle, the 15 seconds start when the light turns green", () => {
     shows([...ticks(100 + 14), press("NS")], ewGreen)
     shows([...ticks(100 + 15), press("NS")], ewYellow)
     shows([...ticks(15), press("NS"), ...ticks(5 + 14), press("EW")], nsGreen)
@@ -121,7 +121,7 @@ group("2b", "Buttons", () => {
     shows([...ticks(50), press("NS"), ...ticks(50 + 29)], ewGreen)
   })
 
-  check("2b.7", [9], "a press is served once: it is cleared when its direction turns green", () => {
+  check("2b.7", [9], "a press takes effect only once: it is cleared when its direction turns green", () => {
     const served = [...ticks(15), press("NS"), ...ticks(5 + 60 + 5)]
     shows([...served, ...ticks(29)], ewGreen)
     shows([...served, ...ticks(30)], ewYellow)
@@ -144,7 +144,7 @@ group("2b", "Buttons", () => {
     shows([...ticks(15), press("NS"), press("NS"), press("EW"), ...ticks(5)], nsGreen)
   })
 
-  check("2b.10", [6, 9], "presses of the two buttons are remembered separately", () => {
+  check("2b.10", [6, 9], "each button's press is remembered separately", () => {
     const both = [...ticks(32), press("EW"), press("NS")]
     shows([...both, ...ticks(3 + 14)], nsGreen)
     shows([...both, ...ticks(3 + 15)], nsYellow)

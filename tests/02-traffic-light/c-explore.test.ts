@@ -137,7 +137,7 @@ group("2c", "The explorer", () => {
     same(project.explore(machine).states, 10, "a 100-state counter, key: the last digit")
   })
 
-  check("2c.13", [19], "progress is reported once for each distance, with the number of states found so far", () => {
+  check("2c.13", [19], "progress is reported once per depth, with the number of states found so far", () => {
     const reported: Progress[] = []
     project.explore({ ...graph([[1, 2], [3], [3], []]), onProgress: (progress) => reported.push({ ...progress }) })
     const expected = [3, 4, 4].map((states, depth) => ({ states, depth }))

@@ -54,7 +54,7 @@ export interface Pair {
 
 type Step = (state: unknown, event: CrossingEvent) => unknown
 
-/** More states than any sensible crossing has. A crossing with this many is treated as infinite. */
+/** No reasonable crossing has this many states. One that does is assumed to have infinitely many. */
 export const tooMany = 1000
 
 /** Visits all reachable pairs of states, breadth first, stopping after `tooMany`. */

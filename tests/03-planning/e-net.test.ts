@@ -128,7 +128,7 @@ group("3e", "The network between servers", () => {
     same(got, wanted, "n1 sends “héllo”, and then a message of 300 x's: all bytes on the wire")
   })
 
-  check("3e.5", [26], "a server only reads from connections that it accepted", async ({ after }) => {
+  check("3e.5", [26], "a server never writes to the connections that it accepts", async ({ after }) => {
     const { one, receiver, sender } = await startWithPeer(after)
     sender.send(letter("n2", "n1", "hello"))
     await arrives(one, ["n2:hello"], "a message from n2 on a new connection")
@@ -236,7 +236,7 @@ group("3e", "The network between servers", () => {
     await requireServing(after, cluster, one, "connections with invalid senders and recipients were cut off")
   })
 
-  check("3e.13", [30], "`send` does not throw if the recipient is unknown or the server itself", async ({ after }) => {
+  check("3e.13", [30], "`send` does not throw if the recipient is unknown or is the sender", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
@@ -361,7 +361,7 @@ group("3e", "The network between servers", () => {
     await until("20 attempts to reach a peer that is down; backoff 1 to 2 ms", () => tries.count >= 20)
   })
 
-  check("3e.21", [34], "a peer that closes its connection counts as lost, and this is logged", async ({ after }) => {
+  check("3e.21", [34], "a peer that closes its connection is marked and logged as lost", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { backoff: { first: 60_000, max: 60_000 } })
     await connected(one, "n2")
     await logged(one, ["n2"], "n1 found n2")

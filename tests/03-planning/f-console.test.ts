@@ -25,7 +25,7 @@ interface Console extends NetCommands {
   ask(line: string): Promise<string>
 }
 
-/** n1's console, on a net that only records what is sent; `onSend` may reply immediately. */
+/** n1's console, on a fake network that only records what is sent; `onSend` may reply immediately. */
 function fakeConsole(
   { peers = [peer("n2"), peer("n3")], patience = 10_000 }: { peers?: readonly PeerStatus[]; patience?: number } = {},
   onSend?: (ping: Ping) => void,
@@ -277,7 +277,7 @@ group("3f", "The console", () => {
   })
 })
 
-/** Starts a server from the project under test, with its net, codec and commands. */
+/** Starts a server using the `RaftNet`, codec and commands from the project under test. */
 async function startConsole(id: string, after: After, cluster: Cluster): Promise<NetCommands> {
   const made: { console?: NetCommands } = {}
   const net = await project.startRaftNet<Packet>({

@@ -53,13 +53,13 @@ export const portOf = (cluster: Cluster, id: ServerId): number => cluster[id]?.r
 
 export interface Node {
   readonly net: RaftNet<Letter>
-  /** The texts received, in order, in the form `n1:hello`. */
+  /** The messages received, in order, in the form `n1:hello`. */
   readonly got: readonly string[]
   readonly log: readonly string[]
   send(to: ServerId, text: string): void
 }
 
-/** Starts a server's net with a short redial delay. The net is closed when the check ends. */
+/** Starts a server's `RaftNet` with a short redial delay and closes it when the check ends. */
 export async function startNode(
   after: After,
   cluster: Cluster,
@@ -90,7 +90,7 @@ export async function startNode(
   }
 }
 
-/** Waits until at least `texts.length` texts have arrived, without comparing them. */
+/** Waits until at least `texts.length` messages have arrived. Does not check their contents. */
 export async function arrives(node: Node, texts: readonly string[], scenario: string): Promise<void> {
   await until(`${show(texts)} to arrive: ${scenario}`, () => node.got.length >= texts.length)
 }

@@ -29,7 +29,7 @@ group("4a", "Reading a log", () => {
     }
   })
 
-  check("4a.5", [2], "termAt returns the base's term at the base's index (0 at index 0 if uncompacted)", () => {
+  check("4a.5", [2], "termAt returns the base's term at the base's index; in an uncompacted log, both are 0", () => {
     same(project.termAt(emptyLog, 0), 0, "termAt index 0 of the empty log")
     same(project.termAt(logOf(3, 3), 0), 0, "termAt index 0 of a log with terms 3 3")
     same(project.termAt(compacted(3, 2, 4), 3), 2, "termAt index 3 of a log with base (3, 2)")

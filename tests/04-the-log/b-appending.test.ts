@@ -57,7 +57,7 @@ group("4c", "A follower refuses messages that do not match its log", () => {
     accepts(logOf(), 0, 0, [], logOf())
   })
 
-  check("4c.7", [11], "a message with no entries keeps the log unchanged, even after prevIndex", () => {
+  check("4c.7", [11], "a message with no entries does not remove the entries after prevIndex", () => {
     accepts(logOf(1, 1, 2, 3), 2, 1, [], logOf(1, 1, 2, 3))
     accepts(logOf(1, 1, 2, 3), 0, 0, [], logOf(1, 1, 2, 3))
   })
@@ -170,7 +170,7 @@ group("4d", "A follower accepts messages that match its log", () => {
     append(log, 2, 1, [5, 5])
     project.appendNewCommand(log, 7, "go")
     project.entriesFrom(log, 1)
-    sameLog(log, logOf(1, 1, 2, 2), "a log after appendEntries and appendNewCommand created new ones from it")
+    sameLog(log, logOf(1, 1, 2, 2), "the original log, after calls to appendEntries and appendNewCommand")
   })
 })
 

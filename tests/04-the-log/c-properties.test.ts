@@ -62,7 +62,7 @@ function areEqual(some: readonly Entry[], others: readonly Entry[]): boolean {
   return some.length === others.length && others.every((entry, i) => isSame(entry, some[i])) // `some` may come from the student's code and override `every`
 }
 
-/** Calls `body` on a nearly full stack, where passing every entry as an argument fails at 10,000 entries rather than 120,000. */
+/** Calls `body` on a nearly full stack, so that spreading entries into arguments overflows at 10,000 entries instead of 120,000. */
 function onFullStack(body: () => void): void {
   const fits = (count: number): boolean => {
     try {
@@ -84,7 +84,7 @@ function onFullStack(body: () => void): void {
 group("4g", "Properties of every log and every message", () => {
   check("4g.1", [7, 8, 9, 10], "a message succeeds only when the log has prevTerm at prevIndex", tryMessages("refused"))
 
-  check("4g.2", [12], "after a success, the new entries are in the log, right after prevIndex", tryMessages("appended"))
+  check("4g.2", [12], "on success, the new entries are in the log, right after prevIndex", tryMessages("appended"))
 
   check("4g.3", [17, 18], "a message that starts below the base is checked at the base", tryMessages("across the base"))
 

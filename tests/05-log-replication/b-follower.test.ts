@@ -27,7 +27,7 @@ group("5d", "What a follower does", () => {
       log 1 1 2 2 2 | AppendEntries, prevLog 1/1, entries 1 | success 2
       log 1 1 2 2 2 | AppendEntries, prevLog 1/1            | success 1
 
-    5d.7 [11] matchIndex is the same if the follower already had the entries
+    5d.7 [11] matchIndex is the same whether or not the follower already had the entries
       log 1 1 5 | AppendEntries, prevLog 1/1, entries 1 5 5 | success 4
       log 1 1 5 | AppendEntries, entries 1 1                | success 2
 

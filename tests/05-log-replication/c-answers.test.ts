@@ -4,7 +4,7 @@ import { project, rows } from "./project.ts"
 
 group("5e", "What a leader learns from replies", () => {
   rows(`
-    5e.1 [14] after a success, the follower's matchIndex is set to the value in the reply
+    5e.1 [14] a successful reply sets the follower's matchIndex to the value in the reply
       leader, log 1 1 2 5 5                                  | success 5 | matchIndex n2=5, nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=4                  | success 3 | matchIndex n2=3, nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=2 | success 5 | matchIndex n2=5, nextIndex above matchIndex
@@ -14,7 +14,7 @@ group("5e", "What a leader learns from replies", () => {
       leader, log 1 1 2 5 5                 | success 2 | matchIndex n2=2
       leader, log 1 1 2 5 5, nextIndex n2=3 | success 2 | matchIndex n2=2
 
-    5e.3 [15] a success that arrives late does not decrease matchIndex
+    5e.3 [15] a successful reply that arrives late does not decrease matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=4 | success 0 or success 2 or success 4 | matchIndex n2=4, nextIndex above matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=4 | success 0 or success 2 | unchanged, effects none
 
@@ -41,7 +41,7 @@ group("5e", "What a leader learns from replies", () => {
       leader, servers 4, log 1 2 3, nextIndex n2=3 | success 2     | nextIndex n3=4 n4=4, matchIndex n3=0 n4=0
       leader, servers 4, log 1 2 3, nextIndex n2=3 | success false | nextIndex n3=4 n4=4, matchIndex n3=0 n4=0
 
-    5e.9 [8] after a success, the leader sends the next entries
+    5e.9 [8] after a successful reply, the leader sends the next entries
       leader, log 1 1 2 5 5, nextIndex n2=3 | success 3 then answered heartbeat | entry 4 to n2
   `)
 

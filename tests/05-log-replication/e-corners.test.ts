@@ -68,7 +68,7 @@ group("5h", "Corner cases", () => {
       leader, log (5/3) 5, nextIndex n2=3, matchIndex n2=2 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
       leader, log (5/3) 5, nextIndex n2=5, matchIndex n2=4 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
 
-    5h.10 [10 11] the reply goes to the sender and follows project 4's rules, even below the base and commitIndex
+    5h.10 [10 11] the reply goes to the sender and follows project 4's rules, even if the message starts below the base or commitIndex
       log 1 1, leader n3, commitIndex 1 | AppendEntries, prevLog 2/1, entries 5       | success 3
       log 1 1, leader n3, commitIndex 1 | AppendEntries, entries 1 1 5                | success 3
       log 1 1, leader n3, commitIndex 1 | AppendEntries, prevLog 3/3, entries 5       | success false 0
@@ -101,7 +101,7 @@ group("5h", "Corner cases", () => {
   })
 
   rows(`
-    5h.15 [11] all 100 entries are acknowledged; a refusal has matchIndex 0, regardless of what is committed
+    5h.15 [11] a message with 100 entries is acknowledged in full; a refusal has matchIndex 0, regardless of what is committed
       log 1 1 2, commitIndex 2 | AppendEntries, prevLog 3/3, entries 5     | success false 0
       log none                 | AppendEntries, entries${" 1".repeat(100)} | success 100
   `)

@@ -20,7 +20,7 @@ function figure8(): Cluster {
   return new Cluster(quick, nodes, "decree")
 }
 
-/** Runs four of the leader's heartbeats while the given servers are cut off from the rest. */
+/** Has the leader send four heartbeats while the given servers are cut off from the rest. */
 function among(cluster: Cluster, leaderId: string, ...ids: readonly string[]): void {
   cluster.cut(...ids)
   cluster.beat(leaderId, 4)
@@ -93,7 +93,7 @@ group("6d", "The whole cluster", () => {
     allHave(cluster, 2, "the network heals")
   })
 
-  check("6d.8", [2, 11], "Figure 8: an older entry on a majority is overwritten, not committed", () => {
+  check("6d.8", [2, 11], "Figure 8: an older entry stored on a majority is overwritten, not committed", () => {
     const cluster = figure8b()
     makeLeader(cluster, "n1", ["n1", "n2", "n3"]) // (c) n1 leads in term 4 and sends n3 the term 2 entry
     cluster.loseAll()

@@ -59,7 +59,7 @@ group("6e", "The application", () => {
       p 5/1 | apply 2/2 | overwritten p
       q 6/1 | apply 2/2 | overwritten q
 
-    6e.16 [13 15] the answers to one apply effect are in index order, regardless of type
+    6e.16 [13 15] the answers produced by one apply effect are in index order, regardless of type
       b 6/5, c 5/7        | apply 5/7 | applied c 1, overwritten b
 
     6e.10 [15] a proposal keeps waiting if an entry from an earlier or the same term is applied at an earlier index
@@ -127,7 +127,7 @@ group("6g", "Corner cases in the service", () => {
       new 5/4 | apply 5/1 | overwritten new
   `)
 
-  check("6g.5", [14, 15], "a leader's own entry also overwrites the proposals for its index and later ones", () => {
+  check("6g.5", [14, 15], "a leader's null entry also overwrites proposals at its index and later ones", () => {
     const { service, answers } = project.serve(machine, waitingFor("a 2/1, b 3/1, c 4000/1"), [apply(2, null, 2)])
     const got = answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted()
     const expected = ["overwritten a", "overwritten b", "overwritten c"]
@@ -174,7 +174,7 @@ group("6g", "Corner cases in the service", () => {
     needsProposal(accept(9), "accepted at 9")
   })
 
-  check("6g.12", [13, 15], "when an entry is applied, all proposals it decides are answered in order", () => {
+  check("6g.12", [13, 15], "when an entry is applied, all affected proposals are answered in order", () => {
     const term = fc.integer({ min: 1, max: 3 })
     const proposals = fc.uniqueArray(fc.tuple(fc.integer({ min: 1, max: 8 }), term), {
       maxLength: 6,

@@ -74,7 +74,7 @@ group("7b", "Voting", () => {
   `)
 
   rows(`
-    7b.13 [6] an unknown candidate also gets the vote, because the server's voter list may be out of date (section 6)
+    7b.13 [6] even an unknown candidate gets the vote, because the server's voter list may be out of date (section 6)
       follower         | RequestVote, from n4 | voteGranted, votedFor n4
       voters n2 n3     | RequestVote          | voteGranted, votedFor n2
       voters n2 n3 n4  | RequestVote, term 6, from n5 | voteGranted, votedFor n5

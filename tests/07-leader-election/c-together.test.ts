@@ -162,7 +162,7 @@ group("7g", "The whole cluster", () => {
     holds(cluster.history.committed > before, scenario, "the last command to be committed", cluster.format())
   })
 
-  check("7g.12", [24], "a follower with a conflicting log receives the log of the leader it elected", () => {
+  check("7g.12", [24], "a follower with a conflicting log receives the newly elected leader's log", () => {
     const voters = servers(3)
     const cluster = new Cluster(quick, [
       server("n1", { voters, currentTerm: 6, log: logOf(1, 1, 1, 5) }),

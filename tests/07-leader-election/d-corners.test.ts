@@ -90,7 +90,7 @@ group("7h", "Corner cases", () => {
     }
   })
 
-  check("7h.11", [1], "a server adopts a newer term from any sender and any message type, even project 11's", () => {
+  check("7h.11", [1], "a server adopts a newer term from any message, regardless of its sender or type", () => {
     row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
     const node = serverOf(follower)
     const unknown = { ...rejected("n2", "n1", 8), type: "InstallSnapshot" } as const

@@ -64,7 +64,7 @@ group("8a", "Properties", () => {
       "an entry is committed: sometimes",
       "entries are committed in two terms: sometimes",
     ]
-    same(descriptions.slice(0, 8), expected, "the first eight of `properties`")
+    same(descriptions.slice(0, 8), expected, "the first eight items in `properties`")
     same(new Set(descriptions).size, descriptions.length, "the number of distinct names in `properties`")
     const quiet = momentOf("n1", "n2 1", "")
     for (const { name, kind } of project.properties)
@@ -254,7 +254,7 @@ group("8a", "Properties", () => {
       "                                  | n3 leader 9 log 5 7               | n3 commitIndex 2 |                       | does not
   `)
 
-  check("8a.22", [11], "`inspect` returns the first broken property's name and sentence", () => {
+  check("8a.22", [11], "`inspect` returns the first broken property's name and description", () => {
     const fine = stateProperty("fine", () => null)
     const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
     const wrong = stateProperty("wrong", () => "all wrong")
@@ -304,7 +304,7 @@ group("8a", "Properties", () => {
           if (!moment) continue
           const expected = figure3.filter((each) => each.broken(moment) !== null).map(({ name }) => name)
           const got = mine.filter((each) => each.broken(moment) !== null).map(({ name }) => name)
-          // Formatting a moment takes longer than everything else here.
+          // Format the moment only on a mismatch, because formatting is the slowest part of this loop.
           if (got.join() !== expected.join())
             same(
               got,

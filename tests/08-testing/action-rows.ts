@@ -19,7 +19,7 @@ export function formatWorld({ nodes, inFlight }: World): string {
   return `${nodes.map(formatNode).join("\n")}\nin flight: ${messages}`
 }
 
-/** Takes an action and fails the check if it is impossible. */
+/** Performs an action, failing the check if the action is impossible. */
 export function acts(raft: Raft, world: World, action: Action): Acted {
   const acted = project.act(raft, world, action)
   holds(acted !== null, `${formatWorld(world)}\n${formatAction(action)}`, "a new world", "null")

@@ -66,7 +66,7 @@ group("8b", "The cluster", () => {
   })
 
   actRows()(`
-    8b.5 [14] \`timeout\`, \`heartbeat\` and \`propose\` give the server an event
+    8b.5 [14] \`timeout\`, \`heartbeat\` and \`propose\` pass an event to the server
       none | timeout n2   | n2 electionTimeout  | none
       none | heartbeat n3 | n3 heartbeatTimeout | none
       none | propose n1 x | n1 propose x        | none
@@ -193,7 +193,7 @@ group("8b", "The cluster", () => {
     }
   })
 
-  check("8b.17", [19], "`replay` takes the actions in order and skips impossible ones", () => {
+  check("8b.17", [19], "`replay` performs the actions in order and skips impossible ones", () => {
     const schedule = scheduleOf(
       2,
       "propose n1 a, propose n7 b, propose n2 c, deliver RequestVote n1>n2 1, propose n1 d, crash n2",
@@ -216,7 +216,7 @@ group("8b", "The cluster", () => {
     const scenario = `servers that count heartbeats\n${formatSchedule(schedule)}\nreplay`
     const stopped = project.replay(counters(9), schedule, [more, many])
     const violation = { property: "not too many", what: "n1 is in a forbidden state" }
-    same(stopped.violation, violation, `${scenario}; with a limit of 1: the violation, with the property's sentence`)
+    same(stopped.violation, violation, `${scenario}; with a limit of 1: the violation and its description`)
     same(stopped.schedule.actions.length, 3, `${scenario}; with a limit of 1: how many actions were taken`)
     const counts = stopped.world.nodes.map(({ commitIndex }) => commitIndex)
     same(counts, [2, 1], `${scenario}; with a limit of 1: the servers' counts at the end`)

@@ -36,10 +36,10 @@ const frequent = planted.filter(({ id, servers }) => servers === 3 && !rare.incl
 const few = planted.filter(({ id }) => ["log-dup-append", "vote-twice"].includes(id))
 const quick = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-twice"].includes(id))
 
-/** Broken after a few dozen actions in nearly every schedule. */
+/** A property that nearly every schedule breaks within a few dozen actions. */
 const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
 
-/** Broken once entries have been committed in two terms. This shows whether a search gets that far. */
+/** A property that is broken once entries have been committed in two terms. Used to test whether a search gets that far. */
 const oneCommitTerm = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
   committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
 )
@@ -224,7 +224,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       same(progress.at(-1)?.actions, actions, `${scenario}: \`actions\` in the last call, and in the result`)
       if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
-    // Stopping a search at a schedule's last moment gives a lower bound on the schedule's actions, including lost messages.
+    // Stopping the search at a schedule's last moment gives a lower bound on the number of actions, including dropped messages.
     for (let seed = 1; seed <= 9; seed++) {
       let moments = 0
       const one = { ...options, seed, schedules: 1 }
@@ -318,7 +318,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  // A search that finds nothing takes seconds. With a shorter limit, a busy machine would interrupt and restart it.
+  // A search that finds nothing takes several seconds. With a shorter time limit, it would be interrupted and restarted on a busy machine.
   check("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
     const what = "planted: commits an entry from an older term by counting replicas (Figure 8)"
     finds(what, { raft: figure8, servers: 3, seed: 1, schedules: 10_000, properties: figure3 })

@@ -17,7 +17,7 @@ const figure8 = await withBug("commit-old-term")
 
 const planted = await withBugs("vote-twice log-gap rep-match-guess count-refusals elected-commits vote-length-only")
 
-/** The violation's sentence contains the counts of all servers, so it changes when actions are removed. */
+/** The violation's description contains the counts of all servers, so it changes when actions are removed. */
 const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
   const counts = nodes.map(({ commitIndex }) => commitIndex)
   return Math.max(...counts) >= 3 ? `the servers have counted ${counts.join(", ")}` : null
@@ -54,8 +54,8 @@ function shrinksTo(left: string, raft: Raft, schedule: Schedule, properties: rea
 }
 
 /**
- * A property for servers that log commands. It is broken when n1 logs the command "now", if `passes` returns true for the
- * commands that n1 logged before that. This lets actions depend on each other in any way.
+ * A property for servers that log commands. It is broken when n1 logs the command "now" and `passes` returns true for the
+ * commands that n1 logged earlier. This allows arbitrary dependencies between actions.
  */
 function puzzle(passes: (logged: ReadonlySet<Json>) => boolean): Always {
   return noServer("the puzzle", ({ id, log }) => {
@@ -140,7 +140,7 @@ group("8d", "Shrink", () => {
       shrinksTo("heartbeat n1, heartbeat n1, heartbeat n1", leadsBeforeHeartbeat, scheduleOf(2, beats), properties)
   })
 
-  check("8d.7", [27, 28], "a schedule that ends with a step that throws can be shrunk", () => {
+  check("8d.7", [27, 28], "a schedule whose last step throws can be shrunk", () => {
     const beats =
       "timeout n1, heartbeat n2, heartbeat n1, timeout n1, heartbeat n2, heartbeat n1, heartbeat n2, timeout n1"
     shrinksTo("heartbeat n1, heartbeat n1, timeout n1", brokenClocks, scheduleOf(2, beats), figure3)
@@ -176,7 +176,7 @@ group("8d", "Shrink", () => {
     for (const { id, raft } of planted) shrinks(raft, violating(raft), figure3, `planted: ${id}, a random schedule`)
   })
 
-  check("8d.11", [27, 28], "a random schedule that leads to Figure 8 is shrunk", { timeFactor: 5, points: 2 }, () => {
+  check("8d.11", [27, 28], "a random schedule with the Figure 8 bug is shrunk", { timeFactor: 5, points: 2 }, () => {
     const schedule = violating(figure8)
     const small = shrinks(
       figure8,

@@ -79,7 +79,7 @@ function explains(raft: Raft, schedule: Schedule, properties: readonly Property[
 
 const roles = ["follower", "candidate", "leader"] as const
 
-/** Looks for a server's row in the tables: its name, the terms of its log in order, its role. */
+/** Checks that the tables have a row for the server, with its name, the terms in its log (in order) and its role. */
 function hasRow({ id, log, role }: RaftNode, lines: readonly string[], label: string): void {
   const terms = log.entries.map(({ term }) => term)
   const own = lines
@@ -109,7 +109,7 @@ group("8e", "Explain", () => {
     explains(correct, scheduleOf(3, `${elect}, ${more}`), figure3, "a correct Raft")
   })
 
-  check("8e.2", [30], "an explanation starts with the broken property's name and sentence", () => {
+  check("8e.2", [30], "an explanation starts with the broken property's name and description", () => {
     explains(voteTwice, both, figure3, "planted: vote-twice")
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const beats = "heartbeat n1, heartbeat n2, heartbeat n2"

@@ -92,7 +92,7 @@ function checkFound(options: ExhaustOptions, got: Exhausted, length: number | nu
     wrong?.property,
     `${proof}\nthe broken property, and the one that is broken when the suite replays the schedule`,
   )
-  // The sentence may contain more than the error message.
+  // The violation's description may contain more than just the error message.
   const sentence = violation.property === "step throws" ? wrong?.what.replace(/^\w+: /, "") : wrong?.what
   holds(violation.what.includes(sentence ?? ""), `${proof}\nwhat is wrong`, sentence ?? "", violation.what)
   same(again.schedule.actions.length, schedule.actions.length, `${proof}\nreplayed by the suite: actions taken`)

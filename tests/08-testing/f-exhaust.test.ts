@@ -116,7 +116,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       count-refusals   | servers 3, terms 2, entries 1, messages 2, symmetry true false, check figure-3 | actions 10
       commit-self-only | servers 3, terms 2, entries 1, messages 2, symmetry true false, check figure-3 | actions 13
 
-    8f.15 [36] the violation's sentence mentions the same servers as its schedule
+    8f.15 [36] the violation's description uses the same server names as its schedule
       callers | servers 3, terms 1, messages 4, symmetry true false, check votes-below-2 | actions 4
 
     8f.16 [37] a step that breaks a property is found even if it leads to a state already visited
@@ -126,7 +126,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     8f.17 [36 37] a step that throws is reported
       throwers | servers 2, terms 1, messages 1, symmetry true false | actions 4
 
-    8f.18 [38] in rounds mode, a whole election is one move, with any subset of the other servers
+    8f.18 [38] in rounds mode, a whole election involving any subset of the other servers is a single move
       callers        | servers 2, terms 1, messages 4, mode rounds, symmetry false                    | states 9, depth 2
       callers        | servers 3, terms 1, messages 6, mode rounds, symmetry false                    | states 125, depth 3
       voteAnnouncers | servers 3, terms 1, messages 8, mode rounds, check votes-below-1               | actions any
@@ -149,7 +149,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
   exhaustRows(
     `
-    8f.21 [38] rounds mode finds Figure 8 with 3 servers, 4 terms and 1 entry
+    8f.21 [38] rounds mode finds the Figure 8 bug with 3 servers, 4 terms and 1 entry
       commit-old-term | servers 3, terms 4, entries 1, messages 4, mode rounds, maxStates 400000, check figure-3 | actions any
   `,
     { expensive: true, points: 3 },
@@ -191,7 +191,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       counters 1000000000 | servers 2, maxStates 500                              | states 500, complete false
   `)
 
-  check("8f.25", [40], "`onProgress` is called once for each distance, with the number of states so far", () => {
+  check("8f.25", [40], "`onProgress` is called once per depth, with the number of states found so far", () => {
     for (const [name, symmetry, terms, messages, ...levels] of [
       ["clocks", false, 2, 0, 4, 10, 17, 23, 26, 27, 27],
       ["clocks", true, 2, 0, 2, 4, 6, 8, 9, 10, 10],

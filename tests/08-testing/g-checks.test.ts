@@ -82,7 +82,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       `8g.${10 + i}`,
       [43],
       `your checks find ${enough} of 100 bugs that are not in the catalogue`,
-      { points: 4, afterPrevious: i > 0 }, // each uses the results of the previous one
+      { points: 4, afterPrevious: i > 0 }, // each check reuses the previous check's results
       async () => {
         await requireSound()
         const { caught, tried, all, projects: by } = await score(enough, budget)

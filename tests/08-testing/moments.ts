@@ -5,7 +5,7 @@ import { figure3, remember } from "../raft/reference.ts"
 /** Creates moments without any of the student's code. */
 
 /**
- * The moment when one server's state changes to `after`. No property was broken before, so it makes no difference
+ * The moment when one server's state changes to `after`. No property is broken beforehand, so it makes no difference
  * whether a property looks at the whole cluster or only at what has changed.
  */
 export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: History): Moment {

@@ -72,7 +72,7 @@ const unwrapped = subject<Project>({
   },
 })
 
-/** Copies `part` so that its functions stop working when the check ends. Otherwise, a project could keep them for the next check. */
+/** Returns a copy of `part` whose functions stop working when the check ends, so that a project cannot reuse them in the next check. */
 export function revocable<T>(part: T, to = exported()): T {
   if (typeof part === "function")
     return function (this: unknown, ...args: unknown[]): unknown {

@@ -16,10 +16,10 @@ const mutants = raftMutants()
 
 export const correct: RaftUnderTest = watched(await linkRaft(reference), keepAlive)
 
-/** Our Raft with each of the given planted bugs from projects 4 to 7. */
+/** Returns one version of our Raft for each of the given planted bugs from projects 4 to 7. */
 export const withBugs = (ids: string) => Promise.all(ids.split(/\s+/).map((id) => mutantOf("bugs", id)))
 
-/** Our Raft with each of the given variants. */
+/** Returns one version of our Raft for each of the given variants. */
 export const withVariants = (ids: string) => Promise.all(ids.split(/\s+/).map((id) => mutantOf("variants", id)))
 
 export const withBug = async (id: string): Promise<RaftUnderTest> => (await mutantOf("bugs", id)).raft

@@ -2,7 +2,7 @@ import { deepFreeze } from "#suite"
 import type { Acted, Action, Raft, Schedule, World } from "../../projects/08-testing/contract.ts"
 import { figure3, search, tryOut, act, begin } from "../raft/reference.ts"
 
-/** Random schedules from the reference solution's search, regardless of which project is under test. */
+/** Random schedules. They always come from the reference solution's search, never from the project under test. */
 
 interface Transition extends Acted {
   readonly before: World

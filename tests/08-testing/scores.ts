@@ -71,7 +71,7 @@ const notScored =
   last-term-as-text last-index-as-text commit-ends-of-voters rep-late-success-sends rep-late-refusal-answered
   vote-after-own rep-last-thousand`.split(/\s+/)
 
-/** Rafts with a planted bug: those in the students' catalogue, and the others. */
+/** Rafts with a planted bug, split by whether the bug is in the students' catalogue. */
 export const [inCatalogue, others] = splitByCatalogue()
 
 /** The instructor's own planted bugs, if there are any. */
@@ -95,7 +95,7 @@ function splitByCatalogue(): readonly [inCatalogue: readonly MutantRaft[], other
   return [all.filter(isListed), all.filter((each) => !isListed(each))]
 }
 
-/** A failure of one of the student's checks: its name and its message. */
+/** A failure of one of the student's checks: the check's name and the error message. */
 export interface Alarm {
   readonly check: string
   readonly message: string

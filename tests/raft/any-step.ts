@@ -20,12 +20,12 @@ export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode,
   throw new CheckFailure({ kind: "broken", summary: `this must be true of every step: ${rule}`, expected: rule, got })
 }
 
-/** Whether a correct server could never be in this state, because it would already have become the leader or committed more. */
+/** Whether this state is impossible for a correct server, which would already have become the leader or committed more entries. */
 const isImpossibleState = (server: RaftNode): boolean =>
   brokenRule({ ...commitmentRules, ...electionRules }, server, { type: "heartbeatTimeout" }, server, []) !== null
 
 /**
- * Gives servers in random states one event of every kind, and then a sequence of these events, since a request may arrive again after
+ * Tests servers in random states with one event of each kind, then with a sequence of these events, since a request may arrive again after
  * the server has changed. The seed also selects the range of indexes and terms.
  * @param only  if given, only events of this type are tried
  */
@@ -53,7 +53,7 @@ export function tryAnyStep(project: Stepper, first: number, count: number, only?
       .filter(({ type }) => type !== "electionTimeout" || server.voters.includes(server.id)) // a non-voting server need not start an election
       .map((event) => moved(event, place))
     for (const event of possible) step(node, event)
-    // Only followers with peers get a sequence. On other servers, two events could commit different entries at the same index.
+    // Only followers with peers are tested with a sequence. On other servers, two events could commit different entries at the same index.
     if (server.role === "follower" && server.voters.length > 1)
       for (let count = 0, state = node; count < 12; count++) state = step(state, pick(possible, next))
   })

@@ -45,7 +45,6 @@ function details(message: Message): string {
   }
 }
 
-/** Formats an event. */
 export function formatEvent(event: RaftEvent): string {
   switch (event.type) {
     case "propose":

@@ -2,7 +2,7 @@ import { fail, inFull } from "#suite"
 import type { Envelope, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { History } from "./history.ts"
 
-/** The limit is high because a follower that lacks thousands of entries may refuse one message for each of them. */
+/** The limit is high because a follower that is thousands of entries behind may refuse one message per missing entry. */
 const maxDeliveries = 20_000
 
 /**
@@ -60,7 +60,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     return node
   }
 
-  /** The current leader with the highest term. */
+  /** Returns the leader, or the one with the highest term if there are several. */
   leader(): Node | undefined {
     return this.nodes.filter(({ role }) => role === "leader").toSorted((a, b) => b.currentTerm - a.currentTerm)[0]
   }

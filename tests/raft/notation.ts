@@ -98,7 +98,7 @@ export function natural(text = ""): number {
   return /^\d+$/.test(text) ? Number(text) : unreadable(text, "a number")
 }
 
-/** Reports a bug in a suite. */
+/** Throws an error for invalid notation, which indicates a bug in the suite. */
 export function unreadable(text: string, expected: string): never {
   throw new SyntaxError(`"${text}" cannot be read: expected ${expected}`)
 }

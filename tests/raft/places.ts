@@ -6,7 +6,7 @@ export interface Place {
   readonly terms: Term
 }
 
-/** Bugs often appear where a number needs one more digit or bit. */
+/** Offsets near digit and bit boundaries, where bugs often appear. */
 export const places: readonly [Place, ...Place[]] = [
   { indexes: 0, terms: 0 },
   { indexes: 7, terms: 7 },

@@ -74,7 +74,7 @@ export function runSchedules(
 export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFormat("en-GB").format(sizes.map(String))
 
 /**
- * The state of a long-running cluster, since Raft must also work with a thousand terms and entries. A project written in another
+ * The state of a long-running cluster, to test that Raft still works after a thousand terms and entries. A project written in another
  * language receives the whole log with each call, so it is given a shorter log.
  */
 export function longHistory(most = 1_100) {
@@ -208,7 +208,7 @@ function shuffled(ids: readonly ServerId[], random: Random): readonly ServerId[]
 }
 
 /**
- * Ends all faults, then gives each server a timeout in turn until there is a leader and `isDone` returns true. Fails if that never happens.
+ * Stops all faults, then makes each server time out in turn until there is a leader and `isDone` returns true. Fails if that never happens.
  * @param expected  a description of what `isDone` checks
  */
 export function recover(

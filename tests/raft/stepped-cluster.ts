@@ -14,7 +14,7 @@ import { Network } from "./network.ts"
 import { stepped } from "./shapes.ts"
 import { differing, formatEvent, formatNode } from "./format.ts"
 
-/** A project's `step`. It is declared as a method, whose parameters are checked less strictly, so it may accept fewer kinds of events. */
+/** A project's `step`. TypeScript checks method parameters less strictly, so declaring it as a method lets it accept fewer kinds of events. */
 export interface Stepper {
   step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
 }

@@ -3,7 +3,7 @@ import type { Term } from "../../projects/03-planning/contract.ts"
 
 export { merge, termLists } from "./reference.ts"
 
-/** Logs for `forAll`, each as the terms of its entries. */
+/** Logs for `forAll`, each represented as a list of its entries' terms. */
 
 const increments = fc.array(fc.integer({ min: 0, max: 1 }), { maxLength: 5 })
 
