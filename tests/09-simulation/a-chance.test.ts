@@ -17,7 +17,7 @@ function samplesOf(distribution: Distribution, n: number, seed = 5): readonly nu
   return many(n, () => project.sample(distribution, random))
 }
 
-/** Fails if any two of the given streams share two consecutive numbers. */
+/** Fails if any two of the given streams share a pair of consecutive numbers. */
 function unrelated(streams: Readonly<Record<string, Random>>, scenario: string): void {
   const seen = new Map<string, string>()
   for (const [name, random] of Object.entries(streams)) {
@@ -248,7 +248,7 @@ group("9a", "Randomness", () => {
       0=1 0.5=3 0.9=10 1=110 | 1-110 1, 1-2 0.25, 1-3 0.5, 1-4.75 0.6, 1-6.5 0.7, 1-10 0.9, 1-60 0.95, 1-85 0.975
       0=10 1=20              | 10-20 1, 10-12 0.2, 12-14 0.2, 14-16 0.2, 16-18 0.2, 18-20 0.2
 
-    9a.18 [6] two points with the same fraction leave a gap; two with the same time give many samples with that time
+    9a.18 [6] two points with the same fraction leave a gap; two with the same time make that exact time common
       0=0 0.5=10 0.5=20 1=30    | 0-30 1, 10.01-19.99 0, 0-10 0.5, 25-30 0.25
       0=5 0.3=5 0.3=6 0.3=8 1=8 | 5-5 0.3, 8-8 0.7
       0=1 0=4 1=6 1=9           | 4-6 1

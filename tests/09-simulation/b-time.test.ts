@@ -22,7 +22,7 @@ function shuffled(n: number): readonly number[] {
  *
  *     a 5, b 1, a does cancel c, c 7, run 10 | b@1 a@5
  *
- * `a 5` schedules callback a at 5 ms. `a does …` says what it does when called. `refused at 5` and `refused run 5` mean
+ * `a 5` schedules callback a at 5 ms. `a does …` says what the callback does when called. `refused at 5` and `refused run 5` mean
  * that the clock throws a RangeError.
  */
 const clockRow = reader((cells) => {
@@ -103,7 +103,7 @@ group("9b", "Time", () => {
   })
 
   clockRows(`
-    9b.5 [9] within a callback, \`now\` is exactly the time it was scheduled for
+    9b.5 [9] within a callback, \`now\` is exactly the callback's scheduled time
       a 0.30000000000000004, b 0.3333333333333333, c 1e-9, d 1000000.1428571428, run 2000000
         | c@1e-9 a@0.30000000000000004 b@0.3333333333333333 d@1000000.1428571428
 

@@ -47,7 +47,7 @@ const arrivalRows = checksOf(
  *
  *     n1>n2 latency 50 | n1>n2 50, cut a n1>n2+n3, n1>n2 cut, undo a
  *
- * `n1>n2 50` sends a message at 0, which must arrive at 50. With `lost` it must be lost, and with `cut` its direction must be cut.
+ * `n1>n2 50` sends a message at 0, which must arrive at 50. With `lost`, it must be lost; with `cut`, that direction must be cut.
  */
 const sendRow = reader(([options = "", happens = ""]) => {
   const given: { links: Record<string, Partial<Link>> } & Partial<Link> = { links: {} }
@@ -170,7 +170,7 @@ group("9c", "The network", () => {
     )
   })
 
-  check("9c.11", [17], "a free arrival is not delayed and does not delay others", () => {
+  check("9c.11", [17], "a message selected for reordering is not held back and does not hold others back", () => {
     // The second message is delayed only if it is fast, the first is slow, and neither is selected for reordering.
     for (const reorder of [0.25, 0.8]) {
       const some = network({ latency: fastOrSlow, reorder })
@@ -215,7 +215,7 @@ group("9c", "The network", () => {
     same(got, expected, "a hundred messages from n1 to n2, with traffic on other links: when they arrive")
     const other = many(100, (i) => alone.send("n2", "n1", i))
     const isOther = show(other) !== show(expected)
-    holds(isOther, "a hundred messages from n2 to n1", "arrival times that differ from the n1 to n2 link's", "the same")
+    holds(isOther, "a hundred messages from n2 to n1", "different arrival times than on the link n1>n2", "the same")
   })
 
   check("9c.15", [18], "all random numbers come from the given stream", () => {

@@ -117,7 +117,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.7", [23], "a partition has servers inside and outside, and the groups vary in members and size", () => {
+  check("9d.7", [23], "a partition has servers on both sides, and the groups vary in membership and size", () => {
     for (const servers of [["n1", "n2"], five]) {
       const insides = only(faultsOf(busy, 20, servers), "partition").map(({ inside }) => inside)
       const outsides = insides.map((inside) => servers.filter((server) => !inside.includes(server)))

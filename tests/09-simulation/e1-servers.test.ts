@@ -172,7 +172,7 @@ group("9e", "The run", () => {
     ]
     const [, node] = protocolOf("saving-sender")
     run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(50), duration: 170, properties })
-    const scenario = "at 100 n1 starts a step that increments its term and is saved at 150, and n2 also has a heartbeat"
+    const scenario = "at 100, n2 handles a heartbeat and n1 starts a step that increments its term and is saved at 150"
     same(
       terms,
       ["n2: 0 0", "n1: 1 0", "n2: 1 0"],

@@ -62,13 +62,13 @@ group("9e", "The run", () => {
       "notes from n1 reach n2 at 105, 205, …; n2 takes 250 ms to save each, then tells n3; n2 is down from 340 to 370"
     const result = run({ node: recording(node, seen), timers, disk: always(250), faults, duration: 900 })
     // The first save would end at 355, but the server crashes. The next one lasts from 405 to 655.
-    same(times(result, "n2", notes), [655], `${scenario}: when n2 finishes saving one`)
-    same(times(result, "n3", notes), [660], `${scenario}: when n3 hears about one`)
+    same(times(result, "n2", notes), [655], `${scenario}: when n2 finishes saving a note`)
+    same(times(result, "n3", notes), [660], `${scenario}: when n3 hears from n2`)
     const own = seen.filter(({ before, event }) => before.id === "n2" && event.type === notes)
     const numbers = own.flatMap(({ event }) => ("from" in event ? [event.term] : []))
-    same(numbers, [0, 3, 4], `${scenario}: which notes it handles, counting from 0`)
+    same(numbers, [0, 3, 4], `${scenario}: which notes n2 handles, counting from 0`)
     same(own[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
-    same(own[1]?.before.currentTerm, 0, `${scenario}: its term after the crash; it was saving term 1`)
+    same(own[1]?.before.currentTerm, 0, `${scenario}: n2's term after the crash, which interrupted the save of term 1`)
     same(own.length, 3, `${scenario}: n2's steps for notes (at 105, at 405, and at 655 for the note from 505)`)
   })
 
@@ -122,7 +122,7 @@ group("9e", "The run", () => {
       saving  | heartbeat 200, slowDisk n1 50 300-900, slowDisk n1 50 500-700, duration 1150 | n1 steps 200 450 700 850 1000
       counter | heartbeat 200, slowDisk n1 100 300-900, duration 1150                          | n1 steps 200 400 .. 1000
 
-    9e.23 [36 38] timers that start while the clock drifts take 1 / rate times as long
+    9e.23 [36 38] timers that start while the clock is drifting take 1 / rate times as long
       counter | heartbeat 100, election 120, drift n1 2 150-440, duration 795
         | n1 heartbeatTimeout 100 200 250 300 350 400 450 550 650 750, n2 heartbeatTimeout 100 200 .. 700
       "       | "                                                                     | n1 electionTimeout 120 240 300 360 420 480 600 720

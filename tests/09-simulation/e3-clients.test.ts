@@ -48,7 +48,7 @@ group("9e", "The run", () => {
     }
     holds(
       history.length > 1_500,
-      `${scenario}, thinking 5 to 15 ms, 5 seconds`,
+      `${scenario}, think time 5 to 15 ms, for 5 seconds`,
       "about 2,000 requests",
       String(history.length),
     )
@@ -92,7 +92,7 @@ group("9e", "The run", () => {
       late | servers 1, clients 1, heartbeat 200 | invoked 50 255 455 655 855, returned 205 405 605 805 never
   `)
 
-  check("9e.35", [42], "after a refusal, a client retries with the leader given in the reply", () => {
+  check("9e.35", [42], "after a refusal, a client retries with the leader named in the reply", () => {
     for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]) {
       const asked: string[] = []
       const node = toy((self, event) => {
@@ -111,14 +111,14 @@ group("9e", "The run", () => {
     }
   })
 
-  check("9e.36", [42], "if a refusal does not give a leader, the client tries any server", () => {
+  check("9e.36", [42], "if a refusal does not name a leader, the client tries any server", () => {
     const refusing = toy((self, event) => {
       if (event.type !== "propose") return undefined
       return self.id === "n3" ? applied(self, event) : { effects: [refused(null)] }
     })
     const down = { node: instantApplier, faults: [crash("n1", 0.5, 49_000), crash("n2", 0.5, 49_000)] }
     for (const [seed, what, options] of [
-      [1, "refuse without giving a leader", { node: refusing }] as const,
+      [1, "refuse without naming a leader", { node: refusing }] as const,
       ...[1, 2, 3, 4, 5, 6].map((seed) => [seed, "are down", down] as const),
     ]) {
       const workload = { ...one, patience: 20_000, until: 20_000 }
@@ -148,7 +148,7 @@ group("9e", "The run", () => {
     runRow("redirecting | servers 2, clients 1, latency 0 | ends 1000")
   })
 
-  check("9e.38", [43, 44], "a client that gave up ignores a late reply and does not retry", () => {
+  check("9e.38", [43, 44], "a client that has given up ignores a late reply and does not retry", () => {
     runRow(
       "instant | servers 1, patience 30, latency 40 | n1 propose 90 170 .. 970, invoked 50 130 .. 930, answered 0, learned none",
     )
@@ -158,7 +158,7 @@ group("9e", "The run", () => {
     const near = run({ node, servers: 1, workload, duration: 30_000 })
     const asked = times(near, "n1", "propose")
     const late = asked.filter((at) => near.history.every(({ invoked }) => at < invoked || at > invoked + 306))
-    same(late, [], `${what}; messages take 5 ms, patience is 300 ms, thinking 2,000 ms: requests sent after giving up`)
+    same(late, [], `${what}; messages take 5 ms, patience 300 ms, think time 2,000 ms: requests sent after giving up`)
   })
 
   check("9e.39", [33], "a server that crashes loses its state machine and forgets its waiting clients", () => {

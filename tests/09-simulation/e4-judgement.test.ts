@@ -29,7 +29,7 @@ group("9e", "The run", () => {
     same(none, null, "a `sometimes` property that never comes true, and an `always` property that holds: violation")
   })
 
-  check("9e.43", [45], "a moment has the old and new state, the effects, all servers and the history", () => {
+  check("9e.43", [45], "a moment has the old and new states, the effects, all servers and the history", () => {
     const moments: Moment[] = []
     const watch = observer((moment) => moments.push(moment))
     const node = toy((self, { type }) => {
@@ -121,7 +121,7 @@ group("9e", "The run", () => {
   })
 
   runRows(`
-    9e.47 [47] having a leader at any point after the last fault ends counts as recovery
+    9e.47 [47] the cluster has recovered if it has a leader at any point after the last fault ends
       leading-at-13   | servers 1, heartbeat 100, recovery 500, pause n1 850-860, pause n1 950-960, duration 3000 | violation none
       leading-from-16 | servers 1, heartbeat 100, recovery 500, pause n1 950-960, duration 3000                   | violation 1460 Recovery
       leading         | servers 1, heartbeat 100, recovery 500, duration 3000                                     | violation none

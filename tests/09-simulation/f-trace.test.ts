@@ -75,7 +75,7 @@ group("9f", "The trace", () => {
       const lastTerm = termIn(log, endOf(log))
       const summary = { role, term, votedFor, lastIndex: endOf(log), lastTerm, commitIndex }
       const because = event.type === "heartbeatTimeout" ? ["election.some", "part.of it"] : []
-      const scenario = `${id} handled a ${event.type}: its line`
+      const scenario = `${id} handled a ${event.type}: its trace line`
       same(lines[i], { server: id, event: event.type, because, node: summary }, scenario)
       const messages = event.type === "heartbeatTimeout" ? [note(id, "n2", stepsOf(before)), note(id, "n1", 9)] : []
       same(
@@ -138,7 +138,7 @@ group("9f", "The trace", () => {
     const lines = events.map(({ at, type }) => `${type} at ${at}`)
     const expected = ["fault at 300", "fault at 350", "invoke at 50", "return at 60", "invoke at 110", "return at 120"]
     const missing = expected.filter((line) => !lines.includes(line))
-    const scenario = "a client that thinks for 50 ms, messages take 5 ms, a crash from 300 to 350"
+    const scenario = "a client thinks for 50 ms, messages take 5 ms, and n1 is down from 300 to 350"
     holds(missing.length === 0, scenario, `lines: ${missing.join(", ")}`, show(lines))
     const property = stateProperty("failing", () => "always broken")
     const broken = run({ node: counter, timers: { heartbeat: 100 }, properties: [property] })

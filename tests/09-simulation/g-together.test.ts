@@ -107,7 +107,7 @@ group("9g", "The whole simulation", () => {
     check(
       `9g.${4 + i}`,
       [58],
-      `a correct Raft passes under any faults (${i === 0 ? what : `variant ${i}`})`,
+      `a correct Raft passes despite all kinds of faults (${i === 0 ? what : `variant ${i}`})`,
       { timeFactor: 5 },
       () => {
         forSeeds(1, 3, (seed) => {

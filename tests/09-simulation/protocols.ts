@@ -84,7 +84,7 @@ const protocols: Protocols = {
     }),
   ],
   refusing: [
-    "servers that refuse every proposal without giving a leader",
+    "servers that refuse every proposal without naming a leader",
     toy((_, { type }) => (type === "propose" ? { effects: [{ type: "refused", leader: null }] } : undefined)),
   ],
 

@@ -10,9 +10,9 @@ import { always, distributionOf, linesOf, run, times, type Run } from "./runs.ts
  *
  *     counter | heartbeat 100, crash n1 250-550, duration 790 | n1 heartbeatTimeout 100 200 650 750, n2 steps 100 200 .. 700
  *
- * - Protocols are in `protocols.ts`. Times are in milliseconds; `5-9` is any time in between; `100 200 .. 700` continues in equal steps.
+ * - Protocols are in `protocols.ts`. Times are in milliseconds; `5-9` is any time from 5 to 9; `100 200 .. 700` continues in equal steps.
  * - Options are named as in the contract. By default, three servers run for a second, latency is 5, and nothing else happens.
- *   `clients`, `think`, `patience` and `until` configure clients; by default, there is one, which thinks for 50 ms.
+ *   `clients`, `think`, `patience` and `until` configure clients; by default, there is one client, which thinks for 50 ms.
  * - A fault's last value is its time span: from 300 to 600, `slowDisk n1 100 300-600` makes n1's saves take 100 ms longer, and
  *   `drift n1 2 300-600` makes its timers twice as fast.
  * - The result: when a server handled events of one kind (`n1 propose 60`) or of any kind (`n1 steps`), and the phrases in `claims`.

@@ -25,8 +25,8 @@ export const between = (from: number, to: number): Distribution => ({ kind: "uni
 const distributions = new Map<string, Distribution>()
 
 /**
- * `5` is always 5 ms, `5-9` any time in between, and `0=5 0.5=7 1=9` gives quantiles. The same text always gives the same
- * object, since several faults of a plan may share one distribution.
+ * `5` is always 5 ms, `5-9` is any time from 5 to 9, and `0=5 0.5=7 1=9` gives quantiles. The same text always gives the same
+ * object, since several faults in a plan may share one distribution.
  */
 export function distributionOf(text: string): Distribution {
   const distribution = distributions.get(text) ?? parseDistribution(text)

@@ -92,7 +92,7 @@ group("10a", "The machine", () => {
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
   })
 
-  check("10a.16", [7], "a repeated command counts as using its session", { timeFactor: 5 }, () => {
+  check("10a.16", [7], "a repeated command counts as a use of its session", { timeFactor: 5 }, () => {
     const most = project.maxSessions
     const machine = new Machine()
     for (let i = 0; i < most; i++) machine.do(open)

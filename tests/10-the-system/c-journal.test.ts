@@ -52,7 +52,7 @@ function saveAll(journal: Journal, then: (node: RaftNode, i: number) => void, un
 const describeSaves = (i: number) => `${i} states saved, one after another`
 
 group("10c", "The journal", () => {
-  check("10c.1", [21], "without a file, the server starts as new; the file and folder are created", ({ after }) => {
+  check("10c.1", [21], "without a file, the server starts fresh; the file and folder are created", ({ after }) => {
     const file = journalPath(after)
     same(open(file, after).node, server("n1"), "no file: the node")
     holds(existsSync(file), "no file: afterwards", "the file exists", "it does not")
@@ -142,7 +142,7 @@ group("10c", "The journal", () => {
     },
   )
 
-  check("10c.8", [24], "after a torn line, later saves are restored", ({ after }) => {
+  check("10c.8", [24], "saves made after a torn line are restored", ({ after }) => {
     const file = journalPath(after)
     const journal = open(file)
     saveAll(journal, () => undefined, 4)

@@ -10,8 +10,8 @@ import { project } from "./project.ts"
 import { Wire } from "./wire.ts"
 
 /**
- * An in-memory folder, if available. Its files still outlive a process, and saves are faster than on disk.
- * If TMPDIR is set, it may be the only writable folder.
+ * An in-memory folder, if available. Its files still outlive the process that wrote them, and saves are faster than on disk.
+ * If TMPDIR is set, it is used instead, because it may be the only writable folder.
  */
 const parent = process.env.TMPDIR === undefined && existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
 

@@ -133,7 +133,7 @@ group("10e", "The client", () => {
       same(await increment(it), integer(5), `once: ${once}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
       const asked = commands(server)
       same(asked.length, 3, `once: ${once}: how many times it was sent`)
-      same([...new Set(asked)].length, 1, `once: ${once}: the same words each time:\n${asked.join("\n")}`)
+      same([...new Set(asked)].length, 1, `once: ${once}: the same command each time:\n${asked.join("\n")}`)
     }
   })
 
@@ -218,7 +218,7 @@ group("10e", "The client", () => {
       Array.from({ length: 10 }, (_, i) => String(i)),
       "ten commands at once: the order they were sent in",
     )
-    same(most, 1, "the maximum number of commands sent at a time")
+    same(most, 1, "the maximum number of commands in flight at once")
   })
 
   check("10e.13", [39], "close ends every connection; later commands are rejected", async ({ after }) => {

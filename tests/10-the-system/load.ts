@@ -7,7 +7,7 @@ import { project } from "./project.ts"
 /** The pause between a client's commands, in milliseconds: about as long as a command takes. */
 const usualPause = 50
 
-/** Clients that send commands until `judge` is called. While a check waits for their replies, they do not pause. */
+/** Clients that send commands until `judge` is called. They do not pause while a check is waiting for their replies. */
 export class SuiteLoad {
   readonly #load: Load
 

@@ -38,7 +38,7 @@ export function leaderOf(cluster: LocalCluster, among = cluster.ids): Promise<st
   return eventually(`a leader among ${among.join(", ")}`, cluster.leader(among))
 }
 
-/** Fails if a server has printed that something is not written yet. */
+/** Fails if a server's output contains "is not written yet". */
 export function requireWritten(lines: readonly string[]): void {
   const unwritten = lines.find((line) => line.includes("is not written yet"))
   if (unwritten !== undefined) fail("not-written", unwritten.trim())

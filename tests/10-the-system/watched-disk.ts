@@ -7,7 +7,7 @@ const real = { openSync, writeSync, writevSync, fsyncSync, fdatasyncSync, writeF
 
 /** The disk used by the servers in this process. It counts syncs and can be made to fail for selected files. */
 export class WatchedDisk {
-  /** The number of syncs so far, whichever function caused them. */
+  /** The number of syncs so far, regardless of which function caused them. */
   syncs = 0
   /** Whether writing to the given file fails. */
   failing: (path: string) => boolean = () => false
@@ -47,7 +47,7 @@ export class WatchedDisk {
     else this.#direct.delete(fd)
   }
 
-  /** @param isSynced  whether a call with the given arguments syncs */
+  /** @param isSynced  whether a call with the given arguments syncs the file */
   #wrap(call: (...args: never[]) => unknown, isSynced: (...args: readonly unknown[]) => boolean) {
     return (...args: readonly unknown[]): unknown => {
       const path = this.#paths.get(args[0]) ?? String(args[0])

@@ -82,7 +82,7 @@ group("11a", "The disk", () => {
     }
   })
 
-  check("11a.6", [2], "equal entries count as the same, even if they are different objects", () => {
+  check("11a.6", [2], "entries are compared by value, not by identity", () => {
     saveInTurn((disk) => [{ files: disk.durable, what: "reopened; all saved states were copies" }], structuredClone)
   })
 
@@ -215,7 +215,7 @@ group("11a", "The disk", () => {
       if (damaged) checkRestored(damaged, [storage.saved], "a snapshot in several parts, the last of which is damaged")
       const later = { ...whole, currentTerm: 9 }
       storage.save(whole, later)
-      checkRestored(restoredFrom(disk.durable), [later], `a snapshot of ${length} characters is saved, and then a term`)
+      checkRestored(restoredFrom(disk.durable), [later], `a snapshot of ${length} characters is saved, then a new term`)
     }
   })
 

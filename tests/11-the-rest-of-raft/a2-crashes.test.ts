@@ -27,7 +27,7 @@ import {
 import { project } from "./project.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  check("11a.11", [4], "after a crash during the first open, the server still starts as new", () => {
+  check("11a.11", [4], "after a crash during the first open, the server still starts fresh", () => {
     const fresh = project.firstSaved(servers(3))
     for (const { files, what } of crashes(new Map(), openOn)) {
       const disk = new Disk(files)

@@ -39,7 +39,7 @@ function differingFiles(some: Files, others: Files): readonly string[] {
 }
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  check("11a.18", [5], "if a byte from before the last save has changed, the storage refuses to open", () => {
+  check("11a.18", [5], "if a byte written by an earlier save has changed, the storage refuses to open", () => {
     for (const { after, count, files, name, bytes, length } of appendedFiles([2, 6, 10]))
       for (let at = 0; at < length; at += stride(length)) {
         const damaged = changed(bytes, at, [0x01, 0x80, 0xff][at % 3] ?? 1)
@@ -48,7 +48,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       }
   })
 
-  check("11a.19", [5], "if bytes from before the last save are overwritten, the storage refuses to open", () => {
+  check("11a.19", [5], "if bytes from an earlier save are overwritten, the storage refuses to open", () => {
     for (const { after, count, files, name, bytes, length } of appendedFiles([6, 10, 13]))
       for (const size of [12, 64, length])
         for (let at = 0; at + size <= length; at += size)

@@ -82,11 +82,11 @@ const acts: Readonly<Record<string, Act>> = {
   settle: withoutEffects((cluster) => cluster.settleOrFail()),
   cut: withoutEffects((cluster, _, ids) => cluster.cut(...ids)),
   heal: withoutEffects((cluster) => cluster.cut()),
-  /** All messages in flight are lost, or only those with the given types or receivers. */
+  /** Drops the messages in flight that have the given types or receivers (default: all messages). */
   lose: withoutEffects((cluster, _, some) =>
     cluster.loseWhere(({ type, to }) => some.length === 0 || some.includes(type) || some.includes(to)),
   ),
-  /** All messages in flight arrive, newest first, and stay in flight. */
+  /** Copies of all messages in flight arrive, newest first; the originals stay in flight. */
   copies: withoutEffects((cluster) => {
     for (let at = cluster.inFlight.length - 1; at >= 0; at--) cluster.deliver(at, { keep: true })
   }),

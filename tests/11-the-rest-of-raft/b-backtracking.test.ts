@@ -36,7 +36,7 @@ group("11b", "Fast backtracking", () => {
         | AppendEntries, prevLog 3/4, entries 4, leaderCommit 4
           | success false 0, unchanged leader, leader n2, resetElectionTimer
 
-    11b.7 [8] a success has no conflict, and neither does a refused vote
+    11b.7 [8] a successful reply has no conflict, and neither does a refused vote
       log 1 1 2 | AppendEntries, prevLog 3/2, entries 4 | success, conflict none
                 | AppendEntries, prevLog 4/4            | success, conflict none
                 | RequestVote, from n3                  | conflict none

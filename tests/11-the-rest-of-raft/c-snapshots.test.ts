@@ -7,7 +7,7 @@ import { led } from "./starts.ts"
 
 group("11c", "Snapshots", () => {
   rowsWith(["snapshots"])(`
-    11c.1 [10] entries up to the index are removed, and later ones are kept
+    11c.1 [10] compaction removes the entries up to the given index and keeps later ones
       log 1 1 2 3 3, commitIndex 4 | compact 3 | log (3/2) 3 3, unchanged log, restore none, apply none
 
     11c.2 [10] all applied entries can be removed, in one step or several
@@ -44,7 +44,7 @@ group("11c", "Snapshots", () => {
       log 1 1 2 3 3, commitIndex 3 | compact 4 or compact 9 | unchanged, snapshot 0/0, effects none
       log 1 1                      | compact 1              | unchanged, snapshot 0/0, effects none
 
-    11c.6 [11] an index at or before the start of the log changes nothing
+    11c.6 [11] compacting to an index at or before the start of the log changes nothing
       log (3/2) 3 3, commitIndex 4 | compact 3 or compact 2 or compact 0 | unchanged, same snapshot, effects none
       log 1 1, commitIndex 2       | compact 0                           | unchanged, same snapshot, effects none
 
@@ -75,7 +75,7 @@ group("11c", "Installing a snapshot", () => {
          | InstallSnapshot 7/4 100-200              | received 200 of 7
          | restart then InstallSnapshot 7/4 200-300 | received 0 of 7, snapshot 0/0
 
-    11c.11 [13 17] a part that arrives twice is used once
+    11c.11 [13 17] a part that arrives twice is used only once
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-200 |
          | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200   | snapshot 0/0
          | rest 7/4                                                   | snapshot 7/4, restore 7
@@ -94,7 +94,7 @@ group("11c", "Installing a snapshot", () => {
       log 1 1 3 3 3            | InstallSnapshot 3/2 | log (3/2), commitIndex 3, lastApplied 3
       log 1 1 2, commitIndex 2 | InstallSnapshot 3/3 | log (3/3), commitIndex 3, lastApplied 3
 
-    11c.15 [14] a log that ends at or before the snapshot's end is empty afterwards
+    11c.15 [14] a log that does not extend past the snapshot is empty afterwards
       log 1 1 2, commitIndex 3   | InstallSnapshot 7/2 | log (7/2), commitIndex 7, lastApplied 7
       log 1 1 2, commitIndex 2   | InstallSnapshot 3/2 | log (3/2), commitIndex 3, lastApplied 3
       log (4/2) 2, commitIndex 4 | InstallSnapshot 7/2 | log (7/2), commitIndex 7, lastApplied 7
@@ -176,7 +176,7 @@ group("11c", "Sending a snapshot", () => {
         | propose then success 8, from n3 then heartbeatTimeout | offset n2 0
         | received 1000, from n3 then heartbeatTimeout          | offset n2 0
 
-    11c.29 [12] when the snapshot is installed, the entries after it follow
+    11c.29 [12] once the snapshot is installed, the leader sends the entries after it
       log (5/3) 4 4, elected | n2 has 0                        | offset n2 0
                              | installed then heartbeatTimeout | matchIndex n2=5 n3=0, entry 6 to n2, prevLogIndex n2 >= 5
                              | 2x heartbeatTimeout             | offset n2 none
@@ -214,7 +214,7 @@ group("11c", "Sending a snapshot", () => {
         | received 131072 then heartbeatTimeout | offset n2 131072
         | heartbeatTimeout                      | offset n2 131072
 
-    11c.35 [17] a reply that arrives twice counts once
+    11c.35 [17] a reply that arrives twice counts only once
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                                              |
         | 2x received 1000 then heartbeatTimeout                | offset n2 1000
@@ -227,7 +227,7 @@ group("11c", "Sending a snapshot", () => {
         | received 0, lastIncludedIndex 5 then heartbeatTimeout                           | offset n2 0
         | n2 collects                                                                     |
 
-    11c.37 [17] a reply to the old snapshot does not count for the new one
+    11c.37 [17] a reply about the old snapshot does not apply to the new one
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then propose then success 8, from n3 then compact 7 | snapshot 7/4
         | received 1000, lastIncludedIndex 5 then heartbeatTimeout     | offset n2 0, matchIndex n2=0 n3=8
@@ -254,9 +254,9 @@ group("11c", "Sending a snapshot", () => {
   `)
 })
 
-group("11c", "Catching up with a snapshot", () => {
+group("11c", "Catching up from a snapshot", () => {
   rowsWith(["snapshots"])(`
-    11c.40 [12 13] a server that was cut off catches up with the snapshot
+    11c.40 [12 13] a server that was cut off catches up from the snapshot
       leads 3 | cut n3 then 3x propose then 3x beat then compact then n2 compact then heal | n3 end 1
               | 8x beat                                                                    | all commitIndex 4, n3 snapshot 4/1
               | propose then 3x beat                                                       | all commitIndex 5, all end 5

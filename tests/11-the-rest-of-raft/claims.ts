@@ -58,7 +58,7 @@ function sends({ effects }: Subject, type: string, { to, ...fields }: Readonly<R
 
 type Check = (place: Subject, values: readonly string[]) => Claim
 
-/** A claim whose expected result is a sentence. If the claim is false, the failure shows `got`. */
+/** A claim whose expected result is described in words. If the claim is false, the failure shows `got`. */
 const fact = (what: string, isTrue: boolean, expected: string, got: unknown): Claim => [
   what,
   isTrue ? expected : got,
@@ -186,9 +186,9 @@ const claims: Readonly<Record<string, Check>> = {
   "same snapshot": ({ state, old }) => ["its snapshot", state.snapshot, old.snapshot],
   restore: ({ effects }, places) => {
     const got = effects.flatMap((effect) => (effect.type === "restore" ? [effect.snapshot.lastIncludedIndex] : []))
-    return ["where the snapshots in `restore` end", got, places.map(natural)]
+    return ["the last index of each restored snapshot", got, places.map(natural)]
   },
-  /** `received 100 of 7`: the last reply to a part of the snapshot up to 7. */
+  /** `received 100 of 7`: the last reply to a part of the snapshot that ends at index 7. */
   received: (place, [received, , index]) => answers(place, index, { received: natural(received), installed: false }),
   installed: (place, [index]) => answers(place, index, { installed: true }),
   /** `offset n2 1000`: all parts sent to n2 start at 1000; `offset n2 none`: no part is sent to n2. */
@@ -235,7 +235,7 @@ const claims: Readonly<Record<string, Check>> = {
   waits: standsForElection(false),
   "would vote": answersPreVote(true),
   "would refuse": answersPreVote(false),
-  /** A server that hears from a leader ignores candidates. */
+  /** A server that has recently heard from a leader ignores candidates. */
   "ignores candidates": ({ cluster, id, state }) => {
     const { currentTerm: term, log } = state
     const ask = { type: "PreVote", from: "n3", to: id, lastLogIndex: endOf(log) + 1, lastLogTerm: term } as const
@@ -246,7 +246,7 @@ const claims: Readonly<Record<string, Check>> = {
     const now = cluster.node(id)
     const isTrue = effects.length === 0 && isUnchanged({ effects }, state, now)
     const got = { effects, state: figure2(now) }
-    return fact("how it reacts to vote requests", isTrue, "nothing: it hears from a leader, so it ignores them", got)
+    return fact("how it reacts to vote requests", isTrue, "no reaction: it has recently heard from a leader", got)
   },
   listens: ({ cluster, id, state: { currentTerm } }) => {
     const effects = cluster.handle(id, requestVote("n3", id, currentTerm + 1, 9, currentTerm))

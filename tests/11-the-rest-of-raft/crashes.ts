@@ -60,7 +60,7 @@ export function saveOn(before: Saved, after: Saved): (disk: Disk) => void {
 }
 
 /**
- * Every possible crash during the given saves of `savedStates` (default: all): the states before and after that
+ * Every possible crash during the given saves of `savedStates` (default: all): the states before and after the interrupted
  * save, and the files the crash leaves on disk.
  */
 export function* crashedSaves(some: readonly number[] = steps.map(({ count }) => count)) {

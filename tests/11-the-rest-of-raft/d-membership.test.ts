@@ -55,7 +55,7 @@ group("11d", "Starting a change", () => {
       leads 3 | changeMembership n1 n2 then propose   | configurations 1
               | success 3, from n2 n3                 | configurations 2
 
-    11d.9 [20] a change to an empty list, or to one with a duplicate server, is declined
+    11d.9 [20] a change is declined if the list of voters is empty or contains a duplicate
       leads 3 | changeMembership or changeMembership n1 n2 n2 | declined, configurations 0
 
     11d.10 [25] a leader sends messages only to voters and to servers about to become voters
@@ -93,10 +93,10 @@ group("11d", "New servers", () => {
       leads 4, voters n1 n2 n3
         | 5x propose then 3x beat then changeMembership n1 n2 n3 n4 then success 2, from n4 | configurations 0
 
-    11d.34 [21] a new server also needs the uncommitted entries
+    11d.34 [21] a new server needs the uncommitted entries too before it counts as caught up
       leads 4, voters n1 n2 n3 | 5x propose then changeMembership n1 n2 n3 n4 then success 2, from n4 | configurations 0
 
-    11d.35 [21] if a change replaces another, its new servers need the current log
+    11d.35 [21] if one change replaces another, its new servers must catch up with the current log
       leads 5, voters n1 n2 n3 | changeMembership n1 n2 n3 n5 then 20x propose         | configurations 0
                                | changeMembership n1 n2 n3 n4 then success 10, from n4 | configurations 0
 
@@ -220,7 +220,7 @@ group("11d", "Starting an election", () => {
         | lose then n2 timeout                                   | n2 candidate
   `)
 
-  check("11d.28", [28], "a server about to lose its vote may start an election until the change is committed", () => {
+  check("11d.28", [28], "a voter being removed may start an election until the change is committed", () => {
     // An entry makes n1 the only voter. n2 and n3 receive that entry but n1 does not, and the server that sent it is gone.
     const cluster = startOf(["membership"], "configured 3, voters n1, oldVoters n1 n2 n3")
     const { base, entries } = cluster.node("n1").log
@@ -238,7 +238,7 @@ group("11d", "Starting an election", () => {
       [["n1"], [], true],
       `${scenario}\nn1's voters, and whether it has the entry`,
     )
-    same(cluster.node("n2").role, "follower", `${scenario}\nonce it is committed, n2 steps down: its role`)
+    same(cluster.node("n2").role, "follower", `${scenario}\nonce the entry is committed, n2 steps down: its role`)
     cluster.elect("n1")
   })
 

@@ -118,7 +118,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     return this.#up.has(id)
   }
 
-  /** Starts a server from its disk. @param crashAt  the power fails again before this change to the disk */
+  /** Starts a server from its disk. @param crashAt  the number of the disk change before which the power fails again */
   boot(id: ServerId, crashAt = Number.POSITIVE_INFINITY): void {
     const disk = new Disk(this.#down.get(id))
     disk.crashAt = crashAt

@@ -20,11 +20,11 @@ type Names = ReadonlyMap<string, Inode>
 const nothing = new Uint8Array()
 
 /**
- * An in-memory folder that loses unsynced data, as a disk does when the power fails: some of the last changes to each
- * file, perhaps only half of a change, and some of the last changes to names. A check can stop a process before any of its changes.
+ * An in-memory folder that loses unsynced data, as a disk does when the power fails: some of the latest changes to each
+ * file, perhaps only half of a change, and some of the latest changes to file names. A check can stop a process before any of its changes.
  */
 export class Disk {
-  /** The number of changes so far, and of bytes written. */
+  /** The number of changes made and bytes written so far. */
   changes = 0
   written = 0
   /** The largest number of bytes written between two syncs. */

@@ -28,7 +28,7 @@ group("11e", "Leases", () => {
                          | read 1299                                        | answered 3
                          | read 1300                                        | waiting 4
 
-    11e.30 [35] neither heartbeats nor reads during a lease extend it
+    11e.30 [35] a lease is not extended by heartbeats or by reads served under it
       leads 3, lease 100 | read 1000 then settle then read 1040 then read 1080 then read 1099 | answered 1 2 3 4
                          | 3x beat then read 1120                                             | waiting 5
 

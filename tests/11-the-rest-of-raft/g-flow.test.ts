@@ -9,7 +9,7 @@ import { led } from "./starts.ts"
 
 group("11g", "Pipelining", () => {
   rowsWith(["flow"])(`
-    11g.1 [47] 64 Ki characters are sent immediately, even if the last message has no reply yet
+    11g.1 [47] a batch of 64 Ki characters is sent immediately, even if the last message has no reply yet
       log 1 2, flowing n2 n3 | propose 65536                    | sent n2 = 4
                              | propose 40000 then propose 40000 | sent n2 = 6
 
@@ -34,7 +34,7 @@ group("11g", "Pipelining", () => {
                              | success false then 5x propose 70000 | loaded n2 <= 1
                              | propose 70000                       | sent n3 = 10
 
-    11g.7 [48] after a success, a follower is sent several messages at a time again
+    11g.7 [48] after a successful reply, a follower is sent several messages at a time again
       log 1 2, flowing n2 n3 | propose 70000 then success false then heartbeatTimeout |
                              | success 3 then 4x propose 70000 then heartbeatTimeout  | loaded n2 >= 3, sent n2 = 8
   `)
@@ -76,13 +76,13 @@ group("11g", "Bounds", () => {
                              | success 8                                          | sent n2 >= 17, sent n2 <= 20
                              | success 18 then success all then 8x propose 100000 | sent n2 = 31
 
-    11g.13 [48 49] if a follower at the limit received none of the entries, it refuses and the leader resends them
+    11g.13 [48 49] if a follower at the limit received none of the entries, its refusal makes the leader resend them
       leads 3 | cut n3                          |
               | 14x: propose 100000 then settle | commitIndex 15
               | heal then 20x beat              | all end 15, all commitIndex 15
   `)
 
-  check("11g.18", [64], "a message fits in a frame, however long the entries are", () => {
+  check("11g.18", [64], "every message fits in a frame, however long the entries are", () => {
     same(project.maxInFlight, 1_048_576, "maxInFlight")
     const cluster = led(["flow"])
     for (let i = 0; i < 130; i++) cluster.propose("n1", commandOf(100_000))

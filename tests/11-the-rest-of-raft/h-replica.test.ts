@@ -22,7 +22,7 @@ group("11h", "The replica", () => {
     same({ applied, opened, sessions: Object.keys(sessions) }, { applied: 0, opened: 0, sessions: [] }, "the machine")
   })
 
-  check("11h.2", [50, 55], "a replica starts with the machine in the snapshot", () => {
+  check("11h.2", [50, 55], "a replica restores its machine from the snapshot at startup", () => {
     const { donor, machine } = compactedAfter(inSession)
     const replica = project.startFullReplica<string>(project.startNode("n1", donor.saved))
     same(replica.service.machine, machine, "10 requests, log compacted, restarted: the snapshot's machine")
@@ -51,12 +51,12 @@ group("11h", "The replica", () => {
     11h.8 [51 52] replies are in input order
       alone | a: INCR n and b: INCR n and c: open and d: INCR n | a 1, b 2, c "1", d 3, in order
 
-    11h.9 [52] a request gets one reply, when it is applied
+    11h.9 [52] a request gets exactly one reply, once its entry is applied
       leads | a: SET k v and b: INCR n then c: INCR n               | no replies
             | success 1                                             | a OK
             | success 3, from n3 and success 3 and heartbeatTimeout | b 1, c 2
 
-    11h.11 [52] a request gets TRYAGAIN when another leader's entry has replaced it and is committed
+    11h.11 [52] a request gets TRYAGAIN when another leader's entry has replaced it and been committed
       leads | a: SET k mine then n2 leads 2: SET k theirs | no replies
             | n2 leads 2: SET k theirs (commit 1)         | a TRYAGAIN
   `)
@@ -79,7 +79,7 @@ group("11h", "The replica", () => {
       n1 | a: GET k and b: SET k v   | a CLUSTERDOWN, b CLUSTERDOWN
          | c: open and d: 1.1 INCR n | c CLUSTERDOWN, d CLUSTERDOWN
 
-    11h.12 [52 53] a client that gives up gets UNKNOWN once, even for a read
+    11h.12 [52 53] a client that gives up gets UNKNOWN exactly once, even for a read
       leads | a: INCR n and b: INCR n and c: GET n and d: GET n | no replies
             | a gives up and c gives up                         | a UNKNOWN, c UNKNOWN
             | n2 follows                                        | b 2, d "2"
@@ -131,7 +131,7 @@ group("11h", "The replica", () => {
   check("11h.15", [52], "the operator is notified when a request is declined", () => {
     const n1 = new Server("n1", { chapters: ["membership", "transfer"] })
     n1.handle({ type: "changeMembership", voters: ["n1"] })
-    same(n1.operatorTexts.length, 1, "a follower is asked to change members: the number of operator messages")
+    same(n1.operatorTexts.length, 1, "a follower is asked to change the membership: the number of operator messages")
     n1.handle({ type: "transferLeadership", to: "n2" })
     same(n1.operatorTexts.length, 2, "then to transfer leadership: the number of operator messages")
     const why = "because the suite says so"

@@ -39,7 +39,7 @@ group("11h", "Reads", () => {
       leads | w: SET k v and r: GET k (ordered) | appended SET k v; GET k
             | n2 follows                        | w OK, r "v"
 
-    11h.30 [35 53] a lease covers only reads whose own time falls within it
+    11h.30 [35 53] a lease covers a read only if the read's own timestamp falls within the lease
       leads, lease 100 | a: GET k (at 1000) then n2 follows                     | a null
                        | b: GET k (at 1050)                                     | b null
                        | c: GET k (at 1099) and d: GET k (at 1101)              | d waits

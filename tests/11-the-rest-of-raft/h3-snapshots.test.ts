@@ -20,8 +20,8 @@ group("11h", "The replica", () => {
         same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends and the log starts`)
         holds(left < compactAt, label, `fewer than ${compactAt} applied entries in the log`, String(left))
         if (log.base.index === base) continue
-        holds(left >= compactAt / 4, `${label}: compacted`, "at least a quarter of compactAt remains", String(left))
-        const expected = "at least half of compactAt before compaction"
+        holds(left >= compactAt / 4, `${label}: compacted`, "at least compactAt / 4 entries remain", String(left))
+        const expected = "at least compactAt / 2 entries before compaction"
         holds(had >= compactAt / 2, `${label}: compacted`, expected, `${had} entries`)
         base = log.base.index
       }
@@ -74,7 +74,7 @@ group("11h", "The replica", () => {
     })
   })
 
-  check("11h.25", [56], "the machine continues from a snapshot received from the leader", () => {
+  check("11h.25", [56], "the machine is restored from a snapshot sent by the leader", () => {
     const { donor, machine } = compactedAfter(inSession)
     const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     n1.take(["n2 leads 1: SET gone 1 (commit 1)"])

@@ -19,7 +19,7 @@ function start(after: After, more: Partial<FullServerOptions> = {}, count = 3): 
 const stateOf = (cluster: TestCluster, id: string): Promise<Status | null> => askStatus(cluster.port(id), 1_000)
 
 group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
-  check("11i.31", [59], "a server that was down for a long time catches up with a snapshot", async ({ after }) => {
+  check("11i.31", [59], "a server that was down for a long time catches up from a snapshot", async ({ after }) => {
     const cluster = await start(after, { compactAt: 40 })
     const leader = await cluster.leader()
     const away = cluster.ids.find((id) => id !== leader) ?? ""
@@ -73,7 +73,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const state = await stateOf(cluster, leader)
     holds(
       state !== null && state.currentTerm < 99,
-      "outsiders sent forged term 99 messages to the leader; its status",
+      "outsiders sent forged messages with term 99 to the leader: its status",
       "it still responds, and its term is below 99",
       show(state),
     )
@@ -82,7 +82,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await clients.judge("outsiders sent forged messages to the leader")
   })
 
-  check("11i.34", [62], "a server that lost its folder does not start; it can be added back", async ({ after }) => {
+  check("11i.34", [62], "a server that lost its folder cannot start but can be added back", async ({ after }) => {
     const cluster = await start(after, { compactAt: 40 })
     const clients = load(after, cluster)
     await clients.progress(60)

@@ -114,7 +114,7 @@ export class Machines {
     if (last && show(votersOf(last)) !== show(votersOf(configuration)))
       broken(
         "A snapshot has the configuration that was in force after its last entry (section 7)",
-        `${id} continues from a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to that index is ${show(last)}`,
+        `${id} restored a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to that index is ${show(last)}`,
       )
     this.#applied.set(id, commands)
   }

@@ -30,7 +30,7 @@ export function snapshotOf(donor: Server, lastIncludedTerm: number): InstallSnap
   return { type: "InstallSnapshot", from: "n2", to: "n1", term: 2, ...which, offset: 0, data, done: true }
 }
 
-/** Returns a single server that has handled `requests` and compacted some of them, along with the machine in its snapshot. */
+/** Returns a single server that has handled `requests` and compacted part of its log, along with the machine in its snapshot. */
 export function compactedAfter(requests: readonly Request[]): {
   readonly donor: Server
   readonly machine: Server["machine"]

@@ -48,7 +48,7 @@ export const schedules = checksOf(
 
 /**
  * Drives a cluster through a random schedule, with all the faults from projects 5 to 7. In addition, logs are compacted,
- * members change, clients read and leaders hand over. Then all faults end, and the cluster must recover.
+ * the membership changes, clients read and leaders hand over. Then all faults end, and the cluster must recover.
  */
 export function runFullSchedule(schedule: FullSchedule): void {
   const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
@@ -121,7 +121,7 @@ function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
 
 function isDone(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
   for (let round = 0; round < 60; round++) {
-    // The leader may be about to leave the cluster. If so, another must be elected. Or a transfer may still be pending.
+    // The leader may be about to leave the cluster, in which case another must be elected, or a transfer may still be pending.
     if (cluster.node(id).role !== "leader") return false
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.beat(id, 1)

@@ -104,7 +104,7 @@ function commitUpTo(cluster: FullCluster, index: number): void {
   handleText(cluster, "n1", `AppendEntries, prevLog ${position}, leaderCommit ${index}`)
 }
 
-/** All others vote for n1. */
+/** All other servers vote for n1. */
 function voteFor(cluster: FullCluster): void {
   const { voters, currentTerm } = cluster.node("n1")
   for (const id of voters.slice(1)) cluster.handle("n1", vote(id, "n1", currentTerm))

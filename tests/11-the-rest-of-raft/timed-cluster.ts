@@ -13,7 +13,7 @@ const drift = 0.1
 const heartbeat = 40
 
 /**
- * A cluster with clocks: every server's timers run on its own clock, whose rate varies within the drift. Leaders are cut
+ * A cluster with clocks: every server's timers run on its own clock, whose rate varies by up to `drift`. Leaders are cut
  * off, replaced and told to hand over, and receive a constant stream of reads.
  */
 export class TimedCluster {
@@ -169,7 +169,7 @@ export class TimedCluster {
     else this.#crash(this.#random.pick(this.cluster.ids))
   }
 
-  /** Hands over, mostly to the slow server, which would otherwise rarely lead because fast servers time out first. */
+  /** Transfers leadership, usually to the slow server, which would otherwise rarely lead because fast servers time out first. */
   #handOver(leader: ServerId): void {
     const to = this.#random.chance(0.8) ? this.#slow : this.#random.pick(this.cluster.ids)
     this.#handle(leader, { type: "transferLeadership", to })
