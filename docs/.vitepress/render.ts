@@ -37,7 +37,7 @@ export function markdownOptions(
   return {
     anchor: { slugify: anchorOf },
     attrs: false,
-    languageAlias: { tla: "txt", quint: "ts", qnt: "ts", logs: "txt", messages: "txt" }, // the highlighter supports none of them
+    languageAlias: { tla: "txt", quint: "ts", qnt: "ts", logs: "txt", messages: "txt" }, // the highlighter does not support these languages
     container: false,
     eagerFrontmatterInterpolation: false,
     emoji: false,
@@ -96,7 +96,7 @@ function linkToPages(
   }
 }
 
-/** Adds a link that opens the presentation to a slide deck's page, which otherwise shows only the text and notes. */
+/** Adds a link for opening the presentation to each slide deck's page, which otherwise shows only the text and notes. */
 function linkToSlides(state: State, from: string): void {
   const name = /^docs\/days\/slides\/([\w-]+)\.md$/.exec(from)?.[1]
   if (name === undefined) return
@@ -104,7 +104,7 @@ function linkToSlides(state: State, from: string): void {
   state.tokens.unshift(htmlBlock(state, `<p>${link} (S opens the speaker view)</p>\n`))
 }
 
-/** Makes the README the front page: replaces its picture with a live figure and adds `git clone` if the repository URL is known. */
+/** Turns the README into the front page: replaces its picture with a live figure and adds `git clone` if the repository URL is known. */
 function makeFrontPage(state: State, repository: string | undefined): void {
   const picture = state.tokens.findIndex(({ children }) => children?.[0]?.attrGet("src")?.endsWith("docs/lab.png"))
   if (picture === -1) return // a kit has a different README

@@ -15,7 +15,7 @@ const groups = [
   { text: "More", pattern: /./ },
 ]
 
-/** The documents that come first in their group. The others are in alphabetical order. */
+/** The documents that are listed first in their group. The others are in alphabetical order. */
 const first = ["docs/README.md", "docs/student.md", "docs/self-learner.md", "docs/instructor.md", "docs/paper.md"]
 
 /** Builds the sidebar from the existing documents, so new ones are added automatically. */

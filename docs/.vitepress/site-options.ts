@@ -30,7 +30,7 @@ function writeStudentDocuments(): string {
   return folder
 }
 
-/** The URL of the repository whose workflow builds the site, or of git's `origin`; `undefined` if it is not on the web. */
+/** The repository's web URL, taken from GitHub Actions or git's `origin` remote; `undefined` if there is none. */
 export const repository = webAddress(
   process.env.GITHUB_REPOSITORY === undefined
     ? spawnSync("git", ["remote", "get-url", "origin"], { cwd: root, encoding: "utf8" }).stdout

@@ -10,7 +10,7 @@ export interface ShownServer {
   readonly log: readonly { readonly term: number; readonly isCommitted: boolean }[]
 }
 
-/** The points shown in the figure. Each has the number of actions so far and the server that is cut off. */
+/** The moments shown in the figure: `at` is the number of actions so far, and `isolated` is the server that is cut off. */
 const moments = [
   { at: 39, isolated: "n5" },
   { at: 42, isolated: "n1" },
