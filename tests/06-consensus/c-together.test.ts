@@ -68,7 +68,7 @@ group("6d", "The whole cluster", () => {
       cluster.propose("n1", `set x ${i}`)
       cluster.settleOrFail()
     }
-    cluster.beat("n1", 302) // a leader may send entries only with heartbeats, one at a time
+    cluster.beat("n1", 302, ({ lastApplied }) => lastApplied === 300) // a leader may send one entry per heartbeat
     allHave(cluster, 300, "300 commands to n1, all messages delivered after each, then heartbeats")
   })
 

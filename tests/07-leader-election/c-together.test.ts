@@ -45,7 +45,7 @@ group("7g", "The whole cluster", () => {
       const next = `n${1 + (term % 3)}`
       elect(cluster, next)
       for (let i = 0; i < 4; i++) cluster.propose(next, `set x ${term}.${i}`)
-      cluster.beat(next)
+      cluster.beat(next, 8, ({ commitIndex }) => commitIndex === endOf(cluster.node(next).log))
     }
     for (const node of cluster.nodes) {
       const got = [commands(node).length, endOf(node.log) - node.commitIndex]

@@ -145,11 +145,12 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     })
   }
 
-  /** Makes a leader send `times` heartbeats. After each one, delivers messages until none are in flight. */
-  beat(id: ServerId, times = 8): void {
+  /** Makes a leader send `times` heartbeats, or fewer if every server is done. After each one, delivers all messages. */
+  beat(id: ServerId, times = 8, isDone: (node: Node) => boolean = () => false): void {
     for (let round = 0; round < times; round++) {
       this.heartbeat(id)
       this.settleOrFail()
+      if (this.nodes.every(isDone)) return
     }
   }
 }

@@ -99,7 +99,8 @@ export class SuiteRunner {
     }
     const file = await this.#program(stage)
     if (this.#isClosed) throw new Error("the runner is closed")
-    const started = new SuiteProcess(file, this.#options.env ?? {}, cage)
+    // `go run` does not remove its temporary files when it is killed, so they go in a folder that we remove.
+    const started = new SuiteProcess(file, { GOTMPDIR: this.#folder, ...this.#options.env }, cage)
     this.#all.add(started)
     return started
   }

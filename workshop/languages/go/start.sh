@@ -1,1 +1,1 @@
-exec go run .
+GOGC=800 exec go run . # collect garbage less often: calls allocate a lot, but keep nothing
