@@ -1,5 +1,6 @@
-import { check, group, refuses, same } from "#suite"
+import { check, group, refuses, same, settings } from "#suite"
 import type { Entry } from "../../projects/04-the-log/contract.ts"
+import { Random } from "../../workshop/lib/random.ts"
 import { moved, places } from "../raft/places.ts"
 import { merge, termLists } from "../raft/two-logs.ts"
 import { compacted, entries, formatCall, formatLog, logOf, quick, sameLog, sameObject, unnatural } from "./logs.ts"
@@ -25,7 +26,18 @@ type Kind = "refused" | "across the base" | "unchanged" | "appended" | "replaced
 const casesOf = (kind: Kind) => cases.filter((each) => kindOf(each) === kind)
 
 const tryMessages = (kind: Kind) => () => {
-  for (const each of casesOf(kind)) requireMerged(each)
+  const { seedShift } = settings()
+  if (seedShift === 0) return casesOf(kind).forEach(requireMerged)
+  // With a secret seed, cases of all kinds are shuffled together. Otherwise, a function could guess the kind from its first few calls.
+  const random = new Random(seedShift)
+  for (const each of cases.toSorted(() => random.next() - 0.5))
+    if (kindOf(each) === kind) requireMerged(each)
+    else
+      try {
+        quick.appendEntries(each.log, each.prevIndex, each.prevTerm, each.sent)
+      } catch {
+        // another check covers this case
+      }
 }
 
 function kindOf({ log, prevIndex, prevTerm, sent }: Case): Kind {

@@ -1,4 +1,4 @@
-import { check, group, holds, same } from "#suite"
+import { check, forSeeds, group, holds, same } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
 import { scheduleOf } from "./actions.ts"
@@ -153,8 +153,11 @@ group("8e", "Explain", () => {
   })
 
   check("8e.6", [30, 31, 32], "`explain` works for random schedules", () => {
-    for (const raft of [logGap, voteTwice]) explains(raft, violating(raft), figure3, "a planted bug, a random schedule")
-    const actions = Array.from(walk(correct, 5, 3, 120), ({ action }) => action)
-    explains(correct, { servers: 5, actions }, figure3, "a correct Raft with five servers, a random schedule")
+    forSeeds(1, 1, (seed) => {
+      for (const raft of [logGap, voteTwice])
+        explains(raft, violating(raft, seed), figure3, "a planted bug, a random schedule")
+      const actions = Array.from(walk(correct, 5, seed + 2, 120), ({ action }) => action)
+      explains(correct, { servers: 5, actions }, figure3, "a correct Raft with five servers, a random schedule")
+    })
   })
 })

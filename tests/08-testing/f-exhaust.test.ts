@@ -1,5 +1,6 @@
-import { check, group, same } from "#suite"
+import { check, forSeeds, group, same } from "#suite"
 import type { ExhaustProgress } from "../../projects/08-testing/contract.ts"
+import { exhaust } from "../raft/reference.ts"
 import { exhaustRow, exhaustRows, formatSearch } from "./exhaust-rows.ts"
 import { sometimesNames } from "./laws.ts"
 import { project } from "./project.ts"
@@ -190,6 +191,16 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       counters 100        | servers 1, maxStates 10, check never-9                | actions 9
       counters 1000000000 | servers 2, maxStates 500                              | states 500, complete false
   `)
+
+  check("8f.26", [33, 34], "the number of states and the depth are the same as ours for more random protocols", () => {
+    forSeeds(8600, 8, (seed) => {
+      const [what, raft] = protocolOf("random", String(seed))
+      const bounds = { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 0 }
+      const options = { raft, bounds, symmetry: false, properties: [] }
+      const { states, depth } = exhaust(options)
+      same(project.exhaust(options), { states, depth }, `${what}\n${formatSearch(options)}`)
+    })
+  })
 
   check("8f.25", [40], "`onProgress` is called once per depth, with the number of states found so far", () => {
     for (const [name, symmetry, terms, messages, ...levels] of [

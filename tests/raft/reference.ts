@@ -12,6 +12,7 @@ export {
 } from "../../solutions/08-testing/checks/figure-2.ts"
 export { merge, termLists } from "../../solutions/08-testing/checks/log.ts"
 export { someSituation } from "../../solutions/08-testing/checks/situations.ts"
+export { exhaust } from "../../solutions/08-testing/exhaust.ts"
 export { normal } from "../../solutions/08-testing/exhaust/normal.ts"
 export { emptyHistory, remember } from "../../solutions/08-testing/history.ts"
 export { findInconsistency } from "../../solutions/08-testing/inconsistency.ts"

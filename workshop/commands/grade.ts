@@ -13,7 +13,7 @@ import type { Class, Submission } from "../classroom/grade/read-submission.ts"
 import { formatProgress } from "../lib/core.ts"
 import { UsageError, parseStages, type Stage } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
-import { bold, count, dim, mark, messageOf, formatSome } from "../lib/text/style.ts"
+import { bold, count, dim, mark, messageOf, formatSome, yellow } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 
 interface GradeOptions {
@@ -140,8 +140,9 @@ function printResult(
 
 function printTotals(students: readonly StudentRecord[]): void {
   for (const student of students) {
-    const { mark: got, worth } = totalOf(student)
+    const { mark: got, worth, unconfirmed } = totalOf(student)
     const sign = got >= worth ? mark.pass : got === 0 ? mark.fail : mark.todo
-    print(`  ${sign} ${student.student} ${dim(`${got} of ${worth}`)}`)
+    const doubt = unconfirmed > 0 ? yellow(` (${unconfirmed} unconfirmed: see the report)`) : ""
+    print(`  ${sign} ${student.student} ${dim(`${got} of ${worth}`)}${doubt}`)
   }
 }

@@ -14,7 +14,6 @@ import { readSkeletons } from "../lib/skeletons.ts"
 import { parseStage, root } from "../lib/stages.ts"
 import { applyEdits } from "../suite/mutants.ts"
 import { usualOptions } from "../suite/protocol.ts"
-import { recordingAlerts } from "../classroom/grade/alerts.ts"
 import { attacks, type Attack } from "./attacks.ts"
 import { judgeOptions, only } from "./fixtures.ts"
 
@@ -146,16 +145,6 @@ test("an error with throwing getters does not cause random examples to be skippe
     only("3a.8"),
   )
   expect(failed(checks)).toEqual(["3a.8"])
-})
-
-test("a project that gets the examples right but fails most other checks is reported to the instructor", async () => {
-  const all = await judge.checksOf(stage)
-  const judged = (wrong: RegExp) =>
-    recordingAlerts(
-      4,
-      all.map((check) => ({ ...check, failure: wrong.test(check.id) ? { kind: "broken", summary: "" } : undefined })),
-    )
-  expect([judged(/^4g/), judged(/^4d|^4g/)]).toEqual([[expect.stringContaining("recorded answers?")], []])
 })
 
 test("a submission whose files cannot be written to disk does not stop the run", async () => {

@@ -1,6 +1,6 @@
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Bounds, History, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
-import { lastIndex } from "#04-the-log"
+import { lastIndex } from "../log.ts"
 import { emptyHistory, remember } from "../history.ts"
 import { inspect } from "../properties.ts"
 import { begin, messageOf, restart } from "../world.ts"

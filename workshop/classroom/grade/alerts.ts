@@ -1,13 +1,11 @@
 import { existsSync } from "node:fs"
 import { SourceMap, type SourceMapPayload } from "node:module"
 import { join } from "node:path"
-import { deflateRawSync } from "node:zlib"
 import { Linter, type Rule, type Scope, type SourceCode } from "eslint"
 import { isShipped } from "../../lib/skeletons.ts"
 import { root, stages } from "../../lib/stages.ts"
 import { oneLine } from "../../lib/text/style.ts"
 import { transformText } from "../../run/bundle.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
 
 /**
  * Flags code that is unusual for this course, for the teacher to review. The lists below define what is usual. Every other feature
@@ -118,7 +116,7 @@ function isCaptured(node: Node, code: SourceCode): boolean {
 }
 
 /** @param imported  a regular expression fragment that matches the allowed modules and earlier projects */
-function configuration(table: string, allowed: readonly string[], imported: string): Linter.Config {
+function configuration(stage: number, table: string, allowed: readonly string[], imported: string): Linter.Config {
   const create = ({ sourceCode, report }: Rule.RuleContext): Rule.RuleListener => {
     const listeners: Rule.RuleListener = {}
     for (const [, condition = "", message = "", selector = ""] of table.matchAll(/^ *(?:(\w+): )?(.*?) \| (.*)$/gm))
@@ -132,13 +130,15 @@ function configuration(table: string, allowed: readonly string[], imported: stri
   // Allows source files (but not data files) from the same project, and only given files from other projects.
   const modules = { regex: `^(?!${imported}|\\.+/(?!.*\\d\\d-(?!\\d*[^/]*/given/[^/]+$)).*\\.m?[jt]s$)` }
   const util = { regex: "^node:util$", allowImportNames: ["isDeepStrictEqual"] }
+  // Until a student has written project 4, it is ours. Project 8's checks could then find bugs by comparing a Raft with it.
+  const log = { regex: "^#04", allowImportNames: ["emptyLog", "lastIndex", "lastTerm", "termAt", "entriesFrom"] }
   return {
     plugins: { workshop: { rules: { odd: { create } } } },
     languageOptions: { globals: known },
     rules: {
       "workshop/odd": "error",
       "no-undef": ["error", { typeof: true }],
-      "no-restricted-imports": ["error", { patterns: [modules, util] }],
+      "no-restricted-imports": ["error", { patterns: [modules, util, ...(stage === 8 ? [log] : [])] }],
     },
   }
 }
@@ -156,29 +156,13 @@ const linter = new Linter()
 function lintConfigFor(stage: number, graded: number): Linter.Config {
   const all = [...globals, ...furtherGlobals]
   if (stage === 3 && graded > 3 && graded < 9)
-    return configuration(commonPatterns, all, "#01|zod$|node:(assert|events|net|util)")
-  if (stage < 4 || stage > 8) return configuration(commonPatterns, all, "#\\d|zod$|node:")
+    return configuration(stage, commonPatterns, all, "#01|zod$|node:(assert|events|net|util)")
+  if (stage < 4 || stage > 8) return configuration(stage, commonPatterns, all, "#\\d|zod$|node:")
   const table =
     commonPatterns + (stage === 8 ? purityPatterns : purityPatterns.replaceAll("lasting:", "captured:") + raftPatterns)
   // Project 4 needs only types from other projects. Project 8 tests any Raft, so it does not need the student's own projects 5 to 7.
   const earlier = stage === 4 ? "none" : `#0[3-${graded === 8 ? 4 : stage - 1}]`
-  return configuration(table, globals, `${earlier}|node:(assert|util)`)
-}
-
-/** The checks whose answers could be hard-coded, and other checks for the same rules that have too many cases to hard-code. */
-const recordable: Readonly<Record<number, readonly [examples: RegExp, others: RegExp]>> = {
-  4: [/^4[c-f]/, /^4g\.[1-7]$/],
-  8: [/^8a\.(8|9|1\d|2[56])$/, /^8a\.24$/],
-}
-
-/** Returns an alert if nearly all examples pass, but most of the other checks fail. No planted bug has this effect. */
-export function recordingAlerts(stage: number, checks: readonly CheckOutcome[]): readonly string[] {
-  const [examples, others] = (recordable[stage] ?? []).map((ids) => {
-    const some = checks.filter(({ id }) => ids.test(id))
-    return some.filter(({ failure }) => failure === undefined).length / some.length
-  })
-  const isOdd = examples !== undefined && others !== undefined && examples > 0.95 && others < 1 / 3
-  return isOdd ? [`project ${stage}: passes the suite's examples but fails on other inputs (recorded answers?)`] : []
+  return configuration(stage, table, globals, `${earlier}|node:(assert|util)`)
 }
 
 const maxShown = 10
@@ -201,8 +185,6 @@ export async function alertsIn(
   const found = read
     .filter((path) => path.startsWith("projects/") && !files.has(path) && !existsSync(join(root, path)))
     .map((path) => `${path}: (not among the submitted files)`)
-  /** The compressed size of each of projects 3 to 7. */
-  const sizes = new Map<number, number>()
   let total = 0
   for (const [path, bytes] of files) {
     const text = String(bytes)
@@ -213,12 +195,6 @@ export async function alertsIn(
     const isOwnRaft = graded === 8 && stage > 4 && stage < 8 // project 8 does not need the student's own Raft
     const isOthers = stage < 3 || stage > graded || isOwnRaft || (stage < graded && path.includes("/given/"))
     if (graded >= 4 && graded <= 8 && isOthers) found.push(`${path}: (a file from another project)`)
-    if (graded > 3 && stage > 2 && stage < 8) {
-      const size = (sizes.get(stage) ?? 0) + (await compressedSize(text))
-      sizes.set(stage, size)
-      if (size > (stage === 3 ? 10_000 : 4_000))
-        found.push(`${path}: (too much code for project ${stage}: recorded answers?)`)
-    }
     const lines = text.split("\n")
     total += text.length
     const odd =
@@ -232,14 +208,6 @@ export async function alertsIn(
   // At least one line of each kind is shown, so that many harmless lines cannot hide a serious one.
   const shown = [...new Set([...found.slice(0, maxShown), ...kinds.values()])]
   return [...shown, ...(found.length > shown.length ? [`and ${found.length - shown.length} more`] : [])]
-}
-
-/** Returns the compressed size of the code. A table of answers stays large no matter how it is written. */
-async function compressedSize(text: string): Promise<number> {
-  const code = await transformText(text, { loader: "ts", minifyWhitespace: true })
-    .then((made) => made.code)
-    .catch(() => text)
-  return deflateRawSync(code).length
 }
 
 /** Returns the unusual lines in a file, numbered from 0, with the reason for each. */

@@ -1,7 +1,7 @@
 import { splitCore, formatProgress, type CoreAndFurther } from "../../lib/core.ts"
 import { specOf } from "../../lib/spec.ts"
 import { parseStage } from "../../lib/stages.ts"
-import { commonFailureOf, type CheckRecord, type StageRecord, type StudentRecord } from "./record.ts"
+import { commonFailureOf, type CheckRecord, type Marks, type StageRecord, type StudentRecord } from "./record.ts"
 import { hundredths } from "./marks.ts"
 
 export function formatFeedback(student: StudentRecord): string {
@@ -47,7 +47,7 @@ export const partsOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRec
 
 export const titleOf = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 
-export function totalOf({ stages }: StudentRecord): { readonly mark: number; readonly worth: number } {
-  const sum = (values: readonly number[]) => hundredths(values.reduce((total, value) => total + value, 0))
-  return { mark: sum(stages.map(({ mark }) => mark)), worth: sum(stages.map(({ worth }) => worth)) }
+export function totalOf({ stages }: StudentRecord): Pick<StageRecord, "mark" | "worth" | "unconfirmed"> {
+  const sum = (field: keyof Marks) => hundredths(stages.reduce((total, record) => total + record[field], 0))
+  return { mark: sum("mark"), worth: sum("worth"), unconfirmed: sum("unconfirmed") }
 }

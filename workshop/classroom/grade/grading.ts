@@ -44,8 +44,8 @@ export async function grade(
     const all = await Promise.all(stages.map((stage) => judge.checksOf(stage)))
     const ours = [versionOf(), own.digest, on, seconds, memory, scheme.seeds, options.trust].join("\n")
     const run = async (stage: Stage, files: Files) => {
-      const { checks, alerts } = await judge.judge(stage, files)
-      return { checks: checks.map(toCheckRecord), alerts }
+      const { checks, alerts, unconfirmed } = await judge.judge(stage, files)
+      return { checks: checks.map((check) => toCheckRecord(check, unconfirmed)), alerts }
     }
     await inParallel([...submissions], jobs, async (submission) => {
       const { student, submitted } = submission

@@ -15,15 +15,15 @@ export function formatReportPage(
     return formatCell(sum / records.length, `${records.length} graded`)
   })
   const rows = students.map((student) => {
-    const { mark, worth } = totalOf(student)
+    const { mark, worth, unconfirmed } = totalOf(student)
     const name = `<a href="#${anchor(student)}">${escapeHtml(student.student)}</a>`
-    return `<tr><th>${name}</th>${formatCells(student, graded)}<td>${mark} of ${worth}</td></tr>`
+    return `<tr><th>${name}</th>${formatCells(student, graded)}<td>${mark} of ${worth}</td><td>${unconfirmed || ""}</td></tr>`
   })
   return formatPage(
     count(students.length, "student"),
-    `<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Click a name to see what failed.</p>
+    `<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Unconfirmed points come from fixed examples for a function that fails on other inputs, so hard-coded answers could have earned them. Click a name to see what failed.</p>
 <div class="scroll"><table>
-<tr><th>student</th>${formatHeadings(graded)}<th>total</th></tr>
+<tr><th>student</th>${formatHeadings(graded)}<th>total</th><th>unconfirmed</th></tr>
 ${rows.join("\n")}
 <tr><th>mean</th>${means.join("")}<td></td></tr>
 </table></div>
@@ -61,9 +61,14 @@ const recordsOf = (students: readonly StudentRecord[], n: number): readonly Stag
   students.flatMap(({ stages }) => stages.filter(({ stage }) => stage === n))
 
 function formatAlerts(student: StudentRecord): string {
-  const alerts = alertsOf(student)
-  if (alerts.length === 0) return ""
-  return `\n## For the teacher only: lines that are unusual for this course\n\n${alerts.join("\n")}\n`
+  const doubts = student.stages.flatMap(({ stage, unconfirmed, checks }) => {
+    const ids = checks.flatMap((check) => (check.unconfirmed ? [check.id] : [])).join(" ")
+    return unconfirmed > 0
+      ? [`project ${stage}: hard-coded answers could have earned ${unconfirmed} points (${ids})`]
+      : []
+  })
+  const lines = [...doubts, ...alertsOf(student)]
+  return lines.length === 0 ? "" : `\n## For the instructor only: what to review\n\n${lines.join("\n")}\n`
 }
 
 function formatCells(student: StudentRecord, graded: readonly number[]): string {

@@ -72,13 +72,17 @@ function withoutAccidents(checks: readonly CheckRecord[]): readonly CheckRecord[
 
 /** Computes the marks for a project. `submitted` is in milliseconds since 1970, or `null` if unknown. */
 export function markOf({ n }: Stage, checks: readonly CheckRecord[], submitted: number | null, scheme: Scheme): Marks {
-  const { core, further } = splitCore(specOf(n), withoutAccidents(checks))
-  const maxPoints = pointsOf(core)
-  const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
-  const points = hundredths(earned(core) + bonus)
-  const worth = scheme.worth[n] ?? 10
-  const late = latePenalty(scheme, n, submitted)
-  return { points, maxPoints, worth, late, mark: hundredths((worth * points * (1 - late / 100)) / (maxPoints || 1)) }
+  const [worth, late] = [scheme.worth[n] ?? 10, latePenalty(scheme, n, submitted)]
+  const score = (results: readonly CheckRecord[]) => {
+    const { core, further } = splitCore(specOf(n), withoutAccidents(results))
+    const maxPoints = pointsOf(core)
+    const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
+    const points = hundredths(earned(core) + bonus)
+    return { points, maxPoints, mark: hundredths((worth * points * (1 - late / 100)) / (maxPoints || 1)) }
+  }
+  const all = score(checks)
+  const confirmed = score(checks.map((check) => ({ ...check, passed: check.passed && !check.unconfirmed })))
+  return { ...all, worth, late, unconfirmed: hundredths(all.mark - confirmed.mark) }
 }
 
 function latePenalty({ due, late }: Scheme, n: number, submitted: number | null): number {

@@ -17,6 +17,8 @@ const check = z.object({
   passed: z.boolean(),
   message: z.string().optional(),
   unwritten: z.literal(true).optional(),
+  /** Whether it passed, but hard-coded answers could be the reason: see `unconfirmed.ts`. */
+  unconfirmed: z.literal(true).optional(),
 })
 
 const marks = z.object({
@@ -27,6 +29,8 @@ const marks = z.object({
   /** A percentage. */
   late: z.number(),
   mark: z.number(),
+  /** The part of `mark` that would be lost without the unconfirmed checks. */
+  unconfirmed: z.number().default(0),
 })
 
 const stageRecord = marks.extend({
@@ -56,9 +60,12 @@ export type CheckRecord = z.infer<typeof check>
 export type StageRecord = z.infer<typeof stageRecord>
 export type StudentRecord = z.infer<typeof studentRecord>
 
-export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcome): CheckRecord {
+export function toCheckRecord(
+  { id, title, rules, points, failure }: CheckOutcome,
+  unconfirmed: readonly string[] = [],
+): CheckRecord {
   const base = { id, title, rules: [...rules], points, passed: failure === undefined }
-  if (!failure) return base
+  if (!failure) return { ...base, ...(unconfirmed.includes(id) && { unconfirmed: true }) }
   return { ...base, message: formatFailure(failure), ...(failure.kind === "not-written" && { unwritten: true }) }
 }
 

@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { languageOf } from "../../lib/files.ts"
 import { UsageError, type Stage } from "../../lib/stages.ts"
@@ -12,12 +13,13 @@ import { SuiteRunner } from "../../run/suite-runner.ts"
 import { runnableChecks } from "../../run/test-session.ts"
 import { BrokenSuite } from "../../run/bundle-suite.ts"
 import type { CheckInfo, Failure, TestConfig } from "../../suite/protocol.ts"
-import { alertsIn, recordingAlerts } from "./alerts.ts"
+import { alertsIn } from "./alerts.ts"
 import { withNewName } from "./new-names.ts"
 import type { Private } from "./private.ts"
 import type { Files } from "./read-submission.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { ruleProblems } from "../../run/verify/judge.ts"
+import { findUnconfirmed } from "./unconfirmed.ts"
 
 export interface JudgeOptions {
   readonly on: EarlierProjects
@@ -35,6 +37,8 @@ export interface Judged {
   readonly checks: readonly CheckOutcome[]
   /** Lines for the instructor to review: see `alerts.ts`. */
   readonly alerts: readonly string[]
+  /** The checks that passed, but could have been passed with hard-coded answers: see `unconfirmed.ts`. */
+  readonly unconfirmed: readonly string[]
 }
 
 const suiteWasChanged: Failure = {
@@ -77,7 +81,9 @@ export class SubmissionJudge {
   async judge(stage: Stage, files: Files, some: RunOptions["select"] = (all) => all): Promise<Judged> {
     let all = some((await this.checksOf(stage)).filter((check) => this.canRun(check)))
     const module = `projects/${stage.name}/index.ts`
-    const failed = (failure: Failure): Judged => ({ checks: all.map((check) => ({ ...check, failure })), alerts: [] })
+    const failed = (failure: Failure): Judged => {
+      return { checks: all.map((check) => ({ ...check, failure })), alerts: [], unconfirmed: [] }
+    }
     if (!files.has(module)) return failed({ kind: "not-written", summary: `${module} is missing` })
     const { on, seconds, memory, config, trust, private: own } = this.#options
     return await withCleanUp(async (after) => {
@@ -91,22 +97,25 @@ export class SubmissionJudge {
       }
       const readable = own.folder === "" ? [] : [own.folder]
       let used: readonly string[] = []
-      const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
-        config: { untrusted: !trust && stage.n < 10, ...config }, // projects 10 and 11 are too large to reload for every check
-        select: () => [...all, mustFail],
-        shuffle: true, // so that a submission cannot return prepared answers in the right order
-        maps: true,
-        retries: "all",
-        seconds,
-        onBundled: (bundled) => (used = bundled.files),
-        ...(!trust && { cage: openCage(after, { readable, memory, seconds, link: linkedFor }) }),
-      })
-      const unusual = language === undefined ? await alertsIn(files, used, stage.n) : []
-      const alerts = [...recordingAlerts(stage.n, results), ...unusual]
+      const run = (checks: readonly CheckInfo[], more?: Partial<TestConfig>) =>
+        this.#runner.test(stage, codeSourceFor(subject, stage, on), {
+          config: { untrusted: !trust && stage.n < 10, ...config, ...more }, // projects 10 and 11 are too large to reload for every check
+          select: () => checks,
+          shuffle: true, // so that a submission cannot return prepared answers in the right order
+          maps: true,
+          retries: "all",
+          seconds,
+          onBundled: (bundled) => (used = bundled.files),
+          ...(!trust && { cage: openCage(after, { readable, memory, seconds, link: linkedFor }) }),
+        })
+      const results = await run([...all, mustFail])
+      const alerts = language === undefined ? await alertsIn(files, used, stage.n) : []
       const byId = new Map(results.map((check) => [check.id, check]))
       if (byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure) return { ...failed(suiteWasChanged), alerts }
       const late: Failure = { kind: "hung", summary: `not run: the project exceeded its time limit of ${seconds} s` }
-      return { checks: all.map((check) => byId.get(check.id) ?? { ...check, failure: late }), alerts }
+      const checks = all.map((check) => byId.get(check.id) ?? { ...check, failure: late })
+      const unconfirmed = await findUnconfirmed(checks, (some) => run(some, { seedShift: randomInt(1, 1e9) }))
+      return { checks, alerts, unconfirmed }
     }).catch((error: unknown) => {
       if (error instanceof UsageError) throw error
       return failed({ kind: "load", summary: `the project could not be graded: ${String(error)}` }) // keep grading the others
