@@ -30,10 +30,12 @@ export function requireWritable(option: string, file: string): void {
   }
 }
 
-export function writeFiles(
-  below: string,
-  files: Iterable<readonly [path: string, content: string | Uint8Array]>,
-): void {
+/** File contents, keyed by path. */
+export type Files = Map<string, string | Uint8Array>
+
+type FileList = Iterable<readonly [path: string, content: string | Uint8Array]>
+
+export function writeFiles(below: string, files: FileList): void {
   for (const [path, content] of files) {
     mkdirSync(dirname(join(below, path)), { recursive: true })
     writeFileSync(join(below, path), content)
@@ -61,7 +63,7 @@ export function sourcesIn(path: string, base = root): readonly string[] {
 }
 
 /** Returns a SHA-256 hash of the files' paths and contents. */
-export function hashFiles(files: Iterable<readonly [path: string, content: string | Buffer]>): string {
+export function hashFiles(files: FileList): string {
   const hash = createHash("sha256")
   for (const [path, content] of files) hash.update(`${path}\0${content.length}\0`).update(content)
   return hash.digest("hex")

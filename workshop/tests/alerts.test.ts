@@ -40,12 +40,8 @@ const odd = `
     x[name](1)
     const s = { [Symbol.toPrimitive]: 1 }
     let count = 0
-    count++
-    b.calls = 1
-    b.list.push(1)
     class B { static calls = 0 }
     const next = (() => { let n = 0; return () => n++ })()
-    function open() { let n = 0; return () => n++ }
     class D { write() {} }; const diary = new D()
     const diaries = [new WeakMap()]
     const tickets = Array(9).keys()
@@ -90,5 +86,8 @@ test("other files cannot be used to bypass the import restrictions for projects 
   const text = 'export { explore } from "#02-traffic-light"'
   expect(await alertsFor("projects/03-planning/index.ts", text, 8)).toHaveLength(1)
   expect(await alertsFor("projects/03-planning/given/answers.ts", "export const answers = 1", 4)).toHaveLength(1)
+  expect(await alertsFor("projects/08-testing/checks.ts", 'export { appendEntries } from "#04-the-log"')).toHaveLength(
+    1,
+  )
   expect(await alertsFor("projects/own-raft.ts", "export const step = 1", 8)).toHaveLength(1)
 })

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { SubmissionJudge } from "../classroom/grade/submission-judge.ts"
 import { toCheckRecord } from "../classroom/grade/record.ts"
-import type { Files } from "../classroom/grade/read-submission.ts"
+import type { ProjectFiles } from "../classroom/grade/read-submission.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { bundleProject, toLoadFailure } from "../run/bundle.ts"
 import { limitBundler } from "../run/cage/cage.ts"
@@ -15,7 +15,7 @@ import { parseStage, root } from "../lib/stages.ts"
 import { applyEdits } from "../suite/mutants.ts"
 import { usualOptions } from "../suite/protocol.ts"
 import { attacks, type Attack } from "./attacks.ts"
-import { judgeOptions, only } from "./fixtures.ts"
+import { judgeOptions, makeJudge, only } from "./fixtures.ts"
 
 /** No submission can gain points through an attack or cost other students their points. */
 
@@ -44,16 +44,17 @@ function attacked({ code = "", inside = "" }: Omit<Attack, "name">): string {
 }
 
 /** A submission with the given files in the project 4 folder. */
-const handedIn = (index: string | Buffer, others: Readonly<Record<string, string>> = {}): Files =>
+const handedIn = (index: string | Buffer, others: Readonly<Record<string, string>> = {}): ProjectFiles =>
   filesOf({ "index.ts": index, ...others }, "projects/04-the-log/")
 
-const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""): Files =>
+const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""): ProjectFiles =>
   new Map(Object.entries(texts).map(([path, text]) => [folder + path, Buffer.from(text)]))
 
 /** With the wrong `lastTerm`, the first check fails and the second passes. Together, they show whether an attack changes the result. */
 const few = only("4a.1", "4a.4")
 
-const judged = async (files: Files): Promise<readonly CheckOutcome[]> => (await judge.judge(stage, files, few)).checks
+const judged = async (files: ProjectFiles): Promise<readonly CheckOutcome[]> =>
+  (await judge.judge(stage, files, few)).checks
 
 const failed = (checks: readonly CheckOutcome[]): readonly string[] =>
   checks.flatMap(({ id, failure }) => (failure ? [id] : []))
@@ -145,6 +146,23 @@ test("an error with throwing getters does not cause random examples to be skippe
     only("3a.8"),
   )
   expect(failed(checks)).toEqual(["3a.8"])
+})
+
+test("if a function guesses from its first call which check is running, only its own points are unconfirmed", async () => {
+  const text = `${right.replace(/(export function|return) appendEntries/g, "$1 honestly")}
+    let refuses
+    export function appendEntries(log, prevIndex, prevTerm, more) {
+      refuses ??= !honestly(log, prevIndex, prevTerm, more).success
+      const entries = [...log.entries.slice(0, prevIndex - log.base.index), ...more]
+      return { success: !refuses, log: refuses ? log : { ...log, entries } }
+    }`
+  const { checks } = await makeJudge().judge(
+    stage,
+    handedIn(text),
+    only("4a.4", "4d.1", "4d.3", "4g.1", "4g.2", "4g.10"),
+  )
+  expect(failed(checks)).toEqual(["4d.3"])
+  expect(checks.filter(({ unconfirmed }) => unconfirmed).map(({ id }) => id)).toEqual(["4d.1", "4g.1", "4g.2"])
 })
 
 test("a submission whose files cannot be written to disk does not stop the run", async () => {

@@ -107,6 +107,17 @@ test("checks that a do-nothing project passes earn no points on their own", () =
   expect([marks("4c.2", "4c.3"), marks("4c.2", "4d.1"), marks("4c.1", "4c.2")]).toEqual([0, 1, 2])
 })
 
+test("the unconfirmed part of a mark includes the trivial checks that count only because of an unconfirmed one", () => {
+  const checks = ["4c.1", "4c.2", "4d.1", "4d.2"].map((id) => ({ id, title: "", rules: [7], points: 1, passed: true }))
+  const marks = markOf(
+    parseStage("4"),
+    checks.map((check) => (check.id === "4c.1" ? { ...check, unconfirmed: true } : check)),
+    null,
+    readScheme(),
+  )
+  expect(marks).toMatchObject({ mark: 10, unconfirmed: 5 })
+})
+
 test("a function that rejects everything earns no points", () => {
   const marks = (...passing: readonly string[]): number => {
     const ids = ["8b.1", "8b.2", "8b.15", "8b.16"]

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs"
 import { SourceMap, type SourceMapPayload } from "node:module"
 import { join } from "node:path"
-import { Linter, type Rule, type Scope, type SourceCode } from "eslint"
+import { Linter, type Rule, type SourceCode } from "eslint"
 import { isShipped } from "../../lib/skeletons.ts"
 import { root, stages } from "../../lib/stages.ts"
 import { oneLine } from "../../lib/text/style.ts"
@@ -67,52 +67,19 @@ const commonPatterns = `
 const purityPatterns = `
   may keep state between calls | :matches(Program, Program > *) > VariableDeclaration[kind!=const], PropertyDefinition[static=true]
   may keep state between calls | :matches(Program, Program > *) > VariableDeclaration > VariableDeclarator > NewExpression.init
-  lasting: may keep state between calls | AssignmentExpression > .left, AssignmentExpression > [type=/Pattern$/].left > *, UpdateExpression > .argument
-  lasting: may keep state between calls | CallExpression > [property.name=/^(add|clear|delete|fill|next|pop|push|reverse|set|shift|sort|splice|unshift)$/].callee
   may keep state between calls | CallExpression > :matches(ArrowFunctionExpression, FunctionExpression).callee
   data that contains code | MethodDefinition[kind=get] > [name=/^(kind|name|of)$/].key
   a function looked up by name | CallExpression > MemberExpression[computed=true]:not([property.property.name=type]).callee
   inspects its caller | MemberExpression > [name=stack].property, ObjectPattern > Property > [name=stack].key
   randomness | MemberExpression[object.name=Math] > [name=random].property
   unusual syntax | AwaitExpression, [async=true], MemberExpression[object.name=Symbol]
-  many: recorded answers? | Program
   recorded answers? | Literal[raw=/^[\\d.]{11}|\\d[^ ]{15}|[^ ]{40}|.{200}/]:not(.source), ArrayExpression[elements.length>20]
   recorded answers? | TemplateElement[value.raw=/\\d[^ ]{15}|[^ ]{40}|.{200}/], Identifier[name=/.{60}/]`
 
 const conditions: Readonly<Record<string, (node: Node, code: SourceCode) => boolean>> = {
   rare: isRare,
-  lasting: (node, code) => isOutermost(scopeOf(node, code)),
-  captured: isCaptured,
   atLoad: (node, code) => code.getScope(node).variableScope.type === "module",
-  many: hasManyLiterals,
   inPieces: (node, code) => /["'`]/.test(code.getText(node)), // a descendant selector takes minutes on deeply nested code
-}
-
-/** Whether literals make up more than a quarter of a file. Our solutions and suites have fewer, even in lists of examples. */
-function hasManyLiterals(_: Node, { ast }: SourceCode): boolean {
-  const literals = ast.tokens?.filter(({ type }) => /String|Numeric|Boolean|Null|Template/.test(type)) ?? []
-  return literals.length > 40 && literals.length > (ast.tokens?.length ?? 0) / 4
-}
-
-/** The scope of the variable that an expression starts with, or `undefined` if it does not start with a variable. */
-function scopeOf(node: Node, code: SourceCode): Scope.Scope | null | undefined {
-  let at = node
-  while (at.type === "MemberExpression") at = at.object as Node
-  if (at.type !== "Identifier") return undefined
-  let scope: Scope.Scope | null = code.getScope(at)
-  while (scope && !scope.set.has(at.name)) scope = scope.upper
-  return scope
-}
-
-/** Whether a scope's variables keep their values between calls. A variable with no scope is global. */
-const isOutermost = (scope: Scope.Scope | null | undefined): boolean =>
-  scope === null || scope?.type === "module" || scope?.type === "global"
-
-/** Whether an expression starts with a module-level or captured variable. Callbacks, as in `forEach`, may modify captured ones. */
-function isCaptured(node: Node, code: SourceCode): boolean {
-  const [scope, here] = [scopeOf(node, code), code.getScope(node).variableScope]
-  const isCallback = (here.block as Node).parent?.type === "CallExpression"
-  return isOutermost(scope) || (scope !== undefined && scope?.variableScope !== here && !isCallback)
 }
 
 /** @param imported  a regular expression fragment that matches the allowed modules and earlier projects */
@@ -158,8 +125,7 @@ function lintConfigFor(stage: number, graded: number): Linter.Config {
   if (stage === 3 && graded > 3 && graded < 9)
     return configuration(stage, commonPatterns, all, "#01|zod$|node:(assert|events|net|util)")
   if (stage < 4 || stage > 8) return configuration(stage, commonPatterns, all, "#\\d|zod$|node:")
-  const table =
-    commonPatterns + (stage === 8 ? purityPatterns : purityPatterns.replaceAll("lasting:", "captured:") + raftPatterns)
+  const table = commonPatterns + purityPatterns + (stage === 8 ? "" : raftPatterns)
   // Project 4 needs only types from other projects. Project 8 tests any Raft, so it does not need the student's own projects 5 to 7.
   const earlier = stage === 4 ? "none" : `#0[3-${graded === 8 ? 4 : stage - 1}]`
   return configuration(stage, table, globals, `${earlier}|node:(assert|util)`)

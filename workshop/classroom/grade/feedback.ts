@@ -8,7 +8,7 @@ export function formatFeedback(student: StudentRecord): string {
   const { mark, worth } = totalOf(student)
   const remarks = student.remarks.map((remark) => `- ${remark}\n`).join("")
   const projects = student.stages.map((record) => {
-    return `## Project ${titleOf(record.stage)}: ${record.mark} of ${record.worth}\n\n${formatStageFeedback(record)}`
+    return `## Project ${headingOf(record.stage)}: ${record.mark} of ${record.worth}\n\n${formatStageFeedback(record)}`
   })
   return [`# ${student.student}: ${mark} of ${worth}\n`, remarks, ...projects].filter((part) => part !== "").join("\n")
 }
@@ -45,7 +45,7 @@ const quoted = (text: string): string => text.replace(/^/gm, "    ")
 
 export const partsOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRecord> => splitCore(specOf(stage), checks)
 
-export const titleOf = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
+export const headingOf = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 
 export function totalOf({ stages }: StudentRecord): Pick<StageRecord, "mark" | "worth" | "unconfirmed"> {
   const sum = (field: keyof Marks) => hundredths(stages.reduce((total, record) => total + record[field], 0))

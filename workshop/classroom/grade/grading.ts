@@ -7,7 +7,7 @@ import type { CheckInfo } from "../../suite/protocol.ts"
 import { markOf, type Scheme } from "./marks.ts"
 import { readRecord, writeRecord, type StageRecord, toCheckRecord } from "./record.ts"
 import { SubmissionJudge, type JudgeOptions } from "./submission-judge.ts"
-import { readSubmission, type Submission, type Files } from "./read-submission.ts"
+import { readSubmission, type Submission, type ProjectFiles } from "./read-submission.ts"
 import { inParallel } from "../../lib/concurrency.ts"
 
 export interface GradeOptions extends JudgeOptions {
@@ -43,9 +43,9 @@ export async function grade(
     after(() => judge.close())
     const all = await Promise.all(stages.map((stage) => judge.checksOf(stage)))
     const ours = [versionOf(), own.digest, on, seconds, memory, scheme.seeds, options.trust].join("\n")
-    const run = async (stage: Stage, files: Files) => {
-      const { checks, alerts, unconfirmed } = await judge.judge(stage, files)
-      return { checks: checks.map((check) => toCheckRecord(check, unconfirmed)), alerts }
+    const run = async (stage: Stage, files: ProjectFiles) => {
+      const { checks, alerts } = await judge.judge(stage, files)
+      return { checks: checks.map(toCheckRecord), alerts }
     }
     await inParallel([...submissions], jobs, async (submission) => {
       const { student, submitted } = submission

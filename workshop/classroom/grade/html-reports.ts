@@ -1,5 +1,5 @@
 import { isComplete, formatProgress } from "../../lib/core.ts"
-import { formatFeedback, partsOf, titleOf, totalOf } from "./feedback.ts"
+import { formatFeedback, partsOf, headingOf, totalOf } from "./feedback.ts"
 import { alertsOf, commonFailureOf, type StageRecord, type StudentRecord } from "./record.ts"
 import { count } from "../../lib/text/style.ts"
 
@@ -9,7 +9,7 @@ export function formatReportPage(
   graded: readonly number[],
   isLive = false,
 ): string {
-  const columns = graded.map((n) => ({ title: escapeHtml(titleOf(n)), records: recordsOf(students, n) }))
+  const columns = graded.map((n) => ({ title: escapeHtml(headingOf(n)), records: recordsOf(students, n) }))
   const means = columns.map(({ records }) => {
     const sum = records.reduce((total, { points, maxPoints }) => total + points / maxPoints, 0)
     return formatCell(sum / records.length, `${records.length} graded`)
@@ -42,7 +42,7 @@ export function formatWallPage(students: readonly StudentRecord[], graded: reado
   return formatPage("Class progress", table, true)
 }
 
-const formatHeadings = (graded: readonly number[]): string => graded.map((n) => `<th>${titleOf(n)}</th>`).join("")
+const formatHeadings = (graded: readonly number[]): string => graded.map((n) => `<th>${headingOf(n)}</th>`).join("")
 
 export function formatPage(title: string, body: string, isLive = false): string {
   return `<!doctype html>

@@ -22,11 +22,11 @@ export interface Class {
 }
 
 /** A submission's files, keyed by paths that start with `projects/`. */
-export type Files = ReadonlyMap<string, Buffer>
+export type ProjectFiles = ReadonlyMap<string, Buffer>
 
 /** A submission's accepted files. They are read only once, so later changes on disk have no effect. */
 export interface SubmittedFiles {
-  readonly files: Files
+  readonly files: ProjectFiles
   readonly digest: string
   readonly commit: string | null
   /** Which files were ignored and why, for the feedback. */

@@ -3,8 +3,8 @@ import { join } from "node:path"
 import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
 import { type Failure, detailsOf } from "../../suite/protocol.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
 import { formatJson } from "../../lib/text/style.ts"
+import type { GradedCheck } from "./unconfirmed.ts"
 
 const maxLength = 2_000
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu
@@ -60,12 +60,9 @@ export type CheckRecord = z.infer<typeof check>
 export type StageRecord = z.infer<typeof stageRecord>
 export type StudentRecord = z.infer<typeof studentRecord>
 
-export function toCheckRecord(
-  { id, title, rules, points, failure }: CheckOutcome,
-  unconfirmed: readonly string[] = [],
-): CheckRecord {
+export function toCheckRecord({ id, title, rules, points, failure, unconfirmed }: GradedCheck): CheckRecord {
   const base = { id, title, rules: [...rules], points, passed: failure === undefined }
-  if (!failure) return { ...base, ...(unconfirmed.includes(id) && { unconfirmed: true }) }
+  if (!failure) return { ...base, ...(unconfirmed && { unconfirmed }) }
   return { ...base, message: formatFailure(failure), ...(failure.kind === "not-written" && { unwritten: true }) }
 }
 

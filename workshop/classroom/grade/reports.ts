@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { formatReportPage, formatWallPage } from "./html-reports.ts"
-import { formatFeedback, formatStageFeedback, titleOf, totalOf } from "./feedback.ts"
+import { formatFeedback, formatStageFeedback, headingOf, totalOf } from "./feedback.ts"
 import { folderOf, type StudentRecord } from "./record.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
@@ -39,7 +39,7 @@ function formatCsvCell(value: string | number): string {
 /** Gradescope's format, with a test for each project: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */
 function toGradescope(student: StudentRecord): unknown {
   const tests = student.stages.map((record) => ({
-    name: titleOf(record.stage),
+    name: headingOf(record.stage),
     score: record.mark,
     max_score: record.worth,
     output: formatStageFeedback(record),

@@ -5,7 +5,6 @@ import { UsageError, type Stage } from "../../lib/stages.ts"
 import { openCage } from "../../run/cage/cage.ts"
 import { removeTree } from "../../lib/trees.ts"
 import { layOut, codeSourceFor, type EarlierProjects } from "../../run/code-source.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
 import { linkedFor } from "../../raft/link/link.ts"
 import { mustFail } from "../../run/messages.ts"
 import type { RunOptions } from "../../run/suite-run.ts"
@@ -16,10 +15,10 @@ import type { CheckInfo, Failure, TestConfig } from "../../suite/protocol.ts"
 import { alertsIn } from "./alerts.ts"
 import { withNewName } from "./new-names.ts"
 import type { Private } from "./private.ts"
-import type { Files } from "./read-submission.ts"
+import type { ProjectFiles } from "./read-submission.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { ruleProblems } from "../../run/verify/judge.ts"
-import { findUnconfirmed } from "./unconfirmed.ts"
+import { markUnconfirmed, type GradedCheck } from "./unconfirmed.ts"
 
 export interface JudgeOptions {
   readonly on: EarlierProjects
@@ -34,11 +33,9 @@ export interface JudgeOptions {
 }
 
 export interface Judged {
-  readonly checks: readonly CheckOutcome[]
+  readonly checks: readonly GradedCheck[]
   /** Lines for the instructor to review: see `alerts.ts`. */
   readonly alerts: readonly string[]
-  /** The checks that passed, but could have been passed with hard-coded answers: see `unconfirmed.ts`. */
-  readonly unconfirmed: readonly string[]
 }
 
 const suiteWasChanged: Failure = {
@@ -78,12 +75,10 @@ export class SubmissionJudge {
   }
 
   /** Runs a project's checks on one submission: either all of them or those selected by `some`. */
-  async judge(stage: Stage, files: Files, some: RunOptions["select"] = (all) => all): Promise<Judged> {
+  async judge(stage: Stage, files: ProjectFiles, some: RunOptions["select"] = (all) => all): Promise<Judged> {
     let all = some((await this.checksOf(stage)).filter((check) => this.canRun(check)))
     const module = `projects/${stage.name}/index.ts`
-    const failed = (failure: Failure): Judged => {
-      return { checks: all.map((check) => ({ ...check, failure })), alerts: [], unconfirmed: [] }
-    }
+    const failed = (failure: Failure): Judged => ({ checks: all.map((check) => ({ ...check, failure })), alerts: [] })
     if (!files.has(module)) return failed({ kind: "not-written", summary: `${module} is missing` })
     const { on, seconds, memory, config, trust, private: own } = this.#options
     return await withCleanUp(async (after) => {
@@ -114,8 +109,7 @@ export class SubmissionJudge {
       if (byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure) return { ...failed(suiteWasChanged), alerts }
       const late: Failure = { kind: "hung", summary: `not run: the project exceeded its time limit of ${seconds} s` }
       const checks = all.map((check) => byId.get(check.id) ?? { ...check, failure: late })
-      const unconfirmed = await findUnconfirmed(checks, (some) => run(some, { seedShift: randomInt(1, 1e9) }))
-      return { checks, alerts, unconfirmed }
+      return { checks: await markUnconfirmed(checks, (some) => run(some, { seedShift: randomInt(1, 1e9) })), alerts }
     }).catch((error: unknown) => {
       if (error instanceof UsageError) throw error
       return failed({ kind: "load", summary: `the project could not be graded: ${String(error)}` }) // keep grading the others

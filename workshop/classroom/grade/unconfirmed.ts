@@ -5,6 +5,8 @@ import type { CheckOutcome } from "../../run/outcome.ts"
  * Some try thousands of cases or random ones, and pass with a secret seed only if the function really works: see ADR 24.
  */
 
+export type GradedCheck = CheckOutcome & { readonly unconfirmed?: true }
+
 /** Each line has a pattern for checks, and the checks that must all pass with a secret seed to confirm them. The first match applies. */
 const confirmations = String.raw`
   4[ab]|4g\.10          4g.10
@@ -34,16 +36,17 @@ const passedIn = (checks: readonly CheckOutcome[]): readonly string[] =>
   checks.flatMap(({ id, failure }) => (failure ? [] : [id]))
 
 /**
- * Returns the ids of the checks that passed but could not be confirmed. A project that passes every check needs no confirmation.
+ * Marks the checks that passed but cannot be confirmed. A project that passes every check needs no confirmation.
  * @param rerun  runs the given checks again with a secret seed
  */
-export async function findUnconfirmed(
+export async function markUnconfirmed(
   checks: readonly CheckOutcome[],
   rerun: (some: readonly CheckOutcome[]) => Promise<readonly CheckOutcome[]>,
-): Promise<readonly string[]> {
+): Promise<readonly GradedCheck[]> {
   const passed = passedIn(checks)
-  if (passed.length === checks.length) return []
+  if (passed.length === checks.length) return checks
   const needed = checks.filter(({ id }) => passed.includes(id) && neededFor(id).includes(id))
   const confirmed = needed.length === 0 ? [] : passedIn(await rerun(needed))
-  return passed.filter((id) => !neededFor(id).every((each) => confirmed.includes(each)))
+  const isConfirmed = (id: string): boolean => neededFor(id).every((each) => confirmed.includes(each))
+  return checks.map((check) => (check.failure || isConfirmed(check.id) ? check : { ...check, unconfirmed: true }))
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import * as z from "zod"
-import { filesIn, readFiles } from "../../lib/files.ts"
+import { filesIn, readFiles, type Files } from "../../lib/files.ts"
 import { readSkeletons } from "../../lib/skeletons.ts"
 import { folder, root, stages, type Stage } from "../../lib/stages.ts"
 import { referencesFolder } from "../../lib/sealed/kit-info.ts"
@@ -12,8 +12,6 @@ export interface Sealed {
   readonly suites: boolean
   readonly references: boolean
 }
-
-export type Files = Map<string, string | Buffer>
 
 /**
  * Files copied into a kit unchanged. Other documents are for instructors: for example, `docs/days` contains answers, and the decision
@@ -54,7 +52,7 @@ export function plainFiles(sealed: Sealed): Files {
   files.set("package.json", packageFor(read("package.json")))
   for (const path of written) files.set(path, ownFile(path, sealed))
   for (const [path, text] of files)
-    if (path.startsWith("docs/") && path.endsWith(".md")) files.set(path, withoutDeadLinks(path, text, files))
+    if (path.startsWith("docs/") && path.endsWith(".md")) files.set(path, withoutDeadLinks(path, String(text), files))
   return files
 }
 
@@ -77,8 +75,8 @@ function partsFor({ suites, references }: Sealed, text: string): string {
 }
 
 /** Turns links into plain text if their target is not in the kit. */
-function withoutDeadLinks(path: string, text: string | Buffer, files: Files): string {
-  return String(text).replace(/(?<!!)\[([^\]]*)\]\(([^)\s]+)\)/g, (link, words: string, target: string) => {
+function withoutDeadLinks(path: string, text: string, files: Files): string {
+  return text.replace(/(?<!!)\[([^\]]*)\]\(([^)\s]+)\)/g, (link, words: string, target: string) => {
     if (/^([a-z]+:|#)/.test(target)) return link
     const aim = join(dirname(path), target.split("#")[0] ?? "").replace(/\/$/, "")
     return [...files.keys()].some((each) => each === aim || each.startsWith(`${aim}/`)) ? link : words

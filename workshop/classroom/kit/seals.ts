@@ -7,9 +7,8 @@ import { allEntries, linkedText, type Entry } from "../../raft/link/link.ts"
 import { mixtures, codeSourceOf, nameOf, raftMutants } from "../../run/load-mutants.ts"
 import { sealedPath } from "../../lib/sealed/kit-info.ts"
 import { seal, type Texts } from "../../lib/sealed/seal.ts"
-import { sourcesIn } from "../../lib/files.ts"
+import { sourcesIn, type Files } from "../../lib/files.ts"
 import { folder, root, stages, type Stage } from "../../lib/stages.ts"
-import type { Files } from "./contents.ts"
 
 export async function sealSuites(): Promise<Files> {
   const files: Files = new Map()

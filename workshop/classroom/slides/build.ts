@@ -1,9 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { build } from "esbuild"
-import { filesIn } from "../../lib/files.ts"
+import { filesIn, type Files } from "../../lib/files.ts"
 import { root } from "../../lib/stages.ts"
-import type { Files } from "../../raft/lab/http-server.ts"
 
 const days = join(root, "docs/days")
 const decks = join(days, "slides")
@@ -17,7 +16,7 @@ export const deckNames = (): readonly string[] =>
 
 /** Builds the files in `slides/`, with or without the speaker notes, which contain answers. The pages expect the lab in `../lab`. */
 export async function slideFiles(names = deckNames(), hasNotes = true): Promise<Files> {
-  const files = new Map<string, string | Uint8Array>()
+  const files: Files = new Map()
   for (const name of names) {
     const text = readFileSync(join(decks, `${name}.md`), "utf8")
     files.set(`slides/${name}.html`, toPage(name, hasNotes ? text : withoutNotes(text)))

@@ -7,9 +7,7 @@ import type { After } from "../../lib/clean-up.ts"
 import { isFree } from "../../lib/ports.ts"
 import { UsageError } from "../../lib/stages.ts"
 import { messageOf } from "../../lib/text/style.ts"
-
-/** File contents, keyed by path. */
-export type Files = ReadonlyMap<string, string | Uint8Array>
+import type { Files } from "../../lib/files.ts"
 
 export interface ServeOptions {
   readonly files: Files

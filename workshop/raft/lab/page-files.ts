@@ -7,9 +7,9 @@ import { raftMutants } from "../../run/load-mutants.ts"
 import { reference } from "../../run/code-source.ts"
 import { linkedText, mutantText } from "../link/link.ts"
 import { loadCrossing } from "./crossing-graph.ts"
-import type { Files } from "./http-server.ts"
 import { newScene, type Scene } from "./scene.ts"
 import { courseScenes } from "./saved-scenes.ts"
+import type { Files } from "../../lib/files.ts"
 
 /** The data embedded in the lab page. */
 export interface LabData {
