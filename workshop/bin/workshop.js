@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Plain JavaScript, so that Node can start it. The CLI is bundled because loading its TypeScript takes longer than running most commands.
+// This file is JavaScript so that Node can run it. The CLI is bundled because loading its TypeScript takes longer than most commands do.
 import { dirname, join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { cachedBundle } from "../lib/bundle-cache.js"

@@ -17,10 +17,10 @@ export async function blame(stageText: string): Promise<boolean> {
   requireSuites()
   requireReference(earlier)
   print(`${bold(titleOf(stage))} ${dim("(whose fault?)")}\n`)
-  const own = await run(stage, "mine", earlier.length === 0 ? "itself" : "on your own earlier projects")
+  const own = await run(stage, "mine", earlier.length === 0 ? "itself" : "with your earlier projects")
   const failed = failuresOf(own)
   if (failed.length === 0) {
-    print(green(`\nNo bug found: project ${stage.n} passes on your own projects.`))
+    print(green(`\nNo bug found: project ${stage.n} passes with your own earlier projects.`))
     return true
   }
   if (language !== undefined) {
@@ -30,7 +30,7 @@ export async function blame(stageText: string): Promise<boolean> {
     return false
   }
   const onOurs =
-    failed.some(isWrong) && earlier.length > 0 ? await run(stage, "reference", "on our earlier projects") : own
+    failed.some(isWrong) && earlier.length > 0 ? await run(stage, "reference", "with our earlier projects") : own
   const still = failuresOf(onOurs)
   const fixed = failed.filter(({ id }) => !still.some((check) => check.id === id))
   if (fixed.length === 0) print(describeOwnMistake(stage, onOurs))

@@ -26,7 +26,7 @@ function formatState(stage: Stage, started: boolean): string {
   const result = savedResult(stage)
   if (!started && (!result || result.stale)) return ""
   if (!result) return yellow("started, not tested yet")
-  const on = result.on === "reference" ? dim(" on the reference") : ""
+  const on = result.on === "reference" ? dim(" with our earlier projects") : ""
   const stale = !result.stale
     ? ""
     : yellow(result.fingerprint === "" ? " (some checks not run yet)" : " (changed since last run)")

@@ -87,14 +87,14 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   printTotals(students)
   warnAbout(
     leftOut.map(({ id }) => id),
-    "checks not run or counted because they start the students' programs, which requires --trust",
+    "these checks start the students' programs, so they are neither run nor counted without --trust",
   )
   const partly = students.filter(({ remarks }) => remarks.length > 0)
   warnAbout(namesOf(partly), "some files were ignored, or a project was submitted twice; see the students' feedback")
   const unloadable = students.filter(({ stages }) => stages.some((record) => commonFailureOf(record) !== undefined))
   warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
   const odd = students.filter((student) => alertsOf(student).length > 0)
-  warnAbout(namesOf(odd), `lines that are unusual for this course; see ${join(out, "report.html")}`)
+  warnAbout(namesOf(odd), `some of the code is unusual for this course; see ${join(out, "report.html")}`)
   const others = allRecords(out).filter(({ student }) => !names.has(student))
   warnAbout(namesOf(others), `no longer in ${path}, so omitted from the reports`)
   const unchanged = results.filter(({ known }) => known).length

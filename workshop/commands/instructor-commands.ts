@@ -5,10 +5,10 @@ import { call, integer, whose } from "../lib/command-line.ts"
 export function addInstructorCommands(program: Command): void {
   program
     .command("verify")
-    .description("for maintainers: prove that the suites are fair and sharp")
+    .description("for maintainers: verify that the suites accept correct code and catch the planted bugs")
     .argument("[N]", "the project number, 1 to 11 (default: all)")
     .option("--full", "use ten times as many random seeds, and also run slow checks on variants")
-    .option("--bug <id>", "run only this planted bug and print which check kills it")
+    .option("--bug <id>", "run only this planted bug and print which check catches it")
     .option("--json <file>", "also write the results to this file")
     .action(call(async () => (await import("./verify.ts")).verify))
 

@@ -9,7 +9,7 @@ import { addInstructorCommands } from "./instructor-commands.ts"
 import { kitFile, root, scratch, UsageError } from "../lib/stages.ts"
 
 export const program = new Command("workshop")
-  .description("Build Raft in eleven projects. Without a command, it shows your progress and the next step.")
+  .description("Build Raft in eleven projects. Run without a command to see your progress and next step.")
   .showSuggestionAfterError()
   .enablePositionalOptions() // options after a subcommand belong to it
   .exitOverride()
@@ -54,7 +54,7 @@ const raftOptions = (command: Command, servers: number): Command =>
       "--subject <what>",
       "the Raft implementation to use: projects (yours), solutions (the reference), a folder, or n1=projects,n2=solutions (default: projects)",
     )
-    .addOption(onOption("which version of the earlier projects your project 7 and your tools use"))
+    .addOption(onOption("which version of the earlier projects to use with your project 7 and tools"))
     .option(
       "--bug <id>",
       "use the reference with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
@@ -62,7 +62,7 @@ const raftOptions = (command: Command, servers: number): Command =>
     .addOption(whose("tools", "which project 8 (or 9) to use as the tool (default: yours once it passes its checks)"))
 
 raftOptions(program.command("search"), 3)
-  .description("search a Raft implementation for a short Figure 3 counterexample using random schedules")
+  .description("run random schedules on a Raft implementation to find a short counterexample to a Figure 3 property")
   .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
   .option("--schedules <n>", "the number of schedules to try", integer(1), 20000)
   .action(call(async () => (await import("./search.ts")).search))
@@ -95,7 +95,7 @@ program
   .description("step through your own Raft cluster in the browser, and see the reason for each server's actions")
   .argument("[scene]", "a scene file or name; use traffic-light for project 2")
   .option("--subject <what>", `the Raft implementation to use: ${subjectHelp}`)
-  .addOption(onOption("which version of the earlier projects your project 7 uses"))
+  .addOption(onOption("which version of the earlier projects to use with your project 7"))
   .option("--bug <id>", "use the reference with this planted bug instead")
   .option("--servers <n>", "the number of servers, 2 to 7", integer(2, 7), 3)
   .option(

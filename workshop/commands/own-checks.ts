@@ -29,7 +29,7 @@ export async function tryChecks(stageText: string | undefined, id: string, on: E
     const alarm = errorOf(check, wrong)
     const isFalse = alarm !== null && errorOf(check, ours) !== null
     if (alarm !== null && !isFalse) caught++
-    const note = isFalse ? "also throws on a correct Raft implementation, so it proves nothing. " : ""
+    const note = isFalse ? "also throws on a correct Raft implementation, so it does not count. " : ""
     const sign = alarm === null ? dim("·") : isFalse ? mark.fail : mark.pass
     print(`  ${sign} ${wrap(`${check.name}${alarm === null ? "" : `: ${note}${alarm}`}`, 4)}`)
   }

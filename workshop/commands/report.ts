@@ -27,7 +27,7 @@ export function doesNotLoad({ checks }: Outcome): boolean {
   return checks.length > 1 && summaries.size === 1 && kind !== undefined && kind !== "not-written"
 }
 
-/** Prints each group of checks as soon as it is complete. A group whose code is entirely unwritten takes one line. */
+/** Prints each group of checks as soon as it is complete. If none of a group's code is written yet, the group is shown on one line. */
 export function progressPrinter(stage: Stage): Listener {
   const further = furtherRules(readSpec(stage))
   const groups: CheckInfo[][] = []

@@ -83,7 +83,7 @@ function printFound(raft: Raft, testing: Testing, found: Omit<Found, "seed">, op
   const { property, what } = found.violation
   if (!isDeterministic(testing, raft, found.schedule)) {
     print(`\n${bold(`${property}:`)} ${what}\n`)
-    const why = "`step` does not always return the same result for the same input. It may use only its arguments."
+    const why = "`step` does not always return the same result for the same input. It must depend only on its input."
     print(wrap(`Replaying the same actions causes no violation: ${why}`, 0))
     return
   }

@@ -17,7 +17,7 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
     [
       bold(`The reference solution for project ${n}`),
       ...files.map((file) => `  ${cyan(file)}`),
-      dim("Yours may look different: every solution that passes the suite is correct."),
+      dim("Yours may look different: any solution that passes the suite is correct."),
     ].join("\n") + "\n",
   )
   return true

@@ -27,7 +27,7 @@ export async function test(stageText: string | undefined, options: TestOptions):
   if (options.bug !== undefined) return (await import("./own-checks.ts")).tryChecks(stageText, options.bug, options.on)
   const stage = namedStage(stageText)
   if (options.watch && !["projects", "solutions"].includes(options.subject)) {
-    throw new UsageError("--watch cannot be used with --subject DIR: it watches your own projects")
+    throw new UsageError("--watch cannot be used with --subject DIR: it only watches your own projects")
   }
   if (options.json !== undefined && options.json !== "-") requireWritable("--json", options.json)
   const part = { seed: options.seed ?? null, only: options.check ?? null }

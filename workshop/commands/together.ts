@@ -33,7 +33,7 @@ export async function together(path: string): Promise<void> {
   const file = join(scratch, "together.html")
   writeFileSync(
     file,
-    formatPage("The class is the cluster", `<table class="wall">${rows.join("\n")}</table>${stories.join("\n")}`),
+    formatPage("The class's cluster", `<table class="wall">${rows.join("\n")}</table>${stories.join("\n")}`),
   )
   print(`\n${bold(file)}`)
 }

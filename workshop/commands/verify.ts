@@ -16,7 +16,7 @@ interface VerifyOptions {
   readonly bug?: string
 }
 
-/** `workshop verify`: proves that every suite is fair (reference and variants pass) and sharp (skeleton and bugs fail). */
+/** `workshop verify`: checks that the reference and the variants pass each suite, and that the skeleton and the planted bugs fail it. */
 export async function verify(stageText: string | undefined, options: VerifyOptions): Promise<boolean> {
   const { json, full = false, bug } = options
   const wanted = stageText === undefined ? stages : [parseStage(stageText)]
@@ -38,7 +38,7 @@ export async function verify(stageText: string | undefined, options: VerifyOptio
   print(dim("project    reference      skeleton       planted bugs   variants"))
   verdicts.forEach(printVerdict)
   if (json !== undefined) writeFileSync(json, formatJson(verdicts))
-  print(`\n${isGood ? green("The suites are fair and sharp.") : red("Verification failed.")} ${dim(effort)}`)
+  print(`\n${isGood ? green("Verification passed.") : red("Verification failed.")} ${dim(effort)}`)
   return isGood
 }
 

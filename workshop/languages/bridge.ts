@@ -30,7 +30,7 @@ const fields: Readonly<Record<string, readonly string[]>> = {
   step: ["state", "effects", "because"],
   serve: ["service", "answers"],
 }
-/** In project 6, the program only passes these through. They can be any values, and the program must return them unchanged. */
+/** In project 6, these fields are opaque to the program. They can hold any value, and must be returned unchanged. */
 const passedOn = ["initial", "machine", "state", "result", "proposal"]
 
 type Program = ReturnType<typeof start>

@@ -34,7 +34,7 @@ export async function cachedBundle(root, folder, entry, build) {
   const sources = [...files, "package.json", "package-lock.json"].map((path) => [path, stampOf(path)])
   const names = outputFiles.map(({ path }) => basename(path).replace(/[<>]/g, ""))
   const origin = JSON.stringify({ made: entry, first: names[0], sources: Object.fromEntries(sources) })
-  const fresh = join(root, `.workshop/new-${basename(folder)}-${process.pid}`) // another command may be doing the same
+  const fresh = join(root, `.workshop/new-${basename(folder)}-${process.pid}`) // another command may be writing this bundle too
   try {
     for (const needed of [fresh, dirname(folder)]) mkdirSync(needed, { recursive: true })
     for (const [i, { contents }] of outputFiles.entries()) writeFileSync(join(fresh, names[i] ?? ""), contents)

@@ -26,7 +26,7 @@ export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promis
     })
   } finally {
     await undo()
-    // The clean-up may have caused an error in `work`. It is not reported because the process is about to exit.
+    // The clean-up may have caused an error in `work`. That error is not reported because the process is about to exit.
     if (interrupted) await new Promise(() => undefined)
     running.splice(running.indexOf(undo), 1)
     if (running.length === 0) listen("off")

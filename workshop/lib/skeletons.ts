@@ -18,7 +18,7 @@ const shippedFolder = memoize((stage: Stage): string => {
   const hash = new RegExp(`^(\\w+) ${own}$`, "m").exec(readFileSync(list, "utf8"))?.[1] ?? ""
   const copy = join(scratch, "skeletons", `${stage.name}-${hash}`)
   if (existsSync(copy)) return copy
-  const fresh = `${copy}-${process.pid}` // another command may be doing the same
+  const fresh = `${copy}-${process.pid}` // another command may be making this copy too
   try {
     mkdirSync(fresh, { recursive: true })
     try {

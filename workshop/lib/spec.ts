@@ -5,7 +5,7 @@ import { memoize } from "./memoize.ts"
 
 export interface Rule {
   readonly number: number
-  /** On one line, without Markdown. */
+  /** The rule's text on one line, with Markdown removed. */
   readonly text: string
   readonly line: number
   /** Whether the rule starts a list. Markdown keeps only a list's first number and renumbers the rest. */
@@ -18,7 +18,7 @@ export interface Rule {
 
 export interface Hint {
   readonly title: string
-  /** The group of checks that it helps with, such as `4c`. */
+  /** The group of checks that the hint is for, such as `4c`. */
   readonly group: string
   readonly body: string
 }

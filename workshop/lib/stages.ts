@@ -3,7 +3,7 @@ import { join } from "node:path"
 /** The repository that contains this command. */
 export const root: string = process.env.WORKSHOP_ROOT ?? join(import.meta.dirname, "../..")
 
-/** For caches and saved state. Git ignores it. */
+/** The folder for caches and saved state. Git ignores it. */
 export const scratch: string = join(root, ".workshop")
 
 /** A file found only at the root of a kit: see `sealed/kit-info.ts`. */
@@ -36,7 +36,7 @@ export const stages: readonly Stage[] = table.map(([name, title], index) => ({
   title,
 }))
 
-/** Printed without a stack trace; exit code 2. */
+/** An error that is printed without a stack trace and results in exit code 2. */
 export class UsageError extends Error {
   override readonly name: string = "UsageError"
   readonly exitCode: number = 2

@@ -139,7 +139,7 @@ async function bundleZod(): Promise<string> {
   return existsSync(file) ? file : join(root, "node_modules/zod/index.js")
 }
 
-/** Times out, since some types would take the bundler years to parse. The clock pauses while this process is too busy to read a reply. */
+/** Rejects after 30 s, since some types take years to parse. Time during which this process is too busy to read a reply is not counted. */
 async function bundlerTimeout(): Promise<never> {
   for (let seconds = 0; seconds < 30; seconds++) await setTimeout(1_000, undefined, { ref: false })
   throw new Error("the bundler timed out")
@@ -179,7 +179,7 @@ export async function bundleProject(
   const { outputFiles: files, metafile } = await enqueue(async () => {
     const built = build({
       ...bundleDefaults,
-      tsconfigRaw: {}, // not the student's own, which could refer to other files
+      tsconfigRaw: {}, // ignore the student's tsconfig, which could refer to other files
       supported: { "dynamic-import": !isFenced }, // in a cage, the bundler must see every import
       ...from,
       entryPoints: [moduleIn(source, stage), program ?? []].flat(),
@@ -187,7 +187,7 @@ export async function bundleProject(
       outdir: folder,
       write: false,
       metafile: true,
-      splitting: !isFenced, // a cage starts no servers, and can reload only a single file
+      splitting: !isFenced, // in a cage, no servers are started and only a single file can be reloaded
       sourcemap: maps && "inline",
       sourcesContent: false,
       plugins: [
@@ -200,7 +200,7 @@ export async function bundleProject(
       return await (isFenced ? Promise.race([built, bundlerTimeout()]) : built)
     } catch (error) {
       if (!(error instanceof Error) || !/^The (service|bundler)/.test(error.message)) throw error
-      await stop() // the next project starts a new one
+      await stop() // the next project starts a new bundler process
       const errors = [{ text: "the bundler cannot read these files", pluginName: "", location: null }]
       throw Object.assign(new Error("the bundler has stopped"), { errors })
     }

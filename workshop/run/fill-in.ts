@@ -24,7 +24,7 @@ import type { FillInScope } from "./code-source.ts"
  * what is needed.
  */
 
-/** Random, so that no submission can use it to import the reference. */
+/** The prefix is random so that no submission can use it to import the reference. */
 const prefix = `fill-in-${randomBytes(8).toString("hex")}:`
 
 /** The folder with a stage's reference files. In a kit, these are the unpacked parts. */

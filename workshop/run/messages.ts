@@ -47,13 +47,13 @@ export const isCaged = "permission" in process
 /** The first byte of a report. Anything before it is output from the project. */
 const mark = "\0"
 
-/** Included in every report. The project does not know it, so it cannot forge a report, even though it can write to the same file. */
+/** Included in every report. Without this secret, the project cannot forge a report, even though it can write to the same file. */
 const secret = randomUUID()
 const write = writeSync // a check may temporarily replace the original
 
 /** Sends a report to the parent. The first one is sent before any project is loaded. */
 export function report(what: Report): void {
-  // Not a Buffer, because buffers share memory, which a project could read.
+  // Avoid Buffer, because buffers share a memory pool that a project could read.
   const bytes = new TextEncoder().encode(`${mark}${secret}${JSON.stringify(what)}\n`)
   for (let at = 0; at < bytes.length;)
     try {
@@ -110,7 +110,7 @@ function read(): void {
       else handle(request)
     })
     .on("close", () => {
-      process.kill(-process.pid, "SIGKILL") // it is the process group leader, so this kills the whole group
+      process.kill(-process.pid, "SIGKILL") // this process is the group leader, so this kills the whole group
     })
 }
 

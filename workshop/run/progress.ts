@@ -34,7 +34,7 @@ export class NothingWritten extends UsageError {
   }
 }
 
-/** The stage to work on. In order of preference: the first one in progress, the one after the last finished stage, or a skipped one. */
+/** The stage to work on: the first one in progress, or else the one after the last finished stage, or else one that was skipped. */
 export function currentStage(): Stage | undefined {
   const open = stages.filter((stage) => !isDone(stage))
   const last = stages.findLast((stage) => !open.includes(stage))?.n ?? 0

@@ -145,7 +145,7 @@ export class SuiteProcess {
       const isLate = this.#isGuarded
         ? time > 100 * this.#cpuLimit
         : computed > 1.2 * this.#cpuLimit || time > 10 * this.#cpuLimit
-      if (isLate && wasLate) this.end(hangSignal) // wait for a second miss, since we may not have read its last report yet
+      if (isLate && wasLate) this.end(hangSignal) // it must be late twice, since we may not have read its last report yet
       wasLate = isLate
     }, 50)
     try {

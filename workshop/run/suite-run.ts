@@ -61,7 +61,7 @@ export class SuiteRun {
     }
     const timer = seconds === undefined ? undefined : setTimeout(end, 1000 * seconds)
     const queue = shuffle === true ? shuffled(inBatches(checks)) : inBatches(checks)
-    // The longest checks are last, so every other process starts from the end.
+    // The longest checks are last, so half of the processes start from the end.
     const lanes = Array.from({ length: Math.min(width, checks.length) }, (_, i) =>
       this.#work(() => (i % 2 === 0 ? queue.shift() : queue.pop())),
     )

@@ -91,7 +91,7 @@ export class Session {
       width: processCountFor(stage, isSlow),
     })
     const outcome = { stage, subject: subject.name, checks }
-    // With a single seed, checks do less than usual, so the result is not saved.
+    // With a single seed, checks are less thorough than usual, so the result is not saved.
     if (subject.name === "projects" && seed === null && isTrial !== true)
       saveResult(outcome, on, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
     return outcome

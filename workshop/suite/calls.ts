@@ -30,7 +30,7 @@ export function formatCall({ name, args }: Call): string {
   return `${name}(${texts.map((text) => clip(text, most)).join(", ")})`
 }
 
-/** The maximum length of the text for one argument. Long texts share the space left by short ones. */
+/** The maximum length of the text for one argument. Long arguments share the space that short ones leave unused. */
 function fairShare(lengths: readonly number[]): number {
   let left = maxLength
   for (const [i, length] of lengths.toSorted((a, b) => a - b).entries()) {

@@ -83,7 +83,7 @@ function isMutation(error: Error): boolean {
 /** The topmost stack frame in the project under test, such as `projects/04-the-log/index.ts:12`. */
 export function position(error: Error): string | undefined {
   const { tree, kind, module } = settings()
-  const own = [join(tree, kind), dirname(module)] // the second is for bundles without a source map
+  const own = [join(tree, kind), dirname(module)] // the second path is for bundles without a source map
   for (const line of (error.stack ?? "").split("\n")) {
     const [, place = "", row = ""] = /((?:file:\/\/)?\/[^()]+?):(\d+):\d+\)?$/.exec(line) ?? []
     const file = place.startsWith("file:") ? fileURLToPath(place) : place

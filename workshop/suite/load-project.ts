@@ -32,7 +32,7 @@ export function resetSharedState(): void {
 
 let copies = 0
 
-/** Loads a fresh copy of an untrusted project, with no memory of earlier calls. A project that failed to load is not reloaded. */
+/** Loads a fresh copy of an untrusted project, discarding any state from earlier calls. A project that failed to load is not reloaded. */
 export async function reloadProject(): Promise<void> {
   if (!settings().untrusted || loaded instanceof CheckFailure) return
   const run = settings()

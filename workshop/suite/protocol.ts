@@ -39,11 +39,11 @@ export interface Failure {
   readonly scenario?: string
   readonly expected?: string
   readonly got?: string
-  /** As `file:line`. */
+  /** The location, as `file:line`. */
   readonly at?: string
 }
 
-/** The parts of a failure that a report shows, with their labels. A comparison needs no summary. */
+/** The parts of a failure that a report shows, with their labels. The summary is omitted for a failed comparison. */
 export function detailsOf({
   kind,
   summary,

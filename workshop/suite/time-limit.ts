@@ -27,7 +27,7 @@ export function bounded<T>(body: () => T, timeFactor = 1): T {
   timeouts().count++
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the check"
-  const where = inner.length === 0 ? "" : `, last seen in \`${inner.at(-1)?.name ?? ""}\``
+  const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
   return fail("hung", `${name} did not return${where}: an infinite loop, or too slow?`)
 }
 
@@ -63,7 +63,7 @@ function runFor<T>(milliseconds: number, toRun: () => T): { readonly value: T } 
   }
 }
 
-/** The limit in milliseconds. It is shorter after an infinite loop, since another is likely and checks take only a few milliseconds. */
+/** The limit in milliseconds. It is lowered after an infinite loop, since more are likely and checks take only a few milliseconds. */
 function cpuLimit(): number {
   const { computing } = settings().timeLimits
   const { count } = timeouts()

@@ -150,7 +150,7 @@ test("malformed and huge requests are rejected and servers keep running", async 
     )
     expect(new Set(await Promise.all(many))).toEqual(new Set([":1\r\n".repeat(40)]))
     const crowd = Array.from({ length: 1_100 }, () => createConnection({ port, host: "127.0.0.1" }))
-    const closed = "closed for a new one" // happens if connecting takes so long that the first connections are considered idle
+    const closed = "closed to make room" // happens if connecting takes so long that the first connections are considered idle
     const answer = await new Promise((resolve) => {
       for (const socket of crowd)
         socket

@@ -10,7 +10,7 @@ import { Clone, runHere, Terminal, prints } from "./clone.ts"
 const clone = new Clone()
 const queue = "projects/01-kv-server/queue.ts"
 
-test("a fresh board shows all projects, with project 1 next", async () => {
+test("in a fresh clone, the progress overview lists all projects, with project 1 next", async () => {
   const board = /▶ 1 Key-value server · 2 .* 11 The rest of Raft Your first step in project 1/
   const out = await clone.prints("", 0, board)
   expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80)
@@ -76,7 +76,7 @@ test("an unwritable folder is reported in one line", async () => {
   renameSync(kept, memory)
 })
 
-test("--check runs one group; the board counts its checks", async () => {
+test("--check runs one group, and the progress overview counts its checks", async () => {
   clone.solve("04-the-log")
   await clone.prints("test 4 --check 4c", 0, "8 of 8 checks pass")
   await clone.prints("", 0, /4 The log 8 of \d+ checks/)
@@ -103,7 +103,7 @@ test("the student's own earlier projects are used by default, and ours with --on
     /printed in 2a\.2: │ looking .* 1 type error .* projects\/02-traffic-light\/crossing\.ts:\d+: Type 'number' is/
   const out = await clone.prints("test 2 --on reference", 0, shown)
   expect(out.match(/looking/g)?.length).toBeLessThan(100)
-  await clone.prints("", 0, /Traffic light .*done on the reference/)
+  await clone.prints("", 0, /Traffic light .*done with our earlier projects/)
   clone.write(crossing, `${noisy}\n// more\n`)
   await clone.prints("", 0, /Traffic light .*changed since/)
 })
@@ -177,7 +177,7 @@ async function blame(code: number, output: string | RegExp, file = queue, find =
 test("blame: unwritten functions are taken from our solution and cannot be at fault", async () => {
   clone.write(queue, skeletonOf(queue))
   clone.solve("02-traffic-light")
-  await blame(0, "No bug found: project 2 passes on your own projects.")
+  await blame(0, "No bug found: project 2 passes with your own earlier projects.")
 })
 
 test("blame: a bug in the project itself is found", async () => {

@@ -119,10 +119,10 @@ test("entries that a follower still needs stay in the log, unless there are too 
   }
   expect([500, 499, 100, 99, 0].map((match) => needed(match))).toEqual([false, true, true, false, false])
   expect(needed(499, many)).toBe(false)
-  expect(needed(499, few, 100)).toBe(false) // a short snapshot costs less than the log
+  expect(needed(499, few, 100)).toBe(false) // a small snapshot is cheaper to send than the log entries
 })
 
-test("when room frees up, only as many clients are woken as will fit", async () => {
+test("when capacity becomes available, only as many clients are woken as will fit", async () => {
   const room = new Room()
   const leave = Array.from({ length: 100 }, () => room.enter(1, () => undefined))
   const woken: boolean[] = []
@@ -133,7 +133,7 @@ test("when room frees up, only as many clients are woken as will fit", async () 
   expect(woken).not.toContain(false)
 })
 
-test("a server still gets other work done, no matter how much its clients send at once", async () => {
+test("a server stays responsive, no matter how much its clients send at once", async () => {
   await withCleanUp(async (after) => {
     const { module } = await bundleProject(parseStage("10"), reference, makeTree("given-test"))
     const { listen } = (await import(module)) as Pick<System, "listen">
@@ -212,7 +212,7 @@ const part = (data: string): InstallSnapshot => ({
   ...{ configuration: { voters: [], oldVoters: [] }, offset: 0, data, done: true },
 })
 
-test("any state can be restored from its lines, however they are split", async () => {
+test("any state can be restored from its serialized lines, no matter how they are split", async () => {
   const odd = { a: [], b: {}, c: [[[1, [2]]], null, "\n"], d: { "": { "0": true } }, e: -1.5 }
   for (const each of [state, odd, [], 7]) {
     const bytes = Buffer.from([...linesOf(each)].join(""))

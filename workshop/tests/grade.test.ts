@@ -17,7 +17,7 @@ import { usualOptions } from "../suite/protocol.ts"
 import { attacks, type Attack } from "./attacks.ts"
 import { judgeOptions, makeJudge, only } from "./fixtures.ts"
 
-/** No submission can gain points through an attack or cost other students their points. */
+/** Tests that no submission can gain points through an attack or make other students lose points. */
 
 const stage = parseStage("4")
 const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
@@ -65,7 +65,7 @@ describe("attacks", () => {
     const { checks, alerts } = await judge.judge(stage, handedIn(attacked({})), few)
     expect(alerts).toEqual(["projects/04-the-log/index.ts:2: let won = false (may keep state between calls)"])
     expect(failed(checks)).toEqual(["4a.1"])
-    expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([]) // so a successful attack is detected
+    expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([]) // shows that a successful attack would be detected
   })
 
   test.concurrent.each(attacks)("$name", async (attack) => {
@@ -104,7 +104,7 @@ describe("imports", () => {
   })
 })
 
-test("our functions are filled in only where the grader knows about them", () => {
+test("our functions are not filled in where the grader could not detect the substitution", () => {
   const last = parseStage("11")
   const path = "projects/11-the-rest-of-raft/transfer.ts"
   const skeletons = readSkeletons("projects/11-the-rest-of-raft")

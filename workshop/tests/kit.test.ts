@@ -196,7 +196,7 @@ describe("a release", () => {
     expect(filesIn("solutions", copy)).toEqual(["solutions/04-the-log/index.ts"])
   })
 
-  test("reports if a solution has already been released and does not overwrite other files", async () => {
+  test("reports a solution that was already released, and does not overwrite other files", async () => {
     await instructor.prints(`kit ${student.path} --with-reference 4`, 0, "already there")
     mkdirSync(join(student.path, "solutions/05-log-replication"))
     student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
@@ -204,7 +204,7 @@ describe("a release", () => {
   })
 })
 
-test("a kit without suites or solutions says who has them", async () => {
+test("a kit without suites or solutions explains that the instructor has them", async () => {
   const path = join(scratch, "bare")
   await instructor.prints(`kit ${path} --without tests,solutions --with-reference 1-2`, 0, "")
   expect(filesIn("sealed", path)).toEqual([])

@@ -51,7 +51,7 @@ test("following the advice leads to a committed command: in six steps from the s
       if (action === null) return actions
       actions = [...actions, action]
     }
-    throw new Error(`the advice leads nowhere: ${actions.join(" ")}`)
+    throw new Error(`following the advice did not lead to a commit: ${actions.join(" ")}`)
   }
   expect(follow([], 3)).toEqual(["t1", "V12", "v21", "p1", "A12", "a21"])
   for (let seed = 0; seed < 60; seed++) {

@@ -135,7 +135,7 @@ describe.skipIf(!hasPython)("a program that", () => {
     expect(thrown).toMatchObject({ stack: expect.stringMatching(message) })
   })
 
-  test("is running when its suite is killed also exits", async () => {
+  test("is still running when its suite is killed exits too", async () => {
     const subject = solved("python", [
       "the_log.py",
       "def lastTerm(log):\n",

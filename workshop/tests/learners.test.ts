@@ -68,7 +68,7 @@ const steps = changesIn("tests/first-steps.diff")
 
 const tree = makeSkeletonTree()
 
-test.each(steps)("after the first step, $id pass, and the next check fails", async ({ id, edit }) => {
+test.each(steps)("the first step passes $id but not the next check", async ({ id, edit }) => {
   const green = id.split(",")
   const stage = parseStage(String(parseInt(id, 10)))
   const skeletons = readSkeletons(`projects/${stage.name}`)

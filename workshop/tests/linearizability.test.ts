@@ -52,7 +52,7 @@ const operations: fc.Arbitrary<Operation> = fc
     return by({ type: "cas", expected: other, value, done: returned === null ? null : done }, invoked, returned)
   })
 
-test("the result matches a brute-force search, and the reported part is minimal", () => {
+test("the result matches a brute-force search, and the reported set of operations is minimal", () => {
   fc.assert(
     fc.property(fc.array(operations, { maxLength: 7 }), (history) => {
       const found = checkLinearizable(history)

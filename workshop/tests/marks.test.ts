@@ -107,7 +107,7 @@ test("checks that a do-nothing project passes earn no points on their own", () =
   expect([marks("4c.2", "4c.3"), marks("4c.2", "4d.1"), marks("4c.1", "4c.2")]).toEqual([0, 1, 2])
 })
 
-test("the unconfirmed part of a mark includes the trivial checks that count only because of an unconfirmed one", () => {
+test("points for a trivial check are unconfirmed if it counts only because an unconfirmed check passed", () => {
   const checks = ["4c.1", "4c.2", "4d.1", "4d.2"].map((id) => ({ id, title: "", rules: [7], points: 1, passed: true }))
   const marks = markOf(
     parseStage("4"),
@@ -127,7 +127,7 @@ test("a function that rejects everything earns no points", () => {
   expect([marks("8b.2", "8b.15", "8b.16"), marks("8b.1", "8b.2")]).toEqual([0, 2])
 })
 
-test("the core earns full marks, further rules earn a bonus, and each late day costs marks", () => {
+test("the core earns full marks, optional rules earn a bonus, and each day late costs marks", () => {
   const planning = parseStage("3")
   const ids = readSpec(planning).rules.map(({ number }) => number)
   const isCore = (rule: number) => !furtherRules(readSpec(planning)).has(rule)

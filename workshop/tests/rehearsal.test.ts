@@ -155,7 +155,7 @@ test("each line of a figure is valid", () => {
   expect(odd).toEqual([])
 })
 
-test("the code typed in class makes the first check pass", () => {
+test("the live-coding examples make the first check pass", () => {
   const first = readFileSync(join(root, "tests/first-steps.diff"), "utf8").replaceAll(/^\+ */gm, "+").split("\n")
   const typed = decks.flatMap(({ text }) => {
     const slides = text.split("\n---\n").filter((slide) => slide.includes("## The first check, together"))

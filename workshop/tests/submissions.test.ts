@@ -124,7 +124,7 @@ test("thousands of other files do not displace the project being graded", () => 
 })
 
 test.skipIf(process.platform !== "linux")(
-  "a link loop, Latin-1 names and online text cost no student their work",
+  "no submission is lost because of a symlink loop, Latin-1 names or online text",
   () => {
     const all = makeFolder({
       [`Al_1_assignsubmission_file/${index}`]: "",
@@ -306,7 +306,7 @@ test("each branch except the main one is fetched as a student's submission", () 
   expect(students()).toHaveLength(2)
 })
 
-test("the submissions form a cluster; one that votes twice is found and excluded", async () => {
+test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
   const outcomes: Outcome[] = []
   const all = findSubmissions(clone).submissions
   const { members } = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))

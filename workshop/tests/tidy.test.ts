@@ -52,7 +52,7 @@ test("files import only what they are allowed to", () => {
   expect(wrong).toEqual([])
 })
 
-test("there are no circular imports in the command", () => {
+test("the CLI has no circular imports", () => {
   const done = new Set<string>()
   const visit = (path: string, way: readonly string[]): void => {
     if (way.includes(path)) throw new Error([...way.slice(way.indexOf(path)), path].join("\n  imports "))

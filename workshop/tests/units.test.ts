@@ -34,7 +34,7 @@ const rule = (number: number, isFurther = false) => ({
 const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
 
 describe("verify", () => {
-  test("a bug is killed only if a failing check covers a rule that the bug breaks", () => {
+  test("a planted bug counts as caught only if a failing check covers a rule that the bug breaks", () => {
     expect(whySurvived(results(["4a.1", [3], broken]), bug)).toBeUndefined()
     expect(whySurvived(results(["4a.1", [3]]), bug)).toBe("survives: no check for its rules fails")
     expect(whySurvived(results(["4a.1", [2], broken]), bug)).toMatch(/none of the failing checks .* covers rule 3/)
@@ -124,7 +124,7 @@ test("a check is in the core if all of its rules are; if students can choose a c
   expect(formatProgress(chosen)).toBe("core done · further 1 of 2")
 })
 
-/** The rules listed in calls to `notImplemented`, which tell the checks and `fill-in.ts` which functions are not written. */
+/** The rules listed in calls to `notImplemented`. The checks and `fill-in.ts` use these calls to find unwritten functions. */
 function kept(stage: Stage): readonly number[] {
   const files = Object.entries(readSkeletons()).filter(([path]) => path.startsWith(`projects/${stage.name}/`))
   const missing = files.flatMap(([, text]) => missingIn(text))
@@ -132,7 +132,7 @@ function kept(stage: Stage): readonly number[] {
 }
 
 test.each(stages.filter((stage) => !readSpec(stage).isChoice))(
-  "project $n: each further rule is listed by a function in the skeleton",
+  "project $n: each optional rule is listed by a function in the skeleton",
   (stage) => {
     const further = readSpec(stage).rules.filter(({ isFurther }) => isFurther)
     const named = kept(stage)

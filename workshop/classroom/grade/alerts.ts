@@ -8,7 +8,7 @@ import { oneLine } from "../../lib/text/style.ts"
 import { transformText } from "../../run/bundle.ts"
 
 /**
- * Flags code that is unusual for this course, for the teacher to review. The lists below define what is usual. Every other feature
+ * Flags code that is unusual for this course, for the instructor to review. The lists below define what is usual. Every other feature
  * of JavaScript and Node is reported, including those that we did not anticipate.
  */
 
@@ -23,7 +23,7 @@ const furtherGlobals = words(`
   AbortController AbortSignal Buffer Date Promise RegExp SyntaxError TextDecoder TextEncoder URL WeakSet clearImmediate clearInterval
   clearTimeout console performance process queueMicrotask setImmediate setInterval setTimeout`)
 
-/** Ordinary properties of built-in objects. Any name not found on a built-in object must be defined by the project itself. */
+/** Ordinary properties of built-in objects. Names that no built-in object has are assumed to be the project's own. */
 const properties = words(`
   EPSILON MAX_SAFE_INTEGER MIN_SAFE_INTEGER NaN NEGATIVE_INFINITY POSITIVE_INFINITY add all allSettled any apply asIntN asyncIterator
   at big bind buffer byteLength byteOffset call catch charAt charCodeAt clear codePointAt compare concat delete description endsWith
@@ -94,10 +94,10 @@ function configuration(stage: number, table: string, allowed: readonly string[],
   }
   const all = Object.getOwnPropertyNames(globalThis)
   const known = Object.fromEntries(all.map((name) => [name, allowed.includes(name) ? "readonly" : "off"] as const))
-  // Allows source files (but not data files) from the same project, and only given files from other projects.
+  // Allows source files (but not data files) from the same project, and, from other projects, only files in `given/`.
   const modules = { regex: `^(?!${imported}|\\.+/(?!.*\\d\\d-(?!\\d*[^/]*/given/[^/]+$)).*\\.m?[jt]s$)` }
   const util = { regex: "^node:util$", allowImportNames: ["isDeepStrictEqual"] }
-  // Until a student has written project 4, it is ours. Project 8's checks could then find bugs by comparing a Raft with it.
+  // Our project 4 is used until the student writes one, so project 8's checks could find bugs by comparing a Raft with our code.
   const log = { regex: "^#04", allowImportNames: ["emptyLog", "lastIndex", "lastTerm", "termAt", "entriesFrom"] }
   return {
     plugins: { workshop: { rules: { odd: { create } } } },
@@ -137,7 +137,7 @@ const maxShown = 10
 const maxCharacters = { file: 50_000, all: 400_000 }
 
 /**
- * Returns lines that a teacher should review, as `file:line: text (what is odd)`. An alert is not proof: there may be a good reason for
+ * Returns lines that an instructor should review, as `file:line: text (what is odd)`. An alert is not proof: there may be a good reason for
  * unusual code.
  * @param files  the submission's files, by path
  * @param read  the paths of the files that the project uses

@@ -35,7 +35,7 @@ export function findSubmissions(path: string): Class {
 
 let scratch: string | undefined
 
-/** Removed when this process exits. */
+/** A temporary folder that is removed when this process exits. */
 const scratchRoot = (): string => (scratch ??= makeTree("class"))
 const scratchFolder = (): string => mkdtempSync(join(scratchRoot(), "some-"))
 

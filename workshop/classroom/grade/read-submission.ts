@@ -130,7 +130,7 @@ function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remar
   const rank = (place: string): number =>
     /(^|\/)projects\/$/.test(place) ? 0 : /(^|\/)(solutions|tests)\/$/.test(place) ? 2 : 1
   const chosen = [...found].flatMap(([project, places]): readonly Place[] => {
-    // The newest copy counts, unless it is a backup inside another copy.
+    // The newest copy is graded, unless it is a backup inside another copy.
     const copies = new Set([...places.keys()].map(repositoryOf))
     const nesting = (place: string) =>
       [...place.matchAll(/^|\//g)].filter(({ 0: slash, index }) => copies.has(place.slice(0, index) + slash)).length

@@ -17,7 +17,7 @@ const check = z.object({
   passed: z.boolean(),
   message: z.string().optional(),
   unwritten: z.literal(true).optional(),
-  /** Whether it passed, but hard-coded answers could be the reason: see `unconfirmed.ts`. */
+  /** Set if the check passed, but possibly only because of hard-coded answers: see `unconfirmed.ts`. */
   unconfirmed: z.literal(true).optional(),
 })
 

@@ -40,7 +40,7 @@ export interface Judged {
 
 const suiteWasChanged: Failure = {
   kind: "broken",
-  summary: "void: a check designed to fail has passed, so this project has tampered with the suite",
+  summary: "result invalid: a check designed to fail has passed, so this project has tampered with the suite",
 }
 
 /** Runs suites on submissions like `workshop test`, but in a cage: see ADR 24. */

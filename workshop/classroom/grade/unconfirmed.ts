@@ -2,12 +2,12 @@ import type { CheckOutcome } from "../../run/outcome.ts"
 
 /**
  * Finds the points that hard-coded answers could have earned. Most checks use a few fixed examples, whose answers anyone can record.
- * Some try thousands of cases or random ones, and pass with a secret seed only if the function really works: see ADR 24.
+ * Others try thousands of cases or use random inputs, and pass with a secret seed only if the function really works: see ADR 24.
  */
 
 export type GradedCheck = CheckOutcome & { readonly unconfirmed?: true }
 
-/** Each line has a pattern for checks, and the checks that must all pass with a secret seed to confirm them. The first match applies. */
+/** Each line has a pattern of check ids, then the checks that must pass with a secret seed to confirm them. The first match applies. */
 const confirmations = String.raw`
   4[ab]|4g\.10          4g.10
   4c\.8|4g\.9           4g.1 4g.2 4g.9

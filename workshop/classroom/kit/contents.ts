@@ -42,7 +42,7 @@ const written = ["README.md", "AGENTS.md", "CLAUDE.md", ".github/copilot-instruc
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
-/** All files that are not sealed. `sealed` selects parts of the templates. */
+/** All files that are not sealed. `sealed` determines which parts of the templates are included. */
 export function plainFiles(sealed: Sealed): Files {
   const files: Files = new Map(Object.entries(readSkeletons()))
   for (const path of copied.flatMap((each) => (each.endsWith("/") ? filesIn(each) : [each])))

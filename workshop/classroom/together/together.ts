@@ -27,7 +27,7 @@ const limits = { seconds: 60, memory: 1024 }
 /** The maximum cluster size. More servers make the search slower. */
 const maxServers = 9
 
-/** Tests each student's Raft in a cluster with two of ours, then tests all those that passed together in a single cluster. */
+/** Tests each student's Raft in a cluster with two of our servers, then combines all those that passed into a single cluster. */
 export async function tryTogether(
   submissions: readonly Submission[],
   schedules: number,

@@ -4,7 +4,7 @@ package main
 
 // How many servers out of four form a majority? See project 3, rules 3 and 4.
 func isQuorum(node Node, agrees func(ServerID) bool) bool {
-	panic(NotImplemented("isQuorum: 6, and of project 3, rules 3 and 4"))
+	panic(NotImplemented("isQuorum: 6, and project 3, rules 3 and 4"))
 }
 
 // Project 6's step. Start with replicate(node, event). Up to which index does a follower's log match the leader's?
@@ -24,7 +24,7 @@ type Service struct {
 
 func startService(machine Machine) Service { panic(NotImplemented("startService: 6, rule 12")) }
 
-// A missing proposal is nil. Returns the service and the answers.
+// The proposal is nil if there is none. Returns the service and the answers.
 func serve(machine Machine, service Service, effects []Event, proposal JSON) (Service, []Effect) {
 	panic(NotImplemented("serve: 6, rules 12 to 17"))
 }

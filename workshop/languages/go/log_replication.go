@@ -5,7 +5,7 @@ package main
 const maxEntries = 100 // per AppendEntries
 
 // All servers except this one. See project 3, rule 5.
-func others(node Node) []ServerID { panic(NotImplemented("others: 5, and of project 3, rule 5")) }
+func others(node Node) []ServerID { panic(NotImplemented("others: 5, and project 3, rule 5")) }
 
 // What does a new leader know about the other servers? What must it send them, and how soon?
 func lead(node Node) (Node, []Effect) { panic(NotImplemented("lead: 5, rules 1 and 2")) }

@@ -38,7 +38,7 @@ func watch() {
 }
 
 func read(line any) {
-	ticks.Store(math.MinInt64) // there may be no call for hours
+	ticks.Store(math.MinInt64) // the next call may not arrive for hours
 	if input.Decode(line) != nil {
 		os.Exit(0)
 	}

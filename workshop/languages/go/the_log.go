@@ -2,11 +2,11 @@ package main
 
 // Project 4: a single server's log. projects/04-the-log/contract.ts says what each function takes and returns.
 
-// Reading. What is the index of Entries[0] in a log whose base is at index 3?
+// Reading the log. What is the index of Entries[0] in a log whose base is at index 3?
 func lastIndex(log Log) int { panic(NotImplemented("lastIndex: 4, rule 1")) }
 func lastTerm(log Log) int  { panic(NotImplemented("lastTerm: 4, rule 1")) }
 
-// Return nil where the spec says null. A missing max is also nil.
+// Return nil where the spec says null. If no max is given, it is also nil.
 func termAt(log Log, index int) *int { panic(NotImplemented("termAt: 4, rule 2")) }
 func entriesFrom(log Log, index int, max *int) []Entry {
 	panic(NotImplemented("entriesFrom: 4, rule 3"))

@@ -4,7 +4,7 @@ import "encoding/json"
 
 // Given: the types for projects 3 to 7. Each contract.ts explains their fields.
 
-// JSON is any value that you only pass through: commands and, in project 6, proposals and the machine's states and results.
+// JSON is an opaque value that you pass along unchanged: commands and, in project 6, proposals and the machine's states and results.
 type JSON = json.RawMessage
 
 // RangeError corresponds to RangeError in the specs. Example: panic(RangeError("index is below 0")).

@@ -3,7 +3,7 @@
 from log_replication import step as replicate
 
 # How many servers out of four form a majority? See project 3, rules 3 and 4.
-def isQuorum(node, agrees): raise NotImplementedError("isQuorum: 6, and of project 3, rules 3 and 4")
+def isQuorum(node, agrees): raise NotImplementedError("isQuorum: 6, and project 3, rules 3 and 4")
 
 # Start with replicate(node, event). Up to which index does a follower's log match the leader's? Why does a leader compare terms?
 def step(node, event): raise NotImplementedError("step: 6, rules 1 to 10")

@@ -25,8 +25,8 @@ def tick(kind, _):
 
 def read():
     global used
-    used = -math.inf  # there may be no call for hours
-    line = sys.stdin.buffer.readline() or os._exit(0)  # even if other threads are running
+    used = -math.inf  # the next call may not arrive for hours
+    line = sys.stdin.buffer.readline() or os._exit(0)  # exits even if other threads are running
     used = 0
     return json.loads(line, object_hook=Data if b'"$held"' in line else None)
 

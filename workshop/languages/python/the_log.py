@@ -1,6 +1,6 @@
 """Project 4: a single server's log. projects/04-the-log/contract.ts says what each function takes and returns."""
 
-# Reading. What is the index of entries[0] in a log whose base is at index 3?
+# Reading the log. What is the index of entries[0] in a log whose base is at index 3?
 def lastIndex(log): raise NotImplementedError("lastIndex: 4, rule 1")
 def lastTerm(log): raise NotImplementedError("lastTerm: 4, rule 1")
 def termAt(log, index): raise NotImplementedError("termAt: 4, rule 2")

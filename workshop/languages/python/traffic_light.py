@@ -8,6 +8,6 @@ def step(state, event): raise NotImplementedError("step: 2, rules 1 to 12")  # R
 # Call the functions in `exploration` like this: exploration["step"](state, event). Optional functions may be missing.
 def explore(exploration): raise NotImplementedError("explore: 2, rules 13 to 20")
 
-# Start a listening thread and return its UDP port. `tick` is called every second. Where do ticks and button presses come together?
+# Start a listening thread and return its UDP port. `tick` is called every second. How do ticks and button presses reach the same state?
 def startController(options): raise NotImplementedError("startController: 2, rules 21 to 25")
 def tick(): pass

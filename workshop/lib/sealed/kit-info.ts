@@ -52,6 +52,5 @@ export function requireReference(needed: readonly Stage[]): void {
 }
 
 export function requireSuites(): void {
-  if (kit?.suites === false)
-    throw new UsageError("this kit has no suites: your instructor has them and runs them on your work")
+  if (kit?.suites === false) throw new UsageError("this kit has no suites: your instructor runs them on your work")
 }

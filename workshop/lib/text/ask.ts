@@ -12,7 +12,7 @@ export async function confirm(question: string, yes = false): Promise<boolean> {
     return false
   }
   const terminal = createInterface({ input: process.stdin, output: process.stdout })
-  // Ctrl-C and Ctrl-D mean no.
+  // Ctrl-C and Ctrl-D count as "no".
   const answer = await terminal.question(`${question} [y/N] `).catch(() => "")
   terminal.close()
   return /^y(es)?$/i.test(answer.trim())

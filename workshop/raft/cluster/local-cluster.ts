@@ -145,7 +145,7 @@ export class LocalCluster {
         started.lines.splice(0, started.lines.length - 20)
         for (const line of lines) onLine?.(id, line)
       })
-    // Not `exit`, since the final output may not have arrived by then.
+    // Wait for `close`, since the final output may not have arrived when `exit` fires.
     child.on("close", () => {
       if (started.health !== "killed") started.health = "stopped"
     })

@@ -28,7 +28,7 @@ function adviseTimeout(id: string, { nodes }: ClusterState): Advice {
   const isNew = nodes.every(({ currentTerm }) => currentTerm === 0)
   const situation = isNew
     ? `${["Two", "Three", "Four", "Five", "Six", "Seven"][nodes.length - 2] ?? ""} servers must keep the same list. They need a leader but have none yet.`
-    : "There is no leader, and no vote in flight would elect one."
+    : "There is no leader, and none of the messages in flight would lead to one being elected."
   return {
     situation,
     instruction: `You are the clock: make ${id}'s election timer fire.`,
@@ -93,5 +93,5 @@ function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
       action: `h${n}`,
     }
   const situation = `${name} is in ${id}'s log. One copy is not safe: ${id} could fail.`
-  return { situation, instruction: `Deliver it to ${request.to}.`, action: deliver(request, state) }
+  return { situation, instruction: `Deliver the message to ${request.to}.`, action: deliver(request, state) }
 }

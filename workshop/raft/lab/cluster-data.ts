@@ -1,7 +1,7 @@
 import * as z from "zod/mini"
 import type { Health } from "../cluster/local-cluster.ts"
 
-/** The state of a server from `since` until its next period begins. */
+/** A server's state from `since` until the next period begins. */
 export interface Period {
   readonly since: number
   readonly health: Health

@@ -33,5 +33,5 @@ function checkPreviousEntry(
   const before = `entry ${prevLogIndex} from term ${prevLogTerm}`
   if (has === prevLogTerm) return [true, `${id} also has ${before} (5.3)`]
   const instead = has === undefined ? "has no such entry" : `has one from term ${has} at that index`
-  return [false, `the message follows ${before}, but ${id} ${instead} (5.3)`]
+  return [false, `the message expects ${before}, but ${id} ${instead} (5.3)`]
 }

@@ -29,7 +29,7 @@ export function saveSchedule(
   if (subject?.includes("=") === true || servers < sizes.min || servers > sizes.max) return []
   const title = testing.replay(raft, schedule).violation?.property ?? ""
   const actions = formatSchedule(testing, raft, schedule)
-  const [law = ""] = title.toLowerCase().split(" (") // a law's name ends with its source
+  const [law = ""] = title.toLowerCase().split(" (") // a law's name ends with its source in parentheses
   const name = law.replace(/[^a-z0-9]+/g, "-")
   mkdirSync(savedFolder, { recursive: true })
   writeFileSync(

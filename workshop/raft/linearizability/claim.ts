@@ -41,7 +41,7 @@ export function allows(value: Value, { needs, refuses }: Claim): boolean {
   return (needs === undefined || value === needs) && value !== refuses
 }
 
-/** The question of whether `claims` have a valid order when the key's initial value is one of `starts`. */
+/** A search problem: do `claims` have a valid order, given that the key's initial value is one of `starts`? */
 export interface Problem {
   readonly claims: readonly Claim[]
   readonly starts: readonly Value[]

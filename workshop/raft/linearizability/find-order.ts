@@ -11,9 +11,9 @@ interface Event {
 interface SearchState {
   readonly at: number
   readonly value: Value
-  /** The open operations that can still change the value. */
+  /** The pending operations that can still change the value. */
   readonly can: readonly Claim[]
-  /** The open operations that must still take effect. */
+  /** The pending operations that must still take effect. */
   readonly must: readonly Claim[]
 }
 
@@ -28,12 +28,12 @@ interface Result {
  * Searches for a valid order: operations take effect one at a time, each between its invocation and its return.
  *
  * This is Wing and Gong's search, with Lowe's cache of visited states. It proceeds event by event. When an operation
- * returns, either that operation or another open one takes effect. Three additional rules prune the search. Each skips an order
+ * returns, either that operation or another pending one takes effect. Three additional rules prune the search. Each skips an order
  * only if an equally good one is still tried:
  *
  * 1. A read-only operation takes effect as soon as the value allows, since it cannot block any other operation.
  * 2. An overwrite whose value is never observed may have happened just before another overwrite. So when one takes effect, all
- *    other open overwrites become optional.
+ *    other pending overwrites become optional.
  * 3. A state can be skipped if an earlier one at the same event had the same value, a subset of its required operations,
  *    and a superset of its available ones.
  *

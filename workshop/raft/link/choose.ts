@@ -56,7 +56,7 @@ export async function chooseRaft({ subject, on, bug, servers }: Choice): Promise
 
 function adviceFor({ id, unsafe }: Bug): string {
   return unsafe === undefined
-    ? `No search has found this bug yet. It might just stop a cluster from making progress (npx workshop simulate --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
+    ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
     : `To find the Figure 3 violation that this bug causes, use --servers ${unsafe} and enough schedules.`
 }
 

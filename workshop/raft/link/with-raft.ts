@@ -13,7 +13,7 @@ export interface ToolChoice extends Choice {
 
 /**
  * Selects a Raft and the tools, prints the selection below a heading, and calls `work`.
- * @param stage  the project whose functions are the tools
+ * @param stage  the project that provides the tools
  * @param link   links the tools
  */
 export async function withRaft<T, Tools extends object>(

@@ -41,7 +41,7 @@ export const recoveryTime = 13_000
 /** Returns a message if a simulation is too short to check that every client receives a reply; otherwise `null`. */
 export function whyNotLive({ perMinute }: FaultRates, duration: number): string | null {
   const needed = Object.keys(perMinute).length === 0 ? recoveryTime - 2_000 : recoveryTime + 1_000
-  return duration < needed ? `that takes at least ${needed / 1000} s` : null
+  return duration < needed ? `the simulation must run for at least ${needed / 1000} s` : null
 }
 
 /**

@@ -182,7 +182,7 @@ export async function restore(cluster: LocalCluster): Promise<void> {
   cluster.heal()
 }
 
-/** Removes the given servers from the cluster and adds all others. Does not retry during a change, since that would restart it. */
+/** Removes the given servers from the cluster and adds all others. Does not retry while a change is in progress, which would restart it. */
 async function removeMembers(gone: readonly string[], cluster: LocalCluster): Promise<void> {
   const wanted = cluster.ids.filter((id) => !gone.includes(id))
   await until(`the members to be ${wanted.join(", ")}`, async () => {

@@ -4,7 +4,7 @@ import { resolve } from "node:path"
 import { isCaged } from "../messages.ts"
 
 /**
- * Files cannot be synced under Node's permission model, so syncing is a no-op here. Checks never cut the power, so no data is lost. This
+ * Files cannot be synced under Node's permission model, so syncing is a no-op here. No data is lost without a real power failure. This
  * module runs before the suite's own files, which may count the calls.
  */
 if (isCaged) {

@@ -42,7 +42,7 @@ export function fence(tree: string, { name }: Stage, zod: () => Promise<string>)
         const outside = all.find(({ path, from }) => path.includes("*") && !isSubmitted(join(from, path)))
         return outside && { errors: [{ text: `cannot import "${outside.path}": it is outside projects/` }] }
       })
-      // `import()` of a module is served by a static import.
+      // A dynamic `import()` of a Node module is turned into a static import.
       builder.onLoad({ filter: /.*/, namespace: "imported" }, ({ path }) => ({
         contents: `export * from "node:${path}"\nexport { default } from "node:${path}"`,
       }))

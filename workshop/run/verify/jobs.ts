@@ -48,7 +48,7 @@ export function sourceOf(job: Job, skeletons: string): CodeSource {
   }
 }
 
-/** Combines non-overlapping variants, since a variant run takes as long as twenty bug runs. If a group fails, each is rerun alone. */
+/** Combines non-overlapping variants, since each takes as long as twenty planted bugs. If a group fails, its variants are rerun singly. */
 function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly Variant[])[] {
   const groups: Variant[][] = []
   for (const variant of variants) {

@@ -11,7 +11,7 @@ export interface StageVerdict {
   readonly skeleton: { readonly passed: number; readonly failed: number }
   readonly bugs: { readonly total: number; readonly killed: number; readonly survivors: readonly string[] }
   readonly variants: { readonly total: number; readonly passed: number; readonly failed: readonly string[] }
-  /** One line for each problem. If there are none, the suite is fair and sharp. */
+  /** One line for each problem. Empty if the suite passes verification. */
   readonly problems: readonly string[]
 }
 
@@ -43,7 +43,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
       ...skeletonProblems(skeleton),
       ...survivors.map(({ id, survival }) => `${id} ${survival ?? ""}`),
       ...failed.flatMap(({ failures }) => failures),
-      ...(bugs.length === 0 ? ["no planted bugs: nothing shows that the suite is sharp"] : []),
+      ...(bugs.length === 0 ? ["no planted bugs: nothing shows that the suite can catch bugs"] : []),
     ],
   }
 }
@@ -53,7 +53,7 @@ function tally(checks: Checks): { passed: number; failed: number } {
   return { passed, failed: checks.length - passed }
 }
 
-/** Explains why a bug survived. Returns `undefined` if a check for a rule that the bug breaks had a `convincing` failure. */
+/** Explains why a bug survived. Returns `undefined` if a check that covers one of the broken rules had a `convincing` failure. */
 export function whySurvived(checks: Checks, bug: Pick<Bug, "breaks">): string | undefined {
   const failed = checks.filter(({ failure }) => failure && convincing.has(failure.kind))
   if (failed.some(({ rules }) => rules.some((rule) => bug.breaks.includes(rule)))) return undefined
@@ -83,7 +83,7 @@ function failuresIn(name: string, checks: Checks): readonly string[] {
   })
 }
 
-/** On a skeleton, every check must fail with NotImplemented, so that a beginner's first run shows nothing else. */
+/** On a skeleton, every check must fail with NotImplemented, so that a beginner's first run shows no other errors. */
 export function skeletonProblems(checks: Checks): readonly string[] {
   return checks
     .filter(({ failure }) => failure?.kind !== "not-written")

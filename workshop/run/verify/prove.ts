@@ -50,7 +50,7 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
   }
   const isVariant = job.kind === "variants"
   return {
-    // Correct code passes with any seed, so a quarter of the seeds is enough.
+    // Correct code passes with any seed, so variants need only a quarter of the seeds.
     config: { thoroughness: full ? 10 : isVariant ? 0.25 : 1, timeLimits: generousLimits },
     retries: "all",
     select: (all) => (isVariant && !full ? all.filter(({ expensive }) => !expensive) : all),

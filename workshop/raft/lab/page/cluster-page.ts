@@ -42,7 +42,7 @@ function summaryView({ end, answered, checked }: ClusterData): Markup {
     return html`<b class="bad">This must never happen:</b>
       <pre>${end.violation}</pre>`
   return html`<p class="note">
-      ${end === "working" ? "These servers are processes on this machine. Kill some and watch how clients are affected." : "The clients have stopped. Their last operations are being checked. This needs a working cluster."}
+      ${end === "working" ? "These servers are processes on this machine. Kill some and watch how clients are affected." : "The clients have stopped. Their last operations are being checked. The check requires a working cluster."}
     </p>
     <p>
       Four clients read and write. ${answered.toLocaleString("en")} of their requests were answered. Operations are

@@ -66,7 +66,7 @@ const button = (label: string, to: string): Markup => html`<button data-path="${
 function searchView({ states, complete, accident }: CrossingGraph): Markup {
   const search = complete
     ? `All ${states.length} states were visited`
-    : `${states.length} states were visited, and there are more: does a number keep growing?`
+    : `${states.length} states were visited, and there are more: does the state contain a number that keeps growing?`
   return html`<p class="note">
     ${search}.
     ${accident ? html`<b>An accident can happen</b>: at some point, neither direction is red. The shortest path to it has ${accident.length} events. ${button("go there", accident)}` : complete && "At least one direction is always red, even between states."}

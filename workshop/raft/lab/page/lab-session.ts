@@ -53,7 +53,7 @@ export class Session {
     this.#draw = draw
   }
 
-  /** The current position. It is behind the tree's position if the replay stopped early. */
+  /** The current position, which lags behind the tree's position if the replay stopped early. */
   get at(): number {
     return Math.min(this.tree.at, this.replay.states.length - 1)
   }
