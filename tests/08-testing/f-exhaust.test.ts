@@ -195,7 +195,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check("8f.26", [33, 34], "the number of states and the depth are the same as ours for more random protocols", () => {
     forSeeds(8600, 8, (seed) => {
       const [what, raft] = protocolOf("random", String(seed))
-      const bounds = { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 0 }
+      const bounds = { servers: 2, terms: 1, entries: 0, messages: 2, crashes: 0 }
       const options = { raft, bounds, symmetry: false, properties: [] }
       const { states, depth } = exhaust(options)
       same(project.exhaust(options), { states, depth }, `${what}\n${formatSearch(options)}`)

@@ -182,5 +182,4 @@ export async function score(enough: number, milliseconds: number): Promise<Score
 }
 
 /** The bugs outside the catalogue that have been caught so far. */
-export const caughtOnes = (): readonly MutantRaft[] =>
-  [...caught()].flatMap(([bug, isCaught]) => (isCaught ? [bug] : []))
+const caughtOnes = (): readonly MutantRaft[] => [...caught()].flatMap(([bug, isCaught]) => (isCaught ? [bug] : []))

@@ -49,7 +49,7 @@ function saveAll(journal: Journal, then: (node: RaftNode, i: number) => void, un
   }
 }
 
-const describeSaves = (i: number) => `${i} states saved, one after another`
+const describeSaves = (i: number) => (i === 1 ? "1 state saved" : `${i} states saved, one after another`)
 
 group("10c", "The journal", () => {
   check("10c.1", [21], "without a file, the server starts fresh; the file and folder are created", ({ after }) => {

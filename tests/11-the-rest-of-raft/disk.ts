@@ -204,7 +204,7 @@ function resized(bytes: Uint8Array, length: number): Uint8Array {
 }
 
 function formatLostNames(lost: number): readonly string[] {
-  return lost === 0 ? [] : [`the last ${lost} name changes are lost`]
+  return lost === 0 ? [] : [`recent name changes lost: ${lost}`]
 }
 
 /** Every combination of the files' possible contents after a crash. */
@@ -228,7 +228,7 @@ function* combinations(
 function* crashStates({ states }: Inode): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
   for (const [i, bytes] of states.entries()) {
     const lost = states.length - 1 - i
-    yield { bytes, what: lost === 0 ? "" : `the last ${lost} changes are lost` }
+    yield { bytes, what: lost === 0 ? "" : `recent changes lost: ${lost}` }
     const next = states[i + 1]
     if (next && next.length > bytes.length) yield* tornWrites(bytes, next)
   }

@@ -134,12 +134,12 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
       if ((await wire.ask("SET", "k", "v")) !== "+OK\r\n") return undefined
       const said = await cluster.console(leader, "members", gone, there)
       holds(
-        !said.includes(`${gone} takes over`),
+        !said.endsWith(` to ${gone}`),
         `${leader} is the leader, and ${gone} is stopped; SET k v; RAFT members ${gone} ${there}`,
         `${there} to take over`,
         show(said),
       )
-      return said.includes(`${there} takes over`) || undefined
+      return said.endsWith(` to ${there}`) || undefined
     })
   })
 })

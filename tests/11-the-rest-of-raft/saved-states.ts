@@ -120,5 +120,5 @@ export function checkRestored(got: Saved, allowed: readonly Saved[], scenario: s
 }
 
 export function formatSaves(count: number): string {
-  return `${count} states saved, one after another`
+  return count === 1 ? "1 state saved" : `${count} states saved, one after another`
 }

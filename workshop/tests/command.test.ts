@@ -48,7 +48,7 @@ test.each(["cluster", "search", "simulate"])("if no project has been started, %s
 
 test("start lists the earlier projects that are needed", async () => {
   expect((await runHere("start", "7")).out).toMatch(/This project uses your projects 3, 4, 5 and 6[^]*--on reference/)
-  expect((await runHere("start", "8")).out).not.toContain("It uses")
+  expect((await runHere("start", "8")).out).not.toContain("This project uses")
 })
 
 test("the reference solution passes and the skeleton fails; the JSON output is as documented", async () => {
