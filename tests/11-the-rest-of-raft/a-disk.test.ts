@@ -238,7 +238,7 @@ group("11a", "The disk", () => {
 function realFolder(path: string): void {
   const folder = project.openFolder(path)
   const text = (name: string): string => Buffer.from(folder.read(name)).toString()
-  same(folder.list(), [], "a new real folder: the files in it")
+  same(folder.list(), [], "the contents of a new folder on the real disk")
   folder.write("a", Buffer.from("hello"))
   folder.append("a", Buffer.from(" you"))
   folder.sync("a")

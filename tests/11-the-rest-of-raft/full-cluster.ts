@@ -113,7 +113,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     this.machines.restart(node)
   }
 
-  /** The server times out until it becomes leader; all messages are delivered. */
+  /** Fires the server's election timeout repeatedly, delivering all messages, until it becomes leader. */
   elect(id: ServerId): void {
     for (let round = 0; round < 3 && this.node(id).role !== "leader"; round++) {
       timeOutFirst(this, id)

@@ -99,7 +99,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await clients.progress(20)
     await cluster.stop(other)
     await clients.progress(40)
-    await clients.judge(`${lost} lost its folder and was added as a new member; then ${other} stops`)
+    await clients.judge(`${lost} loses its folder and is added as a new member; then ${other} stops`)
   })
 
   check("11i.35", [63], "a leader being removed hands over first and redirects its clients", async ({ after }) => {

@@ -56,7 +56,7 @@ export class Cluster extends Network<RaftNode, Message> {
     }
   }
 
-  /** Sets a server's state, without the project's code. */
+  /** Sets a server's state directly, bypassing the project's code. */
   replaceState(id: ServerId, what: string, node: RaftNode, effects: readonly Effect[] = []): void {
     this.note(() => `${id} ${what}`)
     const before = this.node(id)

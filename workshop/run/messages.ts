@@ -25,7 +25,7 @@ export type Report =
       readonly ms: number
       /** Whether everything that the check started in the process has finished. */
       readonly clean: boolean
-      /** Whether any code in this process was interrupted prematurely, which may explain later failures. */
+      /** Whether any code in this process was interrupted, which may explain later failures. */
       readonly interrupted: boolean
     }
 

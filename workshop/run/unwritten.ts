@@ -96,7 +96,7 @@ export function laterMissing(tree: string, stage: Stage): readonly string[] {
   return later.filter((name) => !own.includes(name) && !(others.includes(name) && exportsOf(index).has(name)))
 }
 
-/** The optional parts of a stage that are not written. */
+/** The optional parts of a stage that have not been written yet. */
 export function furtherMissing(tree: string, stage: Stage): readonly FilledIn[] {
   const lacking = laterMissing(tree, stage)
   return sourcesIn(folder("projects", stage), tree).flatMap((path) => {

@@ -38,7 +38,7 @@ export function withCall(failure: CheckFailure, call = failure.call): CheckFailu
   return new CheckFailure({ ...failure.failure, scenario: formatCall(call) }, failure.cause)
 }
 
-/** Converts a value thrown by a call to a `CheckFailure`. The call is not formatted yet, since many checks expect the error. */
+/** Converts a value thrown during a call into a `CheckFailure`. The call is not formatted yet, since many checks expect the error. */
 export function thrownBy(call: Call, thrown: unknown): CheckFailure {
   return thrown instanceof CheckFailure ? thrown : new CheckFailure(toFailure(thrown, call.name), thrown, call)
 }

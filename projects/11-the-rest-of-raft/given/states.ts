@@ -25,7 +25,7 @@ const slice = 10
 /** How long to wait for a reply before requesting a piece again, in milliseconds. */
 const patience = 1_000
 
-/** The maximum time to delay the next snapshot while other servers are copying a state, in milliseconds. */
+/** The maximum time, in milliseconds, to delay the next snapshot while other servers are copying the current one. */
 const longestGiving = 120_000
 
 /** A file name contains the state's size and hash, so equal states have the same name on all servers. */
