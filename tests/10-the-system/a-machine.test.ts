@@ -20,7 +20,7 @@ function refuses(machine: Machine, request: Json | Request, word: string, scenar
   same(machine.state.store, store, `${scenario}\nthe store afterwards`)
 }
 
-/** Requests to a new machine, written as in `replica-rows.ts`. */
+/** Checks that send requests to a new machine. The requests are written as in `replica-rows.ts`. */
 const rows = machineRows(() => {
   const machine = new Machine()
   return (text) => machine.do(requestOf(text))
@@ -38,7 +38,7 @@ group("10a", "The machine", () => {
       machine.answers(open, bulk(name), `session ${name} is opened`)
       machine.do(plain("SET k v"))
     }
-    same(machine.state.opened, 3, "three sessions were opened: `opened`")
+    same(machine.state.opened, 3, "the value of `opened` after three sessions are opened")
     same(Object.keys(machine.state.sessions).toSorted(), ["1", "2", "3"], "three sessions were opened: their names")
   })
 
@@ -72,7 +72,7 @@ group("10a", "The machine", () => {
   check("10a.8", [6], "a command in an unknown session is rejected", () => {
     const machine = inSession()
     for (const name of ["2", "0", "", "01", "x", "constructor", "__proto__"])
-      refuses(machine, once(name, 1, "INCR n"), "NOSESSION", `session 1 was opened; a command in session ${show(name)}`)
+      refuses(machine, once(name, 1, "INCR n"), "NOSESSION", `session 1 is open; a command in session ${show(name)}`)
     machine.answers(plain("GET n"), { type: "null" }, "GET n")
   })
 
@@ -82,7 +82,7 @@ group("10a", "The machine", () => {
     const machine = new Machine()
     for (let i = 0; i < most; i++) machine.do(open)
     machine.do(once("1", 1, "INCR n")) // so that session 2 is the least recently used
-    machine.answers(open, bulk(String(most + 1)), "1,000 sessions, session 1 was used, one more is opened")
+    machine.answers(open, bulk(String(most + 1)), "1,000 sessions exist; session 1 is used; another is opened")
     same(Object.keys(machine.state.sessions).length, most, "the number of stored sessions")
     refuses(machine, once("2", 1, "INCR n"), "NOSESSION", "a command in session 2, the least recently used")
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists, with its last reply")
@@ -100,7 +100,7 @@ group("10a", "The machine", () => {
     const scenario = "1,000 sessions, each used once in turn; then session 1 again, with the same number"
     machine.answers(once("1", 1, "INCR n"), integer(1), scenario)
     machine.do(open)
-    refuses(machine, once("2", 2, "INCR n"), "NOSESSION", "one more session; session 2 is the least recently used")
+    refuses(machine, once("2", 2, "INCR n"), "NOSESSION", "another session is opened, which evicts session 2")
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
   })
 
@@ -167,7 +167,7 @@ group("10a", "The machine", () => {
         "GET k in a session, twice with the same number; the value is 5,000 bytes long",
       )
     const grown = JSON.stringify(machine.state).length - size
-    const more = `${grown} more`
+    const more = `${grown} more characters`
     holds(grown < 2_000, "GET k in a session; the value is 5,000 bytes", "only a slightly larger state", more)
     machine.do(once("1", 2, "INCR n"))
     machine.answers(once("1", 2, "INCR n"), { type: "integer", value: "1" }, "then INCR n, twice with the same number")
@@ -186,7 +186,7 @@ group("10a", "The machine", () => {
     asks("GET k", plain("GET k"))
     asks("whatever", plain("whatever"))
     const bytes = { name: "SET", args: ["", "\u00ff\r\n"] }
-    same(project.toRequest(bytes), { type: "plain", command: bytes }, "SET with bytes")
+    same(project.toRequest(bytes), { type: "plain", command: bytes }, "SET with binary arguments")
   })
 
   check("10a.15", [10], "any other SESSION command gets an error reply", () => {

@@ -54,8 +54,8 @@ const describeSaves = (i: number) => (i === 1 ? "1 state saved" : `${i} states s
 group("10c", "The journal", () => {
   check("10c.1", [21], "without a file, the server starts fresh; the file and folder are created", ({ after }) => {
     const file = journalPath(after)
-    same(open(file, after).node, server("n1"), "no file: the node")
-    holds(existsSync(file), "no file: afterwards", "the file exists", "it does not")
+    same(open(file, after).node, server("n1"), "the node when there is no file")
+    holds(existsSync(file), "a missing journal is opened", "the file exists", "it does not")
   })
 
   check("10c.2", [22], "the next process finds what was saved", ({ after }) => {
@@ -105,10 +105,10 @@ group("10c", "The journal", () => {
     journal.save(long, longer)
     const grown = statSync(file).size - size
     const little = "the file grows by less than 500 bytes"
-    holds(grown < 500, "5,000 entries were saved; then one more", little, `by ${grown}`)
+    holds(grown < 500, "5,000 entries are saved, then one more", little, `by ${grown}`)
     journal.save(longer, { ...longer, currentTerm: 2, votedFor: null })
     const total = statSync(file).size - size
-    holds(total < 1_000, "then a new term", "the file grows only slightly", `by ${total} bytes`)
+    holds(total < 1_000, "then a new term is saved", "the file grows only slightly", `by ${total} bytes`)
     same(nodeIn(file).log.entries.length, 5_001, "the number of restored entries")
   })
 
@@ -152,7 +152,7 @@ group("10c", "The journal", () => {
     const next = server("n1", { ...restarted(reopened.node), currentTerm: 9, votedFor: "n3", log: logOf(1, 9) })
     reopened.save(reopened.node, next)
     reopened.close()
-    same(nodeIn(file), restarted(next), "the file was truncated; opened, saved, reopened: the node")
+    same(nodeIn(file), restarted(next), "the node after a truncated file is opened, saved to and reopened")
   })
 
   check("10c.9", [25], "damage before the end of the file is an error; the file is left unchanged", ({ after }) => {
@@ -163,7 +163,7 @@ group("10c", "The journal", () => {
     const damaged = Buffer.from(readFileSync(file))
     damaged.fill("#", 0, 12)
     writeFileSync(file, damaged)
-    refuses(() => open(file), "Error", [file], "the first 12 bytes of a journal were overwritten")
+    refuses(() => open(file), "Error", [file], "the first 12 bytes of a journal are overwritten")
     same(readFileSync(file).equals(damaged), true, "whether the file is unchanged")
   })
 

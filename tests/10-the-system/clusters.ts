@@ -10,7 +10,7 @@ import { project } from "./project.ts"
 import { Wire } from "./wire.ts"
 
 /**
- * An in-memory folder, if available. Its files still outlive the process that wrote them, and saves are faster than on disk.
+ * An in-memory folder, if available. Saves are faster there than on disk, and files still outlive the process that wrote them.
  * If TMPDIR is set, it is used instead, because it may be the only writable folder.
  */
 const parent = process.env.TMPDIR === undefined && existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
@@ -27,7 +27,7 @@ export function folder(after: After): string {
 /** Addresses for `count` servers on this machine, on free ports. */
 export const layOut = (count: number): Promise<Cluster> => clusterOf(...servers(count))
 
-/** Calls `look` until its result is not undefined. Fails if the check times out first. */
+/** Calls `look` until it returns a value other than undefined. Fails if the check times out first. */
 export async function until<T>(what: string, look: () => Promise<T | undefined> | T | undefined): Promise<T> {
   const waiting = async (): Promise<T> => {
     for (;;) {
@@ -45,7 +45,7 @@ type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">
 /** Timeouts long enough that delays on a busy machine are not mistaken for a dead leader. */
 export const calm: Partial<Timing> = { heartbeat: 40, election: [250, 500], patience: 30_000 }
 
-/** A cluster in this process. */
+/** A cluster whose servers run in this process. */
 export class TestCluster {
   readonly cluster: Cluster
   readonly data: string

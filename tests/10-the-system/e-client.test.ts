@@ -122,7 +122,7 @@ group("10e", "The client", () => {
     const lost = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
     const leader = await startLeader(after, () => ":1\r\n")
     const it = client(after, { addresses: [{ host: "127.0.0.1", port: dead }, lost.address, leader.address] })
-    same(await increment(it), integer(1), "one server is down, one has no known leader, one is the leader: INCR n")
+    same(await increment(it), integer(1), "INCR n; one server is down, one has no known leader, and one is the leader")
   })
 
   check("10e.5", [34], "clients retry after CLUSTERDOWN and TRYAGAIN, even without a session", async ({ after }) => {
@@ -132,8 +132,8 @@ group("10e", "The client", () => {
       const it = client(after, { addresses: [server.address], once })
       same(await increment(it), integer(5), `once: ${once}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
       const asked = commands(server)
-      same(asked.length, 3, `once: ${once}: how many times it was sent`)
-      same([...new Set(asked)].length, 1, `once: ${once}: the same command each time:\n${asked.join("\n")}`)
+      same(asked.length, 3, `once: ${once}: how many times the command was sent`)
+      same([...new Set(asked)].length, 1, `once: ${once}: the number of distinct commands among:\n${asked.join("\n")}`)
     }
   })
 
@@ -141,10 +141,10 @@ group("10e", "The client", () => {
     const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
     await requirePauses(after, server.address, () => server.asked.length, "repeated CLUSTERDOWN")
     const impatient = client(after, { addresses: [server.address], once: false, patience: 200 })
-    await requireNotDone(impatient, "repeated CLUSTERDOWN, patience 200 ms")
+    await requireNotDone(impatient, "repeated CLUSTERDOWN, with a `patience` of 200 ms")
     const dead = await freePort()
     const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 100 })
-    await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening, patience 100 ms")
+    await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening; `patience` is 100 ms")
   })
 
   check("10e.7", [34], "the client pauses between attempts if servers redirect to each other", async ({ after }) => {
@@ -170,7 +170,7 @@ group("10e", "The client", () => {
     holds(asked[3] !== asked[0], asked.join("\n"), "a different number for the next command", "the same")
   })
 
-  check("10e.9", [36], "without a session, a lost reply gives OutcomeUnknown and no retry", async ({ after }) => {
+  check("10e.9", [36], "without a session, a lost reply causes OutcomeUnknown, not a retry", async ({ after }) => {
     for (const lost of ["hang up", "-UNKNOWN not in time\r\n"]) {
       const server = await ScriptedServer.start(after, inTurn(lost, ":1\r\n"))
       const it = client(after, { addresses: [server.address], once: false })
@@ -184,13 +184,13 @@ group("10e", "The client", () => {
     const script = inTurn("hang up", "-CLUSTERDOWN no leader\r\n")
     const server = await startLeader(after, script)
     const it = client(after, { addresses: [server.address], patience: 150 })
-    await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "a hang-up, then CLUSTERDOWN, patience 150 ms")
+    await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "a hang-up, then CLUSTERDOWN for 150 ms")
     const silent = await startLeader(after, () => "silence")
     const waiting = client(after, { addresses: [silent.address], patience: 150 })
-    await rejects(waiting.command("INCR", "n"), "OutcomeUnknown", [], "no reply at all, patience 150 ms")
+    await rejects(waiting.command("INCR", "n"), "OutcomeUnknown", [], "no reply within a `patience` of 150 ms")
   })
 
-  check("10e.11", [38], "NOSESSION gives OutcomeUnknown; the next command opens a new session", async ({ after }) => {
+  check("10e.11", [38], "NOSESSION causes OutcomeUnknown; the next command opens a new session", async ({ after }) => {
     let name = 0
     const server = await ScriptedServer.start(after, (words) => {
       if (words[1] === "OPEN") return `$1\r\n${++name}\r\n`
@@ -225,7 +225,7 @@ group("10e", "The client", () => {
     const server = await startLeader(after, () => "+OK\r\n")
     const it = client(after, { addresses: [server.address] })
     await it.command("SET", "k", "v")
-    same(server.connections > 0, true, "after a command, whether the client is connected")
+    same(server.connections > 0, true, "whether the client is connected after a command")
     await awaiting("close", it.close())
     await until("every connection to close", () => server.connections === 0)
     await rejects(it.command("SET", "k", "w"), "NotDone", [], "a command after close")
@@ -235,10 +235,10 @@ group("10e", "The client", () => {
     const silent = await startLeader(after, () => "silence")
     const leader = await startLeader(after, () => ":1\r\n")
     const it = client(after, { addresses: [silent.address, leader.address] })
-    same(await increment(it), integer(1), "the first server does not reply, the second is the leader: INCR n")
+    same(await increment(it), integer(1), "INCR n; the first server does not reply, and the second is the leader")
     const [first] = commands(silent)
     if (first !== undefined)
-      same(commands(leader), [first], "the commands the second server received, compared with the first")
+      same(commands(leader), [first], "the commands the second server received, compared with those the first received")
   })
 
   check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {

@@ -15,7 +15,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     )
     for (const id of cluster.ids) cluster.signal(id, "SIGTERM")
     const codes = await eventually("all three to exit", Promise.all(cluster.ids.map((id) => cluster.exited(id))))
-    same(codes, [0, 0, 0], "SIGTERM to all: their exit codes")
+    same(codes, [0, 0, 0], "the exit codes after all three servers receive SIGTERM")
     await start(cluster, cluster.ids)
     same((await askLeader(after, cluster, ["GET", "k"])).reply, "$1\r\nv\r\n", "all three restart; GET k")
   })
@@ -27,7 +27,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     requireWritten(cluster.linesOf("n1"))
     const said = cluster.linesOf("n1").join("\n")
     same(code, 2, "--id n9, which is not in the cluster: the exit code")
-    holds(said.includes("n9"), "--id n9, which is not in the cluster: its output", "a mention of n9", show(said))
+    holds(said.includes("n9"), "the output for --id n9, which is not in the cluster", "a mention of n9", show(said))
   })
 
   check("10f.3", [40], "nothing is lost or run twice after kill -9 on a leader and a follower", async ({ after }) => {
@@ -54,7 +54,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     for (const id of cluster.ids) cluster.kill(id)
     await start(cluster, cluster.ids)
     await load.progress(30)
-    await load.judge("all three are killed at once under load, and restarted")
+    await load.judge("all three servers are killed at once under load and then restarted")
   })
 
   check("10f.5", [40], "the leader is stopped for a while (SIGSTOP) and then resumed", async ({ after }) => {

@@ -72,7 +72,7 @@ const machineState = z.object({
 export class Machine {
   #state: MachineState = project.machine.initial
 
-  /** Checks the state's shape only on access, because checking it after each of thousands of requests would dominate the run time. */
+  /** The shape is checked only on access, because checking it after every request would dominate the run time. */
   get state(): MachineState {
     checkShape(machineState, this.#state, "state")
     return this.#state

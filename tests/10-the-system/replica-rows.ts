@@ -8,7 +8,7 @@ import { checksOf, claimOf, reader } from "../raft/rows.ts"
 import { once, open, plain } from "./project.ts"
 
 /**
- * Replica checks as rows: a server | inputs | the expected result | more inputs | …
+ * Defines replica checks as rows: a server | inputs | the expected result | more inputs | …
  *
  *     10b.3 [13] a request gets its reply when its entry is applied
  *       leader | a: SET k v then b: INCR n | no replies
@@ -18,7 +18,7 @@ import { once, open, plain } from "./project.ts"
  *   up`. `n2 leads 3: SET k v; open (commit 1)` is a message from n2, the leader of term 3, with these requests at the start of its
  *   log, or after the given entry: `(commit 5, after 4/2)`. Other inputs are as in `tests/raft/rows.ts`. `then` separates
  *   inputs; those joined by `and` arrive together.
- * - In a result, `a OK, b 1, c "v", d null` lists all replies since the previous cell; order matters only with `in order`. Errors are given
+ * - In a result, `a OK, b 1, c "v", d null` lists all replies since the previous cell; order matters only with `in order`. Errors are named
  *   by their first word. `a waits`: client a has no reply yet. `saved`: each batch of inputs has one save, before any other output.
  *   `appended SET k v; open`: the new commands in the log. Server fields are as in `tests/raft/rows.ts`.
  */

@@ -3,7 +3,7 @@ import type { After } from "#suite"
 import { listen, type Listener } from "../01-kv-server/sockets.ts"
 import { replyEnd } from "../01-kv-server/wire.ts"
 
-/** Raw RESP, built without any of the student's code. */
+/** Helpers that speak raw RESP without using any of the student's code. */
 
 export { request, Wire } from "../01-kv-server/wire.ts"
 

@@ -60,16 +60,16 @@ group("11a", "The disk", () => {
     const storage = openOn(disk)
     const after = { ...storage.saved, currentTerm: 1 }
     storage.save(storage.saved, after)
-    const scenario = "opened with voters n1, n2, n3; a term saved; reopened with voters n8, n9"
+    const scenario = "the storage is opened with voters n1, n2, n3, saves a term, and is reopened with voters n8, n9"
     checkRestored(openOn(disk, ["n8", "n9"]).saved, [after], scenario)
     checkRestored(openOn(new Disk(disk.durable), ["n8", "n9"]).saved, [after], `${scenario} after a crash`)
   })
 
-  check("11a.3", [2], "term, vote, log and snapshot are restored after each save", () => {
+  check("11a.3", [2], "the term, vote, log and snapshot are restored after each save", () => {
     saveInTurn((disk) => [{ files: disk.files, what: "reopened" }])
   })
 
-  check("11a.4", [2], "when `save` returns, the file and its name are on disk", () => {
+  check("11a.4", [2], "when `save` returns, the file and its directory entry are on disk", () => {
     saveInTurn((disk) => disk.outcomes())
   })
 
@@ -83,7 +83,7 @@ group("11a", "The disk", () => {
   })
 
   check("11a.6", [2], "entries are compared by value, not by identity", () => {
-    saveInTurn((disk) => [{ files: disk.durable, what: "reopened; all saved states were copies" }], structuredClone)
+    saveInTurn((disk) => [{ files: disk.durable, what: "reopened after saving only copies" }], structuredClone)
   })
 
   check("11a.7", [2], "commands, names and snapshots of any kind are restored", () => {
@@ -140,7 +140,7 @@ group("11a", "The disk", () => {
     })
     const [short = 0, ...long] = bytes
     const scenario =
-      "1, 1,000 or 5,000 entries in the log; then ten more entries, a vote and a replaced entry, saved one by one"
+      "the log has 1, 1,000 or 5,000 entries; ten more entries, a vote and a replacement entry are saved one by one"
     const expected = "the same number of bytes, apart from the extra digits in larger numbers"
     holds(
       long.every((each) => each <= 1.2 * short + 200),
@@ -151,11 +151,11 @@ group("11a", "The disk", () => {
     holds(short < 12 * 500, scenario, "less than 500 bytes each", `${short} bytes`)
   })
 
-  check("11a.9", [6], "`close` closes the folder once", () => {
+  check("11a.9", [6], "`close` closes the folder exactly once", () => {
     const disk = new Disk()
     const storage = openOn(disk)
     saveStates(storage, 3)
-    same(disk.closed, 0, "opened, three states saved: how many times the folder was closed")
+    same(disk.closed, 0, "after three saves: how many times the folder was closed")
     storage.close()
     same(disk.closed, 1, "after `close`: how many times the folder was closed")
   })
@@ -177,7 +177,7 @@ group("11a", "The disk", () => {
     realFolder(realPlace(undo))
   })
 
-  check("11a.23", [4, 65], "a large snapshot is written in parts, and restored whole or not at all", () => {
+  check("11a.23", [4, 65], "a large snapshot is written in parts and restored either completely or not at all", () => {
     const base = { index: 9, term: 1 }
     const place = { lastIncludedIndex: 9, lastIncludedTerm: 1, configuration: { voters: servers(3), oldVoters: [] } }
     const data = Array.from({ length: 300_000 }, (_, i) => `"${i}"`).join(",")
@@ -249,13 +249,13 @@ function realFolder(path: string): void {
   folder.write("b", Buffer.from("b"))
   folder.rename("a", "b")
   folder.syncFolder()
-  same(folder.list(), ["b"], "`a` renamed to `b`, which already existed: the files")
+  same(folder.list(), ["b"], "the files after `a` is renamed over the existing `b`")
   folder.append("b", Buffer.from("?"))
-  same(text("b"), "hell!?", "appended to `b`")
+  same(text("b"), "hell!?", "the contents of `b` after an append")
   folder.write("b", Buffer.from("x"))
   folder.write("c", Buffer.from("y"))
-  same([text("b"), [...folder.list()].toSorted()], ["x", ["b", "c"]], "`b` overwritten, and another file written")
+  same([text("b"), [...folder.list()].toSorted()], ["x", ["b", "c"]], "`b` is overwritten and `c` is created")
   folder.remove("c")
   folder.close()
-  same(project.openFolder(path).list(), ["b"], "`c` removed; the folder is closed and reopened: the files")
+  same(project.openFolder(path).list(), ["b"], "the files after `c` is removed and the folder is reopened")
 }

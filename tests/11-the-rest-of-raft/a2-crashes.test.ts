@@ -59,7 +59,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  check("11a.14", [4], "a second crash during recovery from the first does no harm", () => {
+  check("11a.14", [4], "a second crash during recovery does no harm", () => {
     for (const { before, after, files, what } of crashedSaves([1, 3, 5, 7, 9, 13])) {
       if (opening(files) === 0) continue
       for (const again of crashes(files, openOn))

@@ -10,7 +10,7 @@ const stride = (length: number): number => (length > 300 ? 4 : 1)
 const changed = (bytes: Uint8Array, at: number, by: number): Uint8Array =>
   bytes.map((byte, i) => (i === at ? byte ^ by : byte))
 
-/** Opens damaged files. Fails unless a state in `allowed` is restored or the files are rejected as in rule 5. */
+/** Opens damaged files. Fails unless a state in `allowed` is restored or the files are rejected as rule 5 requires. */
 function refusesOr(files: Files, allowed: readonly Saved[], file: string, scenario: string): void {
   const disk = new Disk(files)
   try {

@@ -4,7 +4,7 @@ import { canContinue, filesAfter, restoredFrom, saveOn, stopped } from "./crashe
 import { Disk } from "./disk.ts"
 import { checkRestored, savedStates, openOn, steps } from "./saved-states.ts"
 
-/** After a process is killed with the power still on, checks that the state the next process reads survives a power failure. */
+/** Checks that whatever state the next process reads after a kill (with the power still on) survives a later power failure. */
 function requireDurable(disk: Disk, scenario: string): void {
   disk.keepOn()
   const { saved } = openOn(disk)
@@ -19,10 +19,10 @@ function requireDurable(disk: Disk, scenario: string): void {
 group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.21", [4], "after a process is killed, no later crash loses what the next process has read", () => {
     for (const { disk, before } of stopped(new Map(), openOn))
-      requireDurable(disk, `an empty folder is opened; killed ${before}`)
+      requireDurable(disk, `an empty folder is opened; the process is killed ${before}`)
     for (const step of steps)
       for (const { disk, before } of stopped(filesAfter(step.count - 1), saveOn(step.before, step.after)))
-        requireDurable(disk, `save ${step.count} of the sequence; killed ${before}`)
+        requireDurable(disk, `save ${step.count} of the sequence; the process is killed ${before}`)
   })
 
   check("11a.22", [4], "after a save throws, all later saves throw; once reopened, the storage works", () => {
@@ -36,7 +36,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         const isSaved = trySave(disk, storage, before, after)
         if (!disk.hasFailed) break
         if (isSaved) {
-          checkRestored(restoredFrom(disk.durable), [after], `${label}; save returned anyway`)
+          checkRestored(restoredFrom(disk.durable), [after], `${label}; \`save\` returns anyway`)
           continue
         }
         for (const [from, to, what] of [
@@ -49,9 +49,9 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
             },
             "Error",
             [],
-            `${label}; the save threw; ${what}`,
+            `${label}; the save throws; ${what}`,
           )
-        const scenario = `${label}; the save and all later ones threw`
+        const scenario = `${label}; that save and all later ones throw`
         for (const { files, what } of disk.outcomes())
           checkRestored(restoredFrom(files), [before, after], `${scenario}; the power fails: ${what}`)
         canContinue(disk, [before, after], scenario)

@@ -49,7 +49,7 @@ function eventsOn(scene: Scene, id: ServerId, text: string): readonly FullEffect
 
 type Act = (cluster: FullCluster, id: ServerId, words: readonly string[]) => readonly FullEffect[]
 
-/** Wraps an action on the whole cluster, ignoring its effects. */
+/** Wraps a cluster-wide action so that it reports no effects. */
 const withoutEffects =
   (act: (...args: Parameters<Act>) => void): Act =>
   (...args) => {
@@ -86,15 +86,15 @@ const acts: Readonly<Record<string, Act>> = {
   lose: withoutEffects((cluster, _, some) =>
     cluster.loseWhere(({ type, to }) => some.length === 0 || some.includes(type) || some.includes(to)),
   ),
-  /** Copies of all messages in flight arrive, newest first; the originals stay in flight. */
+  /** Delivers copies of all messages in flight, newest first; the originals stay in flight. */
   copies: withoutEffects((cluster) => {
     for (let at = cluster.inFlight.length - 1; at >= 0; at--) cluster.deliver(at, { keep: true })
   }),
-  /** All messages in flight arrive, except those with the given types or receivers. */
+  /** Delivers all messages in flight, except those with the given types or receivers. */
   "all-but": withoutEffects((cluster, _, some) =>
     cluster.deliverWhere(({ type, to }) => !some.includes(type) && !some.includes(to)),
   ),
-  /** `until 2 configurations`: messages arrive until the server's log has that many configurations. */
+  /** `until 2 configurations`: delivers messages until the server's log has that many configurations. */
   until: withoutEffects((cluster, id, [count]) => {
     for (let i = 0; i < 200 && configurationsIn(cluster.node(id)).length < natural(count); i++) {
       if (cluster.inFlight.length === 0) cluster.heartbeat(id)
@@ -143,7 +143,7 @@ function collect(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
   }
   return fail("broken", `${id} acknowledges each part of the snapshot, but never receives the last one`, {
     scenario: cluster.story(),
-    expected: "a part that is `done`",
+    expected: "a part with `done` set",
     got: "none",
   })
 }

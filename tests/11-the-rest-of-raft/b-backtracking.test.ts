@@ -26,7 +26,7 @@ group("11b", "Fast backtracking", () => {
       log (4/2)       | AppendEntries, prevLog 9/4 | success false, conflict 5/null
       log (4/2) 2 2 3 | AppendEntries, prevLog 6/4 | conflict 4-5/2
 
-    11b.5 [7] a refusal also includes a conflict if the leader has a newer term or the server was a candidate
+    11b.5 [7] a refusal includes a conflict even if the leader has a newer term or the server was a candidate
       log 1 2 2 | AppendEntries, term 7, prevLog 3/6 | success false, conflict 2/2
       log 1 2 2 | electionTimeout                    | candidate
                 | AppendEntries, prevLog 3/6         | success false, conflict 2/2
@@ -50,7 +50,7 @@ group("11b", "Fast backtracking", () => {
       log 1 4 4 4 4 5 5 7, currentTerm 8, elected | success false, conflict 6/5 | AppendEntries to n2 prevLogIndex 7
       log 1 1 4 4, elected                        | success false, conflict 1/1 | AppendEntries to n2 prevLogIndex 2
 
-    11b.10 [9] if the leader has no entries from the conflicting term, the next attempt starts at the conflict's index
+    11b.10 [9] if the leader has no entries from the conflicting term, the next attempt starts at the reported index
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 5/3 | AppendEntries to n2 prevLogIndex 4
       log 1 1 4 4 4 4 4 4, elected | success false, conflict 4/3 | AppendEntries to n2 prevLogIndex 3
       log 4 4 4 4, elected         | success false, conflict 1/3 | AppendEntries to n2 prevLogIndex 0

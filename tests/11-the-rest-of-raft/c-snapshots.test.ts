@@ -56,7 +56,7 @@ group("11c", "Snapshots", () => {
 
 group("11c", "Installing a snapshot", () => {
   rowsWith(["snapshots"])(`
-    11c.8 [13] a snapshot can arrive in one part, and the log then starts where it ends
+    11c.8 [13] a snapshot can arrive in one part, and the log then starts where the snapshot ends
       n1                         | InstallSnapshot 7/4          | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
                                  | InstallSnapshot 9/5          | log (9/5), commitIndex 9, lastApplied 9, restore 9, installed 9
       log (3/2) 3, commitIndex 4 | InstallSnapshot 7/4          | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
@@ -115,22 +115,22 @@ group("11c", "Installing a snapshot", () => {
         | InstallSnapshot 3/2 100-200                                               | unchanged, same snapshot, installed 3
         | InstallSnapshot 3/2 200-300                                               | unchanged, same snapshot, installed 3
 
-    11c.18 [16] a server that receives a part follows the sender and restarts its timer
+    11c.18 [16] a server that receives a snapshot part follows the sender and restarts its timer
       log (2/1) 2 | InstallSnapshot 7/4 or InstallSnapshot 1/1 or InstallSnapshot 1/1 0-3 | leader n2, resetElectionTimer
       log (2/1) 2 | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200              | leader n2, resetElectionTimer
 
-    11c.19 [16] a candidate that receives a part from its own term becomes a follower
+    11c.19 [16] a candidate that receives a snapshot part from its own term becomes a follower
       log 1 1 | electionTimeout                                                               | candidate
               | InstallSnapshot 7/4 or InstallSnapshot 7/4 0-3 or InstallSnapshot 7/4 250-300 | follower, leader n2
 
-    11c.20 [16] a part from an older term changes nothing; a newer term is adopted
+    11c.20 [16] a snapshot part from an older term changes nothing; a newer term is adopted
       log 1 1
         | InstallSnapshot 7/3, from n3, term 4
           | unchanged, restore none, resetElectionTimer false, InstallSnapshotResponse to n3 term 5 installed false
         | InstallSnapshot 7/4, from n3, term 6
           | currentTerm 6, leader n3, InstallSnapshotResponse to n3 term 6 installed true
 
-    11c.21 [16] a leader that receives a part or a reply from a newer term steps down
+    11c.21 [16] a leader that receives a snapshot part or a reply from a newer term steps down
       log (2/1) 2, elected | InstallSnapshot 7/4 0-3, term 7 or received 0, term 7 | follower, currentTerm 7
 
     11c.22 [17] parts from two leaders are never mixed, even if they cover the same entries
@@ -305,7 +305,7 @@ group("11c", "Catching up from a snapshot", () => {
     11c.43 [12 13 17] random schedules in which parts of several leaders' snapshots are lost, duplicated or delayed
       11300-11315 | voters 3, steps 160, chapters snapshots, snapshotLength 150000
 
-    11c.44 [10 12 14 15] random schedules for whole clusters
+    11c.44 [10 12 14 15] random schedules with compaction and snapshots
       11330-11341 | voters 3, steps 200, chapters snapshots
 
     11c.45 [10 13] random schedules with membership changes

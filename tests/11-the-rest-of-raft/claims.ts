@@ -9,7 +9,7 @@ import { configurationsIn } from "./configurations.ts"
 import { fieldsOf } from "./notation.ts"
 import { isOld } from "./format.ts"
 
-/** What a row can expect: a phrase from `claims`, messages, or anything `tests/raft/rows.ts` allows. */
+/** Checks one of a row's expectations: a phrase from `claims`, a sent message, or anything `tests/raft/rows.ts` allows. */
 
 export function claim(scene: Scene, [name, values]: Phrase): void {
   if (name === "") return
@@ -98,7 +98,7 @@ const leads =
   ({ state: { role, currentTerm } }) => {
     const isTrue = (role === "leader") === expected && currentTerm === 1
     const wanted = expected ? "it is still the leader in term 1" : "it steps down, and its term stays 1"
-    // If another handler has already made n1 a follower, project 7's handler may start an election on the same event.
+    // If another handler has already made n1 a follower, project 7's handler may start an election in response to the same event.
     const hasStood = !expected && role === "candidate" && currentTerm === 2
     const why = hasStood ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event" : ""
     return fact("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
@@ -218,7 +218,7 @@ const claims: Readonly<Record<string, Check>> = {
   notReadable: ({ cluster, effects }, values) => {
     return ["the reply", effects.filter(({ type }) => type === "notReadable"), [fieldsOf(values, cluster)]]
   },
-  /** A deposed leader replies to pending reads with the new leader's name, or with none. */
+  /** A deposed leader's replies to pending reads name either the new leader or no leader. */
   redirects: ({ effects }, [, id]) => {
     const named = effects.flatMap((effect) => (effect.type === "notReadable" ? [effect.leader] : []))
     const isTrue = named.every((leader) => leader === null || leader === id)

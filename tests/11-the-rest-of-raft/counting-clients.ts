@@ -28,7 +28,7 @@ export class CountingClients {
   readonly #numbers = new Set<number>()
   #tries = 0
 
-  /** The client's next request to server `at`: a retry of the pending request, or a new one. */
+  /** Returns the client's next request to server `at`: a retry of the pending request, or a new one. */
   ask(client: string, at: ServerId, prefersReading: boolean): FullInput<string> {
     const pending = this.#pending.get(client) ?? this.#next(client, prefersReading)
     const name = `${client}#${++this.#tries}`

@@ -36,7 +36,7 @@ export function* stopped(files: Files, body: (disk: Disk) => void): Generator<{ 
   }
 }
 
-/** Every possible disk state if the power fails before one of the changes made by `body`, or after the last one. */
+/** Yields every disk state that can result if the power fails before one of the changes made by `body`, or after the last one. */
 export function* crashes(files: Files, body: (disk: Disk) => void): Generator<Outcome> {
   for (const { disk, before } of stopped(files, body))
     for (const { files, what } of disk.outcomes()) yield { files, what: `the power fails ${before}: ${what}` }
@@ -49,10 +49,10 @@ export function canContinue(disk: Disk, allowed: readonly Saved[], scenario: str
   checkRestored(saved, allowed, `${scenario}; reopened`)
   const later = { ...saved, currentTerm: saved.currentTerm + 1, votedFor: null }
   storage.save(saved, later)
-  checkRestored(restoredFrom(disk.durable), [later], `${scenario}; reopened, and a newer term saved`)
+  checkRestored(restoredFrom(disk.durable), [later], `${scenario}; the storage is reopened and saves a newer term`)
 }
 
-/** Opens the storage, saves, and exits. */
+/** Returns a function that opens the storage and saves one state. */
 export function saveOn(before: Saved, after: Saved): (disk: Disk) => void {
   return (disk) => {
     openOn(disk).save(before, after)
@@ -60,7 +60,7 @@ export function saveOn(before: Saved, after: Saved): (disk: Disk) => void {
 }
 
 /**
- * Every possible crash during the given saves of `savedStates` (default: all): the states before and after the interrupted
+ * For every possible crash during the given saves of `savedStates` (default: all), yields the states before and after the interrupted
  * save, and the files the crash leaves on disk.
  */
 export function* crashedSaves(some: readonly number[] = steps.map(({ count }) => count)) {
@@ -69,7 +69,7 @@ export function* crashedSaves(some: readonly number[] = steps.map(({ count }) =>
       yield { ...step, files, what: `save ${step.count} of the sequence; ${what}` }
 }
 
-/** Returns the number of disk changes caused by just opening the storage. */
+/** Returns the number of disk changes that opening the storage causes. */
 export function opening(files: Files): number {
   const disk = new Disk(files)
   openOn(disk)

@@ -77,7 +77,7 @@ group("11d", "Starting a change", () => {
       [currentTerm, null],
     ]
     same(entries, expected, `n1 was leader in term 1 and received a command\n${cluster.story()}\nn2's log`)
-    same(project.chapters.includes("membership"), true, "membership is a chapter")
+    same(project.chapters.includes("membership"), true, "whether `chapters` includes membership")
   })
 })
 
@@ -96,7 +96,7 @@ group("11d", "New servers", () => {
     11d.34 [21] a new server needs the uncommitted entries too before it counts as caught up
       leads 4, voters n1 n2 n3 | 5x propose then changeMembership n1 n2 n3 n4 then success 2, from n4 | configurations 0
 
-    11d.35 [21] if one change replaces another, its new servers must catch up with the current log
+    11d.35 [21] if a change is replaced, the servers added by the new change must catch up with the current log
       leads 5, voters n1 n2 n3 | changeMembership n1 n2 n3 n5 then 20x propose         | configurations 0
                                | changeMembership n1 n2 n3 n4 then success 10, from n4 | configurations 0
 
@@ -125,7 +125,7 @@ group("11d", "New servers", () => {
       leads 4, voters n1 n2 n3
         | cut n3 then propose then settle then changeMembership n1 n2 n3 n4 then 6x beat | n4 voters n1 n2 n3 n4
 
-    11d.31 [21] a change waits for every new server, wherever it is in the list
+    11d.31 [21] a change waits for every new server, regardless of its position in the list
       leads 6, voters n1 n2 n3
         | cut n4 or cut n5 or cut n6                      |
         | changeMembership n4 n5 n6 n1 n2 n3 then 4x beat | configurations 0
@@ -220,7 +220,7 @@ group("11d", "Starting an election", () => {
         | lose then n2 timeout                                   | n2 candidate
   `)
 
-  check("11d.28", [28], "a voter being removed may start an election until the change is committed", () => {
+  check("11d.28", [28], "a voter being removed can start elections until the change is committed", () => {
     // An entry makes n1 the only voter. n2 and n3 receive that entry but n1 does not, and the server that sent it is gone.
     const cluster = startOf(["membership"], "configured 3, voters n1, oldVoters n1 n2 n3")
     const { base, entries } = cluster.node("n1").log

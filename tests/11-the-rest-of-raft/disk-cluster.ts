@@ -27,7 +27,7 @@ export interface DiskClusterOptions {
   readonly chapters?: readonly Chapter[]
   readonly voters?: readonly ServerId[]
   readonly compactAt?: number
-  /** Whether a leader's new entries are sent before they are on its own disk, as the engine may do. */
+  /** Whether a leader's new entries are sent before they are on its own disk, which the engine allows. */
   readonly sendsFirst?: boolean
   /** Called before each output. If it returns true, the process dies at that point. */
   readonly dies?: () => boolean
@@ -43,7 +43,7 @@ interface Process {
 }
 
 /**
- * Complete servers, each with its own disk, which loses unsynced data. Outputs are executed in order, and a server
+ * A cluster of complete servers, each with a disk that loses unsynced data in a crash. Outputs are executed in order, and a server
  * can crash between any two of them, or during a save. Every state that another server or a client could observe is
  * checked against the invariants that hold for every cluster.
  */
@@ -118,7 +118,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     return this.#up.has(id)
   }
 
-  /** Starts a server from its disk. @param crashAt  the number of the disk change before which the power fails again */
+  /** Starts a server from its disk. @param crashAt  the power fails again just before the disk change with this number */
   boot(id: ServerId, crashAt = Number.POSITIVE_INFINITY): void {
     const disk = new Disk(this.#down.get(id))
     disk.crashAt = crashAt

@@ -96,7 +96,7 @@ function asked(counting: CountingClients, random: Random, id: ServerId): readonl
   })
 }
 
-/** The current leader executes all pending requests; then one client reads the counter. */
+/** Has the current leader execute all pending requests, then has one client read the counter. */
 function finish(cluster: DiskCluster, counting: CountingClients): boolean {
   const last = "eve"
   for (let round = 0; round < 12; round++) {
@@ -110,7 +110,7 @@ function finish(cluster: DiskCluster, counting: CountingClients): boolean {
     cluster.handle(first.id, counting.ask(last, first.id, true))
     cluster.beat(first.id, 3)
     if (counting.wants(last)) continue
-    same(counting.seen, counting.begun, `${cluster.story()}\nall requests have replies; the final count`)
+    same(counting.seen, counting.begun, `${cluster.story()}\nthe final count, once every request has a reply`)
     return true
   }
   return false

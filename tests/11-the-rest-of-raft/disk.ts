@@ -1,7 +1,7 @@
 import type { Folder } from "../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../workshop/lib/random.ts"
 
-/** The contents of a folder: bytes by file name. */
+/** The contents of a folder, as a map from file names to bytes. */
 export type Files = ReadonlyMap<string, Uint8Array>
 
 /** One possible result of a crash, with a description. */
@@ -10,7 +10,7 @@ export interface Outcome {
   readonly what: string
 }
 
-/** A file's successive contents since its last sync, from what is on disk to the current version. Unaffected by renames. */
+/** A file's successive contents since its last sync, from the version on disk to the current one. Renames do not affect it. */
 interface Inode {
   states: readonly Uint8Array[]
 }
@@ -20,8 +20,8 @@ type Names = ReadonlyMap<string, Inode>
 const nothing = new Uint8Array()
 
 /**
- * An in-memory folder that loses unsynced data, as a disk does when the power fails: some of the latest changes to each
- * file, perhaps only half of a change, and some of the latest changes to file names. A check can stop a process before any of its changes.
+ * An in-memory folder that loses unsynced data, as a disk does when the power fails. It may lose recent changes to
+ * any file (or just part of a change) and recent changes to file names. A check can stop a process just before any change.
  */
 export class Disk {
   /** The number of changes made and bytes written so far. */
@@ -111,7 +111,7 @@ export class Disk {
     this.isDown = false
   }
 
-  /** Every possible result of crashing now. */
+  /** Yields every possible result of a crash at this point. */
   *outcomes(): Generator<Outcome> {
     for (const [at, names] of this.#names.entries()) {
       const lost = this.#names.length - 1 - at
@@ -120,7 +120,7 @@ export class Disk {
     }
   }
 
-  /** One possible result of crashing now, chosen at random. */
+  /** Picks one possible result of a crash at this point, at random. */
   outcome(random: Random): Outcome {
     const all = [...this.outcomes()]
     // The first outcome, in which all unsynced data is lost, is the most likely one.

@@ -14,7 +14,7 @@ group("11e", "Leases", () => {
       leads 3, lease 100 | read 1000 then read 1090       | waiting 1 2
                          | ConfirmResponse then read 1150 | waiting 3
 
-    11e.27 [35] the next lease starts at the \`now\` of the first read that waited for the next round
+    11e.27 [35] a round's lease starts at the \`now\` of the first read that waited for that round
       leads 3, lease 100 | read 1000 then read 1090 then ConfirmResponse | answered 1, waiting 2
                          | heartbeatTimeout then ConfirmResponse         | answered 2
                          | read 1150 then read 1189                      | answered 3 4
@@ -74,7 +74,7 @@ group("11e", "Leases", () => {
                          | read 1000 then settle then read 1010      | answered 1 2
   `)
 
-  check("11e.39", [35], "a lease is shorter than the shortest timeout, by enough to allow for clock drift", () => {
+  check("11e.39", [35], "a lease ends early enough before the shortest timeout to allow for clock drift", () => {
     for (const [shortest, drift] of [
       [150, 0.1],
       [1000, 0.05],

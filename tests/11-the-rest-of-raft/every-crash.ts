@@ -14,7 +14,7 @@ export interface Crashed {
 }
 
 /**
- * Delivers the batches to n1 and crashes it at each point in the last one: before every disk change and between any two outputs.
+ * Delivers the batches to n1 and crashes it at each point in the last batch: before every disk change and between any two outputs.
  * After each crash, n1 restarts from every state the crash could have left on disk.
  */
 export function* everyCrash(

@@ -32,7 +32,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   readonly machines = new Machines()
   /** The Confirm rounds so far, in order. */
   readonly rounds = new Set<number>()
-  /** The number of reads so far, which is also the number of the last one. */
+  /** The number of reads so far, which is also the id of the latest read. */
   reads = 0
   readonly #step: FullStep
   readonly #snapshotLength: number
@@ -88,7 +88,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     return this.handle(id, { type: "heartbeatTimeout" })
   }
 
-  /** The server's election timer expires: first the minimum timeout passes, and then the full one. */
+  /** Fires the server's minimum election timeout, then its full election timeout. */
   timeout(id: ServerId): readonly FullEffect[] {
     return [...this.handle(id, { type: "minimumElectionTimeout" }), ...this.handle(id, { type: "electionTimeout" })]
   }
@@ -100,12 +100,12 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     return this.handle(id, { type: "read", read, ...(now !== undefined && { now }) })
   }
 
-  /** The server compacts its log, with a snapshot of its state machine. */
+  /** Makes the server take a snapshot of its state machine and compact its log. */
   compact(id: ServerId, index: Index = this.node(id).lastApplied): readonly FullEffect[] {
     return this.handle(id, { type: "compact", index, data: this.machines.write(id, index, this.#snapshotLength) })
   }
 
-  /** The server loses everything except its persistent state. */
+  /** Restarts the server, which loses everything except its persistent state. */
   restart(id: ServerId): void {
     const { currentTerm, votedFor, log, snapshot } = this.node(id)
     const node = project.startNode(id, { currentTerm, votedFor, log, snapshot })
@@ -120,12 +120,12 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.settleOrFail()
     }
     if (this.node(id).role === "leader") return
-    const what = "times out three times, no other server hears from a leader, all messages arrive, but it never wins"
+    const what = "times out three times but never wins, although all messages arrive and no server hears from a leader"
     fail("broken", `${id} ${what}`, { scenario: this.story(), expected: `${id} leads`, got: this.format() })
   }
 }
 
-/** No server has heard from a leader for a while, and `id` is the first to time out. */
+/** Fires the minimum election timeout on every server, then the full timeout on `id`. */
 export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): void {
   for (const each of cluster.ids) cluster.handle(each, { type: "minimumElectionTimeout" })
   cluster.handle(id, { type: "electionTimeout" })
@@ -133,7 +133,7 @@ export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): 
 
 type HistoryEffect = Stepped["effects"][number]
 
-/** Every proposal gets one reply, and no other event gets any. An accepted command is in the leader's log (project 5). */
+/** Checks that each proposal gets one reply, other events get none, and an accepted command is in the leader's log (project 5). */
 function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
   const answers = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
   same(answers.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")

@@ -9,7 +9,7 @@ import { led } from "./starts.ts"
 
 group("11g", "Pipelining", () => {
   rowsWith(["flow"])(`
-    11g.1 [47] a batch of 64 Ki characters is sent immediately, even if the last message has no reply yet
+    11g.1 [47] a batch of 64 Ki characters is sent immediately, even if the previous message has no reply yet
       log 1 2, flowing n2 n3 | propose 65536                    | sent n2 = 4
                              | propose 40000 then propose 40000 | sent n2 = 6
 
@@ -67,7 +67,7 @@ group("11g", "Bounds", () => {
         | propose then heartbeatTimeout then success 24, from n3 then heartbeatTimeout | sent n3 = 25
         | 5x propose 100000                                                            | sent n3 = 30
 
-    11g.17 [49] a stopped server is not sent the same entries with each heartbeat
+    11g.17 [49] a server that is down is not sent the same entries with every heartbeat
       elected | 80x propose 30000     |
               | 100x heartbeatTimeout | messages n2 >= 100, characters n2 <= 2162688
 
@@ -92,7 +92,7 @@ group("11g", "Bounds", () => {
         (message) => message.type === "AppendEntries" && message.entries.length > 1,
       )
       const longest = Math.max(0, ...several.map(sizeOf))
-      const scenario = "130 entries of 100,000 characters; each follower acknowledges all it receives in a single reply"
+      const scenario = "130 entries of 100,000 characters; each follower sends one reply for everything it receives"
       holds(
         longest <= 4 * 1_048_576,
         scenario,

@@ -25,8 +25,8 @@ group("11h", "The replica", () => {
   check("11h.2", [50, 55], "a replica restores its machine from the snapshot at startup", () => {
     const { donor, machine } = compactedAfter(inSession)
     const replica = project.startFullReplica<string>(project.startNode("n1", donor.saved))
-    same(replica.service.machine, machine, "10 requests, log compacted, restarted: the snapshot's machine")
-    same(machine.sessions["1"]?.sequence, 1, "a session with one command in it: its last number, in the snapshot")
+    same(replica.service.machine, machine, "the machine after 10 requests, a compaction and a restart")
+    same(machine.sessions["1"]?.sequence, 1, "the last command number in the snapshot, for a session with one command")
   })
 
   replicaRows(startWith([]))(`
@@ -48,7 +48,7 @@ group("11h", "The replica", () => {
             | n2 leads 1: open             | not saved
             | n2 leads 1: open (commit 1)  | not saved
 
-    11h.8 [51 52] replies are in input order
+    11h.8 [51 52] replies are sent in the same order as the inputs
       alone | a: INCR n and b: INCR n and c: open and d: INCR n | a 1, b 2, c "1", d 3, in order
 
     11h.9 [52] a request gets exactly one reply, once its entry is applied
@@ -56,7 +56,7 @@ group("11h", "The replica", () => {
             | success 1                                             | a OK
             | success 3, from n3 and success 3 and heartbeatTimeout | b 1, c 2
 
-    11h.11 [52] a request gets TRYAGAIN when another leader's entry has replaced it and been committed
+    11h.11 [52] a request gets TRYAGAIN when its entry is replaced by another leader's committed entry
       leads | a: SET k mine then n2 leads 2: SET k theirs | no replies
             | n2 leads 2: SET k theirs (commit 1)         | a TRYAGAIN
   `)
@@ -86,7 +86,7 @@ group("11h", "The replica", () => {
             | b gives up and d gives up                         | no replies
   `)
 
-  check("11h.7", [51, 52], "messages are in input order", () => {
+  check("11h.7", [51, 52], "messages are sent in the same order as the inputs", () => {
     const n1 = new Server("n1")
     const outputs = n1.handle(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
     const types = outputs.map(({ type }) => type)
@@ -103,7 +103,7 @@ group("11h", "The replica", () => {
     for (const request of requests) leads.take([`a: ${request}`])
     const follower = new Server("n1")
     follower.take(["n2 leads 1: open; 1.1 INCR n (commit 1)", `n2 leads 1: ${requests.join("; ")} (commit 4)`])
-    same(follower.machine, leads.machine, "open, the same INCR twice, SET: the leader's and the follower's machines")
+    same(follower.machine, leads.machine, "both servers' machines after `open`, a repeated INCR and a SET")
     same(follower.machine.applied, 4, "how many entries are applied")
     same(follower.replies, [], "the follower's replies")
   })
@@ -125,7 +125,7 @@ group("11h", "The replica", () => {
       ],
       "INCR, a membership change, INCR: the replies",
     )
-    same(n1.machine.applied, 2, "two requests, a leader's own entry, a configuration: the machine's `applied`")
+    same(n1.machine.applied, 2, "`applied` after two requests, the leader's own entry and a configuration entry")
   })
 
   check("11h.15", [52], "the operator is notified when a request is declined", () => {
@@ -133,7 +133,7 @@ group("11h", "The replica", () => {
     n1.handle({ type: "changeMembership", voters: ["n1"] })
     same(n1.operatorTexts.length, 1, "a follower is asked to change the membership: the number of operator messages")
     n1.handle({ type: "transferLeadership", to: "n2" })
-    same(n1.operatorTexts.length, 2, "then to transfer leadership: the number of operator messages")
+    same(n1.operatorTexts.length, 2, "then it is asked to transfer leadership: the number of operator messages")
     const why = "because the suite says so"
     const step: FullStep = (node) => {
       return { state: node, effects: [{ type: "declined", what: "changeMembership", why }], because: [] }
@@ -142,7 +142,7 @@ group("11h", "The replica", () => {
     declines.handle({ type: "heartbeatTimeout" })
     holds(
       declines.operatorTexts.join().includes(why),
-      "declined, with a reason",
+      "a request is declined with a reason",
       `a message containing "${why}"`,
       show(declines.operatorTexts),
     )

@@ -9,7 +9,7 @@ group("11h", "Reads", () => {
             | a: GET k then b: get k then c: EXISTS k then d: ECHO hi then e: GET x | a "v", b "v", c 1, d "hi", e null, not saved
             | f: KEYS * then g: GET                                                 | f [k], g ERR, same machine, not saved
 
-    11h.17 [53] any other command is appended to the log, even reads in a session and unknown commands
+    11h.17 [53] all other commands are appended to the log, including unknown commands and reads in a session
       alone | o: open      |
             | a: 1.1 GET k | a null, appended 1.1 GET k
             | b: SET k v   | b OK, appended SET k v
@@ -18,7 +18,7 @@ group("11h", "Reads", () => {
             | e: INCR n    | e 1, appended INCR n
             | f: open      | f "2", appended open
 
-    11h.18 [53] a read is served when Raft reports \`readable\`, from the machine's current state
+    11h.18 [53] when Raft reports \`readable\`, the read is served from the machine's current state
       leads | w: SET k v and r: GET k then heartbeatTimeout then ConfirmResponse | no replies
             | success all                                                        | w OK, r "v"
             | x: GET k then heartbeatTimeout                                     | no replies
@@ -56,7 +56,7 @@ group("11h", "Reads", () => {
     holds(
       isRefused,
       "clients a and b are waiting for their reads; n2 is the leader in term 2",
-      "MOVED or CLUSTERDOWN to each, once",
+      "exactly one MOVED or CLUSTERDOWN reply for each client",
       show(n1.answers),
     )
   })

@@ -20,7 +20,7 @@ group("11h", "The replica", () => {
         same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends and the log starts`)
         holds(left < compactAt, label, `fewer than ${compactAt} applied entries in the log`, String(left))
         if (log.base.index === base) continue
-        holds(left >= compactAt / 4, `${label}: compacted`, "at least compactAt / 4 entries remain", String(left))
+        holds(left >= compactAt / 4, `${label}: compacted`, "at least compactAt / 4 entries left", String(left))
         const expected = "at least compactAt / 2 entries before compaction"
         holds(had >= compactAt / 2, `${label}: compacted`, expected, `${had} entries`)
         base = log.base.index
@@ -30,7 +30,7 @@ group("11h", "The replica", () => {
     }
   })
 
-  check("11h.22", [54], "followers also compact their logs, and keep unapplied entries", () => {
+  check("11h.22", [54], "followers also compact their logs but keep unapplied entries", () => {
     const requests = Array.from({ length: 40 }, (_, i) => `SET k${i % 5} ${i}`)
     const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     for (let commit = 0; commit <= 34; commit++)
@@ -51,7 +51,7 @@ group("11h", "The replica", () => {
     const { donor } = compactedAfter(inSession)
     const again = alone({ chapters: ["snapshots"], saved: donor.saved })
     again.take(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
-    const scenario = "INCR n as command 1 in a session; snapshot; restart; then commands 1 and 2, and a new session"
+    const scenario = "session command 1 is INCR n; after a snapshot and restart, commands 1, 2 and `open` are sent"
     same(again.answers, ["a 1", "b 2", 'c "2"'], scenario)
   })
 
@@ -69,8 +69,8 @@ group("11h", "The replica", () => {
       }
       n1.ask("last", open)
       withoutSnapshots.ask("last", open)
-      same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "50 requests, compactions and restarts; then open")
-      same(n1.machine, withoutSnapshots.machine, "50 requests: the machine, with compactions and restarts")
+      same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "`open` after 50 requests with compactions and restarts")
+      same(n1.machine, withoutSnapshots.machine, "the machine after 50 requests with compactions and restarts")
     })
   })
 
@@ -108,7 +108,7 @@ group("11h", "The replica", () => {
     kept.handle(snapshotOf(donor, 1))
     kept.take([`n2 leads 2: (commit ${next}, after ${next}/1)`])
     const last = kept.replies.at(-1)
-    same(last, { client: next, reply: { type: "integer" } }, "the log after the snapshot was kept and is committed")
+    same(last, { client: next, reply: { type: "integer" } }, "the entries after the snapshot are kept and committed")
   })
 
   check("11h.31", [56], "with many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
@@ -138,7 +138,7 @@ group("11h", "The replica", () => {
   })
 })
 
-/** Three servers that receive inputs in batches, each with a twin that receives them one by one. */
+/** Runs three servers that receive inputs in batches, each with a twin that receives the same inputs one by one. */
 function runTwins(random: Random): void {
   const chapters = project.chapters
   const pairs = servers(3).map((id) => [new Server(id, { chapters }), new Server(id, { chapters })] as const)

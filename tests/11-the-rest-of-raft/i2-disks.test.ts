@@ -45,7 +45,7 @@ group("11i", "Everything at once", () => {
         value = Number("value" in reply ? reply.value : 0)
       }
       cluster.handle("n1", { type: "electionTimeout" }, asks("d", plain("INCR n")))
-      const scenario = `INCR twice, ${done} acknowledged; ${description}\nthen one more`
+      const scenario = `two INCRs are sent, ${done} acknowledged; ${description}\nthen one more INCR is sent`
       holds(value > done && value <= 3, scenario, `more than ${done}`, String(value))
     }
   })

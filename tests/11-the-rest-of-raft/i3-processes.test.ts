@@ -20,7 +20,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true, startsProgr
     await start(cluster, cluster.ids)
     await clients.progress(40)
     await clients.judge(
-      "the leader, a follower and then all three are killed under load; logs are compacted at 40 entries",
+      "the leader, a follower and then all three servers are killed under load; logs are compacted at 40 entries",
     )
   })
 })

@@ -11,7 +11,7 @@ import { calm, TestCluster, until } from "../10-the-system/clusters.ts"
 import { load, members, operate } from "./operator.ts"
 import { project } from "./project.ts"
 
-/** Servers in this process, which start faster than separate processes. */
+/** Starts servers in this process, which is faster than starting separate processes. */
 function start(after: After, more: Partial<FullServerOptions> = {}, count = 3): Promise<TestCluster> {
   return TestCluster.start(after, count, calm, (options) => project.startFullServer({ ...options, ...more }))
 }
@@ -51,9 +51,9 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await cluster.stop("n3")
     await clients.progress(40)
     const isNew = ["n4", "n5"].includes(await cluster.leader())
-    same(isNew, true, "n1 and n2 were removed, n3 is stopped: whether n4 or n5 is the leader")
+    same(isNew, true, "n1 and n2 are removed, and n3 is stopped: whether n4 or n5 is the leader")
     await cluster.start("n3")
-    await clients.judge("n4 and n5 are added, n4 is made leader, n1 and n2 are removed and stopped, n3 is stopped")
+    await clients.judge("n4 and n5 are added, n4 is made leader, n1 and n2 are removed and stopped, and n3 is stopped")
   })
 
   check("11i.33", [60], "with a secret, servers accept messages only from each other", async ({ after }) => {
@@ -73,13 +73,13 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const state = await stateOf(cluster, leader)
     holds(
       state !== null && state.currentTerm < 99,
-      "outsiders sent forged messages with term 99 to the leader: its status",
+      "the leader's status after outsiders send it forged messages with term 99",
       "it still responds, and its term is below 99",
       show(state),
     )
     const clients = load(after, cluster)
     await clients.progress(20)
-    await clients.judge("outsiders sent forged messages to the leader")
+    await clients.judge("outsiders send forged messages to the leader")
   })
 
   check("11i.34", [62], "a server that lost its folder cannot start but can be added back", async ({ after }) => {
@@ -116,7 +116,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     same(
       moved.replace(/MOVED \d+/, "MOVED"),
       `-MOVED 127.0.0.1:${port}\r\n`,
-      `${first} was the leader and was removed; SET k v at ${first}`,
+      `SET k v at ${first}, the former leader, after its removal`,
     )
   })
 

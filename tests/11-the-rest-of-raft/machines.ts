@@ -12,14 +12,14 @@ import { broken } from "../raft/history.ts"
 import { isConfiguration } from "./configurations.ts"
 
 /**
- * The state machines of a cluster's servers. Each is a list of the commands applied to it, so a check can tell which entries
+ * The state machines of a cluster's servers. Each machine is a list of the commands applied to it, so a check can tell which entries
  * a snapshot contains or a read has seen.
  */
 export class Machines {
   readonly #applied = new Map<ServerId, readonly Json[]>()
-  /** The committed commands, in order: the same for all servers, as `History` checks. */
+  /** The committed commands, in order. `History` checks that they are the same on all servers. */
   readonly #commands: Json[] = []
-  /** The commands in each snapshot, by its `data`. No two snapshots have the same `data`, so parts of two snapshots never fit together. */
+  /** The commands in each snapshot, keyed by `data`. Each snapshot's `data` is unique, so mixing parts of two snapshots is detected. */
   readonly #snapshots = new Map<string, readonly Json[]>()
   /** For each read, the highest commitIndex of any server when the read arrived. */
   readonly #reads = new Map<number, Index>()
@@ -119,7 +119,7 @@ export class Machines {
     this.#applied.set(id, commands)
   }
 
-  /** Section 8: a read sees everything that was committed on any server when the read arrived. */
+  /** Checks that a read sees everything that was committed on any server when the read arrived (section 8). */
   #readable({ id }: FullNode, read: number): void {
     const due = this.#reads.get(read) ?? 0
     const applied = this.#applied.get(id)?.length ?? 0
@@ -158,10 +158,10 @@ function votersOf({ voters, oldVoters }: Configuration): Configuration {
   return { voters, oldVoters }
 }
 
-/** The contract's value: 64 Ki. */
+/** The value that the contract specifies. */
 export const maxPart = 65_536
 
-/** Figure 13: a snapshot part matches its sender's state. */
+/** Checks that a snapshot part matches its sender's state (Figure 13). */
 function checkPart({ data, configuration, ...place }: Snapshot, message: InstallSnapshot): void {
   const { offset, data: part, done, lastIncludedIndex, lastIncludedTerm, from, to } = message
   const end = offset + part.length
@@ -172,7 +172,7 @@ function checkPart({ data, configuration, ...place }: Snapshot, message: Install
       "the configuration is not the snapshot's",
     data.slice(offset, end) !== part && "its data differs from the snapshot at this offset",
     part.length > maxPart && `it has more than ${maxPart} characters`,
-    done && end !== data.length && "it is `done`, but not the last part",
+    done && end !== data.length && "it has `done` set but is not the last part",
   ].find((fault) => fault !== false)
   if (wrong === undefined) return
   broken(
@@ -181,7 +181,7 @@ function checkPart({ data, configuration, ...place }: Snapshot, message: Install
   )
 }
 
-/** The log starts where the snapshot ends, and neither ever moves backwards. */
+/** Checks that the log starts where the snapshot ends, and that this point never moves backwards. */
 function checkSnapshot(before: FullNode, { id, log, snapshot }: FullNode): void {
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot
   if (log.base.index !== index || log.base.term !== term)

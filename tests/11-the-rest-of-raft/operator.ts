@@ -4,14 +4,14 @@ import { reference } from "../../workshop/run/code-source.ts"
 import { until, type TestCluster } from "../10-the-system/clusters.ts"
 import { SuiteLoad } from "../10-the-system/load.ts"
 
-/** Uses our client, because only the servers are under test here. */
+/** The reference client is used because only the servers are under test here. */
 const { connectCluster } = await linkClient(reference)
 
 export function load(after: After, { addresses }: Pick<TestCluster, "addresses">): SuiteLoad {
   return new SuiteLoad(after, addresses, connectCluster)
 }
 
-/** Sends a console command to the leader repeatedly until it takes effect. */
+/** Keeps sending a console command to the leader until the command takes effect. */
 export async function operate(
   cluster: TestCluster,
   words: readonly string[],

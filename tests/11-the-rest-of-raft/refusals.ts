@@ -7,7 +7,7 @@ import { savedAs } from "./starts.ts"
 
 /** Measures how quickly a leader finds the first entry at which a follower's log differs. */
 
-/** Counts a follower's refusals before its first success, when the new leader's log differs from the follower's. */
+/** Counts how many times a follower with a different log refuses a new leader's entries before accepting them. */
 export function refusals(mine: readonly Term[], theirs: readonly Term[]): number {
   const saved = {
     n1: savedAs({ currentTerm: 99, log: logOf(...mine) }),

@@ -7,7 +7,7 @@ import { natural, phrasesOf } from "../raft/notation.ts"
 import { stepWith } from "./project.ts"
 import { alone, Server } from "./replicas.ts"
 
-/** A row's first cell: `n1` (a new server), `leads` (n1 leads three servers) or `alone`, optionally with `compactAt 4` or `lease 100`. */
+/** Parses a row's first cell: `n1` (a new server), `leads` (of three servers) or `alone`, optionally with `compactAt 4` or `lease 100`. */
 export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
   const given = new Map(phrasesOf(text))
   const number = (name: string) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
@@ -17,7 +17,7 @@ export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
   return given.has("leads") ? leader3(options) : new Server("n1", options)
 }
 
-/** n1 leads three servers. So far, only n2 has replied, with its vote. */
+/** Returns n1 as the leader of three servers. The only reply it has received so far is n2's vote. */
 export function leader3(options: ConstructorParameters<typeof Server>[1] = {}): Server {
   return new Server("n1", options).lead()
 }

@@ -20,7 +20,7 @@ export function openFrom(folder: Folder, voters: readonly ServerId[] = servers(3
 
 const known = new Map<string, Entry>()
 
-/** The entry with the given index and term: always the same object, since a server does not copy entries. */
+/** Returns the entry with the given index and term. It is always the same object, since a server does not copy entries. */
 function entry(index: Index, term: Term): Entry {
   const name = `${index}.${term}`
   const found = known.get(name) ?? entryOf(index, term)
@@ -30,7 +30,7 @@ function entry(index: Index, term: Term): Entry {
 
 const logs = new Map<string, Log>()
 
-/** The log with entries from the given terms: always the same object for the same log, as on a real server. */
+/** Returns a log with entries from the given terms. Equal logs are the same object, as on a real server. */
 export function logBehind(base: Log["base"], ...terms: readonly Term[]): Log {
   const name = [base.index, base.term, ...terms].join()
   const log = logs.get(name) ?? { base, entries: terms.map((term, i) => entry(base.index + 1 + i, term)) }

@@ -23,7 +23,7 @@ export interface FullSchedule {
 }
 
 /**
- * Random schedule checks as rows: seeds | the schedule's settings. By default, all chapters are included.
+ * Defines checks with random schedules as rows: seeds | the schedule's settings. By default, all chapters are included.
  *
  *     11e.23 [29 34] random schedules
  *       11500-11507 | voters 3, steps 250, chapters reads
@@ -66,14 +66,14 @@ export function runFullSchedule(schedule: FullSchedule): void {
   )
 }
 
-/** What servers have saved after thousands of terms and commands. The last server was down the whole time. */
+/** The servers' saved states after thousands of terms and commands. The last server was down the whole time. */
 function savedAfterLongHistory(voters: readonly ServerId[]): Readonly<Record<ServerId, Saved>> {
   const { currentTerm, log } = longHistory(2_000)
   const first = project.firstSaved(voters)
   return Object.fromEntries(voters.slice(0, -1).map((id) => [id, { ...first, currentTerm, log }]))
 }
 
-/** The kinds of actions: commands, elections, and those from the included chapters. */
+/** The possible actions: commands, elections, and the actions that the included chapters add. */
 function kindsOf(cluster: FullCluster, random: Random, has: ReadonlySet<Chapter>): readonly Kind[] {
   const ifIncluded = (chapter: Chapter, ...choices: readonly number[]): number =>
     has.has(chapter) ? random.pick(choices) : 0
@@ -121,7 +121,7 @@ function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
 
 function isDone(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
   for (let round = 0; round < 60; round++) {
-    // The leader may be about to leave the cluster, in which case another must be elected, or a transfer may still be pending.
+    // The leader may be about to leave the cluster, so that another must be elected. A transfer may also still be pending.
     if (cluster.node(id).role !== "leader") return false
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.beat(id, 1)

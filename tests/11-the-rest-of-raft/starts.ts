@@ -14,7 +14,7 @@ export interface Past {
   readonly votedFor?: ServerId | null
   readonly log?: Log
   readonly voters?: readonly ServerId[]
-  /** Default: none, so the configuration is not a joint one. */
+  /** Empty by default, which means that the configuration is not joint. */
   readonly oldVoters?: readonly ServerId[]
   readonly lease?: number | null
   /** The length of snapshots, in characters. */
@@ -77,7 +77,7 @@ const keywords = [
   "flowing",
 ] as const
 
-/** The first cell of a row: see `rows.ts`. */
+/** Builds the cluster described by a row's first cell (see `rows.ts`). */
 export function startOf(chapters: readonly Chapter[], text: string): FullCluster {
   const phrases = phrasesOf(text)
   const given = new Map(phrases)
@@ -98,19 +98,19 @@ export function startOf(chapters: readonly Chapter[], text: string): FullCluster
   return cluster
 }
 
-/** n1 hears from its leader, n2, that all entries up to `index` are committed. */
+/** Sends n1 a message from its leader, n2, saying that all entries up to `index` are committed. */
 function commitUpTo(cluster: FullCluster, index: number): void {
   const position = `${index}/${termIn(cluster.node("n1").log, index)}`
   handleText(cluster, "n1", `AppendEntries, prevLog ${position}, leaderCommit ${index}`)
 }
 
-/** All other servers vote for n1. */
+/** Makes all other servers vote for n1. */
 function voteFor(cluster: FullCluster): void {
   const { voters, currentTerm } = cluster.node("n1")
   for (const id of voters.slice(1)) cluster.handle("n1", vote(id, "n1", currentTerm))
 }
 
-/** The given followers have n1's whole log and were sent one more entry, which they have not acknowledged. */
+/** Has the given followers acknowledge n1's whole log, then sends them one more entry, which stays unacknowledged. */
 function flow(cluster: FullCluster, followers: readonly ServerId[]): void {
   for (const id of followers) handleText(cluster, "n1", `success all, from ${id}`)
   cluster.propose("n1", "first")

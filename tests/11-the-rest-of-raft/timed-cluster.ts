@@ -14,7 +14,7 @@ const heartbeat = 40
 
 /**
  * A cluster with clocks: every server's timers run on its own clock, whose rate varies by up to `drift`. Leaders are cut
- * off, replaced and told to hand over, and receive a constant stream of reads.
+ * off, replaced and told to transfer leadership while they receive a constant stream of reads.
  */
 export class TimedCluster {
   readonly cluster: FullCluster
