@@ -69,7 +69,7 @@ group("8a", "Properties", () => {
     const quiet = momentOf("n1", "n2 1", "")
     for (const { name, kind } of project.properties)
       if (kind === "always") judges(name, quiet, "holds", "a new cluster")
-    same(sometimes("a leader is elected").happens(quiet), false, "a new cluster: a leader is elected")
+    same(sometimes("a leader is elected").happens(quiet), false, 'a new cluster: whether "a leader is elected" is true')
   })
 
   momentRows("Election Safety")(`

@@ -19,18 +19,18 @@ const named: Readonly<Record<string, string>> = {
   astray: "RequestVote n1>n9 1",
 }
 
-/** Parses a message or its short name. `RequestVote n1>n2 3` is a term 3 request from n1, whose log is empty, to n2. */
+/** Parses a message or its short name. `RequestVote n1>n2 3` is a term 3 request from n1 to n2, sent with an empty log. */
 export function messageOf(text: string): Message {
   const [name = "", way = "", term] = (named[text] ?? text).split(" ")
   const [from = "", to = ""] = way.split(">")
   return messages[name]?.(from, to, natural(term)) ?? unreadable(text, Object.keys(messages).join(", "))
 }
 
-/** `m1 m3`, or `none` */
+/** Parses a list of messages, such as `m1 m3`, or `none`. */
 export const messagesOf = (text: string): readonly Message[] =>
   text === "none" ? [] : text.split(" ").map((name) => messageOf(name))
 
-/** `timeout n1, propose n1 x, deliver RequestVote n1>n2 1`: each action starts with its `type`. */
+/** Parses actions, such as `timeout n1, propose n1 x, deliver RequestVote n1>n2 1`. Each action starts with its `type`. */
 export function actionsOf(text: string): readonly Action[] {
   return text.split(", ").map((each) => {
     const [type = "", ...words] = each.trim().split(" ")

@@ -24,7 +24,7 @@ group("8b", "The cluster", () => {
     }
     const late = toy(() => undefined, { currentTerm: 17 })
     const terms = project.begin(late, 2).nodes.map(({ currentTerm }) => currentTerm)
-    same(terms, [17, 17], "a protocol whose initialNode returns term 17: the servers' terms")
+    same(terms, [17, 17], "a protocol whose servers start in term 17: their terms")
   })
 
   check("8b.2", [12], "`begin` rejects an invalid number of servers", () => {
@@ -51,7 +51,7 @@ group("8b", "The cluster", () => {
     same(project.restart(other, before), { ...fresh, currentTerm: 7 }, `${label}: restart in term 7`)
   })
 
-  check("8b.4", [13, 14], "`restart` also resets any extra fields that a Raft adds", () => {
+  check("8b.4", [13, 14], "`restart` also resets any extra fields that an implementation adds", () => {
     const withMore = { ...ownStructure.initialNode("n2", servers(3)), ...{ steps: 12 }, currentTerm: 4 }
     const after = project.restart(ownStructure, withMore)
     const label = "a Raft that counts its steps in a field that `initialNode` does not set; restart"

@@ -21,7 +21,7 @@ import { formatSchedule } from "./format.ts"
 
 const figure8 = await withBug("commit-old-term")
 
-/** Planted bugs that break Figure 3 and are found quickly, grouped by the number of servers. */
+/** Planted bugs that violate a Figure 3 property and are found quickly, grouped by the number of servers. */
 const bugsByServers: Readonly<Record<number, string>> = {
   2: "elect-half",
   3: `log-gap log-prev-term-ignored log-truncate-always log-heartbeat-unchecked log-dup-append follower-takes-commands
@@ -70,7 +70,7 @@ function finds(what: string, options: SearchOptions & Pick<Required<SearchOption
   const proof = `${scenario}\n${formatSchedule(schedule)}\nreplayed by the suite`
   same(schedule.servers, options.servers, `${proof}: the number of servers`)
   same(again.violation?.property, violation.property, `${proof}: the violated property`)
-  same(again.schedule.actions.length, schedule.actions.length, `${proof}: possible actions, up to the violation`)
+  same(again.schedule.actions.length, schedule.actions.length, `${proof}: how many actions ran, up to the violation`)
   return { found, searched, scenario }
 }
 
@@ -83,7 +83,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     const first = searches.map(({ what, options }) => ({ what, options, searched: project.search(options) }))
     await reloadProject() // so that the project cannot reuse its earlier results
     for (const { what, options, searched } of first.reverse())
-      same(project.search(options), searched, `${what}\n${formatOptions(options)}, and again after other searches`)
+      same(project.search(options), searched, `${what}\n${formatOptions(options)}, repeated after other searches`)
   })
 
   check("8c.2", [20, 22], "different seeds give different schedules", () => {
@@ -147,7 +147,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  /** Checks that each of `things` happens on each of `n` servers when the suite itself replays the schedules found. */
+  /** Replays the schedules that the search finds, and checks that each of `things` happens on each of the `n` servers. */
   const requireOnEveryServer = (n: number, things: string, nameOf: (action: Action) => string): void => {
     const missing = new Set(things.split(" ").flatMap((thing) => servers(n).map((id) => `${thing} ${id}`)))
     for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
@@ -160,7 +160,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     same([...missing], [], `${scenario}: what never happened`)
   }
 
-  check("8c.6", [22], "every kind of action happens on every server", () => {
+  check("8c.6", [22], "every kind of action occurs on every server", () => {
     for (const n of [3, 5])
       requireOnEveryServer(n, "timeout heartbeat propose crash deliver duplicate drop", ({ type }) => type)
   })
@@ -170,7 +170,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     requireOnEveryServer(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
   })
 
-  check("8c.8", [22, 24], "with a correct Raft, leaders are elected, and entries are committed in two terms", () => {
+  check("8c.8", [22, 24], "with a correct Raft, leaders are elected and entries are committed in two terms", () => {
     for (const n of [3, 5]) {
       finds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [oneCommitTerm] })
       let missing: readonly string[] = sometimesNames
@@ -181,7 +181,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
         same({ found, schedules }, { found: null, schedules: most }, scenario)
         missing = sometimesNames.filter((name) => never.includes(name))
       }
-      same(missing, [], `a search of 300 schedules on ${n} servers with a correct Raft: never`)
+      same(missing, [], `a search of 300 schedules on ${n} servers with a correct Raft: \`never\``)
     }
   })
 
@@ -204,7 +204,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
         const isFine = lengths.every((length) => length > 0 && length <= limit.actions)
         const most = `1 to ${limit.actions} each`
         holds(isFine, `${scenario}\nactions in each schedule, according to onProgress`, most, lengths.join(", "))
-        // Losing a message is an action, but no property is checked after it.
+        // Dropping a message counts as an action, but no properties are checked afterwards.
         const { actions } = searched
         const agree = raft === correct ? actions >= moments : actions === moments
         const expected = raft === correct ? `${moments}, or more if messages were lost` : String(moments)
@@ -253,7 +253,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   check("8c.12", [23], "by default, a search checks `properties` in 1,000 schedules of up to 250 actions", () => {
     const { searched, lengths } = searchWithProgress({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
-    const scenario = "a server that counts its timeouts, a search with default options"
+    const scenario = "a server that counts its timeouts; a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
     const longest = Math.max(...lengths)
     holds(longest <= 250 && longest > 125, `${scenario}: actions in the longest schedule`, "250", String(longest))
@@ -261,7 +261,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       const { found } = project.search({ raft, servers: 3, seed: 12 })
       holds(found !== null, `${what}; a search with default options`, "a violation", "none")
       const explicit = project.search({ raft, servers: 3, seed: 12, properties: project.properties })
-      same(found, explicit.found, `${what}; a search with default options, and with \`properties\``)
+      same(found, explicit.found, `${what}; a search with and without \`properties\``)
     }
   })
 
@@ -291,7 +291,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       })
       const options = { raft: correct, servers: 3, seed, schedules: 1 + (seed % 5), actions: 90 }
       const { never } = project.search({ ...options, properties: [watch, ...rare] })
-      same(never.toSorted(), [...missing.keys()].toSorted(), `a correct Raft\n${formatOptions(options)}: never`)
+      same(never.toSorted(), [...missing.keys()].toSorted(), `a correct Raft\n${formatOptions(options)}: \`never\``)
     }
     const { never } = project.search({ raft: clocks, servers: 2, seed: 1, schedules: 3 })
     const missing = sometimesNames.filter((name) => never.includes(name))
@@ -318,7 +318,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  // A search that finds nothing takes several seconds. With a shorter time limit, it would be interrupted and restarted on a busy machine.
+  // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be interrupted and restarted.
   check("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
     const what = "planted: commits an entry from an older term by counting replicas (Figure 8)"
     finds(what, { raft: figure8, servers: 3, seed: 1, schedules: 10_000, properties: figure3 })

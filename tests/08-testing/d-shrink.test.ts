@@ -17,7 +17,7 @@ const figure8 = await withBug("commit-old-term")
 
 const planted = await withBugs("vote-twice log-gap rep-match-guess count-refusals elected-commits vote-length-only")
 
-/** The violation's description contains the counts of all servers, so it changes when actions are removed. */
+/** The violation's description includes every server's count, so it changes when actions are removed. */
 const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
   const counts = nodes.map(({ commitIndex }) => commitIndex)
   return Math.max(...counts) >= 3 ? `the servers have counted ${counts.join(", ")}` : null
@@ -37,7 +37,7 @@ function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[]
   same(small.servers, schedule.servers, `${scenario}\nthe number of servers`)
   same(again.violation?.property ?? null, property, `${scenario}\nthe property that it breaks`)
   const { length } = again.schedule.actions
-  same(length, small.actions.length, `${scenario}\nthe actions that are possible, up to the violation`)
+  same(length, small.actions.length, `${scenario}\nhow many actions ran, up to the violation`)
   for (const [i, action] of small.actions.entries()) {
     const without = { ...small, actions: small.actions.toSpliced(i, 1) }
     const isNeeded = replay(raft, without, properties).violation?.property !== property
@@ -46,7 +46,7 @@ function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[]
   return small
 }
 
-/** Shrinks a schedule that has only one correct result, and checks that the result is `left`. */
+/** Shrinks a schedule that can be shrunk in only one way, and checks that the result is `left`. */
 function shrinksTo(left: string, raft: Raft, schedule: Schedule, properties: readonly Property[]): void {
   const what = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
   const { actions } = shrinks(raft, schedule, properties, what)
@@ -101,7 +101,7 @@ group("8d", "Shrink", () => {
     const up = Array.from({ length: n }, (_, i) => i + 1)
     const scattered = up.map((_, i) => (i % 2 === 0 ? n - i / 2 : (i + 1) / 2))
     for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
-      const what = `servers that log commands; command k can be omitted once all lower ones are: ${commands.join(", ")}`
+      const what = `servers that log commands; command k can be omitted only if all lower ones are omitted: ${commands.join(", ")}`
       const small = shrinks(commandLoggers, proposals(commands), [chain], what)
       same(small.actions.length, 1, `${what}\nthe number of remaining actions`)
     }
@@ -126,7 +126,7 @@ group("8d", "Shrink", () => {
     })
   })
 
-  check("8d.6", [27], "the shrunk schedule breaks the same property, not another one", () => {
+  check("8d.6", [27], "the shrunk schedule breaks the same property as the original", () => {
     const leadsBeforeHeartbeat = toy(({ commitIndex }, { type }) => {
       if (type === "heartbeatTimeout") return { set: { commitIndex: commitIndex + 1 } }
       return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
@@ -146,7 +146,7 @@ group("8d", "Shrink", () => {
     shrinksTo("heartbeat n1, heartbeat n1, timeout n1", brokenClocks, scheduleOf(2, beats), figure3)
   })
 
-  check("8d.8", [27, 28], "a necessary duplicate is kept", () => {
+  check("8d.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
     const asked = toy(({ id, currentTerm, commitIndex }, { type }) => {
       if (type === "electionTimeout" && currentTerm === 0)
         return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
@@ -173,7 +173,7 @@ group("8d", "Shrink", () => {
   })
 
   check("8d.10", [27, 28], "long schedules are fully shrunk", { expensive: true, timeFactor: 10 }, () => {
-    for (const { id, raft } of planted) shrinks(raft, violating(raft), figure3, `planted: ${id}, a random schedule`)
+    for (const { id, raft } of planted) shrinks(raft, violating(raft), figure3, `planted: ${id}; a random schedule`)
   })
 
   check("8d.11", [27, 28], "a random schedule with the Figure 8 bug is shrunk", { timeFactor: 5, points: 2 }, () => {
@@ -185,7 +185,7 @@ group("8d", "Shrink", () => {
       "planted: commits an entry from an older term by counting replicas (Figure 8)",
     )
     const read = JSON.parse(JSON.stringify(schedule)) as Schedule
-    shrinks(figure8, read, figure3, "Figure 8, the schedule read from a file")
+    shrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
     const again = shrinks(figure8, small, figure3, "Figure 8, shrunk again")
     const [most, got] = [small.actions.length, again.actions.length]
     holds(got <= most, "Figure 8, shrunk twice", `at most ${most} actions`, String(got))
@@ -205,7 +205,7 @@ group("8d", "Shrink", () => {
     )
     const { violation } = replay(first.raft, small, project.properties)
     holds(violation !== null, `${label}\nthe property that it breaks`, "one of `properties`", "none")
-    same(JSON.stringify(schedule), text, `${label}\nthe schedule that shrink was given`)
+    same(JSON.stringify(schedule), text, `${label}\nthe schedule passed to shrink`)
     same(project.shrink(first.raft, schedule), small, `${label}\nthe same schedule, shrunk again`)
   })
 })

@@ -72,7 +72,7 @@ function explains(raft: Raft, schedule: Schedule, properties: readonly Property[
   const isSaid = said.every((text, i) => kinds[said.indexOf(text)] === kinds[i])
   holds(isSaid, label, "each action's line to say what happens", "the same text for different kinds of actions")
   const more = after.find((line) => startsWith(line, taken.actions.length + 1))
-  same(more ?? null, null, `${label}\na line with the next number`)
+  same(more ?? null, null, `${label}\nan extra numbered line after the last action`)
   for (const node of world.nodes) hasRow(node, after, label)
   return head
 }
@@ -95,7 +95,7 @@ function hasRow({ id, log, role }: RaftNode, lines: readonly string[], label: st
     for (const number of numbers) if (number === terms[at]) at++
     return at === terms.length
   })
-  const expected = `a line after the last action that starts with ${id}, has the terms ${terms.join(" ") || "(none)"}, and then ${role}`
+  const expected = `a line after the last action that starts with ${id}, followed by the terms ${terms.join(" ") || "(none)"} and the role ${role}`
   holds(fits, label, expected, lines.filter((line) => line.includes(id)).join("\n") || "no line for this server")
 }
 
@@ -136,7 +136,7 @@ group("8e", "Explain", () => {
     const first = `timeout n1, duplicate ${ask("n2")}, drop ${ask("n3")}, heartbeat n3, deliver ${ask("n2")}, crash n2`
     const more = "propose n3 x, timeout n1, timeout n3, heartbeat n2, drop RequestVote n1>n3 2"
     explains(correct, scheduleOf(3, `${first}, ${more}`), figure3, "a correct Raft")
-    explains(correct, scheduleOf(3, "timeout n1"), figure3, "a correct Raft, a single action")
+    explains(correct, scheduleOf(3, "timeout n1"), figure3, "a single action on a correct Raft")
   })
 
   check("8e.5", [32], "the tables show the terms in the final logs", () => {
@@ -155,9 +155,9 @@ group("8e", "Explain", () => {
   check("8e.6", [30, 31, 32], "`explain` works for random schedules", () => {
     forSeeds(1, 1, (seed) => {
       for (const raft of [logGap, voteTwice])
-        explains(raft, violating(raft, seed), figure3, "a planted bug, a random schedule")
+        explains(raft, violating(raft, seed), figure3, "a random schedule on a Raft with a planted bug")
       const actions = Array.from(walk(correct, 5, seed + 2, 120), ({ action }) => action)
-      explains(correct, { servers: 5, actions }, figure3, "a correct Raft with five servers, a random schedule")
+      explains(correct, { servers: 5, actions }, figure3, "a random schedule on a correct Raft with five servers")
     })
   })
 })

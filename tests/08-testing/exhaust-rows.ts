@@ -35,7 +35,7 @@ type Options = Omit<ExhaustOptions, "raft">
 
 const bounds = { servers: 0, terms: 0, entries: 0, messages: 0, crashes: 0 }
 
-/** Every combination of the values. */
+/** Parses options and returns every combination of their values. */
 function optionsOf(text: string): readonly Options[] {
   const [options, checked] = text.split(", check ")
   const properties = checked === "default" ? {} : { properties: checked?.split(" ").flatMap(lawsOf) ?? [] }
@@ -90,7 +90,7 @@ function checkFound(options: ExhaustOptions, got: Exhausted, length: number | nu
   same(
     violation.property,
     wrong?.property,
-    `${proof}\nthe broken property, and the one that is broken when the suite replays the schedule`,
+    `${proof}\nthe reported property, compared with the one broken when the suite replays the schedule`,
   )
   // The violation's description may contain more than just the error message.
   const sentence = violation.property === "step throws" ? wrong?.what.replace(/^\w+: /, "") : wrong?.what

@@ -30,7 +30,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
   exhaustRows(
     `
-    8f.4 [33 34] messages are delivered, lost or duplicated; a message sent twice is in flight only once
+    8f.4 [33 34] messages are delivered, lost or duplicated; a message that is sent twice has only one copy in flight
       callers  | servers 2, terms 1, messages 1, symmetry false | states 21, depth 4
       callers  | servers 2, terms 2, messages 2, symmetry false | states 137, depth 8
       relays 3 | servers 2, messages 2, symmetry false          | states 22, depth 6
@@ -157,13 +157,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   )
 
   exhaustRows(`
-    8f.22 [10 33 38] a correct Raft has no violation, and the search is complete
+    8f.22 [10 33 38] a correct Raft has no violations, and the search is complete
       correct      | servers 3, terms 2, entries 1, messages 4, mode rounds, check default | complete true
       correct      | servers 3, terms 1, entries 1, messages 2, check default              | complete true
       vote-any-log | servers 3, terms 3, entries 1, messages 4, mode rounds, check default | actions any
   `)
 
-  check("8f.23", [39], "`never` lists the `sometimes` properties that hold in no state or step", () => {
+  check("8f.23", [39], "`never` lists the `sometimes` properties that do not hold in any state or step", () => {
     exhaustRow("counters 3 | servers 1 2 3, messages 2, check steps-to-1 steps-to-3 steps-to-4 | never steps-to-4")
     exhaustRow("counters 3 | servers 1 2 3, mode rounds, check steps-to-1 steps-to-3 steps-to-4 | never steps-to-4")
     exhaustRow("counters 3 | servers 1 2 3, mode messages rounds, check reaches-2 reaches-5 | never reaches-5")
@@ -179,7 +179,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   })
 
   exhaustRows(`
-    8f.24 [40] the search stops at \`maxStates\` states and is not complete
+    8f.24 [40] the search stops at \`maxStates\` states and is reported as incomplete
       clocks              | servers 3, terms 4, symmetry false, maxStates 1       | states 1, depth 0, complete false
       clocks              | servers 3, terms 4, symmetry false, maxStates 2 4     | depth 1, complete false
       clocks              | servers 3, terms 4, symmetry false, maxStates 4       | states 4, complete false
@@ -192,7 +192,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       counters 1000000000 | servers 2, maxStates 500                              | states 500, complete false
   `)
 
-  check("8f.26", [33, 34], "the number of states and the depth are the same as ours for more random protocols", () => {
+  check("8f.26", [33, 34], "for additional random protocols, the number of states and the depth match ours", () => {
     forSeeds(8600, 8, (seed) => {
       const [what, raft] = protocolOf("random", String(seed))
       const bounds = { servers: 2, terms: 1, entries: 0, messages: 2, crashes: 0 }

@@ -15,7 +15,7 @@ async function requireSound(): Promise<void> {
   passes(await resultOnOurs().alarm, "our Raft, without a planted bug")
 }
 
-/** The first bug in the catalogue that makes a check throw. Checks that never throw pass on every Raft and prove nothing. */
+/** The first bug in the catalogue that makes a check throw. Requiring one rules out checks that can never fail. */
 const firstFound = perProject(() => ({ bug: findOne() }))
 
 async function findOne(): Promise<MutantRaft> {
@@ -47,7 +47,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
           const { what, why } = variant
           const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(this is allowed: ${why})`
           const expected = "your checks to take at most a second on each Raft"
-          holds(cpuTime() < end, scenario, expected, "time ran out before this Raft")
+          holds(cpuTime() < end, scenario, expected, "time ran out before this Raft was tried")
           passes(await falseAlarm(variant), scenario)
         }
         await firstFound().bug

@@ -114,7 +114,7 @@ function historyOf(text: string): History {
   return { ...emptyHistory, ...(text !== "" && text !== "nothing yet" && historyPart(text)) }
 }
 
-/** `led 7=n1, committed 1/1 2/7, applied 1 2` */
+/** Parses history fields, such as `led 7=n1, committed 1/1 2/7, applied 1 2`. */
 function historyPart(text: string): Partial<History> {
   return Object.assign(
     {},

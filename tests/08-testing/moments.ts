@@ -2,7 +2,7 @@ import type { Entry, Json, Log, RaftNode, Term } from "../../projects/03-plannin
 import type { History, Moment } from "../../projects/08-testing/contract.ts"
 import { figure3, remember } from "../raft/reference.ts"
 
-/** Creates moments without any of the student's code. */
+/** Creates moments without using any of the student's code. */
 
 /**
  * The moment when one server's state changes to `after`. No property is broken beforehand, so it makes no difference
@@ -36,7 +36,7 @@ function withReversedKeys(command: Json): Json {
   return structuredClone(isObject ? Object.fromEntries(Object.entries(command).reverse()) : command)
 }
 
-/** Entries whose commands are objects. */
+/** A log whose commands are objects. */
 export function spelled(...terms: readonly Term[]): Log {
   const entry = (term: Term, i: number): Entry => ({
     term,

@@ -50,7 +50,7 @@ export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
     const tried = known.get(mixture.name) ?? alarm(mixture)
     known.set(mixture.name, tried)
     const wrong = await tried
-    if (!wrong || wrong.hung) return wrong // a check that never ends would take just as long on the next Raft
+    if (!wrong || wrong.hung) return wrong // don't try the variant itself after a hang: that would take just as long
   }
   return await alarm(mutant)
 }
@@ -105,7 +105,7 @@ export interface Alarm {
 /** The time limit for all checks on one Raft, in milliseconds. The spec allows one second of CPU time, but a machine may be busy. */
 const timeLimit = 2_000
 
-/** Runs the student's checks on a Raft until one throws or does not finish. The checks keep no state from one Raft to the next. */
+/** Runs the student's checks on a Raft until one throws or does not finish. No state carries over from one Raft to the next. */
 export async function alarm(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
   const linked = await mutant.raft()
   await reloadProject()

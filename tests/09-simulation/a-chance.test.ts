@@ -32,14 +32,14 @@ function unrelated(streams: Readonly<Record<string, Random>>, scenario: string):
   }
 }
 
-/** Fails unless two streams are independent of each other, comparing their numbers pairwise. */
+/** Compares the numbers from two streams pairwise, and fails unless the streams are independent. */
 function independent(one: Random, other: Random, scenario: string): void {
   const pairs = many(8_000, () => 3 * Math.floor(one.next() * 3) + Math.floor(other.next() * 3))
   evenly(pairs, 9, scenario, (i) => `in thirds ${Math.floor(i / 3) + 1} and ${(i % 3) + 1} of the range`)
 }
 
 /**
- * Sampling checks as rows: a distribution | the fraction of its samples in each range.
+ * Sampling checks, written as rows: a distribution | the fraction of its samples in each range.
  *
  *     0=10 0.5=20 1=90 | 10-90 1, 10-15 0.25
  */
@@ -86,7 +86,7 @@ group("9a", "Randomness", () => {
     }
   })
 
-  check("9a.4", [2], "`next` is at least 0 and below 1, and all numbers are equally likely", () => {
+  check("9a.4", [2], "`next` returns uniformly distributed numbers that are at least 0 and below 1", () => {
     const random = randomOf(2026)
     const numbers = many(20_000, () => random.next())
     const outside = numbers.find((number) => !(number >= 0 && number < 1))
@@ -105,7 +105,7 @@ group("9a", "Randomness", () => {
     uniform(first, 0, 1, "`createRandom(seed).next()` for seeds 0 to 1999")
   })
 
-  check("9a.6", [2], "`below(n)` returns a natural number below n, each equally likely", () => {
+  check("9a.6", [2], "`below(n)` returns each natural number below n with equal probability", () => {
     for (const n of [1, 2, 3, 6, 10]) {
       const random = randomOf(n)
       const drawn = many(6_000, () => random.below(n))
@@ -118,7 +118,7 @@ group("9a", "Randomness", () => {
     uniform(large, 0, 2 ** 40, "below(2^40), 3,000 times")
   })
 
-  check("9a.7", [2], "`pick` returns an item from the list, each equally likely", () => {
+  check("9a.7", [2], "`pick` returns each item in the list with equal probability", () => {
     const random = randomOf(8)
     const list = ["a", "b", "c", "d", "e"]
     const picked = many(5_000, () => list.indexOf(random.pick(list)))
@@ -217,7 +217,7 @@ group("9a", "Randomness", () => {
       1e9  | 1e9-1e9 1
   `)
 
-  check("9a.15", [5], "`uniform` gives any time between `from` and `to`, each equally likely", () => {
+  check("9a.15", [5], "`uniform` gives times that are evenly distributed between `from` and `to`", () => {
     for (const [from, to] of [
       [0, 1],
       [150, 300],
@@ -248,7 +248,7 @@ group("9a", "Randomness", () => {
       0=1 0.5=3 0.9=10 1=110 | 1-110 1, 1-2 0.25, 1-3 0.5, 1-4.75 0.6, 1-6.5 0.7, 1-10 0.9, 1-60 0.95, 1-85 0.975
       0=10 1=20              | 10-20 1, 10-12 0.2, 12-14 0.2, 14-16 0.2, 16-18 0.2, 18-20 0.2
 
-    9a.18 [6] two points with the same fraction leave a gap; two with the same time make that exact time common
+    9a.18 [6] two points with the same fraction leave a gap; two with the same time make that exact time occur often
       0=0 0.5=10 0.5=20 1=30    | 0-30 1, 10.01-19.99 0, 0-10 0.5, 25-30 0.25
       0=5 0.3=5 0.3=6 0.3=8 1=8 | 5-5 0.3, 8-8 0.7
       0=1 0=4 1=6 1=9           | 4-6 1

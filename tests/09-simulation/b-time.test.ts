@@ -18,7 +18,7 @@ function shuffled(n: number): readonly number[] {
 }
 
 /**
- * Clock checks as rows: actions | the callbacks called, and when | more actions | the callbacks called | …
+ * Clock checks, written as rows: actions | the callbacks called, and when | more actions | the callbacks called | …
  *
  *     a 5, b 1, a does cancel c, c 7, run 10 | b@1 a@5
  *
@@ -146,7 +146,7 @@ group("9b", "Time", () => {
     9b.9 [11] a cancelled callback is not called
       a 1, b 2, c 2, d 3, e 4, cancel b, cancel d, run 10 | a@1 c@2 e@4
 
-    9b.10 [11] a callback may cancel others, for the same time or later
+    9b.10 [11] a callback may cancel others that are scheduled for the same time or later
       a 5, b 5, c 5, d 6, e 6, a does cancel b, a does cancel d, run 10 | a@5 c@5 e@6
 
     9b.11 [11] cancelling twice, or too late, does nothing

@@ -24,7 +24,7 @@ function arrivals(of: Network, n: number, from = "n1", to = "n2"): readonly numb
 const rounded = (ms: number): number => Number(ms.toFixed(6))
 const isNear = (a: number, b: number): boolean => Math.abs(a - b) < 1e-6
 
-/** Frequency checks as rows: options | the fraction of messages that are lost, arrive once, or arrive twice. */
+/** Frequency checks, written as rows: options | the fraction of messages that are lost, arrive once, or arrive twice. */
 const arrivalRows = checksOf(
   reader(([options = "", expected = ""]) => {
     const n = 5_000
@@ -43,7 +43,7 @@ const arrivalRows = checksOf(
 )
 
 /**
- * Message and cut checks as rows: options | what happens, in order.
+ * Checks for messages and cuts, written as rows: options | what happens, in order.
  *
  *     n1>n2 latency 50 | n1>n2 50, cut a n1>n2+n3, n1>n2 cut, undo a
  *
@@ -197,7 +197,7 @@ group("9c", "The network", () => {
     sendRow("loss 1, duplicate 1, n1>n2 loss 0 duplicate 0 | n1>n2 5, n2>n1 lost")
     const free = network({ latency: fastOrSlow, links: { "n1>n2": { reorder: 1 } } })
     const took = many(1_000, (i) => (free.send("n1", "n2", i)[0] ?? 0) - i)
-    const scenario = "latency 10 or 100 ms, reorder 0, but links n1>n2: reorder 1; arrivals by delay in ms"
+    const scenario = "latency 10 or 100 ms, reorder 0 (but 1 on link n1>n2); arrivals by delay in ms"
     requireFrequencies(took.map(rounded), { [fast]: 0.5, [slow]: 0.5 }, scenario)
   })
 
@@ -282,7 +282,7 @@ group("9c", "The network", () => {
       { latency: always(5), loss: 1, duplicate: 1, reorder: 1, links: { "n1>n2": { loss: 0 } } },
       random,
     )
-    same(ones.send("n1", "n2", 0), [5, 5], "loss, duplicate and reorder 1, links n1>n2: loss 0; sent at 0: arrivals")
+    same(ones.send("n1", "n2", 0), [5, 5], "loss, duplicate and reorder 1 (loss 0 on n1>n2); sent at 0: arrivals")
   })
 
   check("9c.19", [17, 19], "a message lost to a cut does not delay others", () => {

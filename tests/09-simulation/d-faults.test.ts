@@ -38,7 +38,7 @@ function chosen(lists: readonly (readonly string[])[], of: readonly string[], mo
 }
 
 group("9d", "Faults", () => {
-  check("9d.1", [21], "every fault is within the plan, and faults are sorted by start time", () => {
+  check("9d.1", [21], "every fault falls within the plan's time span, and faults are sorted by start time", () => {
     for (const lasting of [always(3_000), between(0, 20_000), always(1e6)]) {
       for (let seed = 0; seed < 8; seed++) {
         const faults = project.scheduleFaults({ ...busy, lasting }, five, randomOf(seed))
@@ -69,7 +69,7 @@ group("9d", "Faults", () => {
     uniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, well before the end of the plan")
     const long = faultsOf({ ...busy, lasting: always(1e6) }, 3)
     const early = long.find(({ at, for: time }) => Math.abs(at + time - until) > 1e-6)
-    holds(early === undefined, "lasting longer than the plan, until 70000", "all end at 70000", show(early))
+    holds(early === undefined, "faults that outlast `until` (70000)", "all to end at 70000", show(early))
   })
 
   check("9d.3", [22], "on average, there are as many faults of each kind as planned", () => {
@@ -90,7 +90,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.4", [22], "faults can start at any time within the plan", () => {
+  check("9d.4", [22], "faults can start at any time within the plan's time span", () => {
     const faults = faultsOf({ ...busy, lasting: always(30_000) }, 60) // even faults that last 30 s
     for (const kind of kinds) {
       const begins = only(faults, kind).map(({ at }) => at)
@@ -104,7 +104,7 @@ group("9d", "Faults", () => {
       same([...new Set(faults.map((fault) => fault.kind))], [kind], `perMinute { ${kind}: 20 }: fault kinds`)
     }
     same(faultsOf({ ...busy, perMinute: {} }, 5), [], "perMinute {}: faults")
-    same(faultsOf({ ...busy, perMinute: each(0) }, 5), [], "perMinute 0 of each: faults")
+    same(faultsOf({ ...busy, perMinute: each(0) }, 5), [], "perMinute 0 for every kind: faults")
     same(faultsOf({ ...busy, until: 10_000 }, 5), [], "from 10000 until 10000: faults")
   })
 
@@ -132,7 +132,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.8", [23], "`from` and `to` of a one-way cut are non-empty and have no server in common", () => {
+  check("9d.8", [23], "a one-way cut's `from` and `to` are non-empty and have no servers in common", () => {
     for (const servers of [["n1", "n2"], five]) {
       const own = only(faultsOf(busy, 20, servers), "oneWay")
       for (const side of ["from", "to"] as const) {

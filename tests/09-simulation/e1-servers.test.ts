@@ -45,7 +45,7 @@ group("9e", "The run", () => {
   })
 
   runRows(`
-    9e.3 [28] every server, regardless of role, receives heartbeats at a steady rate
+    9e.3 [28] every server, regardless of role, receives heartbeat timeouts at a steady rate
       changing | heartbeat 50, duration 1040
         | n1 heartbeatTimeout 50 100 .. 1000, n2 heartbeatTimeout 50 100 .. 1000, n3 heartbeatTimeout 50 100 .. 1000
       saving | heartbeat 100, disk 30, duration 950 | n2 heartbeatTimeout 130 230 .. 930

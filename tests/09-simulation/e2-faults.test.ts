@@ -199,7 +199,7 @@ group("9e", "The run", () => {
       disk: between(0, 9),
       workload: { clients: 1 },
     })
-    same(drawn(other), some, `${scenario}a different protocol, timers, network, disk and clients, but the same faults`)
+    same(drawn(other), some, `${scenario}the faults with a different protocol, timers, network, disk and clients`)
     const seed2 = drawn(run({ ...options, seed: 2 }))
     holds(show(seed2) !== show(some), `${scenario}a different seed`, "different faults", "the same")
   })

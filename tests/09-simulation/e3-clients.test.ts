@@ -79,7 +79,7 @@ group("9e", "The run", () => {
     const values = new Map<string, string>()
     for (const operation of history) {
       const value = values.get(operation.key) ?? null
-      const label = `${scenario}, one after the other: ${show(operation)}, while the value is ${show(value)}`
+      const label = `${scenario}; checking operations in order: ${show(operation)}, while the value is ${show(value)}`
       if (operation.type === "read") same(operation.result, value, `${label}: result`)
       if (operation.type === "cas") same(operation.done, operation.expected === value, `${label}: done`)
       if (operation.type === "write" || (operation.type === "cas" && operation.done === true))

@@ -22,7 +22,7 @@ group("9e", "The run", () => {
       ...options,
       properties: [...fine, stateProperty("first", third), stateProperty("second", third)],
     })
-    const scenario = "two properties are violated by n2's third heartbeat (100 ms)"
+    const scenario = "two properties are violated by n2's third heartbeat (one every 100 ms)"
     same(violation, { property: "first", what: "broken at n2", at: 300 }, `${scenario}: violation`)
     same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
     const { violation: none } = run({ ...options, properties: fine })
@@ -95,7 +95,7 @@ group("9e", "The run", () => {
       return undefined
     })
     const { violation, events } = run({ node: throwing, timers: { heartbeat: 100 } })
-    const scenario = "n2's step throws a TypeError `unexpected heartbeat` at its third heartbeat (100 ms)"
+    const scenario = "n2's step throws a TypeError `unexpected heartbeat` at its third heartbeat (one every 100 ms)"
     same([violation?.property, violation?.at], ["step throws", 300], `${scenario}: violation`)
     const what = violation?.what ?? ""
     holds(what.includes("unexpected heartbeat"), `${scenario}: what`, "the error's message", what)

@@ -55,7 +55,7 @@ group("9f", "The trace", () => {
     same(silent, hash, "the hash, with and without `onTrace`")
   })
 
-  check("9f.3", [53], "each step that changed or sent anything has a line", () => {
+  check("9f.3", [53], "every step that changes or sends anything has a trace line", () => {
     const seen: Seen[] = []
     const node = toy((self, event) =>
       event.type === "heartbeatTimeout"
@@ -81,10 +81,10 @@ group("9f", "The trace", () => {
       same(
         lines[i]?.sent.map(({ message }) => message),
         messages.filter(({ to }) => to !== id),
-        `${scenario}, what it sent`,
+        `${scenario}, the messages sent`,
       )
     }
-    // A step that only sends a message and changes nothing also has a line.
+    // A step that sends a message but changes nothing also gets a trace line.
     const state = {
       ...counter,
       step: (self: Seen["before"]) => ({
@@ -119,7 +119,7 @@ group("9f", "The trace", () => {
     const missed = linesOf(events, "missed")
     /** The number of lines about a message's arrival. */
     const linesAbout = (id: number) => [...steps, ...missed].filter(({ message }) => message === id).length
-    // A message still queued when its server crashed has no line; here, that happens only on n2.
+    // A message that is still queued when its recipient crashes gets no line; here, that happens only on n2.
     const others = sent.filter(({ message }) => message.to !== "n2")
     const silent = others.filter(({ id, arrives }) => linesAbout(id) < arrives.filter((time) => time < 2_950).length)
     same(silent, [], "messages that arrived at n1 or n3 but have neither a `step` line nor a `missed` line")

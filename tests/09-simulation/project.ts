@@ -6,7 +6,7 @@ import { natural } from "../raft/shapes.ts"
 const name = z.string()
 const millis = z.number().nonnegative()
 
-/** An object with the given methods. */
+/** A schema for an object with the given methods. */
 function methods(...names: readonly string[]): z.ZodType {
   return z.any().superRefine((value: unknown, context) => {
     const missing = names.find((each) => typeof property(value, each) !== "function")

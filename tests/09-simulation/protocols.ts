@@ -20,7 +20,7 @@ const protocols: Protocols = {
     toy((node) => ({ set: { role: roles[stepsOf(node) % 3] ?? "follower" } })),
   ],
   busy: [
-    "servers that change their term, vote, log and role at every heartbeat, but reset no timer",
+    "servers that change their term, vote, log and role at every heartbeat, but never reset a timer",
     toy((node, { type }) => {
       if (type !== beat) return { set: { role: "candidate" } }
       return { save: true, set: { role: "leader", leader: node.id, votedFor: "n1", log: logOf(1) } }
@@ -89,10 +89,10 @@ const protocols: Protocols = {
   ],
 
   leading: ["servers that lead from their first event onwards", toy(() => ({ set: leading }))],
-  "leading-at-13": ["servers that lead only at their 13th event", leadingAt((step) => step === 12)],
+  "leading-at-13": ["servers that lead only from event 13 to event 14", leadingAt((step) => step === 12)],
   "leading-from-16": ["servers that lead from their 16th event onwards", leadingAt((step) => step >= 15)],
   "leading-once": [
-    "servers that lead from their first event onwards, but not again after a crash",
+    "servers that lead from their first event onwards, but never lead again after a crash",
     toy(({ currentTerm }) => ({ set: currentTerm === 0 ? { ...leading, currentTerm: 1 } : {} })),
   ],
   "leading-by-4": [

@@ -6,7 +6,7 @@ import { protocolOf } from "./protocols.ts"
 import { always, distributionOf, linesOf, run, times, type Run } from "./runs.ts"
 
 /**
- * Simulation checks as rows: a protocol | options and faults | the expected result.
+ * Simulation checks, written as rows: a protocol | options and faults | the expected result.
  *
  *     counter | heartbeat 100, crash n1 250-550, duration 790 | n1 heartbeatTimeout 100 200 650 750, n2 steps 100 200 .. 700
  *
@@ -105,7 +105,7 @@ function withOption(all: Options, [name, values]: Phrase): Options {
     case "patience":
     case "until":
       return { ...all, workload: { ...one, ...all.workload, [name]: Number(value) } }
-    case "writes": // only a written value shows which client sent the request
+    case "writes": // only writes reveal which client sent the request, through the value written
       return { ...all, workload: { ...one, ...all.workload, mix: { read: 0, write: 1, cas: 0 } } }
     case "think":
       return { ...all, workload: { ...one, ...all.workload, think: distributionOf(value) } }

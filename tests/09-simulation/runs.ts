@@ -11,7 +11,7 @@ import type {
 import { natural } from "../raft/shapes.ts"
 import { project } from "./project.ts"
 
-/** A simulation and its trace lines. */
+/** A simulation's result and its trace lines. */
 export interface Run extends Simulated {
   readonly lines: readonly string[]
   readonly events: readonly TraceEvent[]
@@ -25,7 +25,7 @@ export const between = (from: number, to: number): Distribution => ({ kind: "uni
 const distributions = new Map<string, Distribution>()
 
 /**
- * `5` is always 5 ms, `5-9` is any time from 5 to 9, and `0=5 0.5=7 1=9` gives quantiles. The same text always gives the same
+ * Parses a distribution: `5` is a constant 5 ms, `5-9` is uniform, and `0=5 0.5=7 1=9` lists quantiles. The same text always gives the same
  * object, since several faults in a plan may share one distribution.
  */
 export function distributionOf(text: string): Distribution {

@@ -19,12 +19,12 @@ export function toy(react: (node: RaftNode, event: RaftEvent) => Reaction | unde
   })
 }
 
-/** How many steps a toy has taken since it started. */
+/** How many steps a server has taken since it last started. */
 export function stepsOf(node: RaftNode): number {
   return node.nextIndex.steps ?? 0
 }
 
-/** Only counts its steps. */
+/** A protocol that does nothing but count its steps. */
 export const counter = toy(() => undefined)
 
 export const reset: Effect = { type: "resetElectionTimer" }
@@ -55,7 +55,7 @@ export const gossip = toy((node, { type }) =>
     : undefined,
 )
 
-/** Handles a command as a single server would, by appending and applying it immediately. */
+/** Handles a command as a one-server cluster would, by appending and applying it immediately. */
 export function applied(node: RaftNode, event: RaftEvent): Reaction | undefined {
   if (event.type !== "propose") return undefined
   const index = endOf(node.log) + 1

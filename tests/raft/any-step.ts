@@ -20,7 +20,7 @@ export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode,
   throw new CheckFailure({ kind: "broken", summary: `this must be true of every step: ${rule}`, expected: rule, got })
 }
 
-/** Whether this state is impossible for a correct server, which would already have become the leader or committed more entries. */
+/** Whether this state is impossible because a correct server would already have become the leader or committed more entries. */
 const isImpossibleState = (server: RaftNode): boolean =>
   brokenRule({ ...commitmentRules, ...electionRules }, server, { type: "heartbeatTimeout" }, server, []) !== null
 
@@ -53,7 +53,7 @@ export function tryAnyStep(project: Stepper, first: number, count: number, only?
       .filter(({ type }) => type !== "electionTimeout" || server.voters.includes(server.id)) // a non-voting server need not start an election
       .map((event) => moved(event, place))
     for (const event of possible) step(node, event)
-    // Only followers with peers are tested with a sequence. On other servers, two events could commit different entries at the same index.
+    // Test sequences only on followers that have peers. On other servers, two events could commit different entries at the same index.
     if (server.role === "follower" && server.voters.length > 1)
       for (let count = 0, state = node; count < 12; count++) state = step(state, pick(possible, next))
   })

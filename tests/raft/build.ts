@@ -81,12 +81,12 @@ export function candidate(id: ServerId, fields: Partial<RaftNode> = {}): RaftNod
   return server(id, { ...candidacy, ...fields })
 }
 
-/** Returns the server after a crash, with only its persistent state kept (Figure 2). */
+/** Returns the server as it would be after a crash, keeping only its persistent state (Figure 2). */
 export function restarted({ id, voters, oldVoters, currentTerm, votedFor, log }: RaftNode): RaftNode {
   return server(id, { voters, oldVoters, currentTerm, votedFor, log })
 }
 
-// ---- Reading logs, without the project's own functions. ----------------------------------------------------------------
+// ---- Reading logs without using the project's own functions. -----------------------------------------------------------
 
 export { endOf, termIn }
 

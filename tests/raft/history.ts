@@ -34,7 +34,7 @@ export class History {
         this.#checkAcknowledgement(after, effect.message)
   }
 
-  /** Checks that a follower that acknowledges entries has the same entries as the leader, up to matchIndex. */
+  /** Checks that when a follower acknowledges entries, its log matches the leader's up to matchIndex. */
   #checkAcknowledgement({ id, log, currentTerm }: RaftNode, { success, matchIndex }: AppendEntriesResponse): void {
     const leader = [...this.#nodes.values()].find((node) => node.role === "leader" && node.currentTerm === currentTerm)
     const different = success && leader ? lastDifference(leader.log, log, matchIndex) : null

@@ -6,7 +6,7 @@ import { History } from "./history.ts"
 const maxDeliveries = 20_000
 
 /**
- * Servers and the messages in flight between them. A check controls them, one event at a time: no message is delivered, lost
+ * Servers and the messages in flight between them. A check controls them one event at a time: no message is delivered, lost
  * or duplicated unless the check says so. Subclasses define how a server handles an event.
  */
 export abstract class Network<Node extends RaftNode, Message extends Envelope> {
@@ -141,11 +141,11 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     fail("broken", "the servers never stop sending: each message triggers more messages", {
       scenario: this.story(),
       expected: "the servers to stop sending when there are no further events",
-      got: `still ${this.inFlight.length} in flight after ${maxDeliveries} deliveries`,
+      got: `${this.inFlight.length} messages still in flight after ${maxDeliveries} deliveries`,
     })
   }
 
-  /** Makes a leader send `times` heartbeats, or fewer if every server is done. After each one, delivers all messages. */
+  /** Makes a leader send up to `times` heartbeats, delivering all messages after each. Stops early if `isDone` is true for every server. */
   beat(id: ServerId, times = 8, isDone: (node: Node) => boolean = () => false): void {
     for (let round = 0; round < times; round++) {
       this.heartbeat(id)

@@ -3,7 +3,7 @@ import * as build from "./build.ts"
 
 /** Parses servers and events from text, in the notation described in `rows.ts`. */
 
-/** `votedFor n3`: a name and its values. */
+/** A name and its values, such as `votedFor n3`. */
 export type Phrase = readonly [name: string, values: readonly string[]]
 
 export function phrasesOf(text: string): readonly Phrase[] {
@@ -75,19 +75,19 @@ export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftE
   return unknown ? unreadable(unknown[0], `a field of ${event.type}`) : event
 }
 
-/** `success 4`, where matchIndex is 4; or `success false`. */
+/** Parses `success 4` (a success with matchIndex 4) or `success false`. */
 export function successOf(values: readonly string[]): { success: boolean; matchIndex?: Index } {
   const [matchIndex] = values.filter((value) => value !== "false")
   return { success: !values.includes("false"), ...(matchIndex && { matchIndex: natural(matchIndex) }) }
 }
 
-/** `7/3`: index 7 and term 3. */
+/** Parses a position such as `7/3` (index 7, term 3). */
 export function positionOf(text: string): readonly [Index, Term] {
   const [index, term] = text.split("/")
   return [natural(index), natural(term)]
 }
 
-/** `n2=4 n3=1` */
+/** Parses per-server indexes, such as `n2=4 n3=1`. */
 function indexes(values: readonly string[]): Readonly<Record<ServerId, Index>> {
   return Object.fromEntries(values.map((value) => value.split("=")).map(([id = "", index]) => [id, natural(index)]))
 }
@@ -98,7 +98,7 @@ export function natural(text = ""): number {
   return /^\d+$/.test(text) ? Number(text) : unreadable(text, "a number")
 }
 
-/** Throws an error for invalid notation, which indicates a bug in the suite. */
+/** Throws a SyntaxError for invalid notation. This indicates a bug in the suite. */
 export function unreadable(text: string, expected: string): never {
   throw new SyntaxError(`"${text}" cannot be read: expected ${expected}`)
 }

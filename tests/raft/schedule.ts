@@ -70,11 +70,11 @@ export function runSchedules(
   })
 }
 
-/** For example "4, 6 and 8". */
+/** Formats cluster sizes as a list, such as "4, 6 and 8". */
 export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFormat("en-GB").format(sizes.map(String))
 
 /**
- * The state of a long-running cluster, to test that Raft still works after a thousand terms and entries. A project written in another
+ * The state of a long-running cluster, used to test that Raft still works after a thousand terms and entries. A project written in another
  * language receives the whole log with each call, so it is given a shorter log.
  */
 export function longHistory(most = 1_100) {
@@ -119,7 +119,7 @@ export function makeLogsEqual(cluster: Cluster): void {
   for (let round = 0; round < rounds && !cluster.hasEqualLogs(); round++) cluster.beat("n1", 1)
   holds(
     cluster.hasEqualLogs(),
-    `a command, ${rounds} heartbeats, and every message arrives\n${cluster.story()}`,
+    `one command and ${rounds} heartbeats, with no messages lost\n${cluster.story()}`,
     `the leader's log on every server: ${show(cluster.node("n1").log.entries.map(({ term }) => term))}`,
     cluster.format(),
   )
@@ -174,7 +174,7 @@ export function leadersOf({ nodes, ids }: Pick<AnyCluster, "nodes" | "ids">): re
 }
 
 /**
- * Elects a leader as Raft would, without any of the project's code: it picks a random majority, and of these servers,
+ * Elects a leader as Raft would, without using the project's code. Picks a random majority; of those servers,
  * the one with the most up-to-date log becomes the leader (section 5.4.1).
  */
 function appointLeader(cluster: Cluster, random: Random): void {

@@ -97,7 +97,7 @@ export class Cluster extends Network<RaftNode, Message> {
     this.handle(message.to, message)
   }
 
-  /** Fails if a server's rules have not settled. In that case, even an event that the server ignores causes changes or effects. */
+  /** Fails if a server's rules have not settled, that is, if an event that the server should ignore causes changes or effects. */
   requireNoWorkLeft(): void {
     for (const node of this.nodes) {
       const { state, effects } = this.#project.step(node, accepted("elsewhere", node.id, node.currentTerm, 0))

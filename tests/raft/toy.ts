@@ -20,7 +20,7 @@ export function toy(
   return {
     initialNode: (id, voters) => server(id, { voters, ...first }),
     step: (node, event) => {
-      keepAlive() // a search takes millions of steps, so it is slow, not stuck
+      keepAlive() // a search can take millions of steps, so tell the watchdog that it is still running
       const { set = {}, send = [], effects = [], because = [] } = react(node, event) ?? {}
       const state = Object.keys(set).length === 0 ? node : { ...node, ...set }
       const messages = send.map((message): Effect => ({ type: "send", message }))

@@ -18,7 +18,7 @@ export const logs = increments.map((steps) => rising(1, steps))
 export const logPairs = fc
   .record({ shared: increments, led: increments, lagging: increments, prev: fc.nat(10), count: fc.nat(5) })
   .map(({ shared, led, lagging, prev, count }) => {
-    // After the shared entries, the two logs have no term in common, because of Election Safety.
+    // After the shared entries, the two logs have no terms in common because of Election Safety.
     const both = rising(1, shared)
     const top = (both.at(-1) ?? 1) + 1
     const theirs = [...both, ...rising(top, led).map((term) => 2 * term)]
