@@ -81,21 +81,21 @@ group("1a", "Framing", () => {
     const wire = Buffer.concat([Buffer.from("$10\r\n"), Buffer.from("naïve €", "utf8"), Buffer.from("\r\n")])
     same(latin1(project.encode(bulk(text))), latin1(wire), "encode a bulk string with the UTF-8 bytes of “naïve €”")
     const all = String.fromCharCode(...Array.from({ length: 256 }, (_, i) => i))
-    same(latin1(project.encode(bulk(all))), `$256\r\n${all}\r\n`, "encode a bulk string of all 256 bytes")
+    same(latin1(project.encode(bulk(all))), `$256\r\n${all}\r\n`, "encode a bulk string of all 256 byte values")
   })
 
   check("1a.4", [3], "`encode` rejects a character that does not fit in one byte", () => {
     refuses(() => project.encode(bulk("10 €")), "RangeError", ["€"], "encode a bulk string that contains “€”")
     refuses(() => project.encode(bulk("a 😀")), "RangeError", ["😀"], "encode a bulk string that contains “😀”")
-    refuses(() => project.encode(simple("€")), "RangeError", ["€"], "encode a simple string “€”")
-    refuses(() => project.encode({ type: "error", value: "€" }), "RangeError", ["€"], "encode an error “€”")
-    refuses(() => project.encode(array(bulk("a"), bulk("\u0100"))), "RangeError", [], "an array with U+0100 inside")
+    refuses(() => project.encode(simple("€")), "RangeError", ["€"], "encode the simple string “€”")
+    refuses(() => project.encode({ type: "error", value: "€" }), "RangeError", ["€"], "encode the error “€”")
+    refuses(() => project.encode(array(bulk("a"), bulk("\u0100"))), "RangeError", [], "an array containing U+0100")
   })
 
-  check("1a.5", [4], "a line break in an error or a simple string cannot forge a message", () => {
+  check("1a.5", [4], "a line break in an error or a simple string cannot inject another message", () => {
     const error = latin1(project.encode({ type: "error", value: "ERR unknown command 'x\r\n+OK'" }))
     same(error, "-ERR unknown command 'x  +OK'\r\n", "encode an error whose text contains \\r\\n")
-    same(latin1(project.encode(simple("a\nb\rc"))), "+a b c\r\n", "encode a simple string with \\n and \\r inside")
+    same(latin1(project.encode(simple("a\nb\rc"))), "+a b c\r\n", "encode a simple string containing \\n and \\r")
   })
 
   check("1a.6", [5], "the decoder reads every kind of message", () => {
@@ -142,7 +142,7 @@ group("1a", "Framing", () => {
     const wire = `$${inner.length}\r\n${inner}\r\n+next\r\n`
     same(decode([bytes(wire)]).values, [bulk(inner), simple("next")], show(wire))
     const halves = [bytes("$2\r\n\r"), bytes("\n\r\n")]
-    same(decode(halves).values, [bulk("\r\n")], "a bulk string that is a line break, split in two")
+    same(decode(halves).values, [bulk("\r\n")], "a bulk string containing only a line break, split between \\r and \\n")
   })
 
   check("1a.12", [2], "a bulk string is made of bytes: a chunk may end in the middle of a UTF-8 character", () => {

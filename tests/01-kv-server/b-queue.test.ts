@@ -1,7 +1,7 @@
 import { awaiting, check, group, holds, refuses, rejects, same, show, turn } from "#suite"
 import { project } from "./project.ts"
 
-/** Whether a promise is settled once all pending callbacks have run. */
+/** Whether the promise has settled by the time all pending callbacks have run. */
 async function settled(promise: Promise<unknown>): Promise<boolean> {
   let done = false
   promise.then(
@@ -115,7 +115,7 @@ group("1b", "An asynchronous queue", () => {
     queue.push(3)
     queue.close()
     await loop
-    same(got, [1, 2, 3], "push 1, loop, push 2, later push 3, close")
+    same(got, [1, 2, 3], "push 1, start a loop, push 2, wait, push 3, close")
   })
 
   check("1b.10", [15, 17], "with two loops over one queue, each item goes to exactly one of them", async () => {
@@ -125,7 +125,7 @@ group("1b", "An asynchronous queue", () => {
     for (let i = 0; i < 20; i++) queue.push(i)
     queue.close()
     await Promise.all(loops)
-    same(sorted(got), upTo(20), "two loops over one queue, 20 items")
+    same(sorted(got), upTo(20), "two loops over a queue that receives 20 items")
   })
 
   check("1b.11", [17], "leaving a loop early does not lose an item or close the queue", async () => {

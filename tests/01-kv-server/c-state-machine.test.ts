@@ -150,7 +150,7 @@ group("1c", "The state machine", () => {
     for (const line of ["SET a 1", "INCR n", "SET b x", "DEL a"]) state = project.apply(state, command(line)).state
     const text = JSON.stringify(state)
     const loaded: unknown = JSON.parse(text)
-    same(JSON.stringify(loaded), text, "the state as JSON, loaded and stored again")
+    same(JSON.stringify(loaded), text, "the state after a JSON round trip")
     for (const line of ["GET a", "GET b", "GET n", "KEYS *"]) {
       same(
         project.apply(loaded, command(line)).result,
@@ -184,7 +184,7 @@ group("1c", "The state machine", () => {
     same(
       project.apply(state, command("GET __proto__")).result,
       bulk("v"),
-      "SET __proto__ v; SET x; DEL x; stored, loaded; GET __proto__",
+      "SET __proto__ v; SET x; DEL x; JSON round trip; GET __proto__",
     )
     same(project.apply(state, command("GET constructor")).result, nothing, "the same state; GET constructor")
   })

@@ -69,7 +69,7 @@ group("1d", "The server", () => {
     same(await wire.reply(), "$5\r\nhello\r\n", "ECHO hello, one byte at a time")
   })
 
-  check("1d.5", [29], "clients share state, but not their partial requests", async ({ after }) => {
+  check("1d.5", [29], "clients share state, but their partial requests are kept separate", async ({ after }) => {
     const { port } = await startServer(after)
     const [one, two] = [await Wire.open(port, after), await Wire.open(port, after)]
     one.send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n")
@@ -124,7 +124,7 @@ group("1d", "The server", () => {
     }
   })
 
-  check("1d.8", [30], "anything but a command gets an error; an empty array gets no reply", async ({ after }) => {
+  check("1d.8", [30], "invalid requests get an error; an empty array gets no reply", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     wire.send("$-1\r\n:5\r\n*1\r\n:5\r\n*2\r\n$4\r\nPING\r\n*0\r\n*0\r\n\r\nPING\r\n")
     const scenario = "a null, an integer, an array containing an integer, a nested array, an empty array, PING"
@@ -153,11 +153,11 @@ group("1d", "The server", () => {
     await requireServing(port, after, "10 clients send 50 requests each and reset their connections")
   })
 
-  check("1d.11", [28, 31], "a client that closes its side still receives its replies", async ({ after }) => {
+  check("1d.11", [28, 31], "a client that stops sending still receives its replies", async ({ after }) => {
     const wire = await Wire.open((await startServer(after)).port, after)
     wire.socket.end(Buffer.from(request("PING") + request("ECHO", "bye")))
     same(await wire.replies(2), [pong, "$3\r\nbye\r\n"], "PING and ECHO bye, then the client closes its side")
-    same(await wire.untilEnd(), "", "what follows the two replies, until the connection ends")
+    same(await wire.untilEnd(), "", "any data between the two replies and the end of the connection")
   })
 
   check("1d.12", [32], "the server stops reading from a client that does not read its replies", async ({ after }) => {
@@ -187,8 +187,8 @@ group("1d", "The server", () => {
     const all = (async () => {
       while (received < wanted * reply) await once(flooder, "data")
     })()
-    await awaiting("the replies, once the client reads again", all)
-    same(received, wanted * reply, `the client reads again: the total size of ${wanted} replies`)
+    await awaiting("the replies after the client resumes reading", all)
+    same(received, wanted * reply, `the client resumes reading: the total size of ${wanted} replies`)
   })
 
   check("1d.17", [32], "replies to a client that reads nothing do not pile up in memory", async ({ after }) => {
@@ -257,18 +257,18 @@ group("1d", "The server", () => {
     const expected = counts.map((_, i) => i + 1)
     same(counts, expected, "100 concurrent calls to client.incr")
     const more = [await client.get("none"), await client.del(["n", "x"]), await client.keys("*")]
-    same(more, [null, 1, ["greeting"]], "get, del, keys")
+    same(more, [null, 1, ["greeting"]], "the results of client.get, client.del and client.keys")
     await rejects(client.sendCommand(["NOPE"]), undefined, ["unknown command"], "an unknown command")
   })
 
-  check("1d.19", [34, 41], "Redis clients work with defaults; web pages cannot run commands", async ({ after }) => {
+  check("1d.19", [34, 41], "stock Redis clients work; web pages cannot run commands", async ({ after }) => {
     const { port } = await startServer(after)
     const client = await redisClient(after, port)
-    same([await client.get("none"), await client.incr("n")], [null, 1], "get of a missing key, and incr")
+    same([await client.get("none"), await client.incr("n")], [null, 1], "GET on a missing key, then INCR")
     const browser = await Wire.open(port, after)
     browser.send("POST / HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\nINCR n\r\nINCR n\r\n")
     await browser.untilEnd()
-    same(await client.incr("n"), 2, "incr, after a web page has sent INCR n in a POST")
+    same(await client.incr("n"), 2, "client.incr, after a web page has sent INCR n in a POST request")
   })
 
   check("1d.18", [33], "the server listens only on 127.0.0.1, so other machines cannot connect", async ({ after }) => {

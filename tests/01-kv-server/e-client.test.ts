@@ -8,7 +8,7 @@ group("1e", "The client", () => {
   check("1e.1", [35], "a command resolves to its reply", async ({ after }) => {
     const server = await fakeServer(after, (socket) => socket.write("+PONG\r\n"))
     const client = await connect(server.port, after)
-    same(await client.command("PING"), simple("PONG"), "command PING, sent to the suite's own server")
+    same(await client.command("PING"), simple("PONG"), "a PING command sent to the suite's own server")
     same(server.received(), request("PING"), "what the server received")
   })
 
@@ -22,7 +22,7 @@ group("1e", "The client", () => {
     same(error.type, "error", "the type of the reply to NOPE")
   })
 
-  check("1e.3", [36], "commands are sent without waiting, and each gets its own reply", async ({ after }) => {
+  check("1e.3", [36], "commands are pipelined, and each gets its own reply", async ({ after }) => {
     const expected = Array.from({ length: 50 }, (_, i) => request("GET", String(i))).join("")
     const server = await fakeServer(after, (socket) => {
       if (server.received() !== expected) return
@@ -142,7 +142,7 @@ group("1e", "The client", () => {
     const client = await connect(server.port, after)
     await rejects(client.command("A"), "ConnectionLost", [], "A; half a reply, then the connection ends")
     await turns() // wait until the client detects that the connection is lost
-    same(await client.command("B"), simple("whole"), "A; half a reply, then the connection ends; B on a new one")
+    same(await client.command("B"), simple("whole"), "A; half a reply, then the connection ends; B on a new connection")
   })
 
   check("1e.14", [37], "replies that precede garbage are still delivered", async ({ after }) => {
@@ -157,7 +157,7 @@ group("1e", "The client", () => {
 })
 
 group("1f", "Concurrent increments", () => {
-  check("1f.1", [40], "when two clients count with GET and SET, an update is lost", async ({ after }) => {
+  check("1f.1", [40], "when two clients increment a counter with GET and SET, an update is lost", async ({ after }) => {
     const { port } = await startServer(after)
     const [one, two] = [await connect(port, after), await connect(port, after)]
     await one.command("SET", "n", "0")
@@ -168,11 +168,11 @@ group("1f", "Concurrent increments", () => {
     same(await one.command("GET", "n"), bulk("1"), "both clients add 1 to what they read and SET the result: GET n")
   })
 
-  check("1f.2", [40], "when two clients count with INCR, no update is lost", async ({ after }) => {
+  check("1f.2", [40], "when two clients increment a counter with INCR, no update is lost", async ({ after }) => {
     const { port } = await startServer(after)
     const clients = [await connect(port, after), await connect(port, after)]
     const all = clients.flatMap((client) => Array.from({ length: 200 }, () => client.command("INCR", "n")))
     await Promise.all(all)
-    same(await clients[0]?.command("GET", "n"), bulk("400"), "two clients, 200 INCR n each, all concurrent: GET n")
+    same(await clients[0]?.command("GET", "n"), bulk("400"), "GET n after two clients each send 200 concurrent INCRs")
   })
 })

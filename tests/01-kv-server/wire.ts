@@ -72,7 +72,7 @@ export class Wire {
     return all
   }
 
-  /** Resolves with the data received so far once the server has ended the connection. */
+  /** Waits for the server to end the connection, then returns any unread data. */
   async untilEnd(): Promise<string> {
     while (!this.#ended) await awaiting("the server to end the connection", this.#more())
     return this.#received
@@ -101,7 +101,7 @@ export function replyEnd(text: string, from: number): number | null {
   return end
 }
 
-/** The suite's own server for the client under test. It records what it receives and passes it to `onData`. */
+/** A fake server for testing the client. It records what it receives and passes it to `onData`. */
 export interface FakeServer {
   readonly port: number
   /** Everything the server has received so far, on all connections. */

@@ -74,12 +74,12 @@ group("2a", "The basic cycle", () => {
     const before = play(ticks(12)).state
     const once = project.step(before, tick)
     same(once, project.step(before, tick), "12 ticks; then one more tick, computed twice")
-    same(project.lights(before), ewGreen, "12 ticks, one more tick: the lights in the state before that tick")
+    same(project.lights(before), ewGreen, "the lights in the old state (12 ticks) after one more tick")
   })
 })
 
 group("2b", "Buttons", () => {
-  check("2b.1", [6, 7], "a press immediately ends the opposing green phase if it has lasted 15 seconds", () => {
+  check("2b.1", [6, 7], "a press immediately ends the other direction's green if it has lasted 15 seconds", () => {
     shows([...ticks(15), press("NS")], ewYellow)
     shows([...ticks(22), press("NS")], ewYellow)
     shows([...ticks(29), press("NS")], ewYellow)
@@ -198,16 +198,16 @@ group("2b", "Buttons", () => {
     })
   })
 
-  check("2b.15", [12], "there are fewer than 1,000 states: nothing counts up forever", () => {
+  check("2b.15", [12], "there are fewer than 1,000 states, so no counter grows without bound", () => {
     const states = countStates(project.initial, stepState)
     holds(
       states < tooMany,
       "every sequence of ticks and presses: the number of distinct states, compared as JSON",
       `fewer than ${tooMany}`,
-      `at least ${tooMany}: does something count up forever?`,
+      `at least ${tooMany}: does a counter grow without bound?`,
     )
     walk(project.initial, stepState, ({ theirs, events }) => {
-      same(JSON.parse(JSON.stringify(theirs)), theirs, `${describe(events)}: the state, stored as JSON and loaded`)
+      same(JSON.parse(JSON.stringify(theirs)), theirs, `${describe(events)}: the state after a JSON round trip`)
     })
   })
 

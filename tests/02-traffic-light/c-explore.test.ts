@@ -64,17 +64,17 @@ group("2c", "The explorer", () => {
 
   check("2c.4", [15], "a violation includes the invariant's name, a state, and the events leading to it", () => {
     const { violation, complete } = project.explore(jugsWithInvariant)
-    holds(violation !== null, "two jugs; invariant: never 4 litres in the large one", "a violation", "null")
+    holds(violation !== null, "two jugs; invariant: the large one never holds 4 litres", "a violation", "null")
     if (violation === null) return
     same(violation.invariant, "never 4 litres", "two jugs: the violated invariant's name")
-    same(violation.state.large, 4, "two jugs: litres in the large jug, in the violation's state")
+    same(violation.state.large, 4, "two jugs: litres in the large jug in the reported state")
     same(follow(jugs, violation.events), violation.state, "two jugs: the state that the violation's events lead to")
     same(complete, false, "two jugs: `complete`, after the search has stopped at a violation")
   })
 
   check("2c.5", [15], "a violation is reported with a shortest path", () => {
     const events = project.explore(jugsWithInvariant).violation?.events ?? []
-    same(events.length, 6, `two jugs, never 4 litres: number of events to a violation (found: ${events.join(", ")})`)
+    same(events.length, 6, `two jugs, never 4 litres: events leading to a violation (found: ${events.join(", ")})`)
     const detour = graph([[1, 5], [2], [3], [4], [6], [6], []])
     const short = project.explore({ ...detour, invariants: { "not 6": (state) => state !== 6 } }).violation
     sameData(short?.events, [5, 6], "a graph with a long path 0-1-2-3-4-6 and a short one 0-5-6; invariant: not 6")
@@ -95,8 +95,8 @@ group("2c", "The explorer", () => {
   check("2c.8", [17], "each deadlock is reported with the events that lead to it", () => {
     const explored = project.explore(locks)
     const { deadlocks } = explored
-    same(explored, { states: 6, violation: null }, "two processes, two locks in opposite order")
-    same(deadlocks.length, 1, "two processes, two locks in opposite order: deadlocks")
+    same(explored, { states: 6, violation: null }, "two processes take two locks in opposite orders")
+    same(deadlocks.length, 1, "two processes take two locks in opposite orders: deadlocks")
     sameData(deadlocks[0]?.state, { x: "a", y: "b", a: 1, b: 1 }, "the deadlock: each holds the lock the other needs")
     same(deadlocks[0]?.events.length, 2, "the deadlock: events that lead to it")
     same(follow(locks, deadlocks[0]?.events ?? []), deadlocks[0]?.state, "the state that the deadlock's events lead to")
@@ -147,7 +147,7 @@ group("2c", "The explorer", () => {
   check("2c.14", [13], "`explore` can handle a chain of 20,000 states", { timeFactor: 5 }, () => {
     same(project.explore(counter(20_000)).states, 20_000, "a 20,000-state counter")
     const { violation } = project.explore({ ...counter(20_000), invariants: { early: (n) => n < 19_999 } })
-    same(violation?.events.length, 19_999, "a 20,000-state counter; events to its last state")
+    same(violation?.events.length, 19_999, "a 20,000-state counter: the number of events leading to its last state")
   })
 
   check("2c.15", [13, 15, 17], "states, shortest paths and deadlocks are correct for any graph", () => {
@@ -162,10 +162,10 @@ group("2c", "The explorer", () => {
         const found = deadlocks.map(({ state }) => state)
         same(found.toSorted(), stuck.toSorted(), "the deadlocks")
         for (const { state, events } of deadlocks)
-          same(events.length, reachable.get(state), `events to deadlock ${state}`)
+          same(events.length, reachable.get(state), `events leading to deadlock ${state}`)
         for (const [goal, distance] of reachable) {
           const { violation } = project.explore({ ...graph(edges), invariants: { never: (state) => state !== goal } })
-          same(violation?.events.length, distance, `events to a violation in state ${goal}`)
+          same(violation?.events.length, distance, `events leading to a violation in state ${goal}`)
         }
       },
       formatGraph,
@@ -194,7 +194,7 @@ group("2c", "The explorer", () => {
       },
     })
     same(explored, { violation: null, deadlocks: [], complete: true }, "all states of your crossing")
-    const enough = "at least one state for each of the 100 seconds"
+    const enough = "at least one state for each second of the 100-second cycle"
     holds(explored.states >= 100, "all states of your crossing", enough, show(explored.states))
   })
 

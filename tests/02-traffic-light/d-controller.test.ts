@@ -115,7 +115,7 @@ group("2d", "The controller", () => {
     same(changes(hardware.datagrams), ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G"], "35 seconds: the datagrams")
   })
 
-  check("2d.3", [22], "a 100-second cycle sends the right datagrams and no others", async ({ after }) => {
+  check("2d.3", [22], "only the expected datagrams are sent in a 100-second cycle", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     for (const [seconds, shown] of [
       [30, "NS-R EW-Y"],

@@ -1,6 +1,6 @@
 import type { Exploration, Stepped } from "../../projects/02-traffic-light/contract.ts"
 
-/** Machines to explore, other than the traffic light. */
+/** Small state machines for testing the explorer. */
 
 const to = <S>(state: S): Stepped<S, never> => ({ state, effects: [] })
 

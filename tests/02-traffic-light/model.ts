@@ -3,7 +3,7 @@ import type { CrossingEvent, Direction } from "../../projects/02-traffic-light/c
 import { allEvents, play, project, describe, formatLights, type Lights } from "./project.ts"
 
 /**
- * The suite's own crossing. Its state is the current second of the cycle and the directions whose buttons were pressed. It shares
+ * A reference model of the crossing. Its state is the current second of the cycle and the directions whose buttons were pressed. It shares
  * no code with any solution. `walk` compares it with the crossing under test in every reachable state.
  */
 export interface Model {

@@ -45,7 +45,7 @@ group("3a", "One server", () => {
 
   check("3a.3", [1], "the state is plain JSON: it can be stored and loaded", () => {
     const node = fresh()
-    same(JSON.parse(JSON.stringify(node)), node, "a new node, stored as JSON and loaded")
+    same(JSON.parse(JSON.stringify(node)), node, "a new node after a JSON round trip")
   })
 
   check("3a.4", [2], "initialNode rejects duplicate voters and an id that is not among the voters", () => {
@@ -90,7 +90,7 @@ group("3a", "One server", () => {
     for (const [yes, expected] of cases) same(isQuorum(node, ...yes), expected, scenario(yes))
   })
 
-  check("3a.8", [3, 4], "with any two lists, a quorum is a majority of each list", () => {
+  check("3a.8", [3, 4], "for any two voter lists, a quorum requires a majority of each", () => {
     const list = fc.subarray([...servers(6)], { minLength: 1 })
     const example = fc.record({
       voters: list,
@@ -109,12 +109,12 @@ group("3a", "One server", () => {
     same(
       project.others(project.initialNode("n2", servers(3))).toSorted(),
       ["n1", "n3"],
-      "others for n2, with voters n1, n2 and n3",
+      "the result of `others` for n2, with voters n1, n2 and n3",
     )
-    same(project.others(project.initialNode("n1", ["n1"])), [], "others in a single-server cluster")
+    same(project.others(project.initialNode("n1", ["n1"])), [], "the result of `others` in a single-server cluster")
   })
 
-  check("3a.10", [5], "during a membership change, `others` includes both lists", () => {
+  check("3a.10", [5], "during a membership change, `others` includes the servers from both voter lists", () => {
     const node = withVoters(["n1", "n2", "n3"], ["n2", "n4", "n1"])
     same(project.others(node).toSorted(), ["n2", "n3", "n4"], "n1 with voters n1 n2 n3 and oldVoters n2 n4 n1")
     const leaving = withVoters(["n2", "n3"], ["n1", "n2"])

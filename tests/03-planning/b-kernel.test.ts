@@ -2,7 +2,7 @@ import { check, group, holds, same, show } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
 import { fresh, project, refuses } from "./project.ts"
 
-// The kernel is given, and the later projects rely on its rules. The features here operate on a node from the project under
+// The kernel is provided, and later projects rely on its behaviour. The features here operate on a node from the project under
 // test and handle two events: `go` and `stay`.
 
 type Go = { readonly type: "go"; readonly by: number } | { readonly type: "stay" }
@@ -114,7 +114,7 @@ group("3b", "The kernel", () => {
     same(step(node, stay).effects, ["b stays", "a stays"], "a `stay` event")
     const went = step(node, { type: "go", by: 3 })
     same(went.effects, ["b goes", "a goes"], "a `go` event")
-    same(went.state.currentTerm, 33, "each of two handlers appends a digit to the term: the term")
+    same(went.state.currentTerm, 33, "the term after two handlers have each appended a digit to it")
   })
 
   check("3b.5", [10], "rules run in rounds until none of them fires", () => {
@@ -186,9 +186,9 @@ group("3b", "The kernel", () => {
   check("3b.11", [7], "isMessage distinguishes messages from other events", () => {
     const { id } = fresh()
     const message = { type: "RequestVote", from: "n2", to: id, term: 1, lastLogIndex: 0, lastLogTerm: 0 }
-    same(project.isMessage(message), true, "isMessage of a RequestVote")
-    same(project.isMessage({ type: "electionTimeout" }), false, "isMessage of an electionTimeout")
+    same(project.isMessage(message), true, "isMessage with a RequestVote message")
+    same(project.isMessage({ type: "electionTimeout" }), false, "isMessage with an electionTimeout event")
     const propose: { type: string; command: object } = { type: "propose", command: { term: 1 } }
-    same(project.isMessage(propose), false, "isMessage of a propose")
+    same(project.isMessage(propose), false, "isMessage with a propose event")
   })
 })

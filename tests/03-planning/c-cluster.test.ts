@@ -13,7 +13,7 @@ const server = (n: number, more: object = {}): object => ({
 const without = (n: number, key: string): object =>
   Object.fromEntries(Object.entries(server(n)).filter(([name]) => name !== key))
 
-/** Checks that the file is rejected. Each problem must have its own line in the error, containing all of that problem's words. */
+/** Checks that the file is rejected. The error must have a separate line for each problem, containing all the words listed for it. */
 function refusesAll(json: unknown, faults: readonly (readonly string[])[], scenario: string): void {
   const lines = refuses(() => project.parseCluster(json), [], scenario).message.split("\n")
   const all = faults.map((words) => words.map((word) => show(word)).join(" and ")).join("; ")
@@ -41,8 +41,8 @@ group("3c", "The cluster's configuration", () => {
       n2: { raft: { host: "127.0.0.1", port: 7002 }, client: { host: "127.0.0.1", port: 8002 } },
     }
     const cluster = project.parseCluster([server(1), server(2)])
-    same(cluster, expected, "parseCluster of n1 and n2")
-    same(Object.keys(cluster).toSorted(), ["n1", "n2"], "parseCluster of n1 and n2: the ids")
+    same(cluster, expected, "parseCluster with n1 and n2")
+    same(Object.keys(cluster).toSorted(), ["n1", "n2"], "parseCluster with n1 and n2: the ids")
     same(Object.keys(project.parseCluster([server(1)])), ["n1"], "a single-server cluster")
   })
 
@@ -72,7 +72,7 @@ group("3c", "The cluster's configuration", () => {
     }
   })
 
-  check("3c.4", [16], "a server needs an id of 1 to 32 letters, digits, -, _ and .", () => {
+  check("3c.4", [16], "a server id must consist of 1 to 32 letters, digits, hyphens, underscores or dots", () => {
     for (const id of ["", "n 1", "n/1", "n1\n", "é", "x".repeat(33), 1, null, ["n1"], { id: "n1" }]) {
       refusesAll([server(1), server(2, { id })], [["2", "id"]], `a second server whose id is ${show(id)}`)
     }
@@ -84,7 +84,7 @@ group("3c", "The cluster's configuration", () => {
 
   check("3c.5", [16], "a missing address is rejected; the error mentions the server and the key", () => {
     for (const key of ["raft", "client"]) {
-      refusesAll([server(1), without(2, key)], [["n2", key]], `n2 without ${key}`)
+      refusesAll([server(1), without(2, key)], [["n2", key]], `n2 without a ${key} address`)
     }
   })
 
@@ -115,7 +115,7 @@ group("3c", "The cluster's configuration", () => {
     ]
     for (const key of ["raft", "client"]) {
       for (const address of bad) {
-        refusesAll([server(1), server(2, { [key]: address })], [["n2", key]], `n2's ${key} is ${show(address)}`)
+        refusesAll([server(1), server(2, { [key]: address })], [["n2", key]], `n2's ${key} address is ${show(address)}`)
       }
     }
   })
@@ -124,7 +124,7 @@ group("3c", "The cluster's configuration", () => {
     for (const key of ["raft", "client"]) {
       for (const port of ["0", "65536", "99999999999999999999"]) {
         const address = `127.0.0.1:${port}`
-        refusesAll([server(1, { [key]: address })], [["n1", key]], `n1's ${key} is ${show(address)}`)
+        refusesAll([server(1, { [key]: address })], [["n1", key]], `n1's ${key} address is ${show(address)}`)
       }
     }
   })
@@ -137,7 +137,7 @@ group("3c", "The cluster's configuration", () => {
   check("3c.9", [17], "a duplicate id is rejected; the error mentions it", () => {
     const [first, second] = [server(1), server(2, { id: "n1" })]
     refusesAll([first, second], [["n1"]], "two servers named n1, with different addresses")
-    refusesAll([first, server(3), second, server(4)], [["n1"]], "n1, n3, n1 and n4")
+    refusesAll([first, server(3), second, server(4)], [["n1"]], "servers named n1, n3, n1 and n4")
   })
 
   check("3c.10", [17], "a duplicate raft or client address is rejected; the error mentions it", () => {
@@ -173,9 +173,9 @@ group("3c", "The cluster's configuration", () => {
     refusesAll(json, faults, "five servers, eight problems, including a duplicate id and a duplicate client address")
   })
 
-  check("3c.12", [15], "problems in one server do not hide duplicate addresses or problems in another", () => {
+  check("3c.12", [15], "an invalid server entry does not hide duplicate addresses or problems in other entries", () => {
     const faults = [["1"], ["n2", "raft"], ["3"]]
-    refusesAll([null, server(2, { raft: "x" }), 5], faults, "null, n2 with an invalid raft address, 5")
+    refusesAll([null, server(2, { raft: "x" }), 5], faults, "a list of null, n2 (invalid raft address) and 5")
     const json = [server(1), server(2, { client: "127.0.0.1:7001", raft: "x" })]
     const scenario = "n2's raft address is invalid, and its client address is n1's raft address"
     refusesAll(json, [["n2", "raft"], ["127.0.0.1:7001"]], scenario)

@@ -217,7 +217,7 @@ group("3d", "Packets as bytes", () => {
     const back = project.decodeMessage(bytes(text))
     const kept = back.type === "AppendEntries" ? JSON.stringify(back.entries[0]?.command) : ""
     same(kept, command, "a command with a __proto__ key, converted back to JSON")
-    same("admin" in {}, false, "a command with a __proto__ key: whether every object now has its `admin` field")
+    same("admin" in {}, false, "a command with a __proto__ key: whether its `admin` field leaked into Object.prototype")
   })
 
   check("3d.14", [24], "bytes that are not UTF-8, not JSON or not an object cause an Error", () => {
@@ -253,10 +253,10 @@ group("3d", "Packets as bytes", () => {
       JSON.stringify({ v: 1, ...append, entries: [] }).replace('"entries":[]', `"entries":${list}`),
     )
     for (const text of [deep, objects, `{"v":${deep}}`, ...entries])
-      refusesBytes(bytes(text), [], `${show(text.slice(0, 60))}…, nested 100,000 deep`)
+      refusesBytes(bytes(text), [], `${show(text.slice(0, 60))}…, nested 100,000 levels deep`)
     let command: Json = 1
     for (let i = 0; i < 40; i++) command = [command]
     const packet = { ...append, entries: [{ term: 1, command }] }
-    same(project.decodeMessage(project.encodeMessage(packet)), packet, "a command nested 40 deep")
+    same(project.decodeMessage(project.encodeMessage(packet)), packet, "a command nested 40 levels deep")
   })
 })

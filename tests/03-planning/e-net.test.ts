@@ -95,7 +95,7 @@ group("3e", "The network between servers", () => {
     }
   })
 
-  check("3e.3", [25], "each message reaches its recipient, in the order sent", async ({ after }) => {
+  check("3e.3", [25], "messages reach their recipients in the order they were sent", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2", "n3")
     const [one, two, three] = [
       await startNode(after, cluster, "n1"),
@@ -158,11 +158,11 @@ group("3e", "The network between servers", () => {
     const expected = texts.map((text) => `n2:${text}`)
     same(one.got, expected, scenario)
     sender.send(last.subarray(9))
-    await until("the message whose second half was sent", () => one.got.length > 50)
+    await until("the last message, now that its second half has been sent", () => one.got.length > 50)
     same(one.got.at(-1), "n2:the last one", `${scenario}; then the other half`)
   })
 
-  check("3e.8", [28], "the header of an oversized frame ends the connection immediately", async ({ after }) => {
+  check("3e.8", [28], "the connection is closed as soon as a header declares an oversized frame", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after, { maxFrame: 100 })
     for (const length of [101, 2 ** 31, 2 ** 32 - 1]) {
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
@@ -199,7 +199,7 @@ group("3e", "The network between servers", () => {
     await logged(one, ["n2"], "a message that is too long to send")
   })
 
-  check("3e.11", [29], "a payload that the codec rejects ends its connection", async ({ after }) => {
+  check("3e.11", [29], "the connection is closed if the codec rejects a payload", async ({ after }) => {
     const { cluster, one, sender: good } = await startWithPeer(after)
     const bad = await RawSender.open(after, portOf(cluster, "n1"))
     good.send(letter("n2", "n1", "1"))
@@ -213,7 +213,7 @@ group("3e", "The network between servers", () => {
     await requireServing(after, cluster, one, "garbage arrived on another connection")
   })
 
-  check("3e.12", [29], "a message with the wrong recipient or sender ends its connection", async ({ after }) => {
+  check("3e.12", [29], "the connection is closed if a message has the wrong recipient or sender", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after)
     const misaddressed: readonly (readonly [string, string, string])[] = [
       ["n2", "n3", "n3"],
@@ -248,7 +248,7 @@ group("3e", "The network between servers", () => {
       holds(isNamed, `send to ${show(receiverId)}`, "a log line that mentions it", show(newLines))
     }
     one.send("n2", "you")
-    await arrives(two, ["n1:you"], "a message to n2 after that")
+    await arrives(two, ["n1:you"], "n1 then sends a message to n2")
     same([one.got, two.got], [[], ["n1:you"]], "what arrived at n1 and n2")
   })
 
@@ -312,7 +312,7 @@ group("3e", "The network between servers", () => {
     const most = "most of them dropped, since a connection buffers only a few MiB"
     holds(dropped >= 60, `${scenario}: peers()`, most, String(dropped))
     for (const socket of receiver.sockets) receiver.read(socket.resume())
-    await until("the last message to arrive, once n2 reads", () =>
+    await until("the last message to arrive after n2 starts reading", () =>
       (receiver.payloads.at(-1) ?? "").startsWith("n1>n2:119"),
     )
     const order = receiver.payloads.map((payload) => Number(/^n1>n2:(\d+)/.exec(payload)?.[1]))
@@ -364,7 +364,7 @@ group("3e", "The network between servers", () => {
   check("3e.21", [34], "a peer that closes its connection is marked and logged as lost", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { backoff: { first: 60_000, max: 60_000 } })
     await connected(one, "n2")
-    await logged(one, ["n2"], "n1 found n2")
+    await logged(one, ["n2"], "n1 connected to n2")
     const before = one.log.length
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
     for (const socket of receiver.sockets) socket.end()
@@ -373,7 +373,7 @@ group("3e", "The network between servers", () => {
       one.log.slice(before).some((line) => line.includes("n2")),
     )
     one.send("n2", "later")
-    same(status(one, "n2")?.queued, 1, "a message to n2 after that: queued")
+    same(status(one, "n2")?.queued, 1, "n1 then sends a message to n2: the number of queued messages")
   })
 
   check("3e.22", [34], "a connection that ends in the middle of a frame is harmless", async ({ after }) => {
@@ -447,11 +447,11 @@ group("3e", "The network between servers", () => {
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
     const lost = Promise.all(receiver.sockets.map((socket) => once(socket.resume(), "close")))
     await awaiting("`net.close` to resolve, with inbound and outbound connections, and n3 down", one.net.close())
-    await sender.untilCutOff("the net was closed")
-    await awaiting("the connection to n2 to end: the net was closed", lost)
+    await sender.untilCutOff("`net.close` was called")
+    await awaiting("the connection to n2 to end after `net.close`", lost)
     await awaiting("the second `net.close` to resolve", one.net.close())
     const again = await startNode(after, cluster, "n1")
-    await requireServing(after, cluster, again, "a new net on the same address")
+    await requireServing(after, cluster, again, "a new RaftNet on the same address")
   })
 
   check("3e.28", [37], "after `close` no connection is opened, and `send` does nothing", async ({ after }) => {
@@ -487,14 +487,14 @@ group("3e", "The network between servers", () => {
     })
     made.close = () => one.net.close()
     sender.send(...numbered(5).map((text) => letter("n2", "n1", text)))
-    await sender.untilCutOff("onMessage closed the net")
+    await sender.untilCutOff("onMessage called `net.close`")
     await turns()
-    same(got, ["0", "1"], "five messages at once; onMessage closes the net on the second")
+    same(got, ["0", "1"], "five messages at once; onMessage calls `net.close` on the second")
   })
 
   check("3e.30", [47], "a server reconnects to a peer that never replies", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
-    await until("the third connection to n2, which has twice been silent for 20 ms", () => {
+    await until("a third connection to n2, after the first two were each silent for 20 ms", () => {
       one.send("n2", `to connection ${receiver.sockets.length}`)
       return receiver.sockets.length >= 3
     })
@@ -520,7 +520,7 @@ group("3e", "The network between servers", () => {
     same(receiver.sockets.length - connections, 0, scenario)
   })
 
-  check("3e.32", [47], "a server reconnects to a silent peer even with nothing more to send", async ({ after }) => {
+  check("3e.32", [47], "a server reconnects to a silent peer even if its queue is empty", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await connected(one, "n2")
     one.send("n2", "the only one")

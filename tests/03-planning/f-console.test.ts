@@ -54,7 +54,7 @@ const pong = (to: Ping, more: Partial<Ping> = {}): Ping => ({
 
 function requireAlive(answer: string, server: string, scenario: string): void {
   const fits = new RegExp(`^${server} is alive \\(\\d+(\\.\\d+)? ms\\)$`).test(answer)
-  holds(fits, scenario, `“${server} is alive (1.2 ms)”, with the time it took`, show(answer))
+  holds(fits, scenario, `“${server} is alive (1.2 ms)”, showing the round-trip time`, show(answer))
 }
 
 function requireSilent(answer: string, server: string, scenario: string): void {
@@ -113,7 +113,7 @@ group("3f", "The console", () => {
     const console = fakeConsole({}, (ping) => {
       console.onPing(pong(ping))
     })
-    requireAlive(await console.ask("ping n3"), "n3", "a net whose send calls onPing synchronously")
+    requireAlive(await console.ask("ping n3"), "n3", "a network whose `send` calls onPing synchronously")
   })
 
   check("3f.3", [38], "two concurrent pings each get their own result", async () => {
@@ -135,15 +135,15 @@ group("3f", "The console", () => {
   check("3f.4", [38], "two concurrent pings to the same server each get a result", async () => {
     const console = fakeConsole()
     const both = [console.ask("ping n2"), console.ask("ping n2")]
-    await lastPing(console, 2, "“ping n2” twice concurrently")
+    await lastPing(console, 2, "two concurrent “ping n2” commands")
     for (const ping of console.sent) console.onPing(pong(ping))
-    for (const answer of both) requireAlive(await answer, "n2", "“ping n2” twice concurrently, and both Pongs")
+    for (const answer of both) requireAlive(await answer, "n2", "two concurrent “ping n2” commands, then both Pongs")
   })
 
   check("3f.5", [39], "`ping` reports that a server did not respond", async () => {
     const console = fakeConsole({ patience: 5 })
-    requireSilent(await console.ask("ping n2"), "n2", "“ping n2” without a Pong; patience 5 ms")
-    requireSilent(await console.ask("ping n3"), "n3", "then “ping n3”, without a Pong")
+    requireSilent(await console.ask("ping n2"), "n2", "“ping n2” gets no Pong; patience is 5 ms")
+    requireSilent(await console.ask("ping n3"), "n3", "then “ping n3” gets no Pong")
   })
 
   check("3f.6", [39], "`ping` ignores a Pong with the wrong nonce or from the wrong server", async () => {
@@ -162,8 +162,8 @@ group("3f", "The console", () => {
 
   check("3f.7", [39], "a late Pong is not matched to a later ping; a duplicate is harmless", async () => {
     const console = fakeConsole({ patience: 150 })
-    requireSilent(await console.ask("ping n2"), "n2", "a first “ping n2” without a Pong")
-    const late = await lastPing(console, 1, "a first “ping n2”")
+    requireSilent(await console.ask("ping n2"), "n2", "the first “ping n2” gets no Pong")
+    const late = await lastPing(console, 1, "the first “ping n2”")
     const second = console.ask("ping n2")
     await lastPing(console, 2, "a second “ping n2”")
     console.onPing(pong(late))
@@ -172,7 +172,7 @@ group("3f", "The console", () => {
     const ping = await lastPing(console, 3, "a third “ping n2”")
     console.onPing(pong(ping))
     console.onPing(pong(ping))
-    requireAlive(await third, "n2", "a third “ping n2” and its Pong, twice")
+    requireAlive(await third, "n2", "a third “ping n2”, whose Pong arrives twice")
     console.onPing(pong(ping))
     console.onPing(pong(late))
   })
@@ -232,7 +232,7 @@ group("3f", "The console", () => {
 
   check("3f.12", [43], "a line's first word is the command, and the rest are its arguments", async () => {
     same(await answers("echo a b"), "a|b", "“echo a b”")
-    same(await answers("  echo\t a   b  "), "a|b", "the same with more spaces and a tab")
+    same(await answers("  echo\t a   b  "), "a|b", "“echo a b” with extra spaces and a tab")
     same(await answers("echo"), "", "“echo” alone")
     same(await answers("later"), "now", "a command that returns a Promise")
   })
@@ -273,7 +273,7 @@ group("3f", "The console", () => {
     const one = await startConsole("n1", after, cluster)
     await startConsole("n2", after, cluster)
     requireAlive(await answers("ping n2", one.commands), "n2", "“ping n2”, while n2 is running")
-    mentions(await project.runLine(one.commands, "peers"), ["n2", "connected"], "“peers” after that")
+    mentions(await project.runLine(one.commands, "peers"), ["n2", "connected"], "“peers” after the ping")
   })
 })
 

@@ -45,9 +45,9 @@ declare const node: RaftNode
 step(node, { type: "up", by: 1 })
 // @ts-expect-error: no feature handles `sideways`
 step(node, { type: "sideways" })
-// @ts-expect-error: an `up` without `by`
+// @ts-expect-error: an `up` event requires `by`
 step(node, { type: "up" })
-// @ts-expect-error: a state is read-only
+// @ts-expect-error: the state is read-only
 node.currentTerm = 1
 
 /** Every Raft event has a unique `type`. */

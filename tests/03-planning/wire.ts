@@ -49,7 +49,7 @@ export async function clusterOf(...ids: readonly ServerId[]): Promise<Cluster> {
 
 export const portOf = (cluster: Cluster, id: ServerId): number => cluster[id]?.raft.port ?? 0
 
-// ---- The net under test. ------------------------------------------------------------------------------------------------
+// ---- The network under test. --------------------------------------------------------------------------------------------
 
 export interface Node {
   readonly net: RaftNet<Letter>

@@ -29,7 +29,7 @@ group("4a", "Reading a log", () => {
     }
   })
 
-  check("4a.5", [2], "termAt returns the base's term at the base's index; in an uncompacted log, both are 0", () => {
+  check("4a.5", [2], "termAt returns the base term at the base index; in an uncompacted log, both are 0", () => {
     same(project.termAt(emptyLog, 0), 0, "termAt index 0 of the empty log")
     same(project.termAt(logOf(3, 3), 0), 0, "termAt index 0 of a log with terms 3 3")
     same(project.termAt(compacted(3, 2, 4), 3), 2, "termAt index 3 of a log with base (3, 2)")
@@ -107,7 +107,7 @@ group("4b", "A leader appends a command", () => {
       `appendNewCommand with term 6 on a log with ${formatLog(before)}`,
     )
     const again = project.appendNewCommand(after, 6, "go")
-    same(again.entries.length, 4, "the same command again: the number of entries")
+    same(again.entries.length, 4, "the number of entries after appending the same command again")
   })
 
   check("4b.3", [4], "a command may be any JSON value, even null or false", () => {

@@ -137,7 +137,7 @@ group("4d", "A follower accepts messages that match its log", () => {
     const mine = { base: { index: 0, term: 0 }, entries: [{ term: 1, command: { a: 1, b: [2] } }] }
     const result = project.appendEntries(mine, 0, 0, [{ term: 1, command: { a: 2 } }])
     same(result.success, true, "an entry with the same index and term as one in the log, but a different command")
-    sameObject(result.log, mine, "the log already has that entry, so nothing changed: `result.log`")
+    sameObject(result.log, mine, "`result.log`, when the log already has that entry")
   })
 
   check("4d.8", [16], "entries with the same index but different terms conflict, even with equal commands", () => {
@@ -206,7 +206,7 @@ group("4e", "The paper's figures", () => {
         log = result.log
         if (result.success) break
       }
-      sameLog(log, logOf(...leader, 8), `follower (${name}), after prevIndex 10, 9, … until the message matches`)
+      sameLog(log, logOf(...leader, 8), `follower (${name}), after trying prevIndex 10, 9, … until a message matches`)
     }
   })
 

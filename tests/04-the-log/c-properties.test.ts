@@ -5,7 +5,7 @@ import { moved, places } from "../raft/places.ts"
 import { merge, termLists } from "../raft/two-logs.ts"
 import { compacted, entries, formatCall, formatLog, logOf, quick, sameLog, sameObject, unnatural } from "./logs.ts"
 
-/** All logs of up to four entries, with terms from 1 to 3, and with any number of entries already removed from the front. */
+/** All logs of up to four entries with terms from 1 to 3, compacted at every possible index. */
 const logs = termLists(4, 1, 3).flatMap((terms) =>
   [0, ...terms].map((_, gone) => compacted(gone, terms[gone - 1] ?? 0, ...terms.slice(gone))),
 )
@@ -28,7 +28,7 @@ const casesOf = (kind: Kind) => cases.filter((each) => kindOf(each) === kind)
 const tryMessages = (kind: Kind) => () => {
   const { seedShift } = settings()
   if (seedShift === 0) return casesOf(kind).forEach(requireMerged)
-  // With a secret seed, cases of all kinds are shuffled together. Otherwise, a function could guess the kind from its first few calls.
+  // With a secret seed, cases of all kinds are shuffled together. Otherwise, the code under test could guess the kind from the first few calls.
   const random = new Random(seedShift)
   for (const each of cases.toSorted(() => random.next() - 0.5))
     if (kindOf(each) === kind) requireMerged(each)
@@ -74,7 +74,7 @@ function areEqual(some: readonly Entry[], others: readonly Entry[]): boolean {
   return some.length === others.length && others.every((entry, i) => isSame(entry, some[i])) // `some` may come from the student's code and override `every`
 }
 
-/** Calls `body` on a nearly full stack, so that spreading entries into arguments overflows at 10,000 entries instead of 120,000. */
+/** Calls `body` on a nearly full stack, so that spreading entries as function arguments overflows it at 10,000 entries instead of 120,000. */
 function onFullStack(body: () => void): void {
   const fits = (count: number): boolean => {
     try {
@@ -180,13 +180,13 @@ group("4g", "Properties of every log and every message", () => {
     same(quick.termAt(long, 150_000), 1, `${scenario}: termAt the last index`)
     same(quick.entriesFrom(long, 1).length, 150_000, `${scenario}: the number of entries from index 1 on`)
     const longer = quick.appendNewCommand(long, 2, "new")
-    same(longer.entries.length, 150_001, `${scenario}, and a command: the number of entries`)
+    same(longer.entries.length, 150_001, `${scenario}, after appending a command: the number of entries`)
     const { log } = quick.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
-    same(log.entries.length, 150_002, `${scenario}, and two more from the leader: the number of entries`)
+    same(log.entries.length, 150_002, `${scenario} receives two more from the leader: the number of entries`)
     const late = quick.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
-    same(late.log.entries.length, 150_000, `${scenario}, and the first 12,000 again: the number of entries`)
+    same(late.log.entries.length, 150_000, `${scenario} receives the first 12,000 again: the number of entries`)
     const cut = quick.appendEntries(long, 10, 1, entries(11, [2]))
-    same(cut.log.entries.length, 11, `${scenario}, and a conflict at index 11: the number of entries`)
+    same(cut.log.entries.length, 11, `${scenario} receives a conflicting entry at index 11: the number of entries`)
 
     for (const each of cases.filter((_, number) => number % 499 === 0)) requireMerged(stretched(each, 500))
 
@@ -194,7 +194,7 @@ group("4g", "Properties of every log and every message", () => {
     onFullStack(() => {
       for (const there of [0, 6_000]) {
         const { success, log } = quick.appendEntries(logOf(1, ...Array<number>(there).fill(3), 4), 1, 1, newEntries)
-        const what = `12,000 term 3 entries, of which the log already has ${there}: success, and the number of entries`
+        const what = `12,000 entries from term 3, of which the log already has ${there}: success, and the number of entries`
         same([success, log.entries.length], [true, 12_001], what)
       }
     })

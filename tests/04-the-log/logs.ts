@@ -35,7 +35,7 @@ const frozen = subject<Project>({
   },
 })
 
-/** Calls each function again with unfrozen copies of its arguments and checks that it does not change them. */
+/** Calls each function again with unfrozen copies of its arguments and checks that the copies are not modified. */
 export const project: Project = intercept(frozen, (call, args, name) => {
   const answer = call(...args)
   const copies = structuredClone(args)

@@ -4,7 +4,7 @@ import { quick, rows } from "./project.ts"
 
 group("5d", "What a follower does", () => {
   rows(`
-    5d.1 [10] if a message matches its log, a follower appends the entries and replies with success
+    5d.1 [10] if a message matches a follower's log, the follower appends the entries and replies with success
       log 1 1 | AppendEntries, prevLog 2/1, entries 5 5 | log 1 1 5 5, success
 
     5d.2 [10] a conflicting entry is removed, along with all entries that follow it

@@ -29,7 +29,7 @@ function randomLogs(seed: number): readonly (readonly number[])[] {
   return fc.sample(logPairs, { seed, numRuns: 1 }).flatMap(({ theirs, mine }) => [theirs, mine])
 }
 
-/** Loses, duplicates and reorders messages, while the leader keeps sending heartbeats and receiving proposals. */
+/** Drops, duplicates and reorders messages while the leader keeps sending heartbeats and receiving proposals. */
 function runWithFaults(cluster: Cluster, random: Random, steps: number): void {
   for (let step = 0; step < steps; step++) {
     const at = random.chance(0.5) ? 0 : random.below(Math.max(1, cluster.inFlight.length))
@@ -125,11 +125,11 @@ group("5g", "The whole cluster", () => {
     }
     makeLogsEqual(cluster)
     const counts = cluster.nodes.map((node) => commands(node).length)
-    const scenario = "300 commands to n1, all messages delivered after each, then one more: commands in each log"
+    const scenario = "n1 replicates 300 commands one at a time, then one more: commands in each log"
     same(counts, [301, 301, 301], scenario)
   })
 
-  check("5g.20", [3, 21], "a follower that missed 2,000 terms and commands catches up", () => {
+  check("5g.20", [3, 21], "a follower catches up after missing 2,000 terms and their commands", () => {
     runForLong(quick, "decree")
   })
 
@@ -193,7 +193,7 @@ group("5g", "The whole cluster", () => {
     })
   })
 
-  check("5g.15", [19], "when all logs are the same, the servers stop sending", () => {
+  check("5g.15", [19], "when all logs are the same, the servers stop sending messages", () => {
     const cluster = clusterOf(figure6, 3)
     makeLogsEqual(cluster)
     cluster.beat("n1", 1)
@@ -210,7 +210,7 @@ group("5g", "The whole cluster", () => {
       const node = cluster.node(message.to)
       const again = JSON.parse(JSON.stringify(node)) as typeof node
       const [direct, copied] = [quick.step(node, message), quick.step(again, message)]
-      const scenario = `${cluster.story(3)}\nafter ${message.type}, on a server stored as JSON and loaded`
+      const scenario = `${cluster.story(3)}\nafter ${message.type}, on a server restored from JSON`
       same(JSON.stringify(copied.state), JSON.stringify(direct.state), `${scenario}: the state`)
       same(copied.effects, direct.effects, `${scenario}: the effects`)
       cluster.deliver()

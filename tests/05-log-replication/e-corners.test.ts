@@ -17,7 +17,7 @@ group("5h", "Corner cases", () => {
     5h.1 [1 20] \`lead\` changes no other fields
       log 1 2 2, votedFor n1, commitIndex 2, voters n1 n2, oldVoters n1 n3 n4 | lead | unchanged but role leader log nextIndex matchIndex, afresh
 
-    5h.2 [2 5] in a cluster of seven, \`lead\` sends to all other servers, even if the server has been the leader before
+    5h.2 [2 5] in a cluster of seven, \`lead\` sends an AppendEntries to all other servers, even if this server has been the leader before
       servers 7, log 1 1 2, nextIndex n2=9 n7=9, matchIndex n2=8 n7=8 | lead | AppendEntries to n2 n3 n4 n5 n6 n7
   `)
 
@@ -57,7 +57,7 @@ group("5h", "Corner cases", () => {
       ${formerLeader} or candidate, ${formerLeader} | heartbeatTimeout then propose | AppendEntries to none
       ${formerLeader} or candidate, ${formerLeader} | success 3 or success false    | unchanged, effects none
 
-    5h.7 [7] a leader sends to all followers on every heartbeatTimeout, even after a proposal
+    5h.7 [7] a leader sends an AppendEntries to all followers on every heartbeatTimeout, even after a proposal
       leader, log 1, matchIndex n2=1 n3=1 | propose then heartbeatTimeout | AppendEntries to n2 n3 | again | AppendEntries to n2 n3
 
     5h.8 [5] leaderCommit is the leader's commitIndex, even if the follower lacks that entry
@@ -95,7 +95,7 @@ group("5h", "Corner cases", () => {
     const node = leader("n1", { currentTerm: 5, log: logOf(...Array<number>(10_000).fill(5)) })
     const { state, effects } = project.step(node, { type: "propose", command: "one more" })
     const answers = effects.filter(({ type }) => type === "accepted" || type === "refused")
-    const scenario = "no follower has any of the leader's 10,000 entries; it receives a command"
+    const scenario = "the leader receives a command while no follower has any of its 10,000 entries"
     same(answers, [{ type: "accepted", index: 10_001, term: 5 }], `${scenario}: the reply`)
     same(state.log.entries.length, 10_001, `${scenario}: the number of entries`)
   })
@@ -142,7 +142,7 @@ group("5h", "Corner cases", () => {
       same(
         JSON.stringify([state, effects]),
         expected,
-        `${formatStep(node, event)}, again, after other calls\nstate and effects`,
+        `${formatStep(node, event)}, repeated after other calls\nstate and effects`,
       )
     }
   })

@@ -40,7 +40,7 @@ group("6a", "The leader commits", () => {
     6a.6 [1] a leader with no peers commits a command immediately
       leader, servers 1 | propose | commitIndex 1 | propose | commitIndex 2
 
-    6a.19 [1 4] with a single voter, a command is committed immediately, even if the leader also sends to a non-voting server
+    6a.19 [1 4] with a single voter, a command is committed immediately, even if the leader also replicates to a non-voting server
       leader, servers 1, nextIndex n2=1, matchIndex n2=0 | propose | commitIndex 1 | propose | commitIndex 2
 
     6a.7 [1] if the leader has peers, a proposal alone commits nothing
@@ -70,14 +70,14 @@ group("6a", "The leader commits", () => {
       leader, log (6/2) 5 5, commitIndex 6, matchIndex n2=6 n3=6 | success 7 | commitIndex 7
       leader, log (6/2) 5 5, commitIndex 6, matchIndex n2=6 n3=6 | success 6 | commitIndex 6
 
-    6a.13 [4] during a membership change, a majority of each list is needed
+    6a.13 [4] during a membership change, a majority of each voter list is needed
       leader, ${joint}, log 5                       | success 1, from n4 | commitIndex 0
       leader, ${joint}, log 5, matchIndex n4=1 n5=1 | success 1, from n9 | commitIndex 0
       leader, ${joint}, log 5, matchIndex n4=1      | success 1          | commitIndex 1
       leader, ${joint}, log 5 5 5 5, matchIndex n2=3 n4=4 n5=1 | success 1, from n3 | commitIndex 3
       leader, ${joint}, log 5 5 5 5, matchIndex n2=4 n3=1 n4=3 | success 1, from n5 | commitIndex 3
 
-    6a.14 [4] a non-voting server does not count, even if it is the leader
+    6a.14 [4] a non-voting server does not count towards a majority, even if it is the leader
       leader, log 5, nextIndex n9=2, matchIndex n9=0 | success 1, from n9 | commitIndex 0
       leader, voters n2 n3, log 5                    | success 1          | commitIndex 0
       leader, voters n2 n3, log 5, matchIndex n2=1   | success 1, from n3 | commitIndex 1

@@ -34,7 +34,7 @@ function allHave(cluster: Cluster, index: number, what: string): void {
   same(got, expected, `${what}\n${cluster.format()}\ncommitIndex and lastApplied of all servers`)
 }
 
-/** Figure 8 (b): n1 led in term 2 and sent an entry only to n2; n5 leads in term 3, with an entry that no other server has. */
+/** Figure 8 (b): n1's term 2 entry has reached only n2, and n5 is the leader of term 3, with an entry that no other server has. */
 function figure8b(): Cluster {
   const cluster = figure8()
   makeLeader(cluster, "n1", ["n1", "n2", "n3"])
@@ -69,7 +69,7 @@ group("6d", "The whole cluster", () => {
       cluster.settleOrFail()
     }
     cluster.beat("n1", 302, ({ lastApplied }) => lastApplied === 300) // a leader may send one entry per heartbeat
-    allHave(cluster, 300, "300 commands to n1, all messages delivered after each, then heartbeats")
+    allHave(cluster, 300, "n1 replicates 300 commands one at a time, then sends heartbeats")
   })
 
   check("6d.7", [1, 11], "a leader commits only when it can reach a majority of the servers", () => {
@@ -79,14 +79,14 @@ group("6d", "The whole cluster", () => {
     cluster.settleOrFail()
     for (let round = 0; round < 4; round++) cluster.heartbeat("n1")
     cluster.settleOrFail()
-    same(cluster.node("n1").commitIndex, 1, `n4 and n5 cut off, a command\n${cluster.format()}\nn1's commitIndex`)
+    same(cluster.node("n1").commitIndex, 1, `a command with n4 and n5 cut off\n${cluster.format()}\nn1's commitIndex`)
     cluster.cut("n1", "n2")
     cluster.propose("n1", "with two of five")
     cluster.beat("n1", 4)
     same(
       cluster.node("n1").commitIndex,
       1,
-      `n1 can reach only n2, another command\n${cluster.format()}\nn1's commitIndex`,
+      `n1 receives another command while it can reach only n2\n${cluster.format()}\nn1's commitIndex`,
     )
     cluster.cut()
     cluster.beat("n1")
@@ -126,7 +126,7 @@ group("6d", "The whole cluster", () => {
   check("6d.15", [7, 11], "a server cut off for 2,000 terms receives and commits all commands", () => {
     const cluster = runForLong(quick, "decree")
     cluster.beat("n1", 2)
-    allHave(cluster, endOf(cluster.node("n1").log), "n3 was cut off for 2,000 commands, then heartbeats from n1")
+    allHave(cluster, endOf(cluster.node("n1").log), "n3 misses 2,000 commands, then n1 sends heartbeats")
   })
 
   for (const [i, sizes] of ([[3], [5, 7, 9], [4, 6, 8]] as const).entries()) {

@@ -16,7 +16,7 @@ function served<M, R>(machine: StateMachine<M, R>, proposal: unknown, ...command
 /** Checks that `serve` throws if it is given `effect` but no proposal. */
 function needsProposal(effect: Effect, what: string): void {
   const serve = () => project.serve(machine, waitingFor("none"), [effect])
-  refuses(serve, "Error", ["proposal"], `serve with ${what} among the effects, and no proposal`)
+  refuses(serve, "Error", ["proposal"], `serve receives an effect (${what}) but no proposal`)
 }
 
 group("6e", "The application", () => {
@@ -48,7 +48,7 @@ group("6e", "The application", () => {
   check("6e.7", [14], "a null command is not passed to the machine", () => {
     const served = project.serve(machine, waitingFor("p 2/3"), [apply(1, null, 3), apply(2, "A", 3)])
     const expected = { service: { machine: ["A"] }, answers: [{ type: "applied", proposal: "p", result: 1 }] }
-    same(served, expected, "entries with commands null and A")
+    same(served, expected, "entries with the commands null and “A” are applied")
   })
 
   serving(`
@@ -127,7 +127,7 @@ group("6g", "Corner cases in the service", () => {
       new 5/4 | apply 5/1 | overwritten new
   `)
 
-  check("6g.5", [14, 15], "a leader's null entry also overwrites proposals at its index and later ones", () => {
+  check("6g.5", [14, 15], "a leader's null entry also overwrites proposals at or after its index", () => {
     const { service, answers } = project.serve(machine, waitingFor("a 2/1, b 3/1, c 4000/1"), [apply(2, null, 2)])
     const got = answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted()
     const expected = ["overwritten a", "overwritten b", "overwritten c"]
@@ -171,7 +171,7 @@ group("6g", "Corner cases in the service", () => {
   })
 
   check("6g.10", [17], "an accepted effect without a proposal causes an error, regardless of its index", () => {
-    needsProposal(accept(9), "accepted at 9")
+    needsProposal(accept(9), "accepted at index 9")
   })
 
   check("6g.12", [13, 15], "when an entry is applied, all affected proposals are answered in order", () => {

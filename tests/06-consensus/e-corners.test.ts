@@ -12,7 +12,7 @@ const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"
 
 group("6f", "Corner cases in commitment", () => {
   rows(`
-    6f.1 [4] during a membership change, neither list alone is enough
+    6f.1 [4] during a membership change, a majority of only one voter list is not enough
       leader, ${joint}, log 5, matchIndex n3=1              | success 1          | commitIndex 0
       leader, ${joint}, log 5, matchIndex n2=1 n3=1         | success 1, from n5 | commitIndex 1
       leader, ${joint}, log 2, matchIndex n2=1 n3=1 n4=1    | success 1, from n5 | commitIndex 0
@@ -56,7 +56,7 @@ group("6f", "Corner cases in commitment", () => {
   })
 
   rows(`
-    6f.5 [7 8] committing and applying change no other fields
+    6f.5 [7 8] committing and applying entries changes no other fields
       log 1 5, votedFor n3, leader n2 | AppendEntries, prevLog 2/5, leaderCommit 2 | unchanged but commitIndex lastApplied
       leader, log 1 5, nextIndex n3=2 | success 2 | unchanged but nextIndex matchIndex commitIndex lastApplied
   `)

@@ -44,7 +44,7 @@ group("7a", "Terms", () => {
     7a.5 [3] a request from an older term changes nothing
       ${anyRole} | ${oldRequests} | unchanged
 
-    7a.6 [3] a request from an older term is either ignored or refused in the server's own term
+    7a.6 [3] a request from an older term is either ignored or refused with a reply that carries the server's own term
       ${anyRole} | ${oldRequests} | at most a refusal
 
     7a.7 [4] a reply from an older term changes nothing

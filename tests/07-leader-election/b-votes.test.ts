@@ -23,23 +23,23 @@ group("7b", "Voting", () => {
     7b.4 [6 8] in a newer term, a server may vote again
       votedFor n3 or leader | RequestVote, term 6 | voteGranted, votedFor n2
 
-    7b.5 [7] a candidate with a later last term gets the vote, even if its log is shorter
+    7b.5 [7] a candidate whose last entry has a later term gets the vote, even if its log is shorter
       log 1 3 3       | RequestVote, lastLog 1/4         | voteGranted
       log 1 3 3       | RequestVote, term 6, lastLog 2/5 | voteGranted
       log 1 1 1 1 1 1 | RequestVote, term 6, lastLog 2/2 | voteGranted
 
-    7b.6 [7] a candidate with an earlier last term is refused, even if its log is longer
+    7b.6 [7] a candidate whose last entry has an earlier term is refused, even if its log is longer
       log 1 3 3 | RequestVote, lastLog 9/2         | voteGranted false
       log 1 3 3 | RequestVote, term 6, lastLog 4/1 | voteGranted false
       log 4     | RequestVote, term 6, lastLog 3/3 | voteGranted false
       log 1 2 3, votedFor n3, leader n3 or candidate, log 1 2 3 or leader, log 1 2 3 | RequestVote, term 7, lastLog 1/1 | voteGranted false, votedFor null, leader null
 
-    7b.7 [8] with equal last terms, the longer log is more up to date
+    7b.7 [8] if two logs end with the same term, the longer one is more up to date
       log 1 3 3 | RequestVote, lastLog 4/3         | voteGranted
       log 1 3 3 | RequestVote, lastLog 2/3         | voteGranted false
       log 1 3 3 | RequestVote, term 6, lastLog 1/3 | voteGranted false
 
-    7b.8 [8] a candidate with an equal log gets the vote, even if both logs are empty
+    7b.8 [8] a candidate whose log is as up to date as the voter's gets the vote, even if both logs are empty
       log 1 3 3 | RequestVote, lastLog 3/3 | voteGranted
       log none  | RequestVote, lastLog 0/0 | voteGranted
       log 1 3 3 | RequestVote, lastLog 0/0 | voteGranted false
@@ -79,7 +79,7 @@ group("7b", "Voting", () => {
       voters n2 n3     | RequestVote          | voteGranted, votedFor n2
       voters n2 n3 n4  | RequestVote, term 6, from n5 | voteGranted, votedFor n5
 
-    7b.14 [19] a candidate becomes a follower even if it does not know the leader
+    7b.14 [19] a candidate becomes a follower even if the leader is not in its voter list
       candidate | AppendEntries, from n4 | follower, leader n4
   `)
 
@@ -157,7 +157,7 @@ group("7d", "Winning", () => {
       candidate, servers 5, votesGranted n1 n2 | electionTimeout then voteGranted, from n3 | candidate, currentTerm 6
       candidate, servers 5, votesGranted n1 n2 | electionTimeout then voteGranted, from n3, term 5 | votesGranted n1, candidate, currentTerm 6
 
-    7d.8 [15] during a membership change, a majority of each list is needed
+    7d.8 [15] during a membership change, a majority of each voter list is needed
       candidate, ${joint}                     | voteGranted, from n4 | candidate
       candidate, ${joint}                     | voteGranted          | candidate
       candidate, ${joint}, votesGranted n1 n4 | voteGranted          | leader

@@ -23,7 +23,7 @@ function allFollow(cluster: Cluster, leader: string, expected: readonly string[]
 /** Checks that every server has committed its whole log. */
 function allHaveCommitted(cluster: Cluster): void {
   const late = cluster.nodes.filter(({ commitIndex, log }) => commitIndex !== endOf(log)).map(({ id }) => id)
-  same(late, [], `heartbeats\n${cluster.format()}\nservers that have not committed everything`)
+  same(late, [], `after heartbeats\n${cluster.format()}\nservers that have not committed everything`)
 }
 
 const isVote = ({ type }: { readonly type: string }) => type === "RequestVote" || type === "RequestVoteResponse"
@@ -35,7 +35,7 @@ group("7g", "The whole cluster", () => {
       elect(cluster, "n1")
       cluster.propose("n1", "set x 1")
       cluster.beat("n1")
-      allFollow(cluster, "n1", ["set x 1"], "n1 elected, a command, heartbeats")
+      allFollow(cluster, "n1", ["set x 1"], "n1 is elected, receives a command and sends heartbeats")
     })
   }
 
@@ -86,7 +86,7 @@ group("7g", "The whole cluster", () => {
     elect(cluster, "n2")
     cluster.propose("n2", "instead")
     cluster.beat("n2", 3)
-    same(commands(cluster.node("n1")), ["kept", "lost"], `n1 cut off\n${cluster.format()}\nn1's commands`)
+    same(commands(cluster.node("n1")), ["kept", "lost"], `n1 is cut off\n${cluster.format()}\nn1's commands`)
     cluster.cut()
     cluster.beat("n1", 1)
     cluster.beat("n2", 8)
@@ -147,7 +147,7 @@ group("7g", "The whole cluster", () => {
     cluster.beat("n1", 4)
     const before = cluster.history.committed
     cluster.restart("n1")
-    cluster.cut("n2", "n3", "n4", "n5") // (d) n5 is elected by all but n1
+    cluster.cut("n2", "n3", "n4", "n5") // (d) n5 is elected by every server except n1
     for (let times = 0; times < 3 && cluster.node("n5").role !== "leader"; times++) {
       cluster.timeout("n5")
       cluster.settleOrFail()
@@ -172,7 +172,7 @@ group("7g", "The whole cluster", () => {
     elect(cluster, "n1")
     cluster.propose("n1", "new")
     cluster.beat("n1", 20)
-    holds(cluster.hasEqualLogs(), cluster.story(), "all logs the same", cluster.format())
+    holds(cluster.hasEqualLogs(), cluster.story(), "all logs to be the same", cluster.format())
     allHaveCommitted(cluster)
   })
 

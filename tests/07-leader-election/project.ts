@@ -32,7 +32,7 @@ export function elect(cluster: Cluster, id: string, tries = 1): void {
 }
 
 /**
- * Whether a message reaches the handler of another feature that is composed with the project's `election`, as in project 11.
+ * Whether a message reaches a second feature's handler when that feature is composed with `election`, as in project 11.
  * Always false for a program written in another language, which has no features to compose.
  */
 export function handledWithElection(node: RaftNode, message: Envelope): boolean {
