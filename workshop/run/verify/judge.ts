@@ -37,7 +37,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
     bugs: { total: bugs.length, killed: bugs.length - survivors.length, survivors: survivors.map(({ id }) => id) },
     variants: { total: variants.length, passed: variants.length - failed.length, failed: failed.map(({ id }) => id) },
     problems: [
-      ...own.flatMap(([job, checks]) => harnessProblems(jobName(job), checks)),
+      ...own.flatMap(([job, checks]) => harnessProblems(jobName(job), checks)).slice(0, 1), // it recurs in most runs
       ...failuresIn(`${stage.n} reference`, reference),
       ...ruleProblems(readSpec(stage), reference, bugs),
       ...skeletonProblems(skeleton),
@@ -76,7 +76,8 @@ export function harnessProblems(name: string, checks: Checks): readonly string[]
 function failuresIn(name: string, checks: Checks): readonly string[] {
   const reasons = new Map<string, string[]>()
   for (const { id, failure } of checks)
-    if (failure) reasons.set(failure.summary, [...(reasons.get(failure.summary) ?? []), id])
+    if (failure && failure.kind !== "harness")
+      reasons.set(failure.summary, [...(reasons.get(failure.summary) ?? []), id])
   return [...reasons].map(([reason, [first = "", ...others]]) => {
     const more = others.length > 0 ? ` and ${others.length} more` : ""
     return `${name}: ${first}${more}: ${reason}`
