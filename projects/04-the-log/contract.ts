@@ -27,7 +27,7 @@ export interface Log {
 }
 
 export interface AppendResult {
-  /** Whether the log had an entry at `prevIndex` with term `prevTerm`. */
+  /** Whether the log had an entry at `prevIndex` with term `prevTerm`. For a `prevIndex` below the base, see rule 17. */
   readonly success: boolean
   /** The resulting log. If nothing changed, this is the same object that was passed in. */
   readonly log: Log

@@ -55,6 +55,9 @@ export function start(stageText: string | undefined, { language }: { readonly la
     `               ${dim(`${count(rules.length, "rule")}, ${count(hints.length, "hint")}`)}`,
     `The types      ${cyan(`${folder("projects", stage)}/contract.ts`)}`,
     `You write      ${own === undefined ? (core ?? []).join("\n               ") : cyan(own)}`,
+    ...(own === undefined
+      ? []
+      : [`Your language  ${cyan("docs/languages.md")} ${dim("lists what differs from the spec")}`]),
     ...(spec.isChoice ? [`               ${dim("any one chapter; our code fills in the unwritten ones")}`] : []),
     ...(further?.length
       ? [

@@ -33,10 +33,14 @@ const fields: Readonly<Record<string, readonly string[]>> = {
 /** In project 6, these fields are opaque to the program. They can hold any value, and must be returned unchanged. */
 const passedOn = ["initial", "machine", "state", "result", "proposal"]
 
+const noStart = "your program does not start: look for a compile error in the output above"
+
 type Program = ReturnType<typeof start>
 /** Idle programs, ready for the next call. A program that was interrupted or sent an invalid reply is not reused. */
 const idle: Program[] = []
 let calls = 0
+/** Whether the first program replied. If it did not, no other is started, so that a compile error is printed only once. */
+let starts: boolean | undefined
 let buffer = Buffer.alloc(1 << 16)
 
 // The lab reloads this module after each change. Stop any programs started by the previous copy.
@@ -73,7 +77,9 @@ function call(program: Program, name: string, args: Args): Line {
   const isData = name.endsWith("step") // most calls are to a `step`, whose arguments are plain data
   for (let sent: object = { id, call: name, args }; ;) {
     const text = exchange(program, JSON.stringify(sent, isData ? undefined : replace))
-    if (!text.endsWith("\n")) throw toError(`your program exited during \`${name}\`: check its output`)
+    starts ??= text !== ""
+    if (!text.endsWith("\n"))
+      throw toError(starts ? `your program exited during \`${name}\`: check its output` : noStart)
     const line = JSON.parse(text, held.length > 0 ? restore : undefined) as Line
     if (!line.ask && line.id !== id) throw toError(`your program did not reply to \`${name}\`: it wrote ${text}`)
     if (!line.ask) return line
@@ -130,6 +136,7 @@ async function serve(file: string, name: string, options: Options) {
 /** Returns a project's exports. `file` is the student's file, without its extension. */
 export function functionsIn<P extends object>(file: string): P {
   const run = (name: string, args: Args): unknown => {
+    if (starts === false) throw toError(noStart)
     const program = idle.pop() ?? start()
     const line = call(program, `${file}.${name}`, args)
     idle.push(program)

@@ -89,10 +89,12 @@ test.skipIf(!hasGo)("our Go solutions pass and buggy versions fail", async () =>
   )
   expect(await run(bad, "4a.2", "4b.1", "4d.3")).toEqual({
     "4a.2": expect.stringMatching(/index out of range .* \(projects\/go\/the_log.go:\d+\)/),
-    "4b.1": expect.stringContaining("your program exited during `the_log.appendNewCommand`"),
+    "4b.1": expect.stringMatching(/TimeoutError: .* \(projects\/go\/the_log.go:\d+\)/),
     "4d.3": expect.stringMatching(/^expected /),
   })
-  expect(printed).toMatch(/it took too long[^]*the_log.go:\d+/)
+  const broken = await run(solved("go", ["the_log.go", "func lastTerm", "fun lastTerm"]), "4a.1", "4a.2")
+  expect(broken["4a.2"]).toContain("your program does not start")
+  expect(printed.match(/the_log.go:\d+/g)).toHaveLength(1)
 })
 
 test.skipIf(!hasPython)("`grade` runs other languages only with --trust", async () => {

@@ -5,13 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"log"
-	"math"
 	"os"
 	"reflect"
 	"runtime"
 	"runtime/debug"
 	"strings"
-	"sync/atomic"
+	"syscall"
 	"time"
 )
 
@@ -24,30 +23,28 @@ var functions = map[string]any{
 }
 var input, output = json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 
-// ticks measures the current call in tenths of a second. On a busy machine, time spent waiting for the CPU is not counted.
-var ticks atomic.Int64
-
-// watch stops the program if it is in an infinite loop, and prints a stack trace.
-func watch() {
-	for ticks.Add(1) < 10 {
-		time.Sleep(100 * time.Millisecond)
-	}
-	stacks := make([]byte, 1<<16)
-	_, stack, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "goroutine 1 ")
-	log.Fatal("it took too long: ", stack)
-}
-
 func read(line any) {
-	ticks.Store(math.MinInt64) // the next call may not arrive for hours
 	if input.Decode(line) != nil {
 		os.Exit(0)
 	}
-	ticks.Store(0)
+}
+
+func reply(id int, results []any, problem any) {
+	if err := output.Encode(map[string]any{"id": id, "results": results, "error": problem}); err != nil {
+		log.Fatal(err)
+	}
+}
+
+// giveUp reports where a call is stuck. Go cannot stop a goroutine, so the program then restarts itself.
+func giveUp(id int) {
+	stacks := make([]byte, 1<<16)
+	_, stack, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "goroutine 1 ")
+	reply(id, nil, map[string]any{"name": "TimeoutError", "message": "it took too long: an infinite loop?", "stack": stack})
+	log.Fatal(syscall.Exec(os.Args[0], os.Args, os.Environ()))
 }
 
 func main() {
 	os.Stdout = os.Stderr // keeps your own output out of the replies
-	go watch()
 	for {
 		var call struct {
 			ID   int
@@ -55,14 +52,12 @@ func main() {
 			Args []JSON
 		}
 		read(&call)
-		results, problem := run(reflect.ValueOf(functions[call.Call]), call.Args)
-		if err := output.Encode(map[string]any{"id": call.ID, "results": results, "error": problem}); err != nil {
-			log.Fatal(err)
-		}
+		results, problem := run(call.ID, reflect.ValueOf(functions[call.Call]), call.Args)
+		reply(call.ID, results, problem)
 	}
 }
 
-func run(function reflect.Value, args []JSON) (results []any, problem any) {
+func run(id int, function reflect.Value, args []JSON) (results []any, problem any) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			name := strings.TrimPrefix(fmt.Sprintf("%T", cause), "main.")
@@ -77,6 +72,7 @@ func run(function reflect.Value, args []JSON) (results []any, problem any) {
 		}
 		values[i] = value.Elem()
 	}
+	defer time.AfterFunc(time.Second, func() { giveUp(id) }).Stop()
 	for _, result := range function.Call(values) {
 		results = append(results, result.Interface())
 	}

@@ -1,6 +1,9 @@
 package main
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"fmt"
+)
 
 // Given: the types for projects 3 to 7. Each contract.ts explains their fields.
 
@@ -15,6 +18,8 @@ type Entry struct {
 	Term    int  `json:"term"`
 	Command JSON `json:"command"`
 }
+
+func (entry Entry) String() string { return fmt.Sprintf("{%d %s}", entry.Term, entry.Command) }
 
 type Log struct {
 	Base struct {

@@ -9,10 +9,11 @@ import sys
 import traceback
 
 answers, sys.stdout = open(1, "w"), sys.stderr  # keeps your own output out of the replies
+sys.stderr.reconfigure(line_buffering=True, write_through=False)  # one write per printed line
 encode = json.JSONEncoder(check_circular=False, separators=(",", ":")).encode
 names = {"ValueError": "RangeError", "NotImplementedError": "NotImplemented"}
 ticks = {signal.SIGPROF: 5, signal.SIGALRM: 1}  # for CPU time and for elapsed time
-used = 0
+used = -math.inf
 
 
 def tick(kind, _):
@@ -20,18 +21,20 @@ def tick(kind, _):
     global used
     used += ticks[kind]
     if used > 10:
-        raise TimeoutError("it took too long")
+        raise TimeoutError("it took too long: an infinite loop?")
 
 
 def read():
     global used
-    used = -math.inf  # the next call may not arrive for hours
-    line = sys.stdin.buffer.readline() or os._exit(0)  # exits even if other threads are running
+    line = sys.stdin.buffer.readline() or os._exit(0)  # even if other threads are running
+    message = json.loads(line, object_hook=Data if b'"$held"' in line else None)
     used = 0
-    return json.loads(line, object_hook=Data if b'"$held"' in line else None)
+    return message
 
 
 def write(**message):
+    global used
+    used = -math.inf  # only your code is timed, and the next call may not arrive for hours
     print(encode(message), file=answers, flush=True)  # without a buffer, a signal would cut off long lines
 
 

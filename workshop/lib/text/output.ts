@@ -18,7 +18,8 @@ export function outputPrinter(): (text: string, check: string) => void {
     current = check
     shown += lines.length
     for (const line of lines) print(dim(`│   ${line.slice(0, 300)}`))
-    if (shown > maxLines) print(dim("│ … further output from your code is not shown"))
+    if (shown > maxLines)
+      print(dim("│ … further output from your code is not shown; use --check to run a single check"))
   }
 }
 
