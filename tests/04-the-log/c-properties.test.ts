@@ -22,23 +22,39 @@ const cases = logs.flatMap((log) => messages.map((message) => ({ log, ...message
 type Case = (typeof cases)[number]
 type Kind = "refused" | "across the base" | "unchanged" | "appended" | "replaced"
 
-/** Returns all cases (a small log and a small message) of the given kind. */
-const casesOf = (kind: Kind) => cases.filter((each) => kindOf(each) === kind)
+/** Returns a random log, and a message from a leader whose log starts with the same entries. */
+function randomCase(random: Random): Case {
+  const after = (terms: readonly number[]): readonly number[] => {
+    let term = terms.at(-1) ?? 1 + random.below(50)
+    return [...terms, ...Array.from({ length: random.below(12) }, () => (term += random.pick([0, 0, 1, 1, 7])))]
+  }
+  const common = after([])
+  const [own, leaders] = [after(common), after(common)]
+  const gone = random.chance(0.5) ? 0 : random.below(own.length + 1)
+  const prevIndex = random.below(leaders.length + 1)
+  const prevTerm = leaders[random.chance(0.9) ? prevIndex - 1 : 0] ?? 0
+  const sent = entries(prevIndex + 1, leaders.slice(prevIndex, prevIndex + random.below(12)))
+  return { log: compacted(gone, own[gone - 1] ?? 0, ...own.slice(gone)), prevIndex, prevTerm, sent }
+}
 
-const tryMessages = (kind: Kind) => () => {
+/** Calls `test` with every case of the given kind. With a secret seed, the cases are random, so their answers cannot be recorded. */
+function forCases(kind: Kind, test: (each: Case) => void): void {
   const { seedShift } = settings()
-  if (seedShift === 0) return casesOf(kind).forEach(requireMerged)
-  // With a secret seed, cases of all kinds are shuffled together. Otherwise, the code under test could guess the kind from the first few calls.
   const random = new Random(seedShift)
-  for (const each of cases.toSorted(() => random.next() - 0.5))
-    if (kindOf(each) === kind) requireMerged(each)
-    else
+  for (const each of seedShift === 0 ? cases : Array.from({ length: 2_000 }, () => randomCase(random)))
+    if (kindOf(each) === kind) test(each)
+    else if (seedShift !== 0)
       try {
-        quick.appendEntries(each.log, each.prevIndex, each.prevTerm, each.sent)
+        quick.appendEntries(each.log, each.prevIndex, each.prevTerm, each.sent) // so that earlier calls do not reveal the kind
       } catch {
         // another check covers this case
       }
 }
+
+const tryMessages = (kind: Kind) => () => forCases(kind, requireMerged)
+
+/** The usual invalid numbers, and two that depend on the seed. */
+const invalid = (): readonly number[] => [...unnatural, -2 - settings().seedShift, 0.25 + settings().seedShift]
 
 function kindOf({ log, prevIndex, prevTerm, sent }: Case): Kind {
   if (prevIndex < log.base.index) return "across the base"
@@ -105,14 +121,14 @@ group("4g", "Properties of every log and every message", () => {
   check("4g.5", [9, 11, 14, 15, 18], "no entry is removed unless there is a conflict", tryMessages("unchanged"))
 
   check("4g.6", [16], "Log Matching: an index and a term identify an entry, regardless of its command", () => {
-    for (const { log, prevIndex, prevTerm, sent } of casesOf("unchanged")) {
+    forCases("unchanged", ({ log, prevIndex, prevTerm, sent }) => {
       const copies = sent.map(({ term }, i) => ({ term, command: i === 0 ? "another" : i }))
       sameObject(
         quick.appendEntries(log, prevIndex, prevTerm, copies).log,
         log,
         `${formatCall(log, prevIndex, prevTerm, sent)}, with different commands`,
       )
-    }
+    })
   })
 
   check("4g.7", [6, 8, 12, 13, 14, 17], "messages are handled the same way when indexes and terms are large", () => {
@@ -122,7 +138,8 @@ group("4g", "Properties of every log and every message", () => {
   })
 
   check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are correct for all small logs and for large numbers", () => {
-    for (const place of places) {
+    const { seedShift } = settings()
+    for (const place of seedShift === 0 ? places : [{ indexes: seedShift, terms: seedShift >> 3 }]) {
       for (const log of logs.map((small) => moved(small, place))) {
         const { base, entries } = log
         const end = base.index + entries.length
@@ -143,6 +160,8 @@ group("4g", "Properties of every log and every message", () => {
           { base, entries: [...entries, { term: last + 1, command: "x" }] },
           `${scenario}: appendNewCommand, term ${last + 1}`,
         )
+        for (const index of [base.index, end + 2])
+          refuses(() => quick.entriesFrom(log, index), "RangeError", ["index"], `${scenario}: entriesFrom ${index}`)
         for (const older of [last - 1, Math.min(0, last - 1)])
           refuses(
             () => quick.appendNewCommand(log, older, "x"),
@@ -156,7 +175,7 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.9", [6], "one invalid term at any position in a message causes a RangeError", () => {
     const terms = Array<number>(300).fill(2)
-    for (const wrong of unnatural)
+    for (const wrong of invalid())
       for (const at of [0, 1, 2, 150, 298, 299])
         for (const [log, prevIndex, prevTerm] of [
           [logOf(), 0, 0],

@@ -1,7 +1,8 @@
 import { check, forSeeds, group, holds, same } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
-import { figure3 } from "../raft/reference.ts"
-import { happens, stateProperty } from "./laws.ts"
+import { Random } from "../../workshop/lib/random.ts"
+import { figure3, inspect, properties } from "../raft/reference.ts"
+import { happens, sometimesNames, stateProperty } from "./laws.ts"
 import { walk } from "./schedules.ts"
 import { always, project, says, sometimes } from "./project.ts"
 import { correct, withBugs, withVariants } from "./rafts.ts"
@@ -254,6 +255,20 @@ group("8a", "Properties", () => {
       "                                  | n3 leader 9 log 5 7               | n3 commitIndex 2 |                       | does not
   `)
 
+  check("8a.27", [9], "the `sometimes` properties are true at the right moments of random schedules", () => {
+    forSeeds(827, 6, (seed) => {
+      for (const { moment } of walk(correct, 3, seed, 250))
+        for (const ours of properties)
+          if (
+            moment &&
+            ours.kind === "sometimes" &&
+            sometimesNames.includes(ours.name) &&
+            sometimes(ours.name).happens(moment) !== ours.happens(moment)
+          )
+            judges(ours.name, moment, ours.happens(moment) ? "happens" : "does not", "a correct Raft")
+    })
+  })
+
   check("8a.22", [11], "`inspect` returns the first broken property's name and description", () => {
     const fine = stateProperty("fine", () => null)
     const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
@@ -268,6 +283,11 @@ group("8a", "Properties", () => {
     asks([wrong, late], { property: "wrong", what: "all wrong" })
     asks([fine, rare], null)
     asks([], null)
+    forSeeds(822, 20, (seed) => {
+      const random = new Random(seed)
+      const some = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
+      asks(some, inspect(some, moment))
+    })
     const second = momentOf("n1 leader 7, n2 candidate 7", "n2 leader", "led 7=n1")
     const what = says("Election Safety", second)
     same(

@@ -4,7 +4,7 @@ import { candidate, leader, logOf, server, servers, vote } from "../raft/build.t
 import { formatNode } from "../raft/format.ts"
 import { actRows, acts, formatWorld, worldOf } from "./action-rows.ts"
 import { actionsOf, messageOf, scheduleOf } from "./actions.ts"
-import { act, begin } from "../raft/reference.ts"
+import { act, begin, replay } from "../raft/reference.ts"
 import { noServer } from "./laws.ts"
 import { walk } from "./schedules.ts"
 import { project } from "./project.ts"
@@ -277,6 +277,13 @@ group("8b", "The cluster", () => {
       history,
     })
     same(partsOf(world), partsOf(end), `${scenario}: the world at the end`)
+    const limit = noServer("a low term", ({ currentTerm }) => currentTerm > seed % 4)
+    const [got, ours] = [project.replay, replay].map((each) => each(raft, { servers, actions }, [limit]))
+    same(
+      [got?.violation, got?.schedule],
+      [ours?.violation, ours?.schedule],
+      `a random schedule, replayed until a term exceeds ${seed % 4}`,
+    )
   }
   const title = "in random schedules, every action produces the right world and moment"
   check("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, isRight))

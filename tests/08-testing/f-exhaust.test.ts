@@ -2,7 +2,7 @@ import { check, forSeeds, group, same } from "#suite"
 import type { ExhaustProgress } from "../../projects/08-testing/contract.ts"
 import { exhaust } from "../raft/reference.ts"
 import { exhaustRow, exhaustRows, formatSearch } from "./exhaust-rows.ts"
-import { sometimesNames } from "./laws.ts"
+import { lawsOf, sometimesNames } from "./laws.ts"
 import { project } from "./project.ts"
 import { protocolOf } from "./protocols.ts"
 
@@ -195,10 +195,16 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check("8f.26", [33, 34], "for additional random protocols, the number of states and the depth match ours", () => {
     forSeeds(8600, 8, (seed) => {
       const [what, raft] = protocolOf("random", String(seed))
-      const bounds = { servers: 2, terms: 1, entries: 0, messages: 2, crashes: 0 }
-      const options = { raft, bounds, symmetry: false, properties: [] }
-      const { states, depth } = exhaust(options)
-      same(project.exhaust(options), { states, depth }, `${what}\n${formatSearch(options)}`)
+      const bounds = {
+        servers: seed % 4 === 0 ? 3 : 2,
+        terms: 1,
+        entries: 0,
+        messages: seed % 4 === 0 ? 1 : 2,
+        crashes: 0,
+      }
+      const options = { raft, bounds, symmetry: seed % 2 === 0, properties: lawsOf("steps-back") }
+      const { states, depth, never } = exhaust(options)
+      same(project.exhaust(options), { states, depth, never }, `${what}\n${formatSearch(options)}`)
     })
   })
 

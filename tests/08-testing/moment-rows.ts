@@ -1,4 +1,4 @@
-import { holds, same, show } from "#suite"
+import { holds, same, settings, show } from "#suite"
 import type { Log, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { History, Moment } from "../../projects/08-testing/contract.ts"
 import { candidate, compacted, entries, leader, server, servers } from "../raft/build.ts"
@@ -22,7 +22,11 @@ import { formatMoment } from "./format.ts"
  */
 export const momentRows = (property?: string) =>
   checksOf(
-    reader((cells) => {
+    reader((written) => {
+      // Terms in the forties depend on the seed, so that a fixed sentence cannot mention them all.
+      const cells = written.map((cell) =>
+        cell.replace(/\b4\d\b/g, (term) => String(Number(term) + settings().seedShift)),
+      )
       const [name = "", nodes = "", after = "", history = "", verdict = ""] =
         property === undefined ? cells : [property, ...cells]
       const [, how = "", what = ""] = /^([^:]+)(?:: (.+))?$/.exec(verdict) ?? []

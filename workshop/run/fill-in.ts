@@ -89,6 +89,7 @@ export function completed(text: string, tree: string, path: string, tested: Fill
   if (!existsSync(file)) return text
   const ours = exportsOf(readFileSync(file, "utf8"))
   const filledIn = isTested ? new Set(furtherParts(tree, stage, path).map((each) => each.name)) : ours
+  if (tested === 8) ours.delete("appendEntries") // project 8's checks could find bugs by comparing a Raft with it
   const all = declarationsOf(text)
   const open = unwrittenAmong(all)
   const functions = all.filter(({ kind }) => /function|class/.test(kind))

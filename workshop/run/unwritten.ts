@@ -23,7 +23,7 @@ export function declarationsOf(text: string): readonly Declaration[] {
   })
 }
 
-export function exportsOf(text: string): ReadonlySet<string> {
+export function exportsOf(text: string): Set<string> {
   const lists = [...text.matchAll(/\bexport ?\{([^{}]*)\}/g)].flatMap(([, names = ""]) => names.split(","))
   const listed = lists.map((each) => each.trim().split(" as ").at(-1) ?? "")
   return new Set([...listed, ...declarationsOf(text).map(({ name }) => name)])

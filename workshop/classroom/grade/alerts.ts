@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs"
 import { SourceMap, type SourceMapPayload } from "node:module"
 import { join } from "node:path"
+import { deflateRawSync } from "node:zlib"
 import { Linter, type Rule, type SourceCode } from "eslint"
 import { isShipped } from "../../lib/skeletons.ts"
 import { root, stages } from "../../lib/stages.ts"
@@ -151,7 +152,7 @@ export async function alertsIn(
   const found = read
     .filter((path) => path.startsWith("projects/") && !files.has(path) && !existsSync(join(root, path)))
     .map((path) => `${path}: (not among the submitted files)`)
-  let total = 0
+  let [total, raftSize] = [0, 0]
   for (const [path, bytes] of files) {
     const text = String(bytes)
     const project = stages.find(({ name }) => path.startsWith(`projects/${name}/`))?.n
@@ -161,6 +162,9 @@ export async function alertsIn(
     const isOwnRaft = graded === 8 && stage > 4 && stage < 8 // project 8 does not need the student's own Raft
     const isOthers = stage < 3 || stage > graded || isOwnRaft || (stage < graded && path.includes("/given/"))
     if (graded >= 4 && graded <= 8 && isOthers) found.push(`${path}: (a file from another project)`)
+    if (graded > 3 && stage > 3 && stage < 8) raftSize += deflateRawSync(text).length // a table stays large however it is written
+    if (raftSize > 8_000 * Math.max(1, Math.min(4, graded - 3)))
+      found.push(`${path}: (too much code: recorded answers?)`)
     const lines = text.split("\n")
     total += text.length
     const odd =
