@@ -38,7 +38,7 @@ export function search({
   return { schedules, actions, found, never: [...awaited] }
 }
 
-/** Runs one random schedule, up to its first violation. Any `sometimes` property that comes true is removed from `awaited`. */
+/** Runs one random schedule, up to its first violation. Any `sometimes` property that is satisfied is removed from `awaited`. */
 export function tryOut(
   raft: Raft,
   servers: number,
@@ -155,7 +155,7 @@ function choose({ nodes, inFlight }: World, weather: Weather, next: Random, coun
 /** Commonly used commands. Clients repeat commands, even committed ones, and some distinct commands look alike. */
 const usual: readonly Json[] = ["x", "5", 5, null, "", ["x"], "long ".repeat(20)]
 
-/** Every second command is unique, so that entries from different leaders differ. */
+/** Every other command is unique, so that entries from different leaders differ. */
 function commandFor(count: number): Json {
   return count % 2 === 0 ? `c${String(count)}` : (usual[count % usual.length] ?? null)
 }

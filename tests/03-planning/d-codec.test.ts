@@ -98,7 +98,7 @@ group("3d", "Packets as bytes", () => {
     }
   })
 
-  check("3d.3", [19], "any packet is the same after encoding and decoding", () => {
+  check("3d.3", [19], "every packet is unchanged after encoding and decoding", () => {
     const roundTrip = (packet: Packet) => {
       same(project.decodeMessage(project.encodeMessage(packet)), packet, "encoded and decoded")
     }

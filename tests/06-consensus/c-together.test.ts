@@ -20,7 +20,7 @@ function figure8(): Cluster {
   return new Cluster(quick, nodes, "decree")
 }
 
-/** Has the leader send four heartbeats while the given servers are cut off from the rest. */
+/** Makes the leader send four heartbeats while the given servers are cut off from the rest. */
 function among(cluster: Cluster, leaderId: string, ...ids: readonly string[]): void {
   cluster.cut(...ids)
   cluster.beat(leaderId, 4)

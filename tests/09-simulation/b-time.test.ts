@@ -39,7 +39,7 @@ const clockRow = reader((cells) => {
 })
 const clockRows = checksOf(clockRow)
 
-/** Returns a function that executes a cell's actions and returns the callbacks called. */
+/** Returns a function that executes a cell's actions and reports which callbacks fired. */
 function playOn(clock: VirtualClock): (cell: string) => readonly string[] {
   const cancels = new Map<string, () => void>()
   const tasks = new Map<string, readonly string[]>()

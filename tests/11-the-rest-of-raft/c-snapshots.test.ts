@@ -155,7 +155,7 @@ group("11c", "Installing a snapshot", () => {
 
 group("11c", "Sending a snapshot", () => {
   rowsWith(["snapshots"])(`
-    11c.25 [12] a follower that needs removed entries is sent the snapshot
+    11c.25 [12] if a follower needs compacted entries, it is sent the snapshot
       log (5/3) 4 4, elected | n2 has 0 | InstallSnapshot to n2 term 6 lastIncludedIndex 5 lastIncludedTerm 3 offset 0
 
     11c.26 [12] other followers are not sent the snapshot, not even one whose log ends with the last removed entry

@@ -59,7 +59,7 @@ const raftOptions = (command: Command, servers: number): Command =>
       "--bug <id>",
       "use the reference with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
     )
-    .addOption(whose("tools", "which project 8 (or 9) to use as the tool (default: yours once it passes its checks)"))
+    .addOption(whose("tools", "whose project 8 (or 9) tools to use (default: yours, once they pass their checks)"))
 
 raftOptions(program.command("search"), 3)
   .description("run random schedules on a Raft implementation to find a short counterexample to a Figure 3 property")

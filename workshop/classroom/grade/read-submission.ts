@@ -51,7 +51,7 @@ export function readSubmission({ folder, commit }: Submission, wanted: readonly 
   const places = placesOf(all, wanted, remarks)
   const files = new Map<string, Buffer>()
   let total = 0
-  // The projects being graded are read first, so that other files cannot use up the limits.
+  // The projects being graded are read first, so that other files cannot use up the quota.
   const isGraded = ({ path }: SubmittedFile): boolean => wanted.some(({ name }) => path.includes(name))
   for (const { path, size, read } of [...all.filter(isGraded), ...all.filter((file) => !isGraded(file))]) {
     const place = places.find(({ from }) => path.startsWith(from))
