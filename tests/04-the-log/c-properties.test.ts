@@ -210,12 +210,13 @@ group("4g", "Properties of every log and every message", () => {
     for (const each of cases.filter((_, number) => number % 499 === 0)) requireMerged(stretched(each, 500))
 
     const newEntries = entries(2, Array<number>(12_000).fill(3))
-    onFullStack(() => {
-      for (const there of [0, 6_000]) {
-        const { success, log } = quick.appendEntries(logOf(1, ...Array<number>(there).fill(3), 4), 1, 1, newEntries)
-        const what = `12,000 entries from term 3, of which the log already has ${there}: success, and the number of entries`
+    for (const there of [0, 6_000]) {
+      const before = logOf(1, ...Array<number>(there).fill(3), 4) // on a full stack, this would leave V8 no room to compile
+      onFullStack(() => {
+        const { success, log } = quick.appendEntries(before, 1, 1, newEntries)
+        const what = `12,000 term 3 entries, of which the log already has ${there}: success, and the number of entries`
         same([success, log.entries.length], [true, 12_001], what)
-      }
-    })
+      })
+    }
   })
 })

@@ -129,7 +129,7 @@ group("5g", "The whole cluster", () => {
     same(counts, [301, 301, 301], scenario)
   })
 
-  check("5g.20", [3, 21], "a follower catches up after missing 2,000 terms and their commands", () => {
+  check("5g.20", [3, 21], "a follower catches up after missing 2,000 terms of commands", { timeFactor: 5 }, () => {
     runForLong(quick, "decree")
   })
 

@@ -8,6 +8,9 @@ import { cagedCommand, unlinkRepository, environment, linkRepository, type Cage 
 import { reportReader, type CheckReport, type Report, type Request } from "./messages.ts"
 import { BrokenSuite } from "./bundle-suite.ts"
 
+/** Node 20 optimizes code so early that compiling takes a third of the time in short runs. Later versions do not have this option. */
+const optimizeLater = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []
+
 /** Thrown when a suite's process exits unexpectedly. */
 export class ProcessDied extends Error {
   override readonly name = "Died"
@@ -42,7 +45,7 @@ export class SuiteProcess {
 
   /** @param program  a file with the output of `bundleSuite` */
   constructor(program: string, env: NodeJS.ProcessEnv, cage?: Cage) {
-    const start = ["--no-warnings", "--enable-source-maps", program]
+    const start = [...optimizeLater, "--no-warnings", "--enable-source-maps", program]
     const [command, args] = cage
       ? cagedCommand({ ...cage, readable: [...cage.readable, program] }, start)
       : [process.execPath, start]
