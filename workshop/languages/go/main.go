@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -29,14 +30,24 @@ func read(line any) {
 	}
 }
 
-func reply(id int, results []any, problem any) {
+func reply(id int64, results []any, problem any) {
 	if err := output.Encode(map[string]any{"id": id, "results": results, "error": problem}); err != nil {
 		log.Fatal(err)
 	}
 }
 
-// giveUp reports where a call is stuck. Go cannot stop a goroutine, so the program then restarts itself.
-func giveUp(id int) {
+// running is the id of the call in progress, or 0. Setting a timer for each call would be much slower.
+var running atomic.Int64
+
+// watch reports where a call is stuck after a second. Go cannot stop a goroutine, so the program then restarts itself.
+func watch() {
+	var id int64
+	for ticks := 0; ticks < 10; ticks++ {
+		time.Sleep(100 * time.Millisecond)
+		if now := running.Load(); now == 0 || now != id {
+			id, ticks = now, 0
+		}
+	}
 	stacks := make([]byte, 1<<16)
 	_, stack, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "goroutine 1 ")
 	reply(id, nil, map[string]any{"name": "TimeoutError", "message": "it took too long: an infinite loop?", "stack": stack})
@@ -45,9 +56,10 @@ func giveUp(id int) {
 
 func main() {
 	os.Stdout = os.Stderr // keeps your own output out of the replies
+	go watch()
 	for {
 		var call struct {
-			ID   int
+			ID   int64
 			Call string
 			Args []JSON
 		}
@@ -57,7 +69,7 @@ func main() {
 	}
 }
 
-func run(id int, function reflect.Value, args []JSON) (results []any, problem any) {
+func run(id int64, function reflect.Value, args []JSON) (results []any, problem any) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			name := strings.TrimPrefix(fmt.Sprintf("%T", cause), "main.")
@@ -72,7 +84,8 @@ func run(id int, function reflect.Value, args []JSON) (results []any, problem an
 		}
 		values[i] = value.Elem()
 	}
-	defer time.AfterFunc(time.Second, func() { giveUp(id) }).Stop()
+	running.Store(id)
+	defer running.Store(0)
 	for _, result := range function.Call(values) {
 		results = append(results, result.Interface())
 	}
