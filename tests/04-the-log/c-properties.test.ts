@@ -160,8 +160,8 @@ group("4g", "Properties of every log and every message", () => {
           { base, entries: [...entries, { term: last + 1, command: "x" }] },
           `${scenario}: appendNewCommand, term ${last + 1}`,
         )
-        for (const index of entries.length === 1 ? [base.index, end + 2] : [])
-          // errors are slow, so not for every log
+        const outside = entries.length === 1 ? [base.index, end + 2] : [] // errors are slow, so only some logs are used
+        for (const index of outside)
           refuses(() => quick.entriesFrom(log, index), "RangeError", ["index"], `${scenario}: entriesFrom ${index}`)
         for (const older of [last - 1, Math.min(0, last - 1)])
           refuses(

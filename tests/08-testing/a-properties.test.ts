@@ -256,16 +256,15 @@ group("8a", "Properties", () => {
   `)
 
   check("8a.27", [9], "the `sometimes` properties are true at the right moments of random schedules", () => {
+    const required = properties
+      .filter((each) => each.kind === "sometimes")
+      .filter(({ name }) => sometimesNames.includes(name))
     forSeeds(827, 6, (seed) => {
-      for (const { moment } of walk(correct, 3, seed, 250))
-        for (const ours of properties)
-          if (
-            moment &&
-            ours.kind === "sometimes" &&
-            sometimesNames.includes(ours.name) &&
-            sometimes(ours.name).happens(moment) !== ours.happens(moment)
-          )
-            judges(ours.name, moment, ours.happens(moment) ? "happens" : "does not", "a correct Raft")
+      for (const { moment } of walk(correct, 3, seed, 250)) {
+        if (!moment) continue
+        const wrong = required.find(({ name, happens }) => sometimes(name).happens(moment) !== happens(moment))
+        if (wrong) judges(wrong.name, moment, wrong.happens(moment) ? "happens" : "does not", "a correct Raft")
+      }
     })
   })
 
