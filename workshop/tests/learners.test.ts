@@ -9,7 +9,7 @@ import type { CheckOutcome } from "../run/outcome.ts"
 import { SuiteRunner } from "../run/suite-runner.ts"
 import { makeSkeletonTree } from "../run/verify/jobs.ts"
 import { parseMutants, type Edit, applyEdits } from "../suite/mutants.ts"
-import { only } from "./fixtures.ts"
+import { makeFolder, only } from "./fixtures.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 
@@ -19,9 +19,9 @@ const mistakes = changesIn("tests/learners.diff")
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
-async function outcomeOf(ids: readonly string[], edit: readonly Edit[]): Promise<readonly CheckOutcome[]> {
+async function outcomeOf(ids: readonly string[], edit: readonly Edit[], on = runner): Promise<readonly CheckOutcome[]> {
   const stage = parseStage(String(parseInt(ids[0] ?? "", 10)))
-  return await runner.test(stage, codeSourceOf(stage, { edit }), {
+  return await on.test(stage, codeSourceOf(stage, { edit }), {
     maps: true,
     retries: "all",
     select: only(...ids),
@@ -42,22 +42,29 @@ test.concurrent.each([
   ["for (;;) void base", "`lastIndex` did not return: an infinite loop, or too slow?"],
   ["process.exit(0)", "`lastIndex` tried to exit the process"],
   ['process.kill(process.pid, "SIGKILL")', "the process died: out of memory, or killed?"],
-  ["Array.prototype.map = () => []; setInterval(() => { for (;;) void 0 }, 1); return 7", "expected 5, got 7"],
+  // Check 4a.4 calls `entries`. It was not the first check in the process that died, so it runs again.
+  ['Array.prototype.entries = () => process.kill(process.pid, "SIGKILL"); return 7', "expected 5, got 7"],
 ])("%s: only the checks that call the function fail", async (code, message) => {
   const checks = await outcomeOf(["4a.3", "4a.4"], [{ find: lastIndex, replace: code }])
   expect(checks.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
 })
 
-test("afterwards, a correct project passes in the same processes", async () => {
-  const checks = await outcomeOf(["4a.1", "4a.3", "4b.1", "4c.1"], [])
-  expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined, undefined])
+test("a process in which a project left a timer is not reused for the next project", async ({ onTestFinished }) => {
+  const own = new SuiteRunner({ reuse: true }) // has only one process, so the next project would get the same one
+  onTestFinished(() => own.close())
+  const replace = "Array.prototype.map = () => []; setInterval(() => undefined, 1e9); return 7"
+  const first = await outcomeOf(["4a.3"], [{ find: lastIndex, replace }], own)
+  const next = await outcomeOf(["4a.4"], [], own)
+  expect([...first, ...next].map(({ failure }) => failure?.summary)).toEqual(["expected 5, got 7", undefined])
 })
 
 test("interrupted code is retried in a new process", async () => {
+  const marker = JSON.stringify(join(makeFolder(), "slept")) // only the first call sleeps, so the retry has no deadline to meet
   const sleeps = `
     if (lastIndex.isBroken) throw new Error("it was interrupted")
     lastIndex.isBroken = true
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600)
+    if (process.getBuiltinModule("fs").mkdirSync(${marker}, { recursive: true }))
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600)
     lastIndex.isBroken = false\n${lastIndex}`
   const [check] = await outcomeOf(["4a.1"], [{ find: lastIndex, replace: sleeps }])
   expect(check?.failure).toBeUndefined()
