@@ -37,18 +37,19 @@ function randomCase(random: Random): Case {
   return { log: compacted(gone, own[gone - 1] ?? 0, ...own.slice(gone)), prevIndex, prevTerm, sent }
 }
 
-/** Calls `test` with every case of the given kind. With a secret seed, the cases are random, so their answers cannot be recorded. */
+/** Calls `test` with every case of the given kind. A secret seed adds random cases, whose answers cannot be recorded. */
 function forCases(kind: Kind, test: (each: Case) => void): void {
   const { seedShift } = settings()
   const random = new Random(seedShift)
-  for (const each of seedShift === 0 ? cases : Array.from({ length: 2_000 }, () => randomCase(random)))
+  for (const each of Array.from({ length: seedShift === 0 ? 0 : 2_000 }, () => randomCase(random)))
     if (kindOf(each) === kind) test(each)
-    else if (seedShift !== 0)
+    else
       try {
         quick.appendEntries(each.log, each.prevIndex, each.prevTerm, each.sent) // so that earlier calls do not reveal the kind
       } catch {
         // another check covers this case
       }
+  for (const each of cases) if (kindOf(each) === kind) test(each)
 }
 
 const tryMessages = (kind: Kind) => () => forCases(kind, requireMerged)
@@ -139,7 +140,7 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are correct for all small logs and for large numbers", () => {
     const { seedShift } = settings()
-    for (const place of seedShift === 0 ? places : [{ indexes: seedShift, terms: seedShift >> 3 }]) {
+    for (const place of seedShift === 0 ? places : [{ indexes: seedShift, terms: seedShift >> 3 }, ...places]) {
       for (const log of logs.map((small) => moved(small, place))) {
         const { base, entries } = log
         const end = base.index + entries.length

@@ -4,7 +4,7 @@ import { afterAll, expect, test } from "vitest"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { readSpec } from "../lib/spec.ts"
 import { parseStage, root } from "../lib/stages.ts"
-import { codeSourceOf } from "../run/load-mutants.ts"
+import { codeSourceOf, findBug } from "../run/load-mutants.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { SuiteRunner } from "../run/suite-runner.ts"
 import { makeSkeletonTree } from "../run/verify/jobs.ts"
@@ -68,6 +68,15 @@ test("interrupted code is retried in a new process", async () => {
     lastIndex.isBroken = false\n${lastIndex}`
   const [check] = await outcomeOf(["4a.1"], [{ find: lastIndex, replace: sleeps }])
   expect(check?.failure).toBeUndefined()
+})
+
+test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with an instructor's seeds", async (id) => {
+  const { stage, bug } = findBug(id)
+  const checks = await runner.test(stage, codeSourceOf(stage, bug), {
+    select: only("4g.10"),
+    config: { seedShift: 4711 },
+  })
+  expect(checks.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
 })
 
 /** Possible first steps in each project: changes to the skeletons, named after the checks that then pass. */
