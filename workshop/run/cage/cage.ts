@@ -71,7 +71,6 @@ export function cagedCommand(cage: Cage, args: readonly string[]): readonly [str
 export async function limitBundler(): Promise<void> {
   const { stop } = await import("esbuild")
   await stop() // the bundler may already be running
-  process.env.GOTRACEBACK = "none" // esbuild is written in Go, and would print a long stack trace when it runs out of memory
   spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${4 * 2 ** 30}:`])
 }
 
