@@ -97,7 +97,7 @@ function formatCheck({ id, title, rules, failure }: CheckOutcome, spec: Spec): s
   const lines = [
     ...named.map(({ number, text }) => ["rule", `${number}. ${text}`] as const),
     ...detailsOf(failure),
-    ["read", named.map(({ line }) => `${spec.path}:${line}`).join(", ")] as const,
+    ["read", named.map(({ path, line }) => `${path}:${line}`).join(", ")] as const,
   ].map(([label, text]) => `  ${dim(label.padEnd(9))} ${(colours[label] ?? String)(wrap(text, 12))}`)
   return [`${isUnwritten ? mark.todo : mark.fail} ${bold(`${id} ${title}`)}`, ...lines].join("\n")
 }

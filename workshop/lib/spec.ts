@@ -7,6 +7,8 @@ export interface Rule {
   readonly number: number
   /** The rule's text on one line, with Markdown removed. */
   readonly text: string
+  /** The page that has the rule, relative to the root. */
+  readonly path: string
   readonly line: number
   /** Whether the rule starts a list. Markdown keeps only a list's first number and renumbers the rest. */
   readonly isFirst: boolean
@@ -23,12 +25,23 @@ export interface Hint {
   readonly body: string
 }
 
+export interface Page {
+  /** Relative to the root. */
+  readonly path: string
+  readonly text: string
+  /** The text under the heading "First step"; empty if the page has none. */
+  readonly firstStep: string
+}
+
 export interface Spec {
   /** The README's path, relative to the root. */
   readonly path: string
+  /** The README, then the pages beside it that have lower-case names, such as `further.md`, in the order in which it links to them. */
+  readonly pages: readonly Page[]
+  /** The README's first step. */
   readonly firstStep: string
   readonly rules: readonly Rule[]
-  /** Whether the core is one chapter of the student's choice. If so, the rules start with `_One chapter_`. */
+  /** Whether the core is one chapter of the student's choice. If so, a line of the README starts with `_One chapter_`. */
   readonly isChoice: boolean
   readonly hints: readonly Hint[]
 }
@@ -39,38 +52,56 @@ export const hintsPath = (stage: Stage): string => `${folder("projects", stage)}
 export const readSpec = memoize(parseSpec)
 
 function parseSpec(stage: Stage): Spec {
-  const path = `${folder("projects", stage)}/README.md`
-  if (!existsSync(join(root, path))) {
-    throw new UsageError(`${path} is missing: npx workshop reset ${stage.n} restores it`)
+  const read = (path: string): string =>
+    existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8").replaceAll("\r\n", "\n") : ""
+  const readPage = (name: string): Page => {
+    const path = `${folder("projects", stage)}/${name}`
+    if (!existsSync(join(root, path)))
+      throw new UsageError(`${path} is missing: npx workshop reset ${stage.n} restores it`)
+    const text = read(path)
+    return { path, text, firstStep: (/^#+ First step\n([^]*?)^#+ /m.exec(text)?.[1] ?? "").trim() }
   }
-  const read = (file: string): string => (existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : "")
-  const text = read(path)
+  const readme = readPage("README.md")
+  const linked = new Set(readme.text.match(/(?<=\]\()[a-z\d-]+\.md(?=[#)])/g))
+  const pages = [readme, ...[...linked].map(readPage)]
   return {
-    path,
-    firstStep: (/^## First step\n([^]*?)^## /m.exec(text)?.[1] ?? "").trim(),
-    rules: parseRules(text),
-    isChoice: /^_One chapter/m.test(text),
+    path: readme.path,
+    pages,
+    firstStep: readme.firstStep,
+    rules: pages.flatMap(({ text, path }) => parseRules(text, path)),
+    isChoice: /^_One chapter/m.test(readme.text),
     hints: parseHints(read(hintsPath(stage))),
   }
 }
 
 export const specOf = (n: number): Spec => readSpec(parseStage(String(n)))
 
-export function parseRules(markdown: string): readonly Rule[] {
+/** Returns the numbered items of every section whose heading starts with "Rules". A page told in steps has one in each step. */
+export function parseRules(markdown: string, path = "README.md"): readonly Rule[] {
   const rules: (Rule & { text: string })[] = []
-  let inRules = false
+  let rulesLevel = 0 // the level of the "Rules" heading that we are under, or 0
   let isFirst = true
   let isFurther = false
   for (const [index, line] of markdown.split("\n").entries()) {
-    if (line.startsWith("## ")) inRules = /^## Rules\b/.test(line)
-    if (!inRules) continue
-    if (/^(### |_Further)/.test(line)) isFurther = line.startsWith("_")
+    const level = /^(#{2,}) /.exec(line)?.[1]?.length
+    if (level !== undefined && (rulesLevel === 0 || level <= rulesLevel))
+      rulesLevel = /^#+ Rules\b/.test(line) ? level : 0
+    if (rulesLevel === 0) continue
+    if (level !== undefined || line.startsWith("_Further")) isFurther = line.startsWith("_")
     const item = /^(\d+)\. (.*)$/.exec(line)
     if (item) {
       const text = item[2] ?? ""
       const marked = isFurther || text.startsWith("_Further_")
       const isInCore = text.startsWith("_Further_ (in your ")
-      rules.push({ number: Number(item[1]), text: plain(text), line: index + 1, isFirst, isFurther: marked, isInCore })
+      rules.push({
+        number: Number(item[1]),
+        text: plain(text),
+        path,
+        line: index + 1,
+        isFirst,
+        isFurther: marked,
+        isInCore,
+      })
     }
     const last = rules.at(-1)
     if (!item && last && /^ {2,}\S/.test(line)) last.text += " " + plain(line.trim())

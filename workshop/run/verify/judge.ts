@@ -93,21 +93,21 @@ export function skeletonProblems(checks: Checks): readonly string[] {
 
 /** Compares the rules in the spec with those in the suite, and checks the ids. */
 export function ruleProblems(
-  spec: Pick<Spec, "path" | "rules">,
+  spec: Pick<Spec, "rules">,
   checks: readonly CheckInfo[],
   bugs: readonly Bug[],
 ): readonly string[] {
   const problems: string[] = []
   const numbers = spec.rules.map(({ number }) => number)
-  for (const [i, { number, isFirst }] of spec.rules.entries()) {
-    const where = `${spec.path}: rule ${number}`
+  for (const [i, { number, path, isFirst }] of spec.rules.entries()) {
+    const where = `${path}: rule ${number}`
     if (numbers.indexOf(number) !== i) problems.push(`${where} appears twice`)
     if (!isFirst && number !== (numbers[i - 1] ?? 0) + 1)
       problems.push(`${where} is rendered with a different number: put a <!-- --> line before it`)
   }
   const checked = new Set(checks.flatMap(({ rules }) => rules))
-  for (const number of numbers) {
-    if (!checked.has(number)) problems.push(`${spec.path}: no check covers rule ${number}`)
+  for (const { number, path } of spec.rules) {
+    if (!checked.has(number)) problems.push(`${path}: no check covers rule ${number}`)
   }
   for (const { id, rules, group } of checks) {
     if (rules.length === 0) problems.push(`check ${id} covers no rule`)
