@@ -20,8 +20,8 @@ async function bundle() {
     format: "esm",
     platform: "node",
     target: "node20",
-    // Packages are also bundled, since one file loads faster than a hundred. These two are large, and only some commands need them.
-    external: ["esbuild", "eslint"],
+    // Packages are also bundled, since one file loads faster than a hundred. esbuild cannot be: it starts a program from its own folder.
+    external: ["esbuild"],
     banner: { js: 'import { createRequire as make$ } from "node:module"; const require = make$(import.meta.url);' },
     metafile: true,
     logLevel: "silent",

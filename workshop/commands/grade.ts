@@ -7,13 +7,13 @@ import { partsOf, totalOf } from "../classroom/grade/feedback.ts"
 import { grade as run, type GradeProgress } from "../classroom/grade/grading.ts"
 import { readScheme, type Scheme } from "../classroom/grade/marks.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
-import { alertsOf, allRecords, type StudentRecord, commonFailureOf } from "../classroom/grade/record.ts"
+import { allRecords, type StudentRecord, commonFailureOf } from "../classroom/grade/record.ts"
 import { writeReports } from "../classroom/grade/reports.ts"
 import type { Class, Submission } from "../classroom/grade/read-submission.ts"
 import { formatProgress } from "../lib/core.ts"
 import { UsageError, parseStages, type Stage } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
-import { bold, count, dim, mark, messageOf, formatSome, yellow } from "../lib/text/style.ts"
+import { bold, count, dim, mark, messageOf, formatSome } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 
 interface GradeOptions {
@@ -93,8 +93,6 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   warnAbout(namesOf(partly), "some files were ignored, or a project was submitted twice; see the students' feedback")
   const unloadable = students.filter(({ stages }) => stages.some((record) => commonFailureOf(record) !== undefined))
   warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
-  const odd = students.filter((student) => alertsOf(student).length > 0)
-  warnAbout(namesOf(odd), `some of the code is unusual for this course; see ${join(out, "report.html")}`)
   const others = allRecords(out).filter(({ student }) => !names.has(student))
   warnAbout(namesOf(others), `no longer in ${path}, so omitted from the reports`)
   const unchanged = results.filter(({ known }) => known).length
@@ -140,9 +138,8 @@ function printResult(
 
 function printTotals(students: readonly StudentRecord[]): void {
   for (const student of students) {
-    const { mark: got, worth, unconfirmed } = totalOf(student)
+    const { mark: got, worth } = totalOf(student)
     const sign = got >= worth ? mark.pass : got === 0 ? mark.fail : mark.todo
-    const doubt = unconfirmed > 0 ? yellow(` (${unconfirmed} unconfirmed: see the report)`) : ""
-    print(`  ${sign} ${student.student} ${dim(`${got} of ${worth}`)}${doubt}`)
+    print(`  ${sign} ${student.student} ${dim(`${got} of ${worth}`)}`)
   }
 }

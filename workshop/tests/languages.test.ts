@@ -102,7 +102,7 @@ test.skipIf(!hasPython)("`grade` runs other languages only with --trust", async 
   const { tree } = solved("python")
   const { files } = readSubmission({ student: "ann", folder: tree, submitted: null }, [stage])
   const judged = async (trust: boolean): Promise<readonly unknown[]> =>
-    (await makeJudge({ trust }).judge(stage, files, only("4d.3"))).checks.map(({ failure }) => failure?.summary)
+    (await makeJudge({ trust }).judge(stage, files, only("4d.3"))).map(({ failure }) => failure?.summary)
   expect(await judged(true)).toEqual([undefined])
   expect(await judged(false)).toEqual([expect.stringMatching(/in python .* grade them in a container, with --trust/)])
 })

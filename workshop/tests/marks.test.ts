@@ -54,18 +54,12 @@ describe("an instructor's private folder", () => {
     await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: the suite does not load: Error: oh$/)
     await expect(list("\nconst = 1")).rejects.toThrow(/reading.test.ts:2: Expected identifier .* \(a syntax error\)$/)
   })
-
-  test("if an added check imports an old name, the error includes the new one", async () => {
-    const old = 'import { told } from "#tests/04-the-log/logs.ts"\nconsole.log(told)'
-    const checks = checksOf("4", { "checks/04-the-log/ours.test.ts": old })
-    await expect(checks).rejects.toThrow("the new name is formatLog")
-  })
 })
 
 test.each(["1", "5"])("in the cage, our project %s passes a check from each group", async (n) => {
   const stage = parseStage(n)
   const { files } = readSubmission({ student: "x", folder: join(root, "solutions"), submitted: null }, [stage])
-  const { checks } = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
+  const checks = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
 
@@ -105,17 +99,6 @@ test("checks that a do-nothing project passes earn no points on their own", () =
     return markOf(parseStage("4"), checks, null, readScheme()).points
   }
   expect([marks("4c.2", "4c.3"), marks("4c.2", "4d.1"), marks("4c.1", "4c.2")]).toEqual([0, 1, 2])
-})
-
-test("points for a trivial check are unconfirmed if it counts only because an unconfirmed check passed", () => {
-  const checks = ["4c.1", "4c.2", "4d.1", "4d.2"].map((id) => ({ id, title: "", rules: [7], points: 1, passed: true }))
-  const marks = markOf(
-    parseStage("4"),
-    checks.map((check) => (check.id === "4c.1" ? { ...check, unconfirmed: true } : check)),
-    null,
-    readScheme(),
-  )
-  expect(marks).toMatchObject({ mark: 10, unconfirmed: 5 })
 })
 
 test("a function that rejects everything earns no points", () => {

@@ -47,7 +47,7 @@ export const partsOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRec
 
 export const headingOf = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 
-export function totalOf({ stages }: StudentRecord): Pick<StageRecord, "mark" | "worth" | "unconfirmed"> {
+export function totalOf({ stages }: StudentRecord): Pick<StageRecord, "mark" | "worth"> {
   const sum = (field: keyof Marks) => hundredths(stages.reduce((total, record) => total + record[field], 0))
-  return { mark: sum("mark"), worth: sum("worth"), unconfirmed: sum("unconfirmed") }
+  return { mark: sum("mark"), worth: sum("worth") }
 }

@@ -7,7 +7,7 @@ import type { CheckInfo } from "../../suite/protocol.ts"
 import { markOf, type Scheme } from "./marks.ts"
 import { readRecord, writeRecord, type StageRecord, toCheckRecord } from "./record.ts"
 import { SubmissionJudge, type JudgeOptions } from "./submission-judge.ts"
-import { readSubmission, type Submission, type ProjectFiles } from "./read-submission.ts"
+import { readSubmission, type Submission } from "./read-submission.ts"
 import { inParallel } from "../../lib/concurrency.ts"
 
 export interface GradeOptions extends JudgeOptions {
@@ -43,10 +43,6 @@ export async function grade(
     after(() => judge.close())
     const all = await Promise.all(stages.map((stage) => judge.checksOf(stage)))
     const ours = [versionOf(), own.digest, on, seconds, memory, scheme.seeds, options.trust].join("\n")
-    const run = async (stage: Stage, files: ProjectFiles) => {
-      const { checks, alerts } = await judge.judge(stage, files)
-      return { checks: checks.map(toCheckRecord), alerts }
-    }
     await inParallel([...submissions], jobs, async (submission) => {
       const { student, submitted } = submission
       const { files, commit, digest, remarks } = readSubmission(submission, stages)
@@ -54,9 +50,9 @@ export async function grade(
       for (const stage of stages) {
         const key = createHash("sha256").update([ours, digest, stage.name].join("\n")).digest("hex")
         const known = [...records.values()].find((each) => each.key === key)
-        const { checks, alerts } = known ?? (await run(stage, files))
+        const checks = known?.checks ?? (await judge.judge(stage, files)).map(toCheckRecord)
         const marks = markOf(stage, checks, submitted, scheme) // always recomputed, since the scheme may have changed
-        const record = { stage: stage.n, key, commit: known?.commit ?? commit, checks, alerts, ...marks }
+        const record = { stage: stage.n, key, commit: known?.commit ?? commit, checks, ...marks }
         const sorted = [...records.set(stage.n, record).values()].toSorted((a, b) => a.stage - b.stage)
         writeRecord(out, { student, commit, submitted, remarks, stages: sorted })
         onProgress({ student, record, known: known !== undefined })

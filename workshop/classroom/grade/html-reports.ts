@@ -1,6 +1,6 @@
 import { isComplete, formatProgress } from "../../lib/core.ts"
 import { formatFeedback, partsOf, headingOf, totalOf } from "./feedback.ts"
-import { alertsOf, commonFailureOf, type StageRecord, type StudentRecord } from "./record.ts"
+import { commonFailureOf, type StageRecord, type StudentRecord } from "./record.ts"
 import { count } from "../../lib/text/style.ts"
 
 /** Formats the class report as a single file, with a row for each student and a column for each project. */
@@ -15,22 +15,22 @@ export function formatReportPage(
     return formatCell(sum / records.length, `${records.length} graded`)
   })
   const rows = students.map((student) => {
-    const { mark, worth, unconfirmed } = totalOf(student)
+    const { mark, worth } = totalOf(student)
     const name = `<a href="#${anchor(student)}">${escapeHtml(student.student)}</a>`
-    return `<tr><th>${name}</th>${formatCells(student, graded)}<td>${mark} of ${worth}</td><td>${unconfirmed || ""}</td></tr>`
+    return `<tr><th>${name}</th>${formatCells(student, graded)}<td>${mark} of ${worth}</td></tr>`
   })
   return formatPage(
     count(students.length, "student"),
-    `<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Unconfirmed points come from fixed examples for a function that fails on other inputs, so hard-coded answers could have earned them. Click a name to see what failed.</p>
+    `<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Click a name to see what failed.</p>
 <div class="scroll"><table>
-<tr><th>student</th>${formatHeadings(graded)}<th>total</th><th>unconfirmed</th></tr>
+<tr><th>student</th>${formatHeadings(graded)}<th>total</th></tr>
 ${rows.join("\n")}
 <tr><th>mean</th>${means.join("")}<td></td></tr>
 </table></div>
 <h2>Where the class is stuck</h2>
 ${columns.map(({ title, records }) => formatCommonFailures(title, records)).join("\n")}
 <h2>Individual results</h2>
-${students.map((student) => `<pre id="${anchor(student)}">${escapeHtml(formatFeedback(student) + formatAlerts(student))}</pre>`).join("\n")}`,
+${students.map((student) => `<pre id="${anchor(student)}">${escapeHtml(formatFeedback(student))}</pre>`).join("\n")}`,
     isLive,
   )
 }
@@ -59,17 +59,6 @@ ${body}
 
 const recordsOf = (students: readonly StudentRecord[], n: number): readonly StageRecord[] =>
   students.flatMap(({ stages }) => stages.filter(({ stage }) => stage === n))
-
-function formatAlerts(student: StudentRecord): string {
-  const doubts = student.stages.flatMap(({ stage, unconfirmed, checks }) => {
-    const ids = checks.flatMap((check) => (check.unconfirmed ? [check.id] : [])).join(" ")
-    return unconfirmed > 0
-      ? [`project ${stage}: hard-coded answers could have earned ${unconfirmed} points (${ids})`]
-      : []
-  })
-  const lines = [...doubts, ...alertsOf(student)]
-  return lines.length === 0 ? "" : `\n## For the instructor only: what to review\n\n${lines.join("\n")}\n`
-}
 
 function formatCells(student: StudentRecord, graded: readonly number[]): string {
   const cells = graded.map((n) => {

@@ -73,16 +73,11 @@ function withoutAccidents(checks: readonly CheckRecord[]): readonly CheckRecord[
 /** Computes the marks for a project. `submitted` is in milliseconds since 1970, or `null` if unknown. */
 export function markOf({ n }: Stage, checks: readonly CheckRecord[], submitted: number | null, scheme: Scheme): Marks {
   const [worth, late] = [scheme.worth[n] ?? 10, latePenalty(scheme, n, submitted)]
-  const score = (results: readonly CheckRecord[]) => {
-    const { core, further } = splitCore(specOf(n), withoutAccidents(results))
-    const maxPoints = pointsOf(core)
-    const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
-    const points = hundredths(earned(core) + bonus)
-    return { points, maxPoints, mark: hundredths((worth * points * (1 - late / 100)) / (maxPoints || 1)) }
-  }
-  const all = score(checks)
-  const confirmed = score(checks.map((check) => ({ ...check, passed: check.passed && !check.unconfirmed })))
-  return { ...all, worth, late, unconfirmed: hundredths(all.mark - confirmed.mark) }
+  const { core, further } = splitCore(specOf(n), withoutAccidents(checks))
+  const maxPoints = pointsOf(core)
+  const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
+  const points = hundredths(earned(core) + bonus)
+  return { points, maxPoints, worth, late, mark: hundredths((worth * points * (1 - late / 100)) / (maxPoints || 1)) }
 }
 
 function latePenalty({ due, late }: Scheme, n: number, submitted: number | null): number {

@@ -4,7 +4,7 @@ import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
 import { type Failure, detailsOf } from "../../suite/protocol.ts"
 import { formatJson } from "../../lib/text/style.ts"
-import type { GradedCheck } from "./unconfirmed.ts"
+import type { CheckOutcome } from "../../run/outcome.ts"
 
 const maxLength = 2_000
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu
@@ -17,8 +17,6 @@ const check = z.object({
   passed: z.boolean(),
   message: z.string().optional(),
   unwritten: z.literal(true).optional(),
-  /** Set if the check passed, but possibly only because of hard-coded answers: see `unconfirmed.ts`. */
-  unconfirmed: z.literal(true).optional(),
 })
 
 const marks = z.object({
@@ -29,8 +27,6 @@ const marks = z.object({
   /** A percentage. */
   late: z.number(),
   mark: z.number(),
-  /** The part of `mark` that would be lost without the unconfirmed checks. */
-  unconfirmed: z.number().default(0),
 })
 
 const stageRecord = marks.extend({
@@ -39,8 +35,6 @@ const stageRecord = marks.extend({
   key: z.string(),
   commit: z.string().nullable(),
   checks: z.array(check),
-  /** Lines for the instructor: see `alerts.ts`. */
-  alerts: z.array(z.string()).readonly().default([]),
 })
 
 const studentRecord = z.object({
@@ -51,18 +45,14 @@ const studentRecord = z.object({
   stages: z.array(stageRecord),
 })
 
-export const alertsOf = ({ stages }: StudentRecord): readonly string[] => [
-  ...new Set(stages.flatMap(({ alerts }) => alerts)),
-]
-
 export type Marks = z.infer<typeof marks>
 export type CheckRecord = z.infer<typeof check>
 export type StageRecord = z.infer<typeof stageRecord>
 export type StudentRecord = z.infer<typeof studentRecord>
 
-export function toCheckRecord({ id, title, rules, points, failure, unconfirmed }: GradedCheck): CheckRecord {
+export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcome): CheckRecord {
   const base = { id, title, rules: [...rules], points, passed: failure === undefined }
-  if (!failure) return { ...base, ...(unconfirmed && { unconfirmed }) }
+  if (!failure) return base
   return { ...base, message: formatFailure(failure), ...(failure.kind === "not-written" && { unwritten: true }) }
 }
 

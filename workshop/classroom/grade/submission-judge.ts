@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { languageOf } from "../../lib/files.ts"
 import { UsageError, type Stage } from "../../lib/stages.ts"
@@ -12,13 +11,11 @@ import { SuiteRunner } from "../../run/suite-runner.ts"
 import { runnableChecks } from "../../run/test-session.ts"
 import { BrokenSuite } from "../../run/bundle-suite.ts"
 import type { CheckInfo, Failure, TestConfig } from "../../suite/protocol.ts"
-import { alertsIn } from "./alerts.ts"
-import { withNewName } from "./new-names.ts"
 import type { Private } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { ruleProblems } from "../../run/verify/judge.ts"
-import { markUnconfirmed, type GradedCheck } from "./unconfirmed.ts"
+import type { CheckOutcome } from "../../run/outcome.ts"
 
 export interface JudgeOptions {
   readonly on: EarlierProjects
@@ -30,12 +27,6 @@ export interface JudgeOptions {
   readonly memory: number
   /** Whether submissions run without a cage, with all of the instructor's permissions. If so, checks can also start student programs. */
   readonly trust: boolean
-}
-
-export interface Judged {
-  readonly checks: readonly GradedCheck[]
-  /** Lines for the instructor to review: see `alerts.ts`. */
-  readonly alerts: readonly string[]
 }
 
 const suiteWasChanged: Failure = {
@@ -69,16 +60,20 @@ export class SubmissionJudge {
       return checks
     } catch (error) {
       if (folder === "" || !(error instanceof BrokenSuite)) throw error
-      const what = withNewName(error.message.replace(/\n\s+at .*/g, "")) // without the stack trace
+      const what = error.message.replace(/\n\s+at .*/g, "") // without the stack trace
       throw new UsageError(`--private ${folder}: project ${stage.n}: ${what}`)
     }
   }
 
   /** Runs a project's checks on one submission: either all of them or those selected by `some`. */
-  async judge(stage: Stage, files: ProjectFiles, some: RunOptions["select"] = (all) => all): Promise<Judged> {
+  async judge(
+    stage: Stage,
+    files: ProjectFiles,
+    some: RunOptions["select"] = (all) => all,
+  ): Promise<readonly CheckOutcome[]> {
     let all = some((await this.checksOf(stage)).filter((check) => this.canRun(check)))
     const module = `projects/${stage.name}/index.ts`
-    const failed = (failure: Failure): Judged => ({ checks: all.map((check) => ({ ...check, failure })), alerts: [] })
+    const failed = (failure: Failure) => all.map((check) => ({ ...check, failure }))
     if (!files.has(module)) return failed({ kind: "not-written", summary: `${module} is missing` })
     const { on, seconds, memory, config, trust, private: own } = this.#options
     return await withCleanUp(async (after) => {
@@ -91,25 +86,19 @@ export class SubmissionJudge {
         return failed({ kind: "load", summary })
       }
       const readable = own.folder === "" ? [] : [own.folder]
-      let used: readonly string[] = []
-      const run = (checks: readonly CheckInfo[], more?: Partial<TestConfig>) =>
-        this.#runner.test(stage, codeSourceFor(subject, stage, on), {
-          config: { untrusted: !trust && stage.n < 10, ...config, ...more }, // projects 10 and 11 are too large to reload for every check
-          select: () => checks,
-          shuffle: true, // so that a submission cannot return prepared answers in the right order
-          maps: true,
-          retries: "all",
-          seconds,
-          onBundled: (bundled) => (used = bundled.files),
-          ...(!trust && { cage: openCage(after, { readable, memory, seconds, link: linkedFor }) }),
-        })
-      const results = await run([...all, mustFail])
-      const alerts = language === undefined ? await alertsIn(files, used, stage.n) : []
+      const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
+        config: { untrusted: !trust && stage.n < 10, ...config }, // projects 10 and 11 are too large to reload for every check
+        select: () => [...all, mustFail],
+        shuffle: true, // so that a submission cannot return prepared answers in the right order
+        maps: true,
+        retries: "all",
+        seconds,
+        ...(!trust && { cage: openCage(after, { readable, memory, seconds, link: linkedFor }) }),
+      })
       const byId = new Map(results.map((check) => [check.id, check]))
-      if (byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure) return { ...failed(suiteWasChanged), alerts }
+      if (byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure) return failed(suiteWasChanged)
       const late: Failure = { kind: "hung", summary: `not run: the project exceeded its time limit of ${seconds} s` }
-      const checks = all.map((check) => byId.get(check.id) ?? { ...check, failure: late })
-      return { checks: await markUnconfirmed(checks, (some) => run(some, { seedShift: randomInt(1, 1e9) })), alerts }
+      return all.map((check) => byId.get(check.id) ?? { ...check, failure: late })
     }).catch((error: unknown) => {
       if (error instanceof UsageError) throw error
       return failed({ kind: "load", summary: `the project could not be graded: ${String(error)}` }) // keep grading the others
