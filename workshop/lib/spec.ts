@@ -7,6 +7,8 @@ export interface Rule {
   readonly number: number
   /** The rule's text on one line, with Markdown removed. */
   readonly text: string
+  /** The group of checks, such as `11c`, that the nearest heading above the rule names; empty if none does. */
+  readonly group: string
   /** The page that has the rule, relative to the root. */
   readonly path: string
   readonly line: number
@@ -80,12 +82,14 @@ export const specOf = (n: number): Spec => readSpec(parseStage(String(n)))
 export function parseRules(markdown: string, path = "README.md"): readonly Rule[] {
   const rules: (Rule & { text: string })[] = []
   let rulesLevel = 0 // the level of the "Rules" heading that we are under, or 0
+  let group = ""
   let isFirst = true
   let isFurther = false
   for (const [index, line] of markdown.split("\n").entries()) {
     const level = /^(#{2,}) /.exec(line)?.[1]?.length
     if (level !== undefined && (rulesLevel === 0 || level <= rulesLevel))
       rulesLevel = /^#+ Rules\b/.test(line) ? level : 0
+    if (level !== undefined) group = /\b\d+[a-z]\b/.exec(line)?.[0] ?? group
     if (rulesLevel === 0) continue
     if (level !== undefined || line.startsWith("_Further")) isFurther = line.startsWith("_")
     const item = /^(\d+)\. (.*)$/.exec(line)
@@ -96,6 +100,7 @@ export function parseRules(markdown: string, path = "README.md"): readonly Rule[
       rules.push({
         number: Number(item[1]),
         text: plain(text),
+        group,
         path,
         line: index + 1,
         isFirst,
