@@ -1,4 +1,5 @@
 import { runLine } from "#03-planning"
+import { existsSync } from "node:fs"
 import { createInterface } from "node:readline"
 import { readCluster, readFlags, runProgram, type Flags, type FlagTypes } from "../../03-planning/given/terminal.ts"
 import type { RaftServer, ServerOptions } from "../contract.ts"
@@ -28,7 +29,10 @@ export async function runServer(
   })
 }
 
-/** Passes lines from standard input to the server's console. `quit`, Ctrl-C and SIGTERM stop the server. */
+/**
+ * Passes lines from standard input to the server's console. `quit`, Ctrl-C and SIGTERM stop the server. `npx workshop cluster` and
+ * the suite type `quit` and `freeze FILE`, because Windows has no signals that stop or pause a process.
+ */
 function attend(server: RaftServer): void {
   const stop = (): void => {
     void server.close()
@@ -36,6 +40,7 @@ function attend(server: RaftServer): void {
   const terminal = createInterface({ input: process.stdin })
   terminal.on("line", (line) => {
     if (line.trim() === "quit") stop()
+    else if (line.startsWith("freeze ")) freezeWhileExists(line.slice("freeze ".length))
     else
       void runLine(server.commands, line).then((text) => {
         if (text !== "") console.log(text)
@@ -47,4 +52,10 @@ function attend(server: RaftServer): void {
     process.stdin.destroy() // otherwise the process would not exit
   })
   process.on("SIGINT", stop).on("SIGTERM", stop)
+}
+
+/** Blocks the whole process, like a long garbage collection: no timer fires and no socket is read, but the clock goes on. */
+function freezeWhileExists(file: string): void {
+  const never = new Int32Array(new SharedArrayBuffer(4))
+  while (existsSync(file)) Atomics.wait(never, 0, 0, 10)
 }
