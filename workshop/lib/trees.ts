@@ -23,7 +23,7 @@ export function makeTree(name: string): string {
 }
 
 export function removeTree(tree: string): void {
-  rmSync(tree, { recursive: true, force: true })
+  rmSync(tree, { recursive: true, force: true, maxRetries: 5 }) // on Windows, a killed process may still hold a file
 }
 
 /** Removes trees left behind by killed processes. */

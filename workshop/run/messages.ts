@@ -110,7 +110,7 @@ function read(): void {
       else handle(request)
     })
     .on("close", () => {
-      process.kill(-process.pid, "SIGKILL") // this process is the group leader, so this kills the whole group
+      process.kill(process.platform === "win32" ? process.pid : -process.pid, "SIGKILL") // see `detached` in `suite-process.ts`
     })
 }
 
