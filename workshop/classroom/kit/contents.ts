@@ -33,6 +33,7 @@ const copied = [
   "docs/paper.md",
   "docs/glossary.md",
   "docs/links.md",
+  "docs/examples/",
   "docs/tla/",
   "docs/scenes/",
 ]
@@ -115,8 +116,9 @@ export function packageFor(text: string): string {
     ...rest,
     description: "Build the Raft consensus algorithm in TypeScript, in eleven projects (student copy)",
     scripts: {
-      start: "workshop",
-      test: "workshop test",
+      preinstall: "node workshop/bin/preinstall.js",
+      start: "node workshop/bin/workshop.js",
+      test: "node workshop/bin/workshop.js test",
       typecheck: "tsc -p tsconfig.json",
       lint: "eslint projects",
       format: "prettier --write projects",

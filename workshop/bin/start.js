@@ -1,0 +1,49 @@
+// This file is JavaScript so that Node can run it. The CLI is bundled because loading its TypeScript takes longer than most commands do.
+import { join } from "node:path"
+import { pathToFileURL } from "node:url"
+import { cachedBundle } from "../lib/bundle-cache.js"
+import { root } from "./setup.js"
+
+const kept = join(root, ".workshop/command")
+process.env.WORKSHOP_ROOT = root // a bundled file does not know its original location
+
+async function bundle() {
+  const { build } = await import("esbuild")
+  return await build({
+    absWorkingDir: root,
+    entryPoints: ["workshop/commands/main.ts"],
+    outdir: kept,
+    outExtension: { ".js": ".mjs" },
+    bundle: true,
+    splitting: true,
+    format: "esm",
+    platform: "node",
+    target: "node20",
+    // Packages are also bundled, since one file loads faster than a hundred. esbuild cannot be: it starts a program from its own folder.
+    external: ["esbuild"],
+    banner: { js: 'import { createRequire as make$ } from "node:module"; const require = make$(import.meta.url);' },
+    metafile: true,
+    logLevel: "silent",
+    write: false,
+  })
+}
+
+async function load() {
+  await cachedBundle(root, kept, "", bundle)
+  try {
+    return await import(pathToFileURL(join(kept, "main.mjs")).href)
+  } catch {
+    const { register } = await import("tsx/esm/api") // this folder is read-only, or two commands interfered with each other
+    register()
+    return await import("../commands/main.ts")
+  }
+}
+
+// Whatever reads our output may close the pipe early, as `head` does.
+process.stdout.on("error", (/** @type {NodeJS.ErrnoException} */ error) => {
+  if (error.code === "EPIPE") process.exit(0)
+  throw error
+})
+
+const { main } = await load()
+await main(process.argv.slice(2))
