@@ -42,7 +42,7 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     const local = new LocalCluster({ ports, server, folder, fresh, onLine })
     after(() => local.close())
     print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeFilledIn(filledIn)}`))
-    print(dim(`connect with: redis-cli -c -p ${options.port}\n${help}`))
+    print(dim(`connect with: npx workshop cli -p ${options.port}\n${help}`))
     local.heal()
     after(() => process.stdin.destroy()) // an open stdin would keep the process alive
     await Promise.race([watch(local), runCommands(local)])

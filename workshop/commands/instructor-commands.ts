@@ -1,5 +1,5 @@
 import type { Command } from "commander"
-import { call, integer, whose } from "../lib/command-line.ts"
+import { allowHostOption, call, integer, listenOption, whose } from "../lib/command-line.ts"
 
 /** The commands for instructors and maintainers. In a kit, this file is replaced by `classroom/kit/not-in-kits.ts`. */
 export function addInstructorCommands(program: Command): void {
@@ -25,6 +25,8 @@ export function addInstructorCommands(program: Command): void {
     .command("present")
     .description("for instructors: show a day's slides in the browser")
     .argument("<what>", "day-0 to day-4, or handouts")
+    .addOption(allowHostOption())
+    .addOption(listenOption())
     .option("--no-open", "do not open a browser")
     .option("--save <site>", "save the slides without notes in a folder, such as a kit's website")
     .action(call(async () => (await import("./present.ts")).present))

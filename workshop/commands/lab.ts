@@ -8,14 +8,14 @@ import { describeFilledIn } from "../run/fill-in.ts"
 import { makeTree } from "../lib/trees.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { bold, cyan, dim } from "../lib/text/style.ts"
+import type { Place } from "../raft/lab/http-server.ts"
 import { newScene } from "../raft/lab/scene.ts"
 import { serveCrossing, serveLab } from "../raft/lab/lab-server.ts"
 import { courseScenes, findScene } from "../raft/lab/saved-scenes.ts"
 import { serveCluster, type System } from "../raft/lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../raft/link/find-code.ts"
 
-export interface LabOptions {
-  readonly port: number | undefined
+export interface LabOptions extends Place {
   readonly open: boolean
   readonly subject: string | undefined
   readonly bug: string | undefined
@@ -36,20 +36,20 @@ export async function lab(name: string | undefined, options: LabOptions): Promis
 }
 
 async function serve(after: After, name: string | undefined, options: LabOptions) {
-  const { bug, subject, on, port, servers: count } = options
+  const { bug, subject, on, servers: count } = options
   if (bug !== undefined && subject !== undefined)
     throw new UsageError("--bug cannot be used with --subject: the bug is planted in the reference")
   if (options.cluster) {
     const system = await bundleSystem(options)
-    return { address: await serveCluster(after, port, { ...system, count }), title: "The live cluster" }
+    return { address: await serveCluster(after, options, { ...system, count }), title: "The live cluster" }
   }
   if (name === "traffic-light")
-    return { address: await serveCrossing(after, bug ?? subject ?? "projects", port), title: "The traffic light" }
+    return { address: await serveCrossing(after, bug ?? subject ?? "projects", options), title: "The traffic light" }
   if (bug !== undefined) findBug(bug) // reports an unknown id before the page opens
   const scene = name === undefined ? newScene(count) : findScene(name)
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
   const defaultRaft = isCourse && scene.raft === "solutions" ? "projects" : scene.raft // the scene works with any correct Raft
-  return { address: await serveLab(after, scene, port, on, bug ?? subject ?? defaultRaft), title: scene.title }
+  return { address: await serveLab(after, scene, options, on, bug ?? subject ?? defaultRaft), title: scene.title }
 }
 
 async function bundleSystem({ bug, subject = "projects", on, project }: LabOptions): Promise<System> {

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { Command, CommanderError, Option } from "commander"
 import { print } from "../lib/text/output.ts"
-import { call, integer, whose } from "../lib/command-line.ts"
+import { allowHostOption, call, integer, listenOption, whose } from "../lib/command-line.ts"
 import { addInstructorCommands } from "./instructor-commands.ts"
 import { kitFile, root, scratch, UsageError } from "../lib/stages.ts"
 
@@ -105,6 +105,8 @@ program
   )
   .addOption(projectOption("with --cluster: the project whose servers to run"))
   .option("--port <port>", "the port to listen on (default: 8020, or any free one)", integer(1, 65_535))
+  .addOption(allowHostOption())
+  .addOption(listenOption())
   .option("--no-open", "only print the address")
   .action(call(async () => (await import("./lab.ts")).lab))
 
@@ -118,13 +120,24 @@ program
 program
   .command("run")
   .description("run a project's program using your code; our code fills in anything not written yet")
-  .argument("[N]", "the project number: 1, 2, 3, 5, 6, 7, 10 or 11")
+  .argument("[N]", "the project number (1, 2, 3, 5, 6, 7, 10 or 11), or a TypeScript file that may import projects")
   .argument("[options...]", "options for the program")
   .addOption(new Option("--subject <what>", "the code to run").choices(["projects", "solutions"]).default("projects"))
   .addOption(onOption("which version of the earlier projects to use"))
   .option("-e, --eval <code>", "run this TypeScript code instead; it can import projects, such as #04-the-log")
   .passThroughOptions()
   .action(call(async () => (await import("./run-program.ts")).run))
+
+program
+  .command("cli")
+  .description(
+    "send commands to a key-value server of project 1, 10 or 11, like redis-cli; in a cluster, finds the leader",
+  )
+  .argument("[words...]", "a command, such as SET x 1 (default: read commands until quit)")
+  .option("-p, --port <port>", "the server's port: 8001 for the first server of a cluster", integer(1, 65_535), 6380)
+  .option("--host <host>", "the server's host", "127.0.0.1")
+  .passThroughOptions() // a value may start with a dash, as in SET x -1
+  .action(call(async () => (await import("./run-program.ts")).cli))
 
 program
   .command("hint")
@@ -150,6 +163,7 @@ program
   .command("reset")
   .description("restore a project's skeleton; keeps a dated copy of your work")
   .argument("<N>", stageHelp)
+  .option("--restore <time>", "bring back the copy that was made at this time instead")
   .option("-y, --yes", "do not ask for confirmation")
   .action(call(async () => (await import("./reset.ts")).reset))
 

@@ -5,14 +5,14 @@ import { writeFiles } from "../lib/files.ts"
 import { UsageError } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
 import { bold, cyan, dim, formatList } from "../lib/text/style.ts"
-import { serve } from "../raft/lab/http-server.ts"
+import { serve, type Place } from "../raft/lab/http-server.ts"
 import { staticLabFiles } from "../raft/lab/page-files.ts"
 import { openBrowser } from "./lab.ts"
 
 /** `workshop present`: shows a day's slides in the browser until Ctrl-C, or saves them for students. */
 export async function present(
   name: string,
-  { open, save }: { readonly open: boolean; readonly save?: string },
+  { open, save, ...place }: Place & { readonly open: boolean; readonly save?: string },
 ): Promise<void> {
   if (!deckNames().includes(name))
     throw new UsageError(`unknown slides "${name}"; available: ${formatList(deckNames())}`)
@@ -25,7 +25,7 @@ export async function present(
     return
   }
   await withCleanUp(async (after) => {
-    const address = (await serve(after, { files, preferredPort: 8030 })).address + page
+    const address = (await serve(after, { files, place, preferredPort: 8030 })).address + page
     print(`${bold("Slides")} · ${name}\n${cyan(address)}`)
     const keys = "S opens the speaker view, F enters full screen, ? shows all keys."
     print(`${dim(`${keys} To print:`)} ${cyan(`${address}?view=print`)}\n${dim("Press Ctrl-C to stop.")}`)

@@ -1,46 +1,63 @@
-import { cpSync, existsSync, readFileSync, rmSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, relative } from "node:path"
-import { writeFiles, filesIn, languageOf, ownFileOf } from "../lib/files.ts"
+import { writeFiles, filesIn, languageOf, ownFileOf, readFiles, type Files } from "../lib/files.ts"
 import { removeResult } from "../run/saved-results.ts"
 import type { Skeletons } from "../lib/skeletons.ts"
-import { folder, parseStage, root, scratch, type Stage } from "../lib/stages.ts"
-import { cyan } from "../lib/text/style.ts"
+import { folder, parseStage, root, scratch, UsageError, type Stage } from "../lib/stages.ts"
+import { print } from "../lib/text/output.ts"
+import { cyan, formatList } from "../lib/text/style.ts"
 import { confirm, type Consent } from "../lib/text/ask.ts"
 import { skeletonIn } from "./language.ts"
 
-/** `workshop reset`: restores a project's skeleton. The student's files are backed up to a timestamped folder. */
-export async function reset(n: string, { yes }: Consent): Promise<boolean> {
+/** Has a folder for each time that a project was replaced. Paths below that folder are the same as in the repository. */
+const copiesOf = (stage: Stage): string => join(scratch, "kept", stage.name)
+
+/** `workshop reset`: restores a project's skeleton, or a copy that an earlier reset made of the student's files. */
+export async function reset(n: string, { yes, restore }: Consent & { readonly restore?: string }): Promise<boolean> {
   const stage = parseStage(n)
   const place = ownFileOf(stage) ?? folder("projects", stage)
+  if (restore !== undefined) {
+    replaceProject(stage, readCopy(stage, restore))
+    print(`Project ${stage.n} is as it was at ${restore}.`)
+    return true
+  }
   const question = `Restore the project ${n} skeleton? A copy of your ${place} will be kept.`
   if (!(await confirm(question, yes))) return false
   putSkeleton(stage, skeletonIn(languageOf(stage), stage))
-  process.stdout.write(`${place} has been reset to the skeleton.\n`)
+  print(`${place} has been reset to the skeleton.`)
   return true
 }
 
 /** Replaces a project with a skeleton and prints where the student's files were backed up. */
 export function putSkeleton(stage: Stage, skeletons: Skeletons): void {
-  const path = folder("projects", stage)
+  replaceProject(stage, new Map(Object.entries(skeletons)))
+}
+
+function replaceProject(stage: Stage, files: Files): void {
   const shipped = skeletonIn(languageOf(stage), stage)
-  const isTheirs = (file: string): boolean => readFileSync(join(root, file), "utf8") !== shipped[file]
-  const others = Object.keys(skeletons).filter((file) => !file.startsWith(`${path}/`) && existsSync(join(root, file)))
-  const here = (file: string): string => relative(process.cwd(), file)
-  for (const place of [path, ...others]) {
-    if (!(place === path ? filesIn(path) : [place]).some(isTheirs)) continue
-    const copy = keep(place)
-    const [from, to] =
-      place === path ? [`-r ${here(copy)}/.`, `${here(join(root, place))}/`] : [here(copy), here(join(root, place))]
-    process.stdout.write(`Your work is saved in ${cyan(copy)}\nTo get it back: ${cyan(`cp ${from} ${to}`)}\n`)
-  }
-  rmSync(join(root, path), { recursive: true, force: true })
-  writeFiles(root, Object.entries(skeletons))
+  const overwritten = [...files.keys()].filter((file) => existsSync(join(root, file)))
+  const old = [...new Set([...filesIn(folder("projects", stage)), ...overwritten])]
+  if (old.some((file) => readFileSync(join(root, file), "utf8") !== shipped[file])) keep(stage, old)
+  // The folder itself stays: Windows cannot remove one in which a terminal is open.
+  for (const file of old) rmSync(join(root, file))
+  writeFiles(root, files)
   removeResult(stage)
 }
 
-function keep(path: string): string {
-  const stamp = new Date().toISOString().replace("T", "_").replace(/[:.]/g, "-").slice(0, -1)
-  const target = join(scratch, "kept", `${path.replaceAll("/", "-")}-${stamp}`)
-  cpSync(join(root, path), target, { recursive: true })
-  return target
+function keep(stage: Stage, files: readonly string[]): void {
+  const time = new Date().toISOString().replace("T", "_").replace(/[:.]/g, "-").slice(0, -1)
+  const copy = join(copiesOf(stage), time)
+  writeFiles(copy, readFiles(files))
+  print(`Your work is saved in ${cyan(relative(process.cwd(), copy))}`)
+  print(`To get it back: ${cyan(`npx workshop reset ${stage.n} --restore ${time}`)}`)
+}
+
+function readCopy(stage: Stage, time: string): Files {
+  const times = existsSync(copiesOf(stage)) ? readdirSync(copiesOf(stage)) : []
+  if (!times.includes(time)) {
+    const known = times.length === 0 ? "it has never been reset" : `there are copies from ${formatList(times)}`
+    throw new UsageError(`--restore ${time}: no such copy of project ${stage.n}; ${known}`)
+  }
+  const copy = join(copiesOf(stage), time)
+  return readFiles(filesIn(".", copy), copy)
 }

@@ -137,7 +137,7 @@ function show(run: Run, seed: number, trace: string | undefined, again: string, 
   print(dim(wrap(legend, 0)))
   print(wrapForTerminal(formatTimeline(events, (width) => process.stdout.isTTY && width > columns())) + "\n")
   print(formatStatistics(simulated))
-  if (trace !== undefined) print(`${dim("trace".padEnd(14))}${trace}: sha256sum ${trace} prints the same hash`)
+  if (trace !== undefined) print(`${dim("trace".padEnd(14))}${trace}: the hash is the SHA-256 of this file`)
   const well =
     notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not checked: ${notLive}.`
   if (wrong.length === 0) print(`\n${mark.pass} ${green(well)}`)

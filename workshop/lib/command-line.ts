@@ -22,3 +22,11 @@ export function integer(least: number, most = 1e9): (text: string) => number {
 /** An option that chooses between the student's projects and ours. */
 export const whose = (name: string, help: string): Option =>
   new Option(`--${name} <whose>`, help).choices(["mine", "reference"])
+
+/** Options for commands that serve a page, for when the browser is on another machine or outside a container. */
+export const allowHostOption = (): Option =>
+  new Option("--allow-host <name>", "also accept this host name, which a forwarded port may have").argParser(
+    (name, before: readonly string[] | undefined) => [...(before ?? []), name],
+  )
+export const listenOption = (): Option =>
+  new Option("--listen <address>", "the address to listen on: 0.0.0.0 in a container (default: only this machine)")

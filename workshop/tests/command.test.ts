@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync, readFileSync } from "node:fs"
+import { cpSync, existsSync, renameSync, rmSync, writeFileSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { filesIn } from "../lib/files.ts"
@@ -117,12 +117,12 @@ test("reset asks for confirmation, saves the student's work, and removes added f
   await clone.prints("reset 4", 1, "use --yes")
   expect(existsSync(join(clone.path, "projects/04-the-log/extra.ts"))).toBe(true)
   rmSync(join(clone.path, "projects/04-the-log/contract.ts"))
+  const work = projectFiles()
   const out = await clone.prints("reset 4 --yes", 0, "Your work is saved in")
   expect(projectFiles()).toEqual(skeleton)
-  const [kept = ""] = readdirSync(join(clone.path, ".workshop/kept"))
-  expect(out).toContain(`cp -r .workshop/kept/${kept}/. projects/04-the-log/`)
-  const files = readdirSync(join(clone.path, ".workshop/kept", kept)).join(" ")
-  expect(files).toBe("HINTS.md README.md extra.ts index.ts")
+  await clone.prints("reset 4 --restore yesterday", 2, "no such copy of project 4; there are copies from 2")
+  await clone.prints(/To get it back: npx workshop (.*)/.exec(out)?.[1] ?? "", 0, "Project 4 is as it was")
+  expect(projectFiles()).toEqual(work)
   rmSync(join(clone.path, "projects/04-the-log"), { recursive: true })
   await clone.prints("hint 4", 2, "npx workshop reset 4 restores it")
   await clone.prints("reset 4 --yes", 0, "")

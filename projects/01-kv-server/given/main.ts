@@ -1,9 +1,9 @@
-/** Given: runs your server (`--serve`) or your client in a terminal. */
-import { connect, startServer, type RespValue } from "#01-kv-server"
+/** Given: runs your server (`--serve`) or your client in a terminal. `npx workshop cli` runs this file on our client. */
+import { connect, startServer, type Client, type RespValue } from "#01-kv-server"
 import { createInterface } from "node:readline/promises"
 import { parseArgs } from "node:util"
 
-const usage = "usage: npx workshop run 1 [--serve] [--port 6380] [--host 127.0.0.1]"
+const usage = "usage: npx workshop run 1 [--serve] [--port 6380] [--host 127.0.0.1] [command]"
 
 /** Converts between the text that the user types and the bytes that the protocol carries. */
 const toBytes = (text: string): string => Buffer.from(text, "utf8").toString("latin1")
@@ -15,24 +15,67 @@ async function serve(host: string, port: number): Promise<void> {
   process.once("SIGINT", () => void server.close())
 }
 
+interface Connection {
+  readonly address: string
+  readonly client: Client
+}
+
+async function open(host: string, port: number): Promise<Connection> {
+  return { address: `${host}:${String(port)}`, client: await connect({ host, port }) }
+}
+
+/**
+ * Sends a command and prints the reply. In projects 10 and 11, a server may reply `MOVED` with the address of the one to ask instead.
+ * @returns the connection to the server that gave the final reply
+ */
+async function send(connection: Connection, words: readonly string[], redirects = 5): Promise<Connection> {
+  const reply = await connection.client.command(...words.map(toBytes))
+  const moved = reply.type === "error" && redirects > 0 ? /^MOVED \d+ \[?(.+?)\]?:(\d+)$/.exec(reply.value) : null
+  if (moved === null) {
+    console.log(show(reply))
+    return connection
+  }
+  const next = await open(moved[1] ?? "", Number(moved[2]))
+  try {
+    const last = await send(next, words, redirects - 1)
+    await connection.client.close()
+    return last
+  } catch (error) {
+    await next.client.close()
+    throw error
+  }
+}
+
+async function sendOne(host: string, port: number, words: readonly string[]): Promise<void> {
+  let connection = await open(host, port)
+  try {
+    connection = await send(connection, words)
+  } finally {
+    await connection.client.close()
+  }
+}
+
 async function repl(host: string, port: number): Promise<void> {
-  const client = await connect({ host, port })
-  const terminal = createInterface({
-    input: process.stdin,
-    output: process.stdout,
-    prompt: `${host}:${String(port)}> `,
-  })
-  terminal.prompt()
+  let connection = await open(host, port)
+  const terminal = createInterface({ input: process.stdin, output: process.stdout })
+  const prompt = (): void => {
+    if (!process.stdin.isTTY || process.stdin.readableEnded) return
+    terminal.setPrompt(`${connection.address}> `)
+    terminal.prompt()
+  }
+  prompt()
   for await (const line of terminal) {
     const words = split(line)
     if (words[0] === "quit" || words[0] === "exit") break
-    if (words.length > 0) {
-      console.log(await client.command(...words.map(toBytes)).then((reply) => show(reply), String))
+    try {
+      if (words.length > 0) connection = await send(connection, words)
+    } catch (error) {
+      console.log(String(error))
     }
-    terminal.prompt()
+    prompt()
   }
   terminal.close()
-  await client.close()
+  await connection.client.close()
 }
 
 /** Splits a line on spaces. A word in double quotes may contain spaces. */
@@ -49,7 +92,7 @@ function show(reply: RespValue, indent = ""): string {
     case "integer":
       return `(integer) ${reply.value}`
     case "bulk":
-      return JSON.stringify(toText(reply.value))
+      return reply.value.includes("\n") ? toText(reply.value) : JSON.stringify(toText(reply.value))
     case "null":
       return "(nil)"
     case "array":
@@ -61,7 +104,8 @@ function show(reply: RespValue, indent = ""): string {
 }
 
 try {
-  const { values } = parseArgs({
+  const { values, positionals: words } = parseArgs({
+    allowPositionals: true,
     options: {
       serve: { type: "boolean", default: false },
       port: { type: "string", default: "6380" },
@@ -71,7 +115,8 @@ try {
   const port = Number(values.port)
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
     throw new TypeError(`--port ${values.port}: expected a port between 0 and 65535`)
-  await (values.serve ? serve(values.host, port) : repl(values.host, port))
+  if (values.serve) await serve(values.host, port)
+  else await (words.length > 0 ? sendOne(values.host, port, words) : repl(values.host, port))
 } catch (error) {
   console.error(error instanceof Error ? error.message : String(error))
   if (error instanceof TypeError) console.error(usage)

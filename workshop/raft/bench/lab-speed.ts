@@ -16,7 +16,7 @@ export async function measureLab(): Promise<void> {
     const browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox"] })
     after(() => browser.close())
     const page = await browser.newPage()
-    await page.goto(await serveLab(after, await randomScene(), undefined, undefined))
+    await page.goto(await serveLab(after, await randomScene(), {}, undefined))
     await page.getByText(`${length} of ${length}`).waitFor()
     report("lab: stepping back in a scene of 1,000 actions", "ms", await page.evaluate<readonly number[]>(stepBack))
   })

@@ -9,7 +9,7 @@ import { loadCrossing } from "./crossing-graph.ts"
 import { labFiles, pageFiles } from "./page-files.ts"
 import { loadRaft, type LoadedRaft } from "./load-raft.ts"
 import type { Scene } from "./scene.ts"
-import { serve, type ServeOptions } from "./http-server.ts"
+import { serve, type Place, type ServeOptions } from "./http-server.ts"
 
 const replayRequest = z.object({
   raft: z.string(),
@@ -50,7 +50,7 @@ async function serveAndWatch(
 export async function serveLab(
   after: After,
   scene: Scene,
-  port: number | undefined,
+  place: Place,
   on: EarlierProjects | undefined,
   raft = scene.raft,
 ): Promise<string> {
@@ -67,11 +67,11 @@ export async function serveLab(
     const { what, replay } = await loaded
     return { ...replay(request), what }
   }
-  return await serveAndWatch(after, { port, files, handle }, raft, () => rafts.clear())
+  return await serveAndWatch(after, { place, files, handle }, raft, () => rafts.clear())
 }
 
 /** Serves the traffic light page. @param name  see `loadCrossing` */
-export async function serveCrossing(after: After, name: string, port: number | undefined): Promise<string> {
+export async function serveCrossing(after: After, name: string, place: Place): Promise<string> {
   const files = await pageFiles("crossing", { graphs: [await loadCrossing(name)], isSite: false })
-  return await serveAndWatch(after, { port, files, handle: () => loadCrossing(name) }, name)
+  return await serveAndWatch(after, { place, files, handle: () => loadCrossing(name) }, name)
 }

@@ -16,7 +16,7 @@ import {
   type ServerData,
   type Period,
 } from "./cluster-data.ts"
-import { serve } from "./http-server.ts"
+import { serve, type Place } from "./http-server.ts"
 
 /** In milliseconds. */
 const updateInterval = 250
@@ -38,7 +38,7 @@ export interface System {
  */
 export async function serveCluster(
   after: After,
-  port: number | undefined,
+  place: Place,
   { server, count, what }: System & { readonly count: number },
 ): Promise<string> {
   const folder = makeTree("live")
@@ -47,7 +47,7 @@ export async function serveCluster(
   const { connectCluster } = await linkClient(reference)
   const live = new LiveCluster(after, cluster, connectCluster)
   const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))
-  const { address, broadcast } = await serve(after, { port, files: await pageFiles("cluster", {}), handle })
+  const { address, broadcast } = await serve(after, { place, files: await pageFiles("cluster", {}), handle })
   const sendUpdates = async (): Promise<void> => {
     while (!isInterrupted()) {
       broadcast(JSON.stringify({ what, ...(await live.inspect()) } satisfies ClusterData))
