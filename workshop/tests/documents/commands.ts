@@ -5,6 +5,7 @@ import { vi } from "vitest"
 import type { Document } from "../../../docs/.vitepress/markdown.ts"
 import { program } from "../../commands/main.ts"
 import { root } from "../../lib/stages.ts"
+import { commandsIn, shellProblem, wordsOf } from "./shell.ts"
 
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { scripts: object }
 
@@ -15,27 +16,29 @@ program.hook("preAction", () => {
   if (isChecking) throw wouldRun
 })
 
-/** A command starts a line or follows another command, and ends at a comment or at the next command. */
-const command = /(?<=^(?:\$ )?(?:\w+=\S+ )*|&& )(npx workshop|npm run) (.+?)(?=$|\s#\s|\s*(?:&&|\|\||[|;&>](?=\s|$)))/g
-
-/** Finds `npx workshop …` and `npm run …` commands that would fail. @returns a line for each, with its location and the problem */
+/** Finds commands that would fail in some shell. @returns a line for each, with its location and the problem */
 export function commandProblems(all: readonly Document[]): readonly string[] {
   isChecking = true
   const silenced = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true))
   try {
-    return all.flatMap(({ path, fences, code }) =>
-      [...fences.flatMap(({ lines }) => lines), ...code].flatMap(({ line, text }) =>
-        [...text.matchAll(command)].flatMap(([whole, tool, rest = ""]) => {
-          const words = [...rest.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map((word) => word.slice(1).join(""))
-          const problem = tool === "npm run" ? scriptProblem(words) : usageProblem(words)
-          return problem === undefined ? [] : [`${path}:${line}: \`${whole}\`: ${problem}`]
-        }),
-      ),
+    return all.flatMap((document) =>
+      commandsIn(document).flatMap(({ line, text }) => {
+        const problem = problemOf(text)
+        return problem === undefined ? [] : [`${document.path}:${line}: \`${text}\`: ${problem}`]
+      }),
     )
   } finally {
     isChecking = false
     for (const each of silenced) each.mockRestore()
   }
+}
+
+function problemOf(command: string): string | undefined {
+  const problem = shellProblem(command)
+  if (problem !== undefined) return problem
+  const words = wordsOf(command).slice(2)
+  if (command.startsWith("npm run ")) return scriptProblem(words)
+  return command.startsWith("npx workshop ") ? usageProblem(words) : undefined
 }
 
 function scriptProblem([name = ""]: readonly string[]): string | undefined {

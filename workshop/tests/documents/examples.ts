@@ -1,9 +1,10 @@
 import { spawn } from "node:child_process"
-import { existsSync } from "node:fs"
+import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Document } from "../../../docs/.vitepress/markdown.ts"
-import { root } from "../../lib/stages.ts"
+import { makeTree } from "../../lib/trees.ts"
 import { environment, toEnd } from "../clone.ts"
+import { wordsOf } from "./shell.ts"
 
 /** A command in a document, and the output shown for it. If none is shown, any output is accepted. */
 export interface Example {
@@ -24,8 +25,7 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
     const location = `${path}:${line}`
     const [isKnown, onReference, fails] = /^run( on the reference)?(, exit code 1)?$/.exec(comment) ?? []
     const text = lines.map((each) => each.text).join("\n")
-    // After a backslash, or within single quotes, a command continues on the next line.
-    const [typed, command = ""] = /^\$ ((?:\\\n|'[^']*'|.)*)/.exec(text) ?? []
+    const [typed, command = ""] = /^\$ (.*)/.exec(text) ?? []
     if (isKnown === undefined || typed === undefined)
       throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not start with "$ "`)
     const code = fails === undefined ? 0 : 1
@@ -36,19 +36,35 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
 }
 
 function withSolutions(command: string): string {
-  return command
-    .replace("workshop run ", "workshop run --subject solutions ")
-    .replace(/\bprojects\/(\d\d-[\w/-]+\.ts)/g, (path, file: string) =>
-      existsSync(join(root, "solutions", file)) ? `solutions/${file}` : path,
-    )
+  return command.replace("workshop run ", "workshop run --subject solutions ")
 }
 
-/** Runs a command in a shell. @returns its exit code, and its output in the form that `patternOf` matches */
-export async function run(command: string): Promise<{ readonly code: number | null; readonly printed: string }> {
-  const faster = command.replaceAll("npx ", "node_modules/.bin/")
-  const shell = spawn("bash", ["-c", `exec 2>&1\n${faster}`], { cwd: root, env: environment() })
-  const { code, out } = await toEnd(shell)
-  return { code, printed: comparable(out) }
+/** The programs that `npx` would start. Starting them directly is faster. */
+const programs: Readonly<Record<string, string>> = {
+  workshop: "workshop/bin/workshop.js",
+  quint: "node_modules/@informalsystems/quint/dist/src/cli.js",
+  tsx: "node_modules/tsx/dist/cli.mjs",
+}
+
+/** Runs a command in a repository. @returns its exit code, and its output in the form that `patternOf` matches */
+export async function run(
+  command: string,
+  cwd: string,
+): Promise<{ readonly code: number | null; readonly printed: string }> {
+  const [runner, name = "", ...args] = wordsOf(command === "npm start" ? "npx workshop" : command)
+  const program = runner === "npx" ? programs[name] : undefined
+  if (program === undefined)
+    throw new Error(`cannot run ${command}: expected npx and one of ${Object.keys(programs).join(", ")}`)
+  const file = join(makeTree("example"), "output.txt") // one file for both streams keeps their lines in order
+  const output = openSync(file, "a")
+  const child = spawn(process.execPath, [program, ...args], {
+    cwd,
+    env: environment(),
+    stdio: ["ignore", output, output],
+  })
+  closeSync(output)
+  const { code } = await toEnd(child)
+  return { code, printed: comparable(readFileSync(file, "utf8")) }
 }
 
 /** Returns a pattern for the output shown in a document. `…` matches any text or, on a line of its own, any number of lines. */

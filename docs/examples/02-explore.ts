@@ -1,0 +1,9 @@
+import { explore, initial, lights, step } from "#02-traffic-light"
+
+const { states, complete, violation } = explore({
+  initial,
+  step,
+  events: () => [{ type: "tick" }, { type: "button", direction: "NS" }, { type: "button", direction: "EW" }] as const,
+  invariants: { oneIsRed: (state) => Object.values(lights(state)).includes("red") },
+})
+console.log(states, complete, violation)

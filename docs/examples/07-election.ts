@@ -1,0 +1,14 @@
+import { initialNode, type Effect } from "#03-planning"
+import { step } from "#07-leader-election"
+
+function firstMessage(effects: readonly Effect[]) {
+  for (const effect of effects) if (effect.type === "send") return effect.message
+  throw new Error("nothing was sent")
+}
+const ids = ["n1", "n2", "n3"]
+const standing = step(initialNode("n1", ids), { type: "electionTimeout" })
+const request = firstMessage(standing.effects)
+const vote = firstMessage(step(initialNode("n2", ids), request).effects)
+const { state, because } = step(standing.state, vote)
+console.log(request.type, "voteGranted" in vote && vote.voteGranted, state.role, state.currentTerm)
+console.log(because.join(" "))
