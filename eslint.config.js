@@ -31,5 +31,5 @@ export default defineConfig(
       "@typescript-eslint/no-useless-constructor": "off",
     },
   },
-  { files: ["**/*.js"], languageOptions: { globals: { process: "readonly" } } },
+  { files: ["**/*.js", "**/*.cjs"], languageOptions: { globals: { process: "readonly" } } },
 )

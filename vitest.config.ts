@@ -29,6 +29,8 @@ export default defineConfig({
           hookTimeout: 300_000,
         },
       },
+      // Part of `npm run check`, since these tests fail in a clone that a learner has changed.
+      { test: { name: "tidy", include: ["workshop/tests/tidy/*.test.ts"], testTimeout: 300_000 } },
       suites("reference", "solutions"),
       suites("yours", "projects"),
     ],

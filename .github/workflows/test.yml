@@ -23,10 +23,10 @@ jobs:
         # The oldest and newest Node versions run everything. The others only run the suites on our solutions, since the rest
         # (eslint, types, prettier, planted bugs) barely depends on the Node version and takes most of the time.
         include:
-          - { node: 20, run: npm test }
+          - { node: 20, run: npm test && npm run check }
           - { node: 22, run: npx vitest run --project reference }
           - { node: 24, run: npx vitest run --project reference }
-          - { node: 26, run: npm test }
+          - { node: 26, run: npm test && npm run check }
     steps:
       - uses: actions/checkout@v7
         with:
@@ -38,13 +38,13 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: ${{ matrix.run }}
 
-  # Untested: this job has never run, and the workshop has not been tried on macOS or Windows, so a failure here does
+  # Untested: this job has never run on GitHub; its commands have only been tried under Wine and on Linux. So a failure here does
   # not fail the workflow. Once the job passes, remove `continue-on-error`.
   others:
-    name: ${{ matrix.os }}, projects 1 to 9
+    name: ${{ matrix.os }}, all projects
     runs-on: ${{ matrix.os }}
     continue-on-error: true
-    timeout-minutes: 30
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
@@ -58,14 +58,8 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm ci --no-fund --no-audit
-      - name: Run the suites on our solutions
-        shell: bash
-        run: |
-          failed=""
-          for n in 1 2 3 4 5 6 7 8 9; do
-            npx workshop test $n --subject solutions || failed="$failed $n"
-          done
-          if [ -n "$failed" ]; then
-            echo "Failed projects:$failed"
-            exit 1
-          fi
+      - run: npx workshop kit ../kit
+      - run: node .ci/student.js
+      - run: npm ci --no-fund --no-audit
+        working-directory: ../kit
+      - run: node .ci/student.js ../kit

@@ -4,10 +4,10 @@ import { constants, setPriority } from "node:os"
 import { root } from "../lib/stages.ts"
 import { bold, mark, red } from "../lib/text/style.ts"
 
-/** `npm test`: runs all of these scripts, even after a failure, then prints the tail of each failed script's output and a table. */
-const lanes = [
-  ["verify", "test:workshop"], // these use all cores, so they run in sequence; their output is shown live
-  ...["lint", "typecheck", "format:check", "docs"].map((script) => [script]), // these run at low priority, on idle cores
+/** `npm run check`: runs all of these scripts, even after a failure, then prints the tail of each failed script's output and a table. */
+const scripts = [
+  "verify", // this uses all cores, and its output is shown live
+  ...["tidy", "lint", "typecheck", "format:check", "docs"], // these run at low priority, on idle cores
 ]
 
 interface Result {
@@ -18,7 +18,7 @@ interface Result {
 
 async function run(script: string): Promise<Result> {
   const start = performance.now()
-  const isFirst = lanes[0]?.includes(script) === true
+  const isFirst = script === scripts[0]
   const env = { ...process.env, ...(process.stdout.isTTY && { FORCE_COLOR: "1" }) }
   const child = spawn(`npm run --silent ${script} 2>&1`, { cwd: root, shell: true, env })
   child.stdin.end()
@@ -36,13 +36,7 @@ async function run(script: string): Promise<Result> {
   return { passed: code === 0, line, report: `\n${bold(red(`npm run ${script} failed`))}\n${end}\n` }
 }
 
-const results = await Promise.all(
-  lanes.map(async (scripts) => {
-    const done: Result[] = []
-    for (const script of scripts) done.push(await run(script))
-    return done
-  }),
-)
-const failed = results.flat().filter(({ passed }) => !passed)
-process.stdout.write([...failed.map(({ report }) => report), "\n", ...results.flat().map(({ line }) => line)].join(""))
+const results = await Promise.all(scripts.map(run))
+const failed = results.filter(({ passed }) => !passed)
+process.stdout.write([...failed.map(({ report }) => report), "\n", ...results.map(({ line }) => line)].join(""))
 process.exitCode = failed.length === 0 ? 0 : 1

@@ -1,12 +1,22 @@
 import { spawn, type ChildProcess } from "node:child_process"
 import { once } from "node:events"
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs"
 import { tmpdir } from "node:os"
 import { join, relative } from "node:path"
 import { stripVTControlCharacters } from "node:util"
 import { afterAll, expect, vi, onTestFinished } from "vitest"
 import { main } from "../commands/main.ts"
-import { keepSkeletons } from "../lib/skeletons.ts"
+import { writeFiles } from "../lib/files.ts"
+import { keepSkeletons, readSkeletons } from "../lib/skeletons.ts"
 import { root } from "../lib/stages.ts"
 
 /** In milliseconds. Even on a busy machine, only a hung process takes this long. */
@@ -25,7 +35,7 @@ export class Repository {
   /** @param path  the repository's folder. Our packages are linked into it */
   constructor(path: string) {
     this.path = path
-    symlinkSync(join(root, "node_modules"), join(path, "node_modules"))
+    symlinkSync(join(root, "node_modules"), join(path, "node_modules"), "junction") // Windows allows these without privileges
   }
 
   read(file: string): string {
@@ -115,15 +125,25 @@ export function environment(): NodeJS.ProcessEnv {
 
 /** From `.workshop`, only bundles are copied, since they are still valid. */
 const leftOut =
-  /^(\.git|node_modules|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|skeletons|suites|zod)(\/|$)).*)$/
+  /^(\.git|node_modules|projects|data|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|skeletons|suites|zod)(\/|$)).*)$/
 
-/** A copy of this repository, including uncommitted changes. Create it at the top of a test file. It is removed after the last test. */
+/**
+ * A copy of this repository, including uncommitted changes, but with the skeletons in place of what a learner has written. Create it at
+ * the top of a test file. It is removed after the last test.
+ */
 export class Clone extends Repository {
   constructor() {
     keepSkeletons()
-    const path = mkdtempSync(join(tmpdir(), "workshop-"))
-    const filter = (from: string): boolean => !leftOut.test(relative(root, from))
+    const path = mkdtempSync(join(realpathSync(tmpdir()), "C# (raft) 100%-")) // a path with a little of everything that causes trouble
+    const filter = (from: string): boolean => !leftOut.test(relative(root, from).replaceAll("\\", "/"))
     cpSync(root, path, { recursive: true, preserveTimestamps: true, filter })
+    for (const [file, text] of Object.entries(readSkeletons())) {
+      writeFiles(path, [[file, text]])
+      // The bundles that were copied stay valid only if their sources keep their times.
+      const ours = join(root, file)
+      if (existsSync(ours) && readFileSync(ours, "utf8") === text)
+        cpSync(ours, join(path, file), { preserveTimestamps: true })
+    }
     super(path)
     afterAll(() => {
       this.remove()

@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process"
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -7,7 +6,6 @@ import { deckNames } from "../classroom/slides/build.ts"
 import { freePort } from "../lib/ports.ts"
 import { root } from "../lib/stages.ts"
 import { Clone, Terminal } from "./clone.ts"
-import { isInstalled } from "./fixtures.ts"
 
 /**
  * Tests the slides and those demonstrations in the speaker notes that need input or several terminals. They run in course order,
@@ -34,7 +32,7 @@ const typedHere = [
   "run --subject solutions 6",
   "run --subject solutions 7",
   "workshop cluster",
-  "redis-cli -c",
+  "workshop cli",
 ] as const
 
 /** Returns the only command in the notes that contains `words`. */
@@ -96,20 +94,20 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
   const port = String(12_000 + Math.floor(Math.random() * 10_000))
   const cluster = new Terminal(clone.start(...command("workshop cluster"), "--port", port))
   await cluster.shows(/leader in term/)
-  const ask = (words: string) => {
-    const [program = "", ...args] = words.split(" ").map((word) => (word === "8001" ? port : word))
-    return spawnSync(program, args, { encoding: "utf8" })
+  const typed = commands.filter((each) => each.includes("workshop cli"))
+  const ask = async (n: number, reply: string) => {
+    await clone.prints(typed[n]?.replace("npx workshop ", "").replace("8001", port) ?? "", 0, reply)
   }
-  const typed = commands.filter((each) => each.startsWith("redis-cli -c"))
-  const hasRedis = isInstalled("redis-cli", "--version")
-  if (hasRedis) expect(typed.slice(0, 3).map((each) => ask(each).stdout)).toEqual(["OK\n", "1\n", "3\n"])
+  await ask(0, "OK")
+  await ask(1, "(integer) 1")
+  await ask(2, "(integer) 3")
   cluster.type("kill leader")
   const killed = await cluster.shows(/(n\d) +port \d+ +killed/)
   await cluster.shows(/leader in term/)
   cluster.type("dance\nheal")
   await cluster.shows(/unknown command dance/)
   await cluster.shows(new RegExp(`${killed} +port \\d+ +(leader|follower) in term`))
-  if (hasRedis) expect(typed.slice(3).map((each) => ask(each).stdout)).toEqual(["3\n"])
+  await ask(3, "(integer) 3")
   cluster.type("quit")
 })
 

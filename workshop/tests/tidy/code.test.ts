@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { expect, test } from "vitest"
-import { sourcesIn } from "../lib/files.ts"
-import { currentList } from "../lib/skeletons.ts"
-import { root } from "../lib/stages.ts"
+import { sourcesIn } from "../../lib/files.ts"
+import { currentList } from "../../lib/skeletons.ts"
+import { root } from "../../lib/stages.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 

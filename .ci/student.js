@@ -1,0 +1,143 @@
+// Types a student's commands and checks what they print. It needs nothing but Node, so it runs on every system and in a kit.
+// Usage: node .ci/student.js [FOLDER] [--only TEXT]. It overwrites project 1 in that folder, which `reset` then saves.
+import { spawn } from "node:child_process"
+import console from "node:console"
+import { once } from "node:events"
+import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import { get } from "node:http"
+import { text } from "node:stream/consumers"
+import { setTimeout as wait } from "node:timers/promises"
+import { parseArgs } from "node:util"
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { only: { type: "string", default: "" } },
+})
+process.chdir(positionals[0] ?? ".")
+const isKit = existsSync("kit.json")
+
+/** Only a command that hangs takes this many milliseconds. */
+const patience = 900_000
+const started = []
+
+/** Starts `npx workshop …`. */
+function start(words) {
+  const args = ["workshop/bin/workshop.js", ...words.split(" ").filter((word) => word !== "")]
+  const child = spawn(process.execPath, args, { env: { ...process.env, NO_COLOR: "1" }, timeout: patience })
+  started.push(child)
+  let [shown, code] = ["", undefined]
+  for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (more) => (shown += more))
+  const closed = once(child, "close").then(([status, signal]) => (code = status ?? signal))
+  const fail = (expected) => {
+    throw new Error(`workshop ${words}: expected ${expected}, but it printed:\n${shown.slice(-3000)}`)
+  }
+  return {
+    /** Waits for some output, and forgets everything up to its end. */
+    async shows(pattern) {
+      while (!pattern.test(shown)) await (code === undefined ? wait(50) : fail(pattern))
+      const found = pattern.exec(shown)
+      shown = shown.slice(found.index + found[0].length)
+      return found[1]
+    },
+    type(line) {
+      shown = ""
+      child.stdin.write(`${line}\n`)
+    },
+    async ends(expected) {
+      if ((await closed) !== expected) fail(`exit code ${expected}, not ${code}`)
+    },
+  }
+}
+
+async function run(words, code, pattern) {
+  const command = start(words)
+  await command.ends(code)
+  return await command.shows(pattern)
+}
+
+const queue = "projects/01-kv-server/queue.ts"
+const writeQueue = (shift) =>
+  writeFileSync(
+    queue,
+    `export class QueueClosed extends Error {}
+    export class AsyncQueue { items = []; get size() { return this.items.length }
+      push(item) { this.items.push(item) }
+      async shift() { ${shift} } close() {} async *[Symbol.asyncIterator]() {} }`.replaceAll("\n", "\r\n"),
+  )
+
+async function firstStep() {
+  await run("", 0, /first step/i)
+  const watch = start("test 1 --check 1b.1 --watch")
+  await watch.shows(/q quit/)
+  writeQueue("return this.item.shift()")
+  await watch.shows(/at +projects\/01-kv-server\/queue\.ts:4/)
+  writeQueue("return this.items.shift()")
+  await watch.shows(/✔ +1b/)
+  watch.type("q")
+  await watch.ends(0)
+}
+
+async function resetAndRestore() {
+  writeQueue("return 'mine'")
+  await run(await run("reset 1 --yes", 0, /npx workshop (reset 1 --restore \S+)/), 0, /as it was/)
+  if (!readFileSync(queue, "utf8").includes("'mine'")) throw new Error(`${queue} was not restored`)
+  await run("blame 1", 1, /project 1/i)
+  await run("reset 1 --yes", 0, /has been reset/)
+}
+
+async function cluster(project, port) {
+  const servers = start(`cluster --project ${project} --subject solutions --fresh --port ${port}`)
+  /** Sends a command again while there is an election, as any client must. */
+  const ask = async (words, reply) => {
+    let said = ""
+    for (let tries = 0; tries < 20 && !reply.test(said); tries++)
+      said = await start(`cli -p ${leader} ${words}`).shows(/(.+)\r?\n/)
+    if (!reply.test(said)) throw new Error(`${words}: expected ${reply}, got ${said}`)
+  }
+  const nextLeader = () => servers.shows(/port (\d+) +leader in term/)
+  let leader = await nextLeader()
+  await ask("SET x kept", /^OK/)
+  for (const fault of ["kill", "pause"]) {
+    const id = `n${leader - port + 1}`
+    servers.type(`${fault} ${id}`)
+    await servers.shows(new RegExp(`${id} .* (killed|paused)`))
+    leader = await nextLeader()
+    await ask("GET x", /kept/)
+    servers.type("heal")
+    await servers.shows(new RegExp(`${id} .* (follower in term \\d+, led by|leader in term)`))
+  }
+  await ask("GET x", /kept/)
+  servers.type("quit")
+  await servers.ends(0)
+}
+
+async function page(words, pattern) {
+  const address = await start(`${words} --no-open`).shows(/(http:\S+)\s/)
+  const [response] = await once(get(address), "response")
+  if (!pattern.test(await text(response))) throw new Error(`${address}: expected ${pattern}`)
+}
+
+const suite = (n) => [`suite ${n}`, () => run(`test ${n} --subject solutions`, 0, /✔/)]
+const steps = [
+  ["the first step, in watch mode", firstStep],
+  ["reset and blame", resetAndRestore],
+  ["run", () => run("run --subject solutions docs/examples/07-election.ts", 0, /RequestVote true leader 1/)],
+  ["search", () => run("search --bug commit-old-term", 1, /Leader Completeness/)],
+  ["simulate", () => run("simulate --subject solutions --seconds 5", 0, /linearizable/)],
+  ["lab", () => page("lab figure-8", /<script/)],
+  ["cluster of project 10", () => cluster(10, 18_001)],
+  ["cluster of project 11", () => cluster(11, 18_011)],
+  ...(isKit ? [] : [["present", () => page("present day-1", /<section/)]]),
+  ...(isKit ? [4, 8] : [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]).map(suite),
+]
+
+for (const [name, step] of steps.filter(([name]) => name.includes(values.only))) {
+  try {
+    await step()
+    console.log(`✔ ${name}`)
+  } catch (error) {
+    console.log(`✘ ${name}\n${error.message}`)
+    process.exitCode = 1
+  }
+  for (const child of started.splice(0)) child.kill()
+}

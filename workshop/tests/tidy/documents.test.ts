@@ -1,0 +1,54 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, test } from "vitest"
+import { parseDocument } from "../../../docs/.vitepress/markdown.ts"
+import { documents } from "../../../docs/.vitepress/pages.ts"
+import { root } from "../../lib/stages.ts"
+import { commandProblems } from "../documents/commands.ts"
+import { linkProblems } from "../documents/links.ts"
+
+const all = documents()
+
+test("every link and anchor exists", () => {
+  expect(linkProblems(all)).toEqual([])
+})
+
+test("every command is valid, including its options and arguments, in every shell", () => {
+  expect(commandProblems(all)).toEqual([])
+})
+
+test("the code above a command that runs an example is the example's file", () => {
+  for (const { path, fences } of all)
+    for (const [i, { lines }] of fences.entries()) {
+      const file = /^\$ npx workshop run (docs\/examples\/\S+)/.exec(lines[0]?.text ?? "")?.[1]
+      const above = fences[i - 1]
+      if (file === undefined || above?.language !== "ts" || !above.lines[0]?.text.startsWith("import ")) continue
+      const shown = above.lines.map(({ text }) => text).join("\n")
+      expect(shown.trim(), `${path} and ${file}`).toBe(readFileSync(join(root, file), "utf8").trim())
+    }
+})
+
+describe("errors in a document are reported with their line numbers", () => {
+  test.each([
+    ["[a](../README.md#credits) [b](#here) [c](https://raft.github.io/#x) [d](adr) `[e](nowhere.md)`", []],
+    ["[a](nowhere.md)", ["docs/nowhere.md does not exist"]],
+    ["![a](no.svg) <img src='x'> [ref](no.md 'no')", ["docs/no.md does not exist", "docs/no.svg does not exist"]],
+    ["[a](../README.md#credts)", ["no heading #credts; it has #"]],
+    ["[a](../../elsewhere)", ["points outside the repository"]],
+    ["`npx workshop test 4 --subject DIR --on reference --json -`", []],
+    ["`npx workshop tset 4`", ["unknown command 'tset'"]],
+    ["`npx workshop test 4 --sujbect x`", ["unknown option '--sujbect'"]],
+    ["`npm run dcos`", ['package.json has no script "dcos"']],
+    ["`npm ci && npm start`", ["&& differs between shells"]],
+    ["`npx workshop start 4 # or 5`", ["# differs between shells"]],
+    ["`npx workshop run 11 --voters n1,n2`", ["n1,n2 differs between shells"]],
+    ["`node -e 'console.log(\"a\")'`", ["differs between shells"]],
+    ["`A=1 npm start`", ["A=1 is not available"]],
+    ["`npm run docs -- --for students`", ["PowerShell removes --"]],
+  ])("%s", (text, expected) => {
+    const document = parseDocument("docs/written.md", `# Here\n${text}`)
+    const problems = [...linkProblems([...all, document]), ...commandProblems([document])]
+    const reported = problems.filter((problem) => problem.startsWith("docs/written.md:2: "))
+    expect(reported).toEqual(expected.map((each) => expect.stringContaining(each) as string))
+  })
+})
