@@ -18,6 +18,7 @@ export const snapshots: Part<Compact | InstallSnapshot | InstallSnapshotResponse
   },
   // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
   rules: {
-    beginToSend: () => notImplemented("snapshots: beginToSend", "11, rule 12"),
+    beginToSend: ({ role }) =>
+      role === "leader" ? notImplemented("snapshots: beginToSend", "11, rule 12") : undefined,
   },
 }

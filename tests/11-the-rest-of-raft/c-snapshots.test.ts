@@ -273,7 +273,7 @@ group("11c", "Catching up from a snapshot", () => {
       leads 4 | cut n4 then propose then 3x beat then compact then changeMembership n1 n2 n4 then 6x beat | voters n1 n2 n4
               | heal then 8x beat                                                                         | n4 voters n1 n2 n4
 
-    11c.48 [12 25] a server that is no longer being added is not sent the snapshot
+    11c.48 [12] a server that is no longer being added is not sent the snapshot
       leads 4, voters n1 n2 n3
         | 3x propose then 3x beat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
         | changeMembership n1 n2 n3                                                            |

@@ -9,7 +9,7 @@ import { bold, dim, green } from "../lib/text/style.ts"
 import { LocalCluster, type Ports, type ServerState } from "../raft/cluster/local-cluster.ts"
 import { findCode } from "../raft/link/find-code.ts"
 import { bundleServer } from "../run/bundle.ts"
-import { describeFilledIn } from "../run/fill-in.ts"
+import { describeFilledIn } from "../run/compile/fill-in.ts"
 import { makeTree } from "../lib/trees.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 

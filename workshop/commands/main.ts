@@ -1,12 +1,10 @@
 import { notWritableCodes, diskFullCodes, hasCode, version } from "../lib/files.ts"
 import { keepSkeletons } from "../lib/skeletons.ts"
-import { existsSync } from "node:fs"
-import { join } from "node:path"
 import { Command, CommanderError, Option } from "commander"
 import { print } from "../lib/text/output.ts"
 import { allowHostOption, call, integer, listenOption, whose } from "../lib/command-line.ts"
 import { addInstructorCommands } from "./instructor-commands.ts"
-import { kitFile, root, scratch, UsageError } from "../lib/stages.ts"
+import { scratch, UsageError } from "../lib/stages.ts"
 
 export const program = new Command("workshop")
   .description("Build Raft in eleven projects. Run without a command to see your progress and next step.")
@@ -201,7 +199,6 @@ program.addHelpText(
 export async function main(args: readonly string[]): Promise<void> {
   try {
     keepSkeletons()
-    if (existsSync(join(root, kitFile))) (await import("../lib/sealed/seal.ts")).layOutReferences()
     if (args.length > 0) await program.parseAsync(args, { from: "user" })
     else print((await import("./board.ts")).board())
   } catch (error) {

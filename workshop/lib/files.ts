@@ -106,21 +106,19 @@ function modified(path: string): string {
   return stat ? `${stat.mtimeMs}/${stat.size}` : "gone"
 }
 
-/** The earlier stages that the student's project imports, directly or indirectly. */
+/**
+ * The earlier stages that the student's project may import, directly or indirectly: those whose `#NN-name` it has in quotes.
+ * One too many is harmless. This decides only which projects a message names, and when a saved result is out of date.
+ */
 export function importedStages(stage: Stage): readonly Stage[] {
-  const found = new Set<Stage>()
-  const visit = (from: Stage): void => {
-    for (const path of sourcesIn(folder("projects", from))) {
-      for (const [, name] of readFileSync(join(root, path), "utf8").matchAll(/["']#(\d\d-[a-z-]+)["']/g)) {
-        const imported = stages.find((candidate) => candidate.name === name)
-        if (!imported || found.has(imported) || imported.n >= stage.n) continue
-        found.add(imported)
-        visit(imported)
-      }
-    }
+  const found = new Set([stage])
+  for (const from of found) {
+    const texts = sourcesIn(folder("projects", from)).map((path) => readFileSync(join(root, path), "utf8"))
+    const isNamed = ({ name }: Stage): boolean =>
+      texts.some((text) => text.includes(`"#${name}"`) || text.includes(`'#${name}'`))
+    for (const earlier of stages.slice(0, stage.n - 1).filter(isNamed)) found.add(earlier)
   }
-  visit(stage)
-  return stages.filter((each) => found.has(each))
+  return stages.filter((each) => each !== stage && found.has(each))
 }
 
 export function version(): string {

@@ -41,11 +41,12 @@ export function keepSkeletons(): void {
   stages.forEach(shippedFolder)
 }
 
+/** The names of a project's original files, relative to its folder. */
+export const skeletonFiles = (stage: Stage): readonly string[] => filesIn(".", shippedFolder(stage))
+
 /** The original files of one stage, or of all of `projects/`. */
 export function readSkeletons(below = "projects"): Skeletons {
-  const paths = stages.flatMap((stage) =>
-    filesIn(".", shippedFolder(stage)).map((file) => `${folder("projects", stage)}/${file}`),
-  )
+  const paths = stages.flatMap((stage) => skeletonFiles(stage).map((file) => `${folder("projects", stage)}/${file}`))
   return Object.fromEntries(
     [shared, ...paths].filter((path) => path.startsWith(below)).map((path) => [path, skeletonOf(path)]),
   )

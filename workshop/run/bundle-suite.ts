@@ -6,7 +6,9 @@ import { kit, sealedPath } from "../lib/sealed/kit-info.ts"
 import { unseal } from "../lib/sealed/seal.ts"
 import { cachedBundle } from "../lib/bundle-cache.js"
 import { folder, root, scratch, UsageError, type Stage } from "../lib/stages.ts"
-import { bundleDefaults, readFilesPlugin, type Built, toLoadFailure, minified } from "./bundle.ts"
+import { toLoadFailure, minified } from "./bundle.ts"
+import { reference } from "./code-source.ts"
+import { compile, type Compiled } from "./compile/compile.ts"
 
 /** A suite that does not load. The exit code is 1 because the command was used correctly. */
 export class BrokenSuite extends UsageError {
@@ -30,21 +32,17 @@ export async function bundleSuite(stage: Stage, more: readonly string[] = [], se
     ...files.map((path) => `import ${JSON.stringify(path)}`),
     "serve()",
   ].join("\n")
-  const make = (): Promise<Built> => bundleProgram(entry, more, sealed)
+  const make = (): Promise<Compiled> => bundleProgram(entry, more, sealed)
   if (more.length === 0 && !sealed) return await cachedBundle(root, join(scratch, "suites", stage.name), entry, make)
   return (await make()).outputFiles[0]?.text ?? ""
 }
 
-async function bundleProgram(entry: string, more: readonly string[], sealed: boolean): Promise<Built> {
-  const { build } = await import("esbuild")
-  const built = build({
-    ...bundleDefaults,
+async function bundleProgram(entry: string, more: readonly string[], sealed: boolean): Promise<Compiled> {
+  const built = compile(reference, {
     ...(sealed ? minified : { minifyWhitespace: true }), // every new process parses the suite
-    absWorkingDir: root,
     stdin: { contents: entry, resolveDir: join(root, "workshop/run"), loader: "ts" },
-    write: false,
-    metafile: true,
-    plugins: [readFilesPlugin(root, {}, belowRoot), ...(more.length === 0 ? [] : [fromElsewhere(more)])],
+    formatPath: belowRoot,
+    plugins: more.length === 0 ? [] : [fromElsewhere(more)],
     inject: [join(root, "workshop/run/cage/process.ts")],
     external: ["esbuild", "@redis/client"], // these packages call `require`, which ES modules do not have
   })

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, statSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
 import { writeFiles, importedStages, filesIn, readFiles } from "../lib/files.ts"
-import { hasReference, kit, requireReference, referencesFolder } from "../lib/sealed/kit-info.ts"
+import { requireReference } from "../lib/sealed/kit-info.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
 import { makeTree } from "../lib/trees.ts"
@@ -10,7 +10,7 @@ import type { Edit } from "../suite/mutants.ts"
 /** Which version of the earlier projects to use: the student's or the reference. */
 export type EarlierProjects = "mine" | "reference"
 
-/** Which unwritten functions to fill in. A stage number limits this to that stage's optional functions and to earlier stages. */
+/** Which unfinished exports to fill in. A stage number limits this to that stage's optional exports and to earlier stages. */
 export type FillInScope = "all" | Stage["n"]
 
 /** Where each stage's code comes from: the student's files in `tree`, or the reference solution. */
@@ -19,6 +19,8 @@ export interface CodeSource {
   /** Stages taken from `solutions/`; the others are taken from `projects/`. */
   readonly reference: readonly number[]
   readonly fillIn?: FillInScope
+  /** Files of the project under test in which nothing is filled in, relative to its folder. */
+  readonly asItStands?: readonly string[]
   /** Edits to apply to files before they are used, by path relative to the tree. */
   readonly edits?: Edits
 }
@@ -55,7 +57,7 @@ export function findSubject(name: string, stage: Stage): Subject {
   return layOut(name, stage, readFiles(sources, from))
 }
 
-/** Creates a tree with the given project files, keyed by path, and our files alongside them. */
+/** Creates a tree with the given project files, keyed by path, and the given files alongside them. */
 export function layOut(name: string, stage: Stage, files: ReadonlyMap<string, string | Buffer>): Subject {
   const tree = makeTree("subject")
   const copy = (path: string): void => {
@@ -63,18 +65,11 @@ export function layOut(name: string, stage: Stage, files: ReadonlyMap<string, st
   }
   writeFiles(tree, files)
   const given = stages.slice(0, stage.n).map((each) => `${folder("projects", each)}/given`)
-  for (const path of ["projects/not-implemented.ts", ...given, "solutions", referencesFolder]) copy(path)
+  for (const path of ["projects/not-implemented.ts", ...given]) copy(path)
   for (const earlier of stages.slice(0, stage.n - 1))
     if (!existsSync(join(tree, folder("projects", earlier), "index.ts")))
       writeFiles(tree, Object.entries(readSkeletons(folder("projects", earlier))))
   return { name, tree, kind: "projects" }
-}
-
-export function moduleIn({ tree, reference }: CodeSource, stage: Stage): string {
-  const isOurs = reference.includes(stage.n)
-  return isOurs && kit
-    ? join(tree, referencesFolder, stage.name, "index.mjs")
-    : join(tree, folder(isOurs ? "solutions" : "projects", stage), "index.ts")
 }
 
 /** The given program that starts a stage's server, if there is one. It starts the project that `#NN-name` resolves to. */
@@ -96,9 +91,4 @@ export function codeSourceFor({ kind, tree }: Subject, stage: Stage, on: Earlier
 export function codeSourceForTool(subject: Subject, stage: Stage, on: EarlierProjects | undefined): CodeSource {
   const { fillIn, ...source } = codeSourceFor(subject, stage, on)
   return fillIn === undefined || on === "mine" ? source : { ...source, fillIn: "all" }
-}
-
-/** The import conditions that select the reference for these stages, where it is available. */
-export function conditionsOf(reference: readonly Stage[]): readonly string[] {
-  return reference.filter(hasReference).map(({ name }) => `reference-${name.slice(0, 2)}`)
 }

@@ -2,9 +2,10 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Stage } from "../lib/stages.ts"
 import { makeTree, removeTree } from "../lib/trees.ts"
-import { defaultConfig, type CheckInfo, type Failure, type TestConfig } from "../suite/protocol.ts"
+import { defaultConfig, type Builds, type CheckInfo, type Failure, type TestConfig } from "../suite/protocol.ts"
 import type { Cage } from "./cage/cage.ts"
-import { bundleEarlier, bundleProject, toLoadFailure, type BundleOptions, type Bundled } from "./bundle.ts"
+import { bundleEarlier, toLoadFailure, type BundleOptions } from "./bundle.ts"
+import { bundleForChecks } from "./bundle-for-checks.ts"
 import { byId, type CheckOutcome } from "./outcome.ts"
 import { SuiteRun, type ProcessPool, type RunOptions } from "./suite-run.ts"
 import type { CodeSource } from "./code-source.ts"
@@ -24,7 +25,6 @@ interface RunnerOptions {
 export interface ProjectOptions extends RunOptions, Pick<BundleOptions, "maps"> {
   /** Overrides for `defaultConfig`. */
   readonly config?: Partial<TestConfig>
-  readonly onBundled?: (bundled: Bundled) => void
 }
 
 /** Runs suites. It caches the bundled suites and keeps processes that have a suite loaded. */
@@ -62,18 +62,19 @@ export class SuiteRunner {
     const { config, maps = false, cage, select } = options
     const { reuse = false } = this.#options
     const place = join(this.#folder, String(++this.#projects))
-    let bundled: Bundled = { module: "", server: [], filledIn: [], files: [] }
+    const selected = this.list(stage).then((all) => select?.(all) ?? all)
+    selected.catch(() => undefined) // awaited below
+    let builds: Builds = { module: "", server: [], byCheck: {} }
     let unloadable: Failure | undefined
     try {
       const earlier = reuse && source.reference.includes(stage.n) ? await this.#earlier(stage) : undefined
-      bundled = await bundleProject(stage, source, place, { maps, earlier, isFenced: cage !== undefined })
+      builds = await bundleForChecks(stage, source, selected, place, { maps, earlier, isFenced: cage !== undefined })
     } catch (error) {
       unloadable = toLoadFailure(error)
     }
-    options.onBundled?.(bundled)
     const withBundle = cage && { ...cage, readable: [...cage.readable, place] }
     const kind = source.reference.includes(stage.n) ? "solutions" : "projects"
-    const settings = { ...defaultConfig, ...config, ...bundled, stage: stage.n, tree: source.tree, kind } as const
+    const settings = { ...defaultConfig, ...config, ...builds, stage: stage.n, tree: source.tree, kind } as const
     const pool: ProcessPool = {
       open: () => this.#take(stage, withBundle),
       close: (process) => {
@@ -81,8 +82,7 @@ export class SuiteRunner {
         else this.#end(process)
       },
     }
-    const all = await this.list(stage)
-    return await new SuiteRun(settings, options, pool, unloadable).all(select?.(all) ?? all)
+    return await new SuiteRun(settings, options, pool, unloadable).all(await selected)
   }
 
   close(): void {

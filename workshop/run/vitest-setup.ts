@@ -1,11 +1,12 @@
 import { url } from "node:inspector"
 import { basename, dirname } from "node:path"
-import { expect, inject, test } from "vitest"
+import { beforeAll, expect, inject, test } from "vitest"
 import { root, stages } from "../lib/stages.ts"
 import { collector } from "../suite/check.ts"
 import { loadProject } from "../suite/load-project.ts"
-import { defaultConfig, type TimeLimits } from "../suite/protocol.ts"
-import { bundleProject, throwLoadError } from "./bundle.ts"
+import { defaultConfig, type CheckInfo, type TimeLimits } from "../suite/protocol.ts"
+import { throwLoadError } from "./bundle.ts"
+import { bundleForChecks } from "./bundle-for-checks.ts"
 import { makeTree } from "../lib/trees.ts"
 import { codeSourceFor, findSubject } from "./code-source.ts"
 
@@ -23,7 +24,9 @@ const kind = inject("kind")
 const stage = stages.find(({ name }) => name === basename(dirname(expect.getState().testPath ?? "")))
 if (!stage) throw new Error(`${expect.getState().testPath ?? "this"} is not part of a suite`)
 
+const checks: CheckInfo[] = []
 collector.add = ({ info, run }) => {
+  checks.push(info)
   test(`${info.id} ${info.title}`, { timeout: 0 }, ({ skip }) => run((why) => skip(why)))
 }
 
@@ -31,9 +34,8 @@ collector.add = ({ info, run }) => {
 const endless: TimeLimits = { computing: 1e9, waiting: 1e9 }
 const source = codeSourceFor(findSubject(kind, stage), stage, "mine")
 
-await loadProject({
-  ...defaultConfig,
-  ...(await bundleProject(stage, source, makeTree("vitest"), { maps: true }).catch(throwLoadError)),
-  ...{ stage: stage.n, tree: root, kind },
-  timeLimits: url() === undefined ? defaultConfig.timeLimits : endless,
-})
+beforeAll(async () => {
+  const builds = await bundleForChecks(stage, source, checks, makeTree("vitest"), { maps: true }).catch(throwLoadError)
+  const timeLimits = url() === undefined ? defaultConfig.timeLimits : endless
+  await loadProject({ ...defaultConfig, ...builds, stage: stage.n, tree: root, kind, timeLimits })
+}, 0)

@@ -3,7 +3,7 @@ import { same } from "../suite/assert.ts"
 import { interrupted } from "../suite/time-limit.ts"
 import { checks } from "../suite/check.ts"
 import { CheckFailure } from "../suite/failure.ts"
-import { reloadProject, loadProject } from "../suite/load-project.ts"
+import { loadFor, loadProject } from "../suite/load-project.ts"
 import type { Failure } from "../suite/protocol.ts"
 import { keepAlive, watchFromOutside } from "../suite/watchdog.ts"
 import { lockDown } from "./cage/lockdown.ts"
@@ -51,8 +51,10 @@ async function answer(request: Exclude<Request, { linked: number }>): Promise<Re
 
 async function run(id: string): Promise<Failure | undefined> {
   try {
-    await reloadProject() // a project that keeps state between checks could tell which check is running
-    if (id === mustFail.id) same([{ is: ["what"] }], [{ is: ["something else"] }], "a check that must fail")
+    if (id === mustFail.id) {
+      await loadFor(id)
+      same([{ is: ["what"] }], [{ is: ["something else"] }], "a check that must fail")
+    }
     await checks.find(({ info }) => info.id === id)?.run(() => undefined)
     return undefined
   } catch (error) {

@@ -93,7 +93,7 @@ test("projects in another folder can be tested, regardless of that folder's pack
 test("the student's own earlier projects are used by default, and ours with --on reference; results show printed output and type errors", async () => {
   const crossing = "projects/02-traffic-light/crossing.ts"
   clone.solve("02-traffic-light")
-  clone.write(queue, "export const Queue = class {}\n")
+  clone.write(queue, "export class AsyncQueue {}\n")
   await clone.prints("test 2 --check 2d.1", 1, "Anything you have not written in it is taken from our solution")
   const noisy = clone
     .read(crossing)

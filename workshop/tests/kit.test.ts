@@ -172,7 +172,6 @@ describe("a release", () => {
     expect(commits()).toHaveLength(1)
     await student.prints("solution 4 --yes", 0, "solutions/04-the-log/index.ts")
     await student.prints("diff 4 --yes", 0, "-// mine")
-    expect(student.read(".workshop/reference/04-the-log/index.mjs")).toContain("solutions/04-the-log/index.ts")
   })
 
   test("can be merged into a repository created from a template, using the commands in the guide", () => {

@@ -50,7 +50,7 @@ test("unwritten functions are taken from our solution and listed; --on mine turn
   expect([own.code, own.out.replace(/\s+/g, " ")]).toEqual([
     0,
     expect.stringMatching(
-      /your projects 3 to 7; .* from our solution: initialNode and isQuorum in project 3, .*Tools: .* in project 8/,
+      /your projects 3 to 7; .* from our solution: 3 functions in project 3, .*Tools: .* in project 8/,
     ),
   ])
   const alone = await clone.workshop("search", "--on", "mine")

@@ -4,7 +4,6 @@ import * as z from "zod"
 import { filesIn, readFiles, type Files } from "../../lib/files.ts"
 import { readSkeletons } from "../../lib/skeletons.ts"
 import { folder, root, stages, type Stage } from "../../lib/stages.ts"
-import { referencesFolder } from "../../lib/sealed/kit-info.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
 /** The sealed parts of a kit, which can be run but not read. */
@@ -108,10 +107,9 @@ const used = [
 
 const packageJson = z.looseObject({ devDependencies: z.record(z.string(), z.string()) })
 
-/** The kit's `package.json`: fewer packages, different scripts, and imports that point to where a kit unpacks reference solutions. */
+/** The kit's `package.json`: fewer packages and different scripts. */
 export function packageFor(text: string): string {
-  const moved = text.replace(/\.\/solutions\/([\w-]+)\/index\.ts/g, `./${referencesFolder}/$1/index.mjs`)
-  const { devDependencies, ...rest } = packageJson.parse(JSON.parse(moved))
+  const { devDependencies, ...rest } = packageJson.parse(JSON.parse(text))
   const made = {
     ...rest,
     description: "Build the Raft consensus algorithm in TypeScript, in eleven projects (student copy)",

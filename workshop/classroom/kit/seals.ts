@@ -1,7 +1,9 @@
 import { reference, type CodeSource } from "../../run/code-source.ts"
-import { join, relative } from "node:path"
-import { build, transform, type Plugin } from "esbuild"
-import { bundleDefaults, minified } from "../../run/bundle.ts"
+import { join } from "node:path"
+import { transform } from "esbuild"
+import { minified } from "../../run/bundle.ts"
+import { bundleDefaults } from "../../run/compile/compile.ts"
+import { solutionFile } from "../../lib/sealed/solutions.ts"
 import { bundleSuite, suiteName } from "../../run/bundle-suite.ts"
 import { allEntries, linkedText, type Entry } from "../../raft/link/link.ts"
 import { mixtures, codeSourceOf, nameOf, raftMutants } from "../../run/load-mutants.ts"
@@ -24,31 +26,14 @@ export async function sealReferences(): Promise<Files> {
   return files
 }
 
-/** Bundles each file separately, since any of its functions can be filled in. */
+/** Minifies each file separately, since any of its exports can be filled in. */
 async function referenceTexts(stage: Stage): Promise<Texts> {
-  const from = join(root, folder("solutions", stage))
-  const { outputFiles } = await build({
-    ...bundleDefaults,
-    ...minified,
-    entryPoints: sourcesIn(".", from).map((path) => join(from, path)),
-    outExtension: { ".js": ".ts" },
-    outbase: from,
-    outdir: from,
-    write: false,
-    plugins: [externalImports],
-  })
-  const nameOf = (path: string): string => relative(from, path).replaceAll("\\", "/")
-  return Object.fromEntries(outputFiles.map(({ path, text }) => [`parts/${nameOf(path)}`, text]))
-}
-
-/** Adjusts imports of given files, because a kit unpacks reference solutions two levels deeper. */
-const externalImports: Plugin = {
-  name: "imports stay",
-  setup: (builder) => {
-    builder.onResolve({ filter: /./ }, ({ path, kind }) =>
-      kind === "entry-point" ? undefined : { path: path.replace(/^(\.\.\/)+projects\//, "../../$&"), external: true },
-    )
-  },
+  const texts: Record<string, string> = {}
+  for (const file of sourcesIn(".", join(root, folder("solutions", stage)))) {
+    const options = { ...minified, loader: "ts", format: "esm", target: bundleDefaults.target } as const
+    texts[file] = (await transform(solutionFile(stage, file) ?? "", options)).code
+  }
+  return texts
 }
 
 async function raftTexts(): Promise<Texts> {

@@ -36,9 +36,6 @@ export const sealedPath = {
   rafts: "sealed/rafts.br",
 }
 
-/** Where a kit unpacks reference solutions. The import conditions in its `package.json` point there. */
-export const referencesFolder = ".workshop/reference"
-
 export function hasReference({ n }: Stage): boolean {
   return kit === undefined || kit.sealed.includes(n) || kit.released.includes(n)
 }

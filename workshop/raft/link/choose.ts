@@ -3,7 +3,7 @@ import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.
 import { wasDone } from "../../run/progress.ts"
 import { type EarlierProjects, type CodeSource, reference } from "../../run/code-source.ts"
 import { parseStage, root, UsageError, type Stage } from "../../lib/stages.ts"
-import { describeFilledIn } from "../../run/fill-in.ts"
+import { describeFilledIn } from "../../run/compile/fill-in.ts"
 import { withFrozenInput, mixRafts } from "./wrap-raft.ts"
 import { filledInFor, linkRaft, linkMutant } from "./link.ts"
 import { findBug } from "../../run/load-mutants.ts"

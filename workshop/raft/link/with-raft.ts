@@ -3,7 +3,7 @@ import type { EarlierProjects, CodeSource } from "../../run/code-source.ts"
 import { UsageError, type Stage } from "../../lib/stages.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type Choice, type Chosen } from "./choose.ts"
-import { describeFilledIn } from "../../run/fill-in.ts"
+import { describeFilledIn } from "../../run/compile/fill-in.ts"
 import { filledInFor } from "./link.ts"
 
 /** Options that select a Raft and the tools that examine it. */

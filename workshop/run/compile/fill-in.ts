@@ -1,0 +1,55 @@
+/** Decides which of a student's exports are replaced with ours. `docs/student.md` has the rule, and ADR 27 has the reasons. */
+import { languageOf } from "../../lib/files.ts"
+import { hasReference } from "../../lib/sealed/kit-info.ts"
+import type { Stage } from "../../lib/stages.ts"
+import type { CodeSource } from "../code-source.ts"
+import type { Promised } from "./promises.ts"
+import type { Attempt } from "./student-files.ts"
+
+/** One of our exports that stands in for a student's. */
+export interface FilledIn extends Promised {
+  readonly project: number
+  /** Whether the file that declares the student's version is still the skeleton. */
+  readonly isUntouched: boolean
+  /** The project's language, if it is not TypeScript. */
+  readonly language: string | undefined
+}
+
+/** Whether our version may stand in for an export, if the student's is unfinished or missing. */
+export function mayFillIn({ fillIn, asItStands = [] }: CodeSource, stage: Stage, promised: Promised): boolean {
+  if (fillIn === undefined || !hasReference(stage)) return false
+  if (fillIn === "all") return true
+  if (fillIn === stage.n) return promised.isOptional && !asItStands.includes(promised.file)
+  // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
+  if (fillIn === 8 && (stage.n > 4 || promised.name === "appendEntries")) return false
+  return stage.n < fillIn
+}
+
+/** The exports to replace. If that is all the code in a file, its constants and error classes go too, since our code relies on ours. */
+export function toReplace(source: CodeSource, stage: Stage, attempts: readonly Attempt[]): readonly Attempt[] {
+  const isReplaced = (each: Attempt): boolean => each.state !== "finished" && mayFillIn(source, stage, each)
+  return attempts.filter((each) => {
+    if (each.stubs.length > 0) return isReplaced(each)
+    const code = attempts.filter(({ file, stubs }) => file === each.file && stubs.length > 0)
+    return code.length > 0 && code.every(isReplaced) && languageOf(stage, source.tree) === undefined
+  })
+}
+
+/** Returns a trailing clause that lists what was filled in, or an empty string if nothing was. */
+export function describeFilledIn(filledIn: readonly FilledIn[]): string {
+  const own = filledIn.filter(({ language, isUntouched }) => language === undefined || isUntouched)
+  const projects = [...new Set(own.map(({ project }) => project))].toSorted((a, b) => a - b)
+  const parts = projects.map((project) => {
+    const names = own.filter((each) => each.project === project).map(({ name }) => name)
+    return `${names.length > 2 ? `${names.length} functions` : names.join(" and ")} in project ${project}`
+  })
+  const foreign = filledIn
+    .filter((each) => !own.includes(each))
+    .map(
+      ({ name, project, language = "" }) =>
+        `; ${name} in project ${project} is ours, since only later projects in ${language} can build on yours`,
+    )
+  return (
+    (parts.length === 0 ? "" : `; not written yet, so taken from our solution: ${parts.join(", ")}`) + foreign.join("")
+  )
+}

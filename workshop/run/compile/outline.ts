@@ -1,0 +1,142 @@
+/** Parses one file into an outline: what it imports, declares and exports. This is the only module that reads a student's code. */
+import type { AnyNode, Program } from "acorn"
+import { memoize } from "../../lib/memoize.ts"
+
+export interface Outline {
+  /** The local name behind each exported name. */
+  readonly exports: ReadonlyMap<string, string>
+  /** The paths in `export * from "path"`. */
+  readonly stars: readonly string[]
+  /** By local name. `all.member` and `import("path")` count as local names. */
+  readonly imports: ReadonlyMap<string, Import>
+  /** The paths in `import "path"`. */
+  readonly bare: ReadonlySet<string>
+  /** The top-level functions, classes and variables, by local name. */
+  readonly declarations: ReadonlyMap<string, Declaration>
+}
+
+export interface Import {
+  readonly path: string
+  /** `*` for the whole module. */
+  readonly name: string
+}
+
+export interface Declaration {
+  /** The local names that its code mentions. */
+  readonly uses: Set<string>
+  readonly stubs: Stub[]
+}
+
+/** The arguments of a call to `notImplemented` in a skeleton. */
+export interface Stub {
+  readonly what: string | undefined
+  /** Such as `5, rules 1 to 4 and 7`. */
+  readonly where: string
+}
+
+/** @returns `undefined` if the text does not parse. The bundler reports why */
+export const outlineOf = memoize(async (text: string): Promise<Outline | undefined> => {
+  const [{ transform }, { parse }] = await Promise.all([import("esbuild"), import("acorn")])
+  try {
+    // This removes types and unused imports, turns all exports into one list, and renames locals that hide a top-level name.
+    const { code } = await transform(text, { loader: "ts", format: "esm", target: "node20", tsconfigRaw: {} })
+    return outline(parse(code, { ecmaVersion: "latest", sourceType: "module" }))
+  } catch {
+    return undefined
+  }
+})
+
+/** The names that a file imports from `path`. */
+export function namesFrom(file: Outline | undefined, path: string): readonly string[] {
+  return [...(file?.imports.values() ?? [])].flatMap((each) => (each.path === path ? [each.name] : []))
+}
+
+/** The top-level variables of a bundle that start as an object or an array. */
+export async function constantsIn(javaScript: string): Promise<readonly string[]> {
+  const { parse } = await import("acorn")
+  return parse(javaScript, { ecmaVersion: "latest" })
+    .body.flatMap((statement) => (statement.type === "VariableDeclaration" ? statement.declarations : []))
+    .filter(({ init }) => init?.type === "ObjectExpression" || init?.type === "ArrayExpression")
+    .flatMap(declaredBy)
+}
+
+function outline({ body }: Program): Outline {
+  const exports = new Map<string, string>()
+  const stars: string[] = []
+  const imports = new Map<string, Import>()
+  const bare = new Set<string>()
+  const declarations = new Map<string, Declaration>()
+  const code: AnyNode[] = []
+  for (const statement of body) {
+    if (statement.type === "ImportDeclaration") {
+      const path = nameOf(statement.source)
+      if (statement.specifiers.length === 0) bare.add(path)
+      for (const each of statement.specifiers) {
+        const whole = each.type === "ImportDefaultSpecifier" ? "default" : "*"
+        imports.set(each.local.name, { path, name: each.type === "ImportSpecifier" ? nameOf(each.imported) : whole })
+      }
+    } else if (statement.type === "ExportNamedDeclaration") {
+      for (const { exported, local } of statement.specifiers) exports.set(nameOf(exported), nameOf(local))
+    } else if (statement.type === "ExportAllDeclaration") stars.push(nameOf(statement.source))
+    else code.push(...(statement.type === "VariableDeclaration" ? statement.declarations : [statement]))
+  }
+  for (const name of code.flatMap(declaredBy)) declarations.set(name, { uses: new Set(), stubs: [] })
+  for (const node of code) {
+    const { uses, stubs } = read(node, imports)
+    // A statement such as `table.put = …` may change anything that it mentions.
+    const declared = declaredBy(node)
+    for (const name of declared.length > 0 ? declared : uses) {
+      const declaration = declarations.get(name)
+      if (declaration) for (const used of uses) declaration.uses.add(used)
+      declaration?.stubs.push(...stubs)
+    }
+  }
+  return { exports, stars, imports, bare, declarations }
+}
+
+function declaredBy(node: AnyNode): readonly string[] {
+  const isDeclaration = ["VariableDeclarator", "FunctionDeclaration", "ClassDeclaration"].includes(node.type)
+  return isDeclaration && "id" in node && node.id ? [...read(node.id, new Map()).uses] : []
+}
+
+/** Finds what a piece of code mentions. What it takes from a whole module is added to `imports`. */
+function read(top: AnyNode, imports: Map<string, Import>): Declaration {
+  const found: Declaration = { uses: new Set(), stubs: [] }
+  const useImport = (local: string, imported: Import): void => {
+    imports.set(local, imported)
+    found.uses.add(local)
+  }
+  const visit = (node: AnyNode): void => {
+    if (node.type === "MemberExpression" && node.object.type === "Identifier" && !node.computed) {
+      const [module, name] = [imports.get(node.object.name), nameOf(node.property)]
+      if (module?.name === "*") {
+        useImport(`${node.object.name}.${name}`, { path: module.path, name })
+        return
+      }
+    }
+    if (node.type === "Identifier") found.uses.add(node.name)
+    if (node.type === "ImportExpression" && node.source.type === "Literal")
+      useImport(`import(${nameOf(node.source)})`, { path: nameOf(node.source), name: "*" })
+    if (node.type === "CallExpression" && nameOf(node.callee) === "notImplemented") {
+      const [what, where = ""] = node.arguments.map((each) => (each.type === "Literal" ? nameOf(each) : undefined))
+      found.stubs.push({ what, where })
+    }
+    childrenOf(node).forEach(visit)
+  }
+  visit(top)
+  return found
+}
+
+/** The nodes directly below a node, except the names of properties. */
+function childrenOf(node: AnyNode): readonly AnyNode[] {
+  const isNamed = "computed" in node && !node.computed
+  return Object.entries(node).flatMap(([key, value]: [string, unknown]) =>
+    isNamed && (key === "key" || key === "property") ? [] : [value].flat().filter(isNode),
+  )
+}
+
+const isNode = (value: unknown): value is AnyNode => typeof value === "object" && value !== null && "type" in value
+
+function nameOf(node: AnyNode): string {
+  return node.type === "Identifier" ? node.name : node.type === "Literal" ? String(node.value) : ""
+}

@@ -1,0 +1,55 @@
+/** Reads from the skeletons what each project must export, and which rules each export implements. */
+import { memoize } from "../../lib/memoize.ts"
+import { skeletonFiles, skeletonOf } from "../../lib/skeletons.ts"
+import { readSpec } from "../../lib/spec.ts"
+import { folder, type Stage } from "../../lib/stages.ts"
+import { outlineOf, type Outline, type Stub } from "./outline.ts"
+
+/** An export that a skeleton declares. Our solution has an export with the same name in the same file. */
+export interface Promised {
+  readonly name: string
+  /** Relative to the project's folder. */
+  readonly file: string
+  /** What is left to write in the skeleton. Empty for a constant or an error class. */
+  readonly stubs: readonly { readonly what: string; readonly rules: readonly number[] }[]
+  /** Whether the core can be done without it: all its rules are _Further_, or in a chapter that one may choose. */
+  readonly isOptional: boolean
+}
+
+export const promisedBy = memoize(async (stage: Stage): Promise<readonly Promised[]> => {
+  const optional = optionalRules(stage)
+  const files = skeletonFiles(stage).filter((file) => file.endsWith(".ts") && !file.startsWith("given/"))
+  const all = files.map(async (file) => {
+    const outline = file === "contract.ts" ? undefined : await outlineOf(skeletonText(stage, file))
+    return [...(outline?.exports ?? [])].flatMap(([name, local]): Promised[] => {
+      if (!outline?.declarations.has(local)) return [] // it is exported again from another file
+      const stubs = stubsOf(outline, local).map(({ what = name, where }) => ({ what, rules: rulesIn(where) }))
+      const isOptional = stubs.length > 0 && rulesOf({ stubs }).every((rule) => optional.has(rule))
+      return [{ name, file, stubs, isOptional }]
+    })
+  })
+  return (await Promise.all(all)).flat()
+})
+
+export const skeletonText = (stage: Stage, file: string): string => skeletonOf(`${folder("projects", stage)}/${file}`)
+
+export const rulesOf = ({ stubs }: Pick<Promised, "stubs">): readonly number[] => stubs.flatMap(({ rules }) => rules)
+
+export function optionalRules(stage: Stage): ReadonlySet<number> {
+  const { rules, isChoice } = readSpec(stage)
+  return new Set(rules.filter(({ isFurther }) => isChoice || isFurther).map(({ number }) => number))
+}
+
+/** The stubs in a declaration and in those that it uses. */
+function stubsOf({ declarations }: Outline, local: string): readonly Stub[] {
+  const used = new Set([local])
+  for (const name of used) for (const next of declarations.get(name)?.uses ?? []) used.add(next)
+  return [...used].flatMap((name) => declarations.get(name)?.stubs ?? [])
+}
+
+/** The rules in a text such as `5, rules 1 to 4 and 7`. */
+function rulesIn(where: string): readonly number[] {
+  return [...where.matchAll(/ (\d+)(?: to (\d+))?/g)].flatMap(([, from, to = from]) =>
+    Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => Number(from) + i),
+  )
+}

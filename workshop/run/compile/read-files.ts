@@ -1,0 +1,48 @@
+/** Gives the bundler the text of each TypeScript file. */
+import { readFileSync } from "node:fs"
+import { basename, dirname, relative } from "node:path"
+import type { Plugin } from "esbuild"
+import { solutionFile } from "../../lib/sealed/solutions.ts"
+import { root } from "../../lib/stages.ts"
+import { applyEdits } from "../../suite/mutants.ts"
+import type { CodeSource } from "../code-source.ts"
+import { projectFileAt } from "./imports.ts"
+
+/** Returns a JavaScript expression for a path. */
+export type FormatPath = (path: string) => string
+
+/** Applies the source's edits, and keeps each file's `import.meta`, which would otherwise be the bundle's. */
+export function readFiles({ tree, edits = {} }: CodeSource, formatPath: FormatPath): Plugin {
+  return {
+    name: "read files",
+    setup: (builder) => {
+      builder.onLoad({ filter: /\.ts$/, namespace: "file" }, async ({ path }) => {
+        const file = relative(tree, path).replaceAll("\\", "/")
+        const ours = projectFileAt(path, root, "solutions")
+        const text = ours ? solutionFile(ours.stage, ours.file) : readFileSync(path, "utf8")
+        if (text === undefined) return { errors: [{ text: `${relative(root, path)} is missing` }] }
+        if (text.startsWith("\ufffd\ufffd") && text.includes("\0")) {
+          const advice = "the file is in UTF-16, but Node.js reads UTF-8: save it as UTF-8"
+          return { errors: [{ text: advice, location: { file, line: 1 } }] }
+        }
+        const contents = await withImportMeta(applyEdits(text, edits[file] ?? [], path), path, formatPath)
+        return { contents, loader: "ts", resolveDir: ours ? root : dirname(path) }
+      })
+    },
+  }
+}
+
+/** Replaces `import.meta.dirname` and `import.meta.filename` with constants. Syntax errors are left for the bundler to report. */
+async function withImportMeta(text: string, path: string, formatPath: FormatPath): Promise<string> {
+  if (!text.includes("import.meta")) return text
+  const { transform } = await import("esbuild")
+  const transformed = await transform(text, {
+    loader: "ts",
+    tsconfigRaw: {},
+    define: { "import.meta.dirname": "importMeta_dirname", "import.meta.filename": "importMeta_filename" },
+    banner: `const importMeta_dirname = ${formatPath(dirname(path))}, importMeta_filename = ${formatPath(path)};`,
+    sourcefile: basename(path),
+    sourcemap: "inline",
+  }).catch(() => ({ code: text }))
+  return transformed.code
+}

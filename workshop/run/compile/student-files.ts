@@ -1,0 +1,144 @@
+/** Follows names through a student's files, to find where each export is declared and whether it is finished. */
+import { readFileSync, statSync } from "node:fs"
+import { dirname, join, sep } from "node:path"
+import { memoize } from "../../lib/memoize.ts"
+import { folder, type Stage } from "../../lib/stages.ts"
+import { outlineOf, type Outline } from "./outline.ts"
+import { promisedBy, type Promised } from "./promises.ts"
+
+/** An export of a file. */
+export interface Place {
+  /** Absolute. */
+  readonly path: string
+  readonly name: string
+}
+
+/** What a student has made of an export that the skeleton promises. */
+export type Attempt = Promised &
+  ({ readonly state: "missing" } | { readonly state: "unfinished" | "finished"; readonly at: Place })
+
+/** The files below one `projects/` folder. Each is read once, so use a new object after a change. */
+export class StudentFiles {
+  readonly #tree: string
+
+  constructor(tree: string) {
+    this.#tree = tree
+  }
+
+  /** Whether a path is below `projects/`. */
+  has(path: string): boolean {
+    return path.startsWith(join(this.#tree, "projects") + sep)
+  }
+
+  pathOf(stage: Stage, file: string): string {
+    return join(this.#tree, folder("projects", stage), file)
+  }
+
+  /** An empty string if there is no such file. */
+  readonly text = memoize((path: string): string => (isFile(path) ? readFileSync(path, "utf8") : ""))
+
+  outline(path: string): Promise<Outline | undefined> {
+    return outlineOf(this.text(path))
+  }
+
+  /** The module that a relative import leads to, with the bundler's rules for extensions. `undefined` if it is not below `projects/`. */
+  resolve(importer: string, imported: string): string | undefined {
+    if (!imported.startsWith(".")) return undefined
+    const path = join(dirname(importer), imported)
+    const asTypeScript = path.endsWith("js") ? [`${path.slice(0, -2)}ts`] : []
+    const completed = [path, join(path, "index")].flatMap((start) => [`${start}.ts`, `${start}.js`])
+    const found = this.has(path) ? [path, ...completed, ...asTypeScript].find(isFile) : undefined
+    return [".ts", ".mts", ".js", ".mjs"].some((extension) => found?.endsWith(extension)) ? found : undefined
+  }
+
+  /** A student may move an export to any file, as long as its first file or `index.ts` still exports it. */
+  readonly attempts = memoize(async (stage: Stage): Promise<readonly Attempt[]> => {
+    const promised = await promisedBy(stage)
+    const places = await Promise.all(
+      promised.map(
+        async ({ name, file }) =>
+          (await this.locate({ path: this.pathOf(stage, file), name })) ??
+          (await this.locate({ path: this.pathOf(stage, "index.ts"), name })),
+      ),
+    )
+    const separate = places.filter((at, i): at is Place => at !== undefined && promised[i]?.stubs.length !== 0)
+    const all = promised.map(async (each, i): Promise<Attempt> => {
+      const at = places[i]
+      if (!at) return { ...each, state: "missing" }
+      return { ...each, at, state: (await this.#reachesStub(at, separate)) ? "unfinished" : "finished" }
+    })
+    return await Promise.all(all)
+  })
+
+  /** Follows re-exports to the file that declares an export. `undefined` if there is no such export. */
+  async locate(place: Place, seen = new Set<string>()): Promise<Place | undefined> {
+    const { path, name } = place
+    if (!isNew(seen, place)) return undefined
+    const outline = await this.outline(path)
+    if (!outline) return place
+    const local = outline.exports.get(name)
+    if (local !== undefined) {
+      const imported = outline.imports.get(local)
+      const from = imported && imported.name !== "*" ? this.resolve(path, imported.path) : undefined
+      return imported && from !== undefined ? await this.locate({ path: from, name: imported.name }, seen) : place
+    }
+    for (const from of outline.stars.flatMap((star) => this.resolve(path, star) ?? [])) {
+      const found = await this.locate({ path: from, name }, seen)
+      if (found) return found
+    }
+    return undefined
+  }
+
+  /**
+   * Whether an export mentions `notImplemented`, itself or through other code of the student's.
+   * @param separate  exports that are judged on their own. An import of one is not followed, since it can lead to our version
+   */
+  async #reachesStub(start: Place, separate: readonly Place[]): Promise<boolean> {
+    const seen = new Set<string>()
+    const locals: Place[] = []
+    const add = (local: Place): void => {
+      if (isNew(seen, local)) locals.push(local)
+    }
+    const addExport = async ({ path, name }: Place): Promise<void> => {
+      add({ path, name: (await this.outline(path))?.exports.get(name) ?? "" })
+    }
+    await addExport(start)
+    for (const { path, name } of locals) {
+      if (path === join(this.#tree, "projects", "not-implemented.ts") && name === "notImplemented") return true
+      const outline = await this.outline(path)
+      for (const used of outline?.declarations.get(name)?.uses ?? []) add({ path, name: used })
+      const imported = outline?.imports.get(name)
+      const from = imported && this.resolve(path, imported.path)
+      if (!imported || from === undefined) continue
+      for (const each of imported.name === "*" ? await this.#exportsOf(from) : [imported.name]) {
+        const at = await this.locate({ path: from, name: each })
+        if (at && !separate.some((other) => other.path === at.path && other.name === at.name)) await addExport(at)
+      }
+    }
+    return false
+  }
+
+  async #exportsOf(path: string): Promise<readonly string[]> {
+    const names: string[] = []
+    const paths = new Set([path])
+    for (const each of paths) {
+      const outline = await this.outline(each)
+      names.push(...(outline?.exports.keys() ?? []))
+      for (const from of outline?.stars.flatMap((star) => this.resolve(each, star) ?? []) ?? []) paths.add(from)
+    }
+    return names
+  }
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile()
+  } catch {
+    return false
+  }
+}
+
+/** Adds a place to `seen`. @returns false if it was already there */
+function isNew(seen: Set<string>, { path, name }: Place): boolean {
+  return seen.size < seen.add(`${name} in ${path}`).size
+}

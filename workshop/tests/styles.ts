@@ -1,0 +1,81 @@
+/** Rewrites a project's files in the ways that people write TypeScript. No style changes what the code does. */
+import { basename } from "node:path"
+import { parse } from "acorn"
+import { transformSync } from "esbuild"
+import { format } from "prettier"
+
+/** Texts by path. */
+export type Texts = Readonly<Record<string, string>>
+
+export type Style = (files: Texts) => Texts | Promise<Texts>
+
+/** Rewrites each file that a student writes. `rewrite` returns its new text, or several files. */
+function eachFile(rewrite: (text: string, path: string) => string | Texts | Promise<string>): Style {
+  return async (files) => {
+    const all: Record<string, string> = {}
+    for (const [path, text] of Object.entries(files)) {
+      const isOwn = path.endsWith(".ts") && !/\/(given\/|contract\.ts|not-implemented\.ts)/.test(path)
+      const rewritten = isOwn ? await rewrite(text, path) : text
+      Object.assign(all, typeof rewritten === "string" ? { [path]: rewritten } : rewritten)
+    }
+    return all
+  }
+}
+
+/** Turns exported functions into arrow functions, above all other code since they are not hoisted. */
+function withArrows(text: string): string {
+  const { code } = transformSync(text, { loader: "ts" })
+  const arrows: string[] = []
+  const rest: string[] = []
+  for (const statement of parse(code, { ecmaVersion: "latest", sourceType: "module" }).body) {
+    const declared = statement.type === "ExportNamedDeclaration" ? statement.declaration : undefined
+    if (declared?.type === "FunctionDeclaration" && !declared.generator) {
+      const [head, body] = [
+        code.slice(declared.id.end, declared.body.start),
+        code.slice(declared.body.start, declared.end),
+      ]
+      arrows.push(`export const ${declared.id.name} = ${declared.async ? "async" : ""} ${head} => ${body};`)
+    } else rest.push(code.slice(statement.start, statement.end))
+  }
+  return [...arrows, ...rest].join("\n")
+}
+
+const marker = /import \{ notImplemented \} from ["']\.\.\/not-implemented\.ts["']/
+
+export const styles = {
+  "single quotes, semicolons, tabs and Windows line ends": eachFile((text) =>
+    format(text, { parser: "typescript", singleQuote: true, semi: true, useTabs: true, endOfLine: "crlf" }),
+  ),
+  "arrow functions": eachFile(withArrows),
+  "one line, with other names": eachFile(
+    (text) => transformSync(text, { loader: "ts", format: "esm", minify: true }).code,
+  ),
+  "imports without .ts": eachFile((text) => text.replaceAll(/(from ["']\.\/[\w-]+)\.ts/g, "$1")),
+  "export * in index.ts": eachFile((text) => text.replaceAll(/^export \{[^}]*\} from "\.\//gm, 'export * from "./')),
+  "all code moved to other files": eachFile((text, path) => ({
+    [path]: `export * from "./my-${basename(path, ".ts")}.js"`,
+    [path.replace(/[^/]*$/, "my-$&")]: text,
+  })),
+  "stubs call a helper in another file": eachFile((text, path) => ({
+    [path]: text
+      .replace(marker, 'import * as later from "./later.ts"')
+      .replaceAll(/\bnotImplemented\(/g, "later.todo("),
+    [path.replace(/[^/]*$/, "later.ts")]:
+      'import { notImplemented as stop } from "../not-implemented.ts"\nexport function todo(a, b) { stop(a, b) }',
+  })),
+  "comments, strings and locals that mention the stub": eachFile((text) => {
+    const call = 'notImplemented("encode", "1, rules 1 to 4")'
+    const mentions = `\n// return ${call}\n/*\n${call}\n*/ void ['${call}', (notImplemented) => ${call}, { notImplemented: 1 }];\n`
+    const imported =
+      marker.test(text) || !text.includes("function") ? "" : 'import { notImplemented } from "../not-implemented.ts"\n'
+    return imported + text.replaceAll(/^export (async )?function .*\).*\{$/gm, (head) => head + mentions)
+  }),
+} satisfies Record<string, Style>
+
+/** Applies several styles in order. */
+export function together(...names: readonly (keyof typeof styles)[]): Style {
+  return async (files) => {
+    for (const name of names) files = await styles[name](files)
+    return files
+  }
+}
