@@ -32,7 +32,12 @@ export default defineConfig({
   markdown: markdownOptions(documents(base), linkedSources(base), repository),
   transformPageData: ({ relativePath, frontmatter }) => {
     if (relativePath === "index.md" && !forStudents)
-      Object.assign(frontmatter, { pageClass: "front", sidebar: false, aside: false, next: false })
+      Object.assign(frontmatter, {
+        pageClass: "front",
+        sidebar: false,
+        aside: false,
+        next: { text: "Raft in twenty minutes", link: "/docs/introduction" },
+      })
   },
   buildEnd: async ({ outDir }) => {
     writeFiles(outDir, await staticLabFiles())
@@ -44,6 +49,7 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
+      { text: "Introduction", link: "/docs/introduction" },
       { text: "Projects", link: "/projects/01-kv-server/" },
       { text: "Lab", link: "/lab/index.html", target: "_self" },
       { text: "Docs", link: "/docs/" },

@@ -1,5 +1,6 @@
 import { basename } from "node:path/posix"
 import type { MarkdownOptions } from "vitepress"
+import { pictureSources } from "../../workshop/classroom/pictures/series.ts"
 import { anchorOf, type Document } from "./markdown.ts"
 import { documentFor, targetOf } from "./pages.ts"
 
@@ -49,6 +50,7 @@ export function markdownOptions(
         const from = documentOf(state.env)
         if (from === undefined) return
         linkToPages(state, from, documents, sources)
+        linkPicturesToLab(state, from)
         linkToSlides(state, from)
         if (from === "README.md") makeFrontPage(state, repository)
       })
@@ -93,6 +95,22 @@ function linkToPages(
       if (frame !== undefined) Object.assign(link, { type: "html_inline", content: labFrame(from, frame) })
       else if (page !== undefined) link.attrSet("href", `/${rewrite(page)}${anchor && `#${anchor}`}`)
     }
+  }
+}
+
+const drawnFrom = pictureSources()
+
+/** Makes each picture that is drawn from a scene a link to the lab, at the step that it shows. */
+function linkPicturesToLab({ tokens, Token }: State, from: string): void {
+  const html = (content: string) => Object.assign(new Token("html_inline", "", 0), { content })
+  for (const token of tokens) {
+    token.children &&= token.children.flatMap((child) => {
+      const source = child.type === "image" && drawnFrom.get(targetOf(from, child.attrGet("src") ?? "")?.path ?? "")
+      if (!source) return [child]
+      const address = `${pathToRoot(from)}lab/index.html#scene=${source.scene}&amp;step=${source.at}`
+      const open = html(`<a class="picture" href="${address}" target="_blank">`)
+      return [open, child, html("<small>Open this step in the lab</small></a>")]
+    })
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Types for project 3, also used by all later projects. The names come from Figure 2. All Raft state and messages
+ * Types for project 3, also used by all later projects. The names come from the Raft paper's Figure 2; sections are also the paper's. All Raft state and messages
  * are plain, read-only JSON data.
  */
 
@@ -27,7 +27,7 @@ export interface AppendEntries extends Envelope {
   /** Index and term of the entry right before the new ones; 0 and 0 if the new ones start the log. */
   readonly prevLogIndex: Index
   readonly prevLogTerm: Term
-  /** The new entries, in order; empty for a heartbeat. */
+  /** The new entries, in order; often empty in a heartbeat. */
   readonly entries: readonly Entry[]
   /** The leader's `commitIndex`. */
   readonly leaderCommit: Index

@@ -1,5 +1,6 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { ClusterClient, ClusterClientOptions } from "./contract.ts"
+import { Connections, movedTo } from "./given/connections.ts"
 
 // 10e: finds the leader and retries failed commands. When is a retry safe?
 
@@ -14,5 +15,6 @@ export class NotDone extends Error {
 }
 
 export function connectCluster(options: ClusterClientOptions): ClusterClient {
+  // Which results of `Connections.send` mean that the command was certainly not executed?
   return notImplemented("connectCluster", "10, rules 33 to 39")
 }

@@ -1,9 +1,7 @@
-import { connect } from "#01-kv-server"
 import { setTimeout as wait } from "node:timers/promises"
 import type { Address } from "../../projects/03-planning/contract.ts"
 import type { ClusterClient, ClusterClientOptions, RespValue } from "../../projects/10-the-system/contract.ts"
-
-type Connection = Awaited<ReturnType<typeof connect>>
+import { Connections, movedTo, nameOf, type Sent } from "../../projects/10-the-system/given/connections.ts"
 
 /** The command was sent, but its reply was lost. It may have been executed. */
 export class OutcomeUnknown extends Error {
@@ -67,9 +65,8 @@ interface Attempt {
 /** Finds the leader by tracking which server to try next. */
 class Route {
   readonly #known: Address[]
-  readonly #connections = new Map<string, Promise<Connection>>()
+  readonly #connections = new Connections()
   #next = 0
-  #closed = false
 
   constructor(addresses: readonly Address[]) {
     this.#known = [...addresses]
@@ -83,7 +80,7 @@ class Route {
       const outcome = await this.#try(words, again ? Math.min(until, Date.now() + oneAnswer) : until)
       if (outcome.type === "done") return outcome.reply
       unknown ||= outcome.type === "unknown"
-      if (this.#closed || (unknown && !again) || Date.now() + pause >= until) {
+      if (this.#connections.isClosed || (unknown && !again) || Date.now() + pause >= until) {
         const Reason = unknown ? OutcomeUnknown : NotDone
         throw new Reason(`${words.join(" ")}: ${outcome.why}`)
       }
@@ -94,60 +91,20 @@ class Route {
   }
 
   async close(): Promise<void> {
-    this.#closed = true
-    const open = [...this.#connections.values()]
-    this.#connections.clear()
-    await Promise.all(open.map((connection) => connection.then((each) => each.close()).catch(() => undefined)))
+    await this.#connections.close()
   }
 
   async #try(words: readonly string[], until: number): Promise<Outcome> {
     const address = this.#known[this.#next % this.#known.length]
-    if (!address || this.#closed) return { type: "not-done", why: "the client is closed" }
-    try {
-      const reply = await this.#asked(address, words, until)
-      const outcome = judge(reply)
-      if (outcome.type === "moved") this.#turnTo(outcome.to)
-      else if (outcome.type !== "done") this.#next++
-      return outcome
-    } catch (error) {
-      this.#next++
-      this.#forget(address)
-      const why = `${name(address)}: ${error instanceof Error ? error.message : String(error)}`
-      const sent = error instanceof Error && error.name !== "NotConnected"
-      return { type: sent ? "unknown" : "not-done", why }
-    }
-  }
-
-  async #asked(address: Address, words: readonly string[], until: number): Promise<RespValue> {
-    const connection = await this.#connection(address)
-    const abort = new AbortController()
-    const tooLate = wait(Math.max(0, until - Date.now()), null, { signal: abort.signal }).then(() => {
-      throw new Error("timed out waiting for a reply")
-    })
-    tooLate.catch(() => undefined)
-    try {
-      return await Promise.race([connection.command(...words), tooLate])
-    } finally {
-      abort.abort()
-    }
-  }
-
-  #connection(address: Address): Promise<Connection> {
-    const known = this.#connections.get(name(address))
-    if (known) return known
-    const connection = connect(address)
-    this.#connections.set(name(address), connection)
-    return connection
-  }
-
-  #forget(address: Address): void {
-    const connection = this.#connections.get(name(address))
-    this.#connections.delete(name(address))
-    connection?.then((open) => open.close()).catch(() => undefined)
+    if (!address) return { type: "not-done", why: "no server is known" }
+    const outcome = judge(await this.#connections.send(address, words, until))
+    if (outcome.type === "moved") this.#turnTo(outcome.to)
+    else if (outcome.type !== "done") this.#next++
+    return outcome
   }
 
   #turnTo(address: Address): void {
-    const at = this.#known.findIndex((each) => name(each) === name(address))
+    const at = this.#known.findIndex((each) => nameOf(each) === nameOf(address))
     this.#next = at === -1 ? this.#known.push(address) - 1 : at
   }
 }
@@ -157,24 +114,18 @@ type Outcome =
   | { readonly type: "moved"; readonly to: Address; readonly why: string }
   | { readonly type: "not-done" | "unknown"; readonly why: string }
 
-function judge(reply: RespValue): Outcome {
+function judge(sent: Sent): Outcome {
+  if (sent.type === "not-sent") return { type: "not-done", why: sent.why }
+  if (sent.type === "no-reply") return { type: "unknown", why: sent.why }
+  const { reply } = sent
   if (reply.type !== "error") return { type: "done", reply }
   const why = reply.value
-  const [word, , where = ""] = why.split(" ")
-  const address = /^(.*):(\d+)$/.exec(where)
-  if (word === "MOVED" && address)
-    return {
-      type: "moved",
-      why,
-      to: { host: (address[1] ?? "").replace(/^\[|\]$/g, ""), port: Number(address[2]) },
-    }
+  const [word] = why.split(" ")
+  const to = movedTo(reply)
+  if (to) return { type: "moved", why, to }
   if (word === "CLUSTERDOWN" || word === "TRYAGAIN") return { type: "not-done", why }
   if (word === "UNKNOWN") return { type: "unknown", why }
   return { type: "done", reply }
-}
-
-function name({ host, port }: Address): string {
-  return `${host}:${String(port)}`
 }
 
 function isError(reply: RespValue, word: string): reply is RespValue & { readonly type: "error" } {

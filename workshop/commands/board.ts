@@ -1,4 +1,5 @@
 import { isComplete, passedOf, splitCore, formatProgress } from "../lib/core.ts"
+import { chosenRoute, stagesOnRoute } from "../lib/routes.ts"
 import { readSpec } from "../lib/spec.ts"
 import { savedResult } from "../run/saved-results.ts"
 import { currentStage, isDone, isStarted } from "../run/progress.ts"
@@ -11,7 +12,7 @@ import { bold, clip, cyan, dim, green, mark, wrap, yellow } from "../lib/text/st
 /** `workshop` without a command: shows the saved results and the next step. It does not run a suite. */
 export function board(): string {
   const current = currentStage()
-  const lines = stages.map((stage) => {
+  const lines = stagesOnRoute().map((stage) => {
     const started = isStarted(stage)
     const sign = stage === current ? mark.next : isDone(stage) ? mark.pass : mark.todo
     const number = String(stage.n).padStart(2)
@@ -19,7 +20,18 @@ export function board(): string {
     return `${sign} ${number}  ${stage === current ? bold(title) : title} ${wrap(formatState(stage, started), 25)}`.trimEnd()
   })
   const started = current !== undefined && isStarted(current)
-  return ["", bold("Raft, in eleven projects"), "", ...lines, "", formatNextStep(current, started), ""].join("\n")
+  const title = bold("Raft, in eleven projects") + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
+  const isNew = !stages.some((stage) => isStarted(stage))
+  return ["", title, "", ...lines, "", formatNextStep(current, started), "", ...(isNew ? welcome() : [])].join("\n")
+}
+
+/** Shown until the learner has written something. It comes after the first step, which needs none of it. */
+function welcome(): readonly string[] {
+  const other =
+    chosenRoute() === "raft-first"
+      ? `Prefer the whole course?  ${cyan("npx workshop start --route whole")}`
+      : `Want to build Raft first? ${cyan("npx workshop start --route raft-first")}`
+  return [`New to Raft?              ${cyan("docs/introduction.md")} ${dim("takes twenty minutes")}`, other, ""]
 }
 
 function formatState(stage: Stage, started: boolean): string {

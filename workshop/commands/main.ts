@@ -1,6 +1,7 @@
 import { notWritableCodes, diskFullCodes, hasCode, version } from "../lib/files.ts"
 import { keepSkeletons } from "../lib/skeletons.ts"
 import { Command, CommanderError, Option } from "commander"
+import { routes } from "../lib/routes.ts"
 import { print } from "../lib/text/output.ts"
 import { allowHostOption, call, integer, listenOption, whose } from "../lib/command-line.ts"
 import { addInstructorCommands } from "./instructor-commands.ts"
@@ -113,6 +114,11 @@ program
   .description("show a project's first step and where to find its spec and skeleton")
   .argument("[N]", currentHelp)
   .option("--language <name>", "write the project in python or go, or switch back to typescript: see docs/languages.md")
+  .addOption(
+    new Option("--route <name>", "the order of the projects from now on: 1 to 11, or Raft (4 to 7) first").choices(
+      routes,
+    ),
+  )
   .action(call(async () => (await import("./start.ts")).start))
 
 program

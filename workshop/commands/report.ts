@@ -1,5 +1,6 @@
 import { furtherRules, passedOf, formatProgress } from "../lib/core.ts"
 import { passes, nextToFix, splitOutcome, type CheckOutcome, type Outcome, isWrong } from "../run/outcome.ts"
+import { chosenRoute, stagesOnRoute, type Route } from "../lib/routes.ts"
 import { readSpec, type Spec } from "../lib/spec.ts"
 import { type CheckInfo, type Failure, detailsOf } from "../suite/protocol.ts"
 import { bold, clip, columns, count, cyan, dim, green, mark, red, wrap, yellow } from "../lib/text/style.ts"
@@ -7,7 +8,7 @@ import type { EarlierProjects } from "../run/code-source.ts"
 import { importedStages, placeOf } from "../lib/files.ts"
 import { isDone } from "../run/progress.ts"
 import type { Listener, Part, Session } from "../run/test-session.ts"
-import { stages, folder, type Stage, titleOf } from "../lib/stages.ts"
+import { folder, type Stage, titleOf } from "../lib/stages.ts"
 import { outputPrinter, print } from "../lib/text/output.ts"
 import { describeFallback } from "./start.ts"
 import type { TypeProblem } from "../run/type-check.ts"
@@ -182,19 +183,26 @@ function formatNextStep(outcome: Outcome, on: EarlierProjects): string {
 }
 
 /** Messages for projects that end with something students can demonstrate. */
-const milestones: Readonly<Record<number, string>> = {
-  7: `${bold("You have built Raft.")} Now try to break it: ${cyan("npx workshop search")}, then ${cyan("npx workshop lab")}.\n`,
-  10: `${bold("You have built a distributed database.")} Start it with ${cyan("npx workshop cluster")}, and kill its leader.\n`,
+const builtRaft = `${bold("You have built Raft.")} Now try to break it: ${cyan("npx workshop search")}, then ${cyan("npx workshop lab")}.\n`
+const builtDatabase = `${bold("You have built a distributed database.")} Start it with ${cyan("npx workshop cluster")}, and kill its leader.\n`
+const electsLeaders = `${bold("Your code elects leaders.")} Watch it, on our replication for now: ${cyan("npx workshop lab")}.\n`
+
+/** What a learner has achieved with a project, which depends on the order. */
+const milestones: Readonly<Record<Route, Readonly<Record<number, string>>>> = {
+  whole: { 7: builtRaft, 10: builtDatabase },
+  "raft-first": { 7: electsLeaders, 6: builtRaft, 10: builtDatabase },
 }
 
 /** @param further  the next optional check that does not pass yet, if any */
 function formatCompletion(stage: Stage, further: CheckOutcome | undefined): string {
   const n = String(stage.n)
-  const open = stages.filter((each) => each !== stage && !isDone(each))
-  const after = open.find((later) => later.n > stage.n) ?? open[0]
+  const route = stagesOnRoute()
+  const open = route.filter((each) => each !== stage && !isDone(each))
+  const after = open.find((later) => route.indexOf(later) > route.indexOf(stage)) ?? open[0]
   const next = after && `Next: ${cyan(`npx workshop start ${after.n}`)}`
   const done = green(`Project ${n} is done${next ? "." : ", and so are all the others in this version."}`)
-  const milestone = milestones[stage.n] === undefined ? " " : `\n${milestones[stage.n]}`
+  const achieved = milestones[chosenRoute() ?? "whole"][stage.n]
+  const milestone = achieved === undefined ? " " : `\n${achieved}`
   const until = further?.failure?.kind === "not-written" ? " Until you write them, our code is used." : ""
   const rest =
     further && `\nTo go further, try ${further.id} and the other parts that the spec marks as _Further_.${until}`

@@ -1,5 +1,6 @@
 import { savedResult } from "./saved-results.ts"
 import { isComplete, splitCore } from "../lib/core.ts"
+import { stagesOnRoute } from "../lib/routes.ts"
 import { readSpec } from "../lib/spec.ts"
 import { changedFiles } from "../lib/skeletons.ts"
 import { parseStage, stages, UsageError, type Stage } from "../lib/stages.ts"
@@ -34,11 +35,12 @@ export class NothingWritten extends UsageError {
   }
 }
 
-/** The stage to work on: the first one in progress, or else the one after the last finished stage, or else one that was skipped. */
+/** The stage to work on: the first one in progress, or else the one after the last finished stage on the route, or else one that was skipped. */
 export function currentStage(): Stage | undefined {
-  const open = stages.filter((stage) => !isDone(stage))
-  const last = stages.findLast((stage) => !open.includes(stage))?.n ?? 0
-  return open.find((stage) => isStarted(stage)) ?? open.find(({ n }) => n > last) ?? open[0]
+  const route = stagesOnRoute()
+  const open = route.filter((stage) => !isDone(stage))
+  const last = route.findLastIndex((stage) => !open.includes(stage))
+  return open.find((stage) => isStarted(stage)) ?? route[last + 1] ?? open[0]
 }
 
 /** The stage specified by a command's argument. Defaults to the current one. */

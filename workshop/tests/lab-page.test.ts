@@ -99,6 +99,14 @@ inBrowser("a command can be committed in six steps using only the keyboard; a re
   await choose(page, "projects")
 })
 
+inBrowser("a picture's link opens its scene at its step; the menu is in the order of the course", async () => {
+  const other = await open(`${address}#scene=tour&step=24`)
+  await says(/^n3 never received x=2/, other)
+  const headings = await other.locator("#scenes h2").allTextContents()
+  expect(headings.slice(0, 3)).toEqual(["Introduction", "1 · Key-value server", "4 · The log"])
+  await other.close()
+})
+
 inBrowser("Figure 8: the entry is lost as the notes describe, but not with a correct Raft implementation", async () => {
   const other = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
   for (const text of [

@@ -3,8 +3,10 @@ import { basename, join } from "node:path"
 import { build } from "esbuild"
 import { filesIn, type Files } from "../../lib/files.ts"
 import { root } from "../../lib/stages.ts"
+import { stepAttributes } from "./steps.ts"
 
-const days = join(root, "docs/days")
+const docs = join(root, "docs")
+const days = join(docs, "days")
 const decks = join(days, "slides")
 const page = join(root, "workshop/classroom/slides/page")
 
@@ -22,6 +24,8 @@ export async function slideFiles(names = deckNames(), hasNotes = true): Promise<
     files.set(`slides/${name}.html`, toPage(name, hasNotes ? text : withoutNotes(text)))
   }
   for (const path of filesIn("figures", days)) files.set(`slides/${path}`, readFileSync(join(days, path)))
+  for (const path of ["pictures", "diagrams"].flatMap((each) => filesIn(each, docs)))
+    files.set(`slides/${path}`, readFileSync(join(docs, path)))
   const { outputFiles } = await build({
     entryPoints: ["slides-page.ts", "slides.css"].map((file) => join(page, file)),
     outdir: "slides",
@@ -42,12 +46,35 @@ const withoutNotes = (text: string): string =>
     .map((slide) => slide.replace(/^Note:[^]*/m, ""))
     .join("\n---\n")
 
+/** The room for a picture beside a slide's text, in pixels, and the most that it is enlarged. */
+const [roomWidth, roomHeight, largest] = [780, 545, 1.75]
+
+/** Shows a paragraph of the course's pictures one after another, in the same place and at the same scale. */
+function stack(paragraph: string, isSheet: boolean): string {
+  const pictures = [...paragraph.matchAll(/!\[(.*)\]\(\.\.\/\.\.\/(.*)\)/g)].map(([, alt = "", path = ""]) => {
+    const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(readFileSync(join(docs, path), "utf8")) ?? []
+    return { alt, path, width: Number(width), height: Number(height) }
+  })
+  const fits = pictures.flatMap(({ width, height }) => [roomWidth / width, roomHeight / height])
+  const scale = isSheet ? 0.9 : Math.min(largest, ...fits)
+  const images = pictures.map(({ alt, path, width }, i) => {
+    return `<img alt="${alt}" src="${path}" width="${Math.round(width * scale)}" ${stepAttributes(i, pictures.length)}>`
+  })
+  const isFlat = isSheet || pictures.every(({ width, height }) => height < width / 3)
+  return `<div class="pictures ${isFlat ? "" : "beside"}">${images.join("")}</div>\n`
+}
+
 /** Wraps the text in a reveal.js page, where the Markdown plugin renders it. */
 function toPage(name: string, text: string): string {
   const title = /^# (.*)$/m.exec(text)?.[1] ?? name
-  const markdown = text.replaceAll("](../figures/", "](figures/").replaceAll("&", "&amp;").replaceAll("<", "&lt;")
+  const isSheet = name === "handouts"
+  const markdown = text
+    .replace(/^(?:!\[.*\]\(\.\.\/\.\.\/.*\)\n)+/gm, (paragraph) => stack(paragraph, isSheet))
+    .replaceAll("](../figures/", "](figures/")
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
   return `<!doctype html>
-<html lang="en" class="${name === "handouts" ? "sheets" : "screens"}">
+<html lang="en" class="${isSheet ? "sheets" : "screens"}">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <title>${title}</title>

@@ -1,9 +1,10 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Project as Testing, Raft, Schedule } from "../../../projects/08-testing/contract.ts"
 import { root, scratch, UsageError } from "../../lib/stages.ts"
 import { messageOf, cyan, dim } from "../../lib/text/style.ts"
 import type { Choice } from "../link/choose.ts"
+import { course } from "./course.ts"
 import { parseScene, sizes, formatScene, formatSchedule, type Scene } from "./scene.ts"
 
 /** The folders for scenes saved by commands and for the course's scenes. */
@@ -56,6 +57,6 @@ export function findScene(name: string): Scene {
 }
 
 export function courseScenes(): Readonly<Record<string, Scene>> {
-  const files = existsSync(courseFolder) ? readdirSync(courseFolder) : []
-  return Object.fromEntries(files.map((file) => [file.replace(".json", ""), findScene(join(courseFolder, file))]))
+  const files = course.flatMap(([, names]) => names).map((name) => [name, join(courseFolder, `${name}.json`)] as const)
+  return Object.fromEntries(files.filter(([, file]) => existsSync(file)).map(([name, file]) => [name, findScene(file)]))
 }

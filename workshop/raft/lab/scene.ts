@@ -1,6 +1,17 @@
 import * as z from "zod/mini"
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Action, Project as Testing, Raft, Schedule, World } from "../../../projects/08-testing/contract.ts"
+import type { InstallSnapshot, InstallSnapshotResponse } from "../../../projects/11-the-rest-of-raft/contract.ts"
+
+/** All messages that can be shown. Project 11 adds a few to project 8's. */
+export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse
+
+export const isYes = (answer: AnyMessage): boolean =>
+  "voteGranted" in answer
+    ? answer.voteGranted
+    : "success" in answer
+      ? answer.success
+      : "installed" in answer && answer.installed
 
 /** A sequence of actions on a new cluster. Everything else in the lab is derived from it. */
 export interface Scene {
@@ -40,6 +51,7 @@ export const sizes = { min: 2, max: 7 } as const
 /**
  * A short notation for actions:
  * - `t1 h1 p1 c1`: n1's election timer fires; its heartbeat timer fires; it receives a client command; it crashes
+ * - `p1:INCR`: n1 receives this command instead of the next of `x=1`, `x=2`, …
  * - `r1`: n1 receives the last command again
  * - `m1 k1` (project 11 only): n1 is asked to change the membership to all servers (or to the first three, if all are already
  *   members); n1 compacts its log
@@ -47,7 +59,7 @@ export const sizes = { min: 2, max: 7 } as const
  *   `s`: the other message types. With a trailing `-`, the message is lost; with `+`, a copy stays in flight.
  * Messages are identified by type rather than content, so scenes can be replayed on code that sends slightly different messages.
  */
-const notation = /^(?:[thprcmk][1-9]|[VvAaSs][1-9][1-9](?:\.\d+)?[-+]?)$/
+const notation = /^(?:[thprcmk][1-9]|p[1-9]:[\w=]+|[VvAaSs][1-9][1-9](?:\.\d+)?[-+]?)$/
 
 const serverActions = { t: "timeout", h: "heartbeat", p: "propose", c: "crash" } as const
 const messageTypes: Readonly<Record<string, string>> = {
@@ -83,8 +95,8 @@ export function parseAction(
   if (kind === "k") return { type: "propose", server, command: operatorCommands.k }
   if (kind === "t" || kind === "h" || kind === "c") return { type: serverActions[kind], server }
   if (kind === "p" || kind === "r") {
-    const number = actions.slice(0, at + 1).filter((each) => each.startsWith("p")).length
-    return { type: "propose", server, command: `x=${number}` }
+    const proposals = actions.slice(0, at + 1).filter((each) => each.startsWith("p"))
+    return { type: "propose", server, command: proposals.at(-1)?.split(":")[1] ?? `x=${proposals.length}` }
   }
   const newer = Number(/\.(\d+)/.exec(text)?.[1] ?? 0)
   const type = messageTypes[kind] ?? ""

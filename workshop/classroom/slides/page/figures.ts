@@ -1,22 +1,22 @@
 /*
- * Draws the figures written as text in a page's `logs` and `messages` code blocks. A figure appears step by step: in `logs`,
- * an empty line starts the next step; in `messages`, each line is a step.
+ * Draws the figures written as text in a page's `boxes` and `messages` code blocks. A figure appears step by step: in `boxes`,
+ * an empty line starts the next step; in `messages`, each line is a step. Raft's logs are never written by hand: a slide shows
+ * them as pictures from `docs/pictures/`.
  *
- *     The term 3 leader copies an old entry         the step's caption
- *     n1 leads | 1* 2+ | has both                   a server, the terms in its log, a remark
- *
- * After a term, `*` means committed, `+` new, `!` lost. `[3:2]` is a snapshot with last index 3 and last term 2.
+ *     Events in A give two new states               the step's caption
+ *     to visit | B C | from A                       a label, the words in its boxes, a remark
  *
  *     n1 n2 n3                                      the servers
  *     n1 -> n2: RequestVote, term 2                 `-x`: the message is lost
  *     n2: votes for n1
  */
+import { stepAttributes } from "../steps.ts"
 
 export function drawFigures(below: ParentNode): void {
   for (const code of below.querySelectorAll("pre > code")) {
     const text = code.innerHTML.trimEnd().replaceAll("&gt;", ">")
-    const drawn = code.classList.contains("logs")
-      ? drawLogs(text)
+    const drawn = code.classList.contains("boxes")
+      ? drawBoxes(text)
       : code.classList.contains("messages")
         ? drawMessages(text)
         : undefined
@@ -24,44 +24,17 @@ export function drawFigures(below: ParentNode): void {
   }
 }
 
-function drawLogs(text: string): string {
+function drawBoxes(text: string): string {
   const parts = text.split(/\n\s*\n/)
   const steps = parts.map((part, i) => {
-    const lines = part.split("\n")
-    const caption = lines[0]?.includes("|") === true ? "" : `<figcaption>${lines.shift() ?? ""}</figcaption>`
-    const rows = lines.map((line) => line.split("|").map((cell) => cell.trim()))
-    const isLog = rows.every(([, log = ""]) => !/[a-z]/i.test(log)) // a figure with words in its cells is not a log and has no indexes
-    const longest = isLog ? Math.max(...rows.map(([, log = ""]) => lengthOf(log))) : 0
-    const indexes = Array.from({ length: longest }, (_, n) => `<i class="index">${n + 1}</i>`)
-    const body = rows.map(([name = "", log = "", remark = ""]) => {
-      return `<tr><th>${name}</th><td>${wordsOf(log).map(entry).join("")}</td><td class="remark">${remark}</td></tr>`
+    const [caption = "", ...lines] = part.split("\n")
+    const rows = lines.map((line) => {
+      const [label = "", words = "", remark = ""] = line.split("|").map((cell) => cell.trim())
+      return `<tr><th>${label}</th><td>${words.replace(/(\S+)\s*/g, "<i>$1</i>")}</td><td class="remark">${remark}</td></tr>`
     })
-    // Each step replaces the previous one.
-    const shown =
-      parts.length === 1
-        ? ""
-        : i === 0
-          ? "fragment fade-out"
-          : `fragment ${i < parts.length - 1 ? "current-visible" : ""}`
-    return `<figure class="step ${shown}" data-fragment-index="${Math.max(0, i - 1)}">${caption}
-      <table><tr><th></th><td>${indexes.join("")}</td><td></td></tr>${body.join("")}</table></figure>`
+    return `<figure ${stepAttributes(i, parts.length)}><figcaption>${caption}</figcaption><table>${rows.join("")}</table></figure>`
   })
-  return `<div class="logs">${steps.join("")}</div>`
-}
-
-const marks: Readonly<Record<string, string>> = { "*": "committed", "+": "new", "!": "lost" }
-
-const wordsOf = (log: string): readonly string[] => log.match(/\S+/g) ?? []
-
-const lengthOf = (log: string): number =>
-  wordsOf(log).reduce((sum, word) => sum + Number(/^\[(\d+):/.exec(word)?.[1] ?? 1), 0)
-
-function entry(word: string): string {
-  const [, last, snapshot] = /^\[(\d+):(\d+)\]$/.exec(word) ?? []
-  if (last !== undefined) return `<i class="snapshot" style="--length: ${last}">term ${snapshot ?? ""}</i>`
-  const [, what = "", mark = ""] = /^(.*?)([*+!]?)$/.exec(word) ?? []
-  const term = /^\d+$/.test(what) ? `style="--term: var(--t${what})"` : ""
-  return `<i class="entry ${marks[mark] ?? ""}" ${term}>${what === "." ? "" : what}</i>`
+  return `<div class="boxes">${steps.join("")}</div>`
 }
 
 const [width, top, gap] = [1160, 44, 58]

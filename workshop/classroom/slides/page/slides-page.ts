@@ -14,7 +14,6 @@ const extensions: RevealPlugin = {
     drawFigures(slides)
     for (const slide of slides.querySelectorAll<HTMLElement>("section")) {
       showScene(slide)
-      if (!isSheet) enlargeLogs(slide)
       const notes = slide.querySelector("aside.notes")
       if (!notes) continue
       // "Note: 5 min." is the planned time, used by the timer in the speaker view.
@@ -35,24 +34,6 @@ function showScene(slide: HTMLElement): void {
     link.replaceWith(frame)
     slide.classList.add("live")
   }
-}
-
-/** Scales logs up to the largest size that fits on the slide. */
-function enlargeLogs(slide: HTMLElement): void {
-  const logs = slide.querySelector<HTMLElement>(".logs")
-  if (!logs) return
-  slide.classList.add("measured")
-  const tables = [...logs.querySelectorAll("table")]
-  const fits = (zoom: number): boolean => {
-    logs.style.setProperty("--zoom", String(zoom))
-    const end =
-      slide.querySelector("blockquote")?.getBoundingClientRect().top ?? slide.getBoundingClientRect().bottom - 40
-    const last = [...slide.children].findLast((each) => !each.matches("blockquote, aside"))
-    const isWide = tables.some((table) => table.getBoundingClientRect().width > logs.clientWidth)
-    return !isWide && (last?.getBoundingClientRect().bottom ?? 0) < end - 16
-  }
-  for (let zoom = 2; zoom > 1 && !fits(zoom);) zoom -= 0.1
-  slide.classList.remove("measured")
 }
 
 /** A command can continue on the next line after a backslash, or within quotes. */

@@ -1,11 +1,7 @@
-import type { Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
+import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
-import type { InstallSnapshot, InstallSnapshotResponse } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { commandName } from "../scene.ts"
+import { commandName, isYes, type AnyMessage } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
-
-/** All messages that can be shown. Project 11 adds a few to project 8's. */
-export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse
 
 /** Returns the style for a term's colour. Terms 1 to 8 use the same colours as the slides; later terms use variations of them. */
 export function colour(term: number): string {
@@ -49,13 +45,6 @@ export function label(message: AnyMessage): string {
     return message.entries.length === 0 ? "heartbeat" : commandsIn(message.entries, 1)
   return isYes(message) ? "yes" : "no"
 }
-
-export const isYes = (answer: AnyMessage): boolean =>
-  "voteGranted" in answer
-    ? answer.voteGranted
-    : "success" in answer
-      ? answer.success
-      : "installed" in answer && answer.installed
 
 const commandsIn = (entries: readonly { readonly command: unknown }[], limit: number): string =>
   entries.length > limit ? `${entries.length} entries` : entries.map(({ command }) => commandName(command)).join(", ")

@@ -137,16 +137,17 @@ document.addEventListener("keydown", (event) => {
 
 /**
  * Opens the scene specified by the URL fragment. `s=…` contains a scene, `scene=figure-8` selects one of the course's
- * scenes, and `servers=5` creates a new one. Default: the scene the page was opened with.
+ * scenes (with `&step=39`, at that step), and `servers=5` creates a new one. Default: the scene the page was opened with.
  */
 async function openAddress(): Promise<void> {
-  const [kind, value = ""] = location.hash.slice(1).split("=")
+  const [kind, value = "", , step] = location.hash.slice(1).split(/[=&]/)
   if (kind === "s") return await session.open(await fromLink(value))
   if (kind === "servers") return await session.open(newScene(Number(value)))
   if (kind !== "scene") return await session.open(data.scene, data.raft)
   const scene = data.scenes[value]
   if (!scene) throw new Error(`Unknown scene “${value}”. Choose one under “Scenes”.`)
   await session.open(scene, scene.raft === "solutions" ? "projects" : scene.raft) // the scene runs on any correct Raft
+  if (/^\d+$/.test(step ?? "")) await session.change({ at: Math.min(Number(step), scene.actions.length) })
 }
 
 addEventListener("hashchange", () => void attempt(openAddress))

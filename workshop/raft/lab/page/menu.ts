@@ -1,3 +1,4 @@
+import { course } from "../course.ts"
 import { sizes } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 import type { Session } from "./lab-session.ts"
@@ -19,14 +20,18 @@ export function menuView(session: Session): Markup {
   const { title, servers } = session.scene
   const known = ["projects", "solutions", "project-11", ...bugs.map(({ id }) => id)]
   const counts = Array.from({ length: sizes.max - sizes.min + 1 }, (_, i) => sizes.min + i)
+  const sceneLink = (name: string): Markup =>
+    link(`scene=${name}`, scenes[name]?.title ?? name, scenes[name]?.title === title)
   return html`<h1>${title}</h1>
     <span class="soft">${replay.what !== "our Raft" && replay.what}</span>
     ${running?.isRandom && html`<button data-do="play">Stop</button>`}
     <button popovertarget="scenes">Scenes</button>
     <nav id="scenes" class="panel" popover aria-label="Scenes">
-      ${Object.entries(scenes)
-        .toSorted(([, a], [, b]) => a.title.localeCompare(b.title))
-        .map(([name, each]) => link(`scene=${name}`, each.title, each.title === title))}
+      ${course.map(
+        ([heading, names]) =>
+          html`<h2>${heading}</h2>
+            ${names.map(sceneLink)}`,
+      )}
     </nav>
     <button popovertarget="more">More</button>
     <div id="more" class="panel" popover>

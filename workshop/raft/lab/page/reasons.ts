@@ -3,7 +3,8 @@ import type { Action } from "../../../../projects/08-testing/contract.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
 import { expectedAnswer, type Request } from "../expected-answer.ts"
 import { html, type Markup } from "./markup.ts"
-import { describeAction, fieldsOf, isYes } from "./descriptions.ts"
+import { isYes } from "../scene.ts"
+import { describeAction, fieldsOf } from "./descriptions.ts"
 
 /** A reader's prediction of whether a server accepts the next request. */
 export interface Guess {

@@ -1,0 +1,73 @@
+/** Given: a client's connections to the servers. It sends a command once, and says what became of it. It never retries. */
+import { connect } from "#01-kv-server"
+import type { Address } from "../../03-planning/contract.ts"
+import type { RespValue } from "../contract.ts"
+
+type Connection = Awaited<ReturnType<typeof connect>>
+
+export type Sent =
+  /** The server replied, perhaps with an error such as `MOVED`. */
+  | { readonly type: "reply"; readonly reply: RespValue }
+  /** No server is listening at the address, or `close` has been called. Nothing was sent. */
+  | { readonly type: "not-sent"; readonly why: string }
+  /** The command was sent, but the connection broke or no reply came in time. */
+  | { readonly type: "no-reply"; readonly why: string }
+
+export const nameOf = ({ host, port }: Address): string => `${host}:${port}`
+
+/** Returns the address in the error reply `MOVED <slot> <host>:<port>`, or `null` for any other reply. */
+export function movedTo(reply: RespValue): Address | null {
+  const [, host, port] = (reply.type === "error" && /^MOVED \S+ \[?(.*?)\]?:(\d+)$/.exec(reply.value)) || []
+  return host === undefined ? null : { host, port: Number(port) }
+}
+
+export class Connections {
+  readonly #open = new Map<string, Promise<Connection>>()
+  #isClosed = false
+
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
+  /**
+   * Sends a command, connecting first if necessary. Never rejects.
+   * @param until  when to stop waiting for the reply, as a timestamp like `Date.now()`
+   */
+  async send(address: Address, words: readonly string[], until: number): Promise<Sent> {
+    if (this.#isClosed) return { type: "not-sent", why: "the client is closed" }
+    const name = nameOf(address)
+    const connection = this.#open.get(name) ?? connect(address)
+    this.#open.set(name, connection)
+    try {
+      return { type: "reply", reply: await before(until, (await connection).command(...words)) }
+    } catch (error) {
+      void this.#drop(name) // a late reply must not be taken for the next command's
+      const why = `${name}: ${error instanceof Error ? error.message : String(error)}`
+      return { type: error instanceof Error && error.name === "NotConnected" ? "not-sent" : "no-reply", why }
+    }
+  }
+
+  /** Closes every connection. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await Promise.all([...this.#open.keys()].map((name) => this.#drop(name)))
+  }
+
+  async #drop(name: string): Promise<void> {
+    const connection = this.#open.get(name)
+    this.#open.delete(name)
+    await connection?.then((open) => open.close()).catch(() => undefined)
+  }
+}
+
+async function before<T>(until: number, promise: Promise<T>): Promise<T> {
+  let timer: NodeJS.Timeout | undefined
+  const tooLate = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error("timed out waiting for a reply")), Math.max(0, until - Date.now()))
+  })
+  try {
+    return await Promise.race([promise, tooLate])
+  } finally {
+    clearTimeout(timer)
+  }
+}

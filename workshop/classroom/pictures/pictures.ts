@@ -1,0 +1,59 @@
+/**
+ * `npm run pictures` draws `docs/pictures/` from the course's scenes, and gives the hand-drawn files in `docs/diagrams/` the same
+ * style sheet. A test fails when a file is out of date. See ADR 29.
+ */
+import { readFileSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { filesIn, writeFiles } from "../../lib/files.ts"
+import { root } from "../../lib/stages.ts"
+import { messageOf } from "../../lib/text/style.ts"
+import { loadRaft } from "../../raft/lab/load-raft.ts"
+import { applyFrames, SceneReplayer } from "../../raft/lab/replay.ts"
+import { courseScenes } from "../../raft/lab/saved-scenes.ts"
+import type { Scene } from "../../raft/lab/scene.ts"
+import { reference } from "../../run/code-source.ts"
+import { linkFull, linkTesting } from "../../raft/link/link.ts"
+import { drawPicture, type Replayed } from "./draw.ts"
+import { pathOf, seriesOf } from "./series.ts"
+import { styleSheet } from "./svg.ts"
+
+const read = (path: string): string => readFileSync(join(root, path), "utf8")
+
+/** Replays a scene on the reference, or on the reference with the scene's planted bug. */
+export async function replayOnReference({ raft, servers, actions }: Scene): Promise<Replayed> {
+  const request = { servers, actions, seed: 0 }
+  const { initial, frames } =
+    raft === "project-11"
+      ? new SceneReplayer(await linkTesting(reference), await linkFull(reference)).respond(request)
+      : (await loadRaft(raft)).replay(request)
+  const impossible = frames.findIndex(({ possible }) => !possible)
+  if (impossible !== -1) throw new Error(`action ${impossible + 1} (${actions[impossible]}) cannot happen`)
+  return { states: applyFrames(initial, frames, actions), hasBug: raft !== "solutions" && raft !== "project-11" }
+}
+
+/** What the files in `docs/pictures/` and `docs/diagrams/` should contain, by path. */
+export async function currentPictures(): Promise<ReadonlyMap<string, string>> {
+  const files = new Map<string, string>()
+  for (const path of filesIn("docs/diagrams")) files.set(path, read(path).replace(/<style>[^]*<\/style>/, styleSheet))
+  for (const [name, scene] of Object.entries(courseScenes())) {
+    const all = seriesOf(name)
+    if (all.length === 0) continue
+    try {
+      const replayed = await replayOnReference(scene)
+      for (const series of all)
+        for (const [file, picture] of Object.entries(series.draw)) {
+          if (files.has(pathOf(file))) throw new Error(`there is already a picture named ${file}`)
+          files.set(pathOf(file), drawPicture(replayed, series, picture))
+        }
+    } catch (error) {
+      throw new Error(`docs/scenes/${name}.json: ${messageOf(error)}`, { cause: error })
+    }
+  }
+  return files
+}
+
+if (process.argv[1] === import.meta.filename) {
+  const files = await currentPictures()
+  rmSync(join(root, "docs/pictures"), { recursive: true, force: true })
+  writeFiles(root, files)
+}

@@ -1,0 +1,18 @@
+/** The scenes in `docs/scenes/`, in the order of the course, as the lab's menu lists them. */
+export const course: readonly (readonly [heading: string, scenes: readonly string[]])[] = [
+  ["Introduction", ["replicated-log", "tour", "tour-stale"]],
+  ["1 · Key-value server", ["lost-update"]],
+  ["4 · The log", ["conflict", "late-message"]],
+  [
+    "5 · Log replication",
+    ["guess-and-fact", "repair", "lost-entry", "what-is-proved", "late-answer", "late-refusal", "figure-7"],
+  ],
+  ["6 · Consensus", ["old-entry", "own-entry", "matching", "blank-entry", "figure-8", "figure-8-e"]],
+  ["7 · Leader election", ["two-rules", "split-votes", "vote-and-leader", "late-vote"]],
+  ["8 · Testing", ["forgotten-vote"]],
+  ["10 · The system", ["counted-twice"]],
+  [
+    "11 · The rest of Raft",
+    ["snapshot", "snapshot-keeps", "joint-configuration", "old-leader", "comes-back", "one-at-a-time"],
+  ],
+]
