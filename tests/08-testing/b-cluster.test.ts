@@ -1,9 +1,9 @@
 import { check, deepFreeze, forSeeds, group, holds, refuses, same, show } from "#suite"
 import type { Action, Raft, World } from "../../projects/08-testing/contract.ts"
-import { candidate, leader, logOf, server, servers, vote } from "../raft/build.ts"
+import { candidate, leader, logOf, requestVote, server, servers, vote } from "../raft/build.ts"
 import { formatNode } from "../raft/format.ts"
-import { actRows, acts, formatWorld, worldOf } from "./action-rows.ts"
-import { actionsOf, messageOf, scheduleOf } from "./actions.ts"
+import { acts, expectAct, formatWorld, worldOf } from "./expect-act.ts"
+import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { act, begin, replay } from "../raft/reference.ts"
 import { noServer } from "./laws.ts"
 import { walk } from "./schedules.ts"
@@ -16,11 +16,15 @@ import { formatAction, formatSchedule, textOf } from "./format.ts"
 const voteTwice = await withBug("vote-twice")
 const ownStructure = await withVariant("own-structure")
 
+const m1 = requestVote("n1", "n2", 1)
+const m2 = requestVote("n1", "n3", 1)
+const m3 = vote("n2", "n1", 1)
+
 group("8b", "The cluster", () => {
   check("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
     for (const n of [1, 2, 3, 5]) {
       const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
-      same(project.begin(correct, n), worldOf("none", nodes), `begin, ${n} servers`)
+      same(project.begin(correct, n), worldOf([], nodes), `begin, ${n} servers`)
     }
     const late = toy(() => undefined, { currentTerm: 17 })
     const terms = project.begin(late, 2).nodes.map(({ currentTerm }) => currentTerm)
@@ -65,24 +69,46 @@ group("8b", "The cluster", () => {
     same(project.restart(counting, node), { ...server("n1"), mine: 0 }, scenario)
   })
 
-  actRows()(`
-    8b.5 [14] \`timeout\`, \`heartbeat\` and \`propose\` pass an event to the server
-      none | timeout n2   | n2 electionTimeout  | none
-      none | heartbeat n3 | n3 heartbeatTimeout | none
-      none | propose n1 x | n1 propose x        | none
-  `)
+  check("8b.5", [14], "`timeout`, `heartbeat` and `propose` pass an event to the server", () => {
+    expectAct({ inFlight: [], action: timeout("n2"), receives: ["n2", { type: "electionTimeout" }], after: [] })
+    expectAct({ inFlight: [], action: heartbeat("n3"), receives: ["n3", { type: "heartbeatTimeout" }], after: [] })
+    expectAct({
+      inFlight: [],
+      action: propose("n1", "x"),
+      receives: ["n1", { type: "propose", command: "x" }],
+      after: [],
+    })
+  })
 
-  actRows("m2 m1 m2")(`
-    8b.6 [14] messages that a server sends are appended to those in flight, in order
-      none  | timeout n1   | n1 electionTimeout  | m2 m1 m2
-      m3    | heartbeat n2 | n2 heartbeatTimeout | m3 m2 m1 m2
-      m1 m3 | propose n3 x | n3 propose x        | m1 m3 m2 m1 m2
-      m3 m1 | deliver m1   | n2 m1               | m3 m2 m1 m2
-  `)
+  check("8b.6", [14], "messages that a server sends are appended to those in flight, in order", () => {
+    const answers = [m2, m1, m2]
+    expectAct({
+      inFlight: [],
+      action: timeout("n1"),
+      answers,
+      receives: ["n1", { type: "electionTimeout" }],
+      after: [m2, m1, m2],
+    })
+    expectAct({
+      inFlight: [m3],
+      action: heartbeat("n2"),
+      answers,
+      receives: ["n2", { type: "heartbeatTimeout" }],
+      after: [m3, m2, m1, m2],
+    })
+    expectAct({
+      inFlight: [m1, m3],
+      action: propose("n3", "x"),
+      answers,
+      receives: ["n3", { type: "propose", command: "x" }],
+      after: [m1, m3, m2, m1, m2],
+    })
+    expectAct({ inFlight: [m3, m1], action: deliver(m1), answers, receives: ["n2", m1], after: [m3, m2, m1, m2] })
+  })
 
   check("8b.7", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {
     const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
-    const world = worldOf("m1 m3", [server("n1"), before, server("n3")])
+    const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
     const { world: after, moment } = acts(correct, world, { type: "crash", server: "n2" })
     const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
     const scenario = `${formatWorld(world)}\ncrash n2`
@@ -91,30 +117,62 @@ group("8b", "The cluster", () => {
     same(moment, { before, after: restarted, effects: [] }, `${scenario}: the moment`)
   })
 
-  actRows()(`
-    8b.8 [15] \`deliver\` removes the message and passes it to its recipient
-      m1 m2 m3 | deliver m1 | n2 m1 | m2 m3
-      m1 m2 m3 | deliver m2 | n3 m2 | m1 m3
-      m1 m2 m3 | deliver m3 | n1 m3 | m1 m2
+  check("8b.8", [15], "`deliver` removes the message and passes it to its recipient", () => {
+    expectAct({ inFlight: [m1, m2, m3], action: deliver(m1), receives: ["n2", m1], after: [m2, m3] })
+    expectAct({ inFlight: [m1, m2, m3], action: deliver(m2), receives: ["n3", m2], after: [m1, m3] })
+    expectAct({ inFlight: [m1, m2, m3], action: deliver(m3), receives: ["n1", m3], after: [m1, m2] })
+  })
 
-    8b.9 [15] \`duplicate\` passes the message to its recipient and keeps it in flight
-      m1 m2 m3 | duplicate m1 | n2 m1 | m1 m2 m3, in any order
-      m1 m2 m3 | duplicate m2 | n3 m2 | m1 m2 m3, in any order
-      m1 m2 m3 | duplicate m3 | n1 m3 | m1 m2 m3, in any order
+  check("8b.9", [15], "`duplicate` passes the message to its recipient and keeps it in flight", () => {
+    expectAct({
+      inFlight: [m1, m2, m3],
+      action: duplicate(m1),
+      receives: ["n2", m1],
+      after: [m1, m2, m3],
+      inAnyOrder: true,
+    })
+    expectAct({
+      inFlight: [m1, m2, m3],
+      action: duplicate(m2),
+      receives: ["n3", m2],
+      after: [m1, m2, m3],
+      inAnyOrder: true,
+    })
+    expectAct({
+      inFlight: [m1, m2, m3],
+      action: duplicate(m3),
+      receives: ["n1", m3],
+      after: [m1, m2, m3],
+      inAnyOrder: true,
+    })
+  })
 
-    8b.10 [15] \`drop\` removes the message, and no server receives it
-      m1 m2 m3 | drop m1 | nobody | m2 m3
-      m1 m2 m3 | drop m2 | nobody | m1 m3
-      m1 m2 m3 | drop m3 | nobody | m1 m2
+  check("8b.10", [15], "`drop` removes the message, and no server receives it", () => {
+    expectAct({ inFlight: [m1, m2, m3], action: drop(m1), receives: null, after: [m2, m3] })
+    expectAct({ inFlight: [m1, m2, m3], action: drop(m2), receives: null, after: [m1, m3] })
+    expectAct({ inFlight: [m1, m2, m3], action: drop(m3), receives: null, after: [m1, m2] })
+  })
 
-    8b.11 [15] if several messages are equal, only one is affected
-      m1 m1       | deliver m1   | n2 m1  | m1
-      m1 m3 m1 m1 | deliver m1   | n2 m1  | m1 m1 m3, in any order
-      m1 m1       | drop m1      | nobody | m1
-      m1 m3 m1 m1 | drop m1      | nobody | m1 m1 m3, in any order
-      m1 m1       | duplicate m1 | n2 m1  | m1 m1
-      m1 m3 m1 m1 | duplicate m1 | n2 m1  | m1 m1 m1 m3, in any order
-  `)
+  check("8b.11", [15], "if several messages are equal, only one is affected", () => {
+    expectAct({ inFlight: [m1, m1], action: deliver(m1), receives: ["n2", m1], after: [m1] })
+    expectAct({
+      inFlight: [m1, m3, m1, m1],
+      action: deliver(m1),
+      receives: ["n2", m1],
+      after: [m1, m1, m3],
+      inAnyOrder: true,
+    })
+    expectAct({ inFlight: [m1, m1], action: drop(m1), receives: null, after: [m1] })
+    expectAct({ inFlight: [m1, m3, m1, m1], action: drop(m1), receives: null, after: [m1, m1, m3], inAnyOrder: true })
+    expectAct({ inFlight: [m1, m1], action: duplicate(m1), receives: ["n2", m1], after: [m1, m1] })
+    expectAct({
+      inFlight: [m1, m3, m1, m1],
+      action: duplicate(m1),
+      receives: ["n2", m1],
+      after: [m1, m1, m1, m3],
+      inAnyOrder: true,
+    })
+  })
 
   check("8b.12", [15], "a message read from a file matches the identical one in flight", () => {
     const sending = (key: string) => {
@@ -124,7 +182,7 @@ group("8b", "The cluster", () => {
     }
     const [x, y] = [sending("x"), sending("y")]
     for (const type of ["deliver", "drop", "duplicate"] as const) {
-      const world = { ...worldOf("none"), inFlight: [y, x, messageOf("voteGranted n2>n1 1")] }
+      const world = { ...worldOf([]), inFlight: [y, x, m3] }
       const action = JSON.parse(JSON.stringify({ type, message: x })) as Action
       const { world: after } = acts(counters(9), world, action)
       const expected = world.inFlight.filter((message) => type === "duplicate" || message !== x)
@@ -140,7 +198,7 @@ group("8b", "The cluster", () => {
     const last = vote("n2", "n1", 7)
     const world: World = {
       nodes: [standing, server("n2", { currentTerm: 6 }), server("n3")],
-      inFlight: [messageOf("voteGranted n2>n1 1"), last],
+      inFlight: [m3, last],
       history: { leaders: { 2: "n3" }, committed: [], applied: [] },
     }
     const action = { type: "deliver", message: last } as const
@@ -150,31 +208,36 @@ group("8b", "The cluster", () => {
     same(moment, expected?.moment, `${scenario}: the moment`)
     same(moment?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the moment's history`)
     same(after, expected?.world, `${scenario}: the world`)
-    const effects = acts(correct, worldOf("none"), { type: "timeout", server: "n2" }).moment?.effects ?? []
+    const effects = acts(correct, worldOf([]), { type: "timeout", server: "n2" }).moment?.effects ?? []
     const label = "n2 times out in a new cluster: the moment's effects"
     const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
     holds(hasReset, label, "all of them, including resetElectionTimer", show(effects))
   })
 
-  actRows()(`
-    8b.14 [17] \`act\` returns null for an impossible action
-      m1 astray | timeout n4       | impossible
-      m1 astray | heartbeat n0     | impossible
-      m1 astray | propose N1 x     | impossible
-      m1 astray | crash n9         | impossible
-      m1 astray | deliver m2       | impossible
-      m1 astray | duplicate m2     | impossible
-      m1 astray | drop m2          | impossible
-      m1 astray | deliver later    | impossible
-      m1 astray | deliver astray   | impossible
-      m1 astray | duplicate astray | impossible
-      m1 astray | drop astray      | nobody     | m1
-  `)
+  check("8b.14", [17], "`act` returns null for an impossible action", () => {
+    const astray = requestVote("n1", "n9", 1) // n9 is not in the cluster
+    const world = worldOf([m1, astray])
+    const impossible = [
+      timeout("n4"),
+      heartbeat("n0"),
+      propose("N1", "x"),
+      crash("n9"),
+      deliver(m2),
+      duplicate(m2),
+      drop(m2),
+      deliver(requestVote("n1", "n2", 2)),
+      deliver(astray),
+      duplicate(astray),
+    ]
+    for (const action of impossible)
+      same(project.act(counters(9), world, action), null, `${formatWorld(world)}\n${formatAction(action)}`)
+    expectAct({ inFlight: [m1, astray], action: drop(astray), receives: null, after: [m1] })
+  })
 
   check("8b.15", [18], "`act` is pure: the old world does not change, and the same action has the same result", () => {
-    const world = deepFreeze(worldOf("m1 m2 m1 m3"))
+    const world = deepFreeze(worldOf([m1, m2, m1, m3]))
     const text = textOf(world)
-    for (const action of actionsOf("timeout n1, crash n2, deliver m1, duplicate m2, drop m3")) {
+    for (const action of [timeout("n1"), crash("n2"), deliver(m1), duplicate(m2), drop(m3)]) {
       const [one, two] = [project.act(correct, world, action), project.act(correct, world, action)]
       same(one, two, `${formatWorld(world)}\n${formatAction(action)}, twice from the same world`)
       same(textOf(world), text, `${formatAction(action)}: the world before the action`)
@@ -186,31 +249,41 @@ group("8b", "The cluster", () => {
       throw new RangeError(`no ${type} today`)
     })
     const events = ["electionTimeout", "propose", "RequestVote", "RequestVote"]
-    for (const [i, action] of actionsOf("timeout n1, propose n3 x, deliver m1, duplicate m1").entries()) {
+    for (const [i, action] of [timeout("n1"), propose("n3", "x"), deliver(m1), duplicate(m1)].entries()) {
       const message = `no ${events[i] ?? ""} today`
       const scenario = `a step that throws "${message}": ${formatAction(action)}`
-      refuses(() => project.act(failing, worldOf("m1"), action), "RangeError", [message], scenario)
+      refuses(() => project.act(failing, worldOf([m1]), action), "RangeError", [message], scenario)
     }
   })
 
   check("8b.17", [19], "`replay` performs the actions in order and skips impossible ones", () => {
-    const schedule = scheduleOf(
-      2,
-      "propose n1 a, propose n7 b, propose n2 c, deliver RequestVote n1>n2 1, propose n1 d, crash n2",
-    )
+    const schedule = scheduleOf(2, [
+      propose("n1", "a"),
+      propose("n7", "b"),
+      propose("n2", "c"),
+      deliver(requestVote("n1", "n2", 1)),
+      propose("n1", "d"),
+      crash("n2"),
+    ])
     const { world, violation, schedule: taken } = project.replay(commandLoggers, schedule, [])
     const scenario = `servers that log every command\n${formatSchedule(schedule)}\nreplay`
     const commands = world.nodes.map(({ log }) => log.entries.map(({ command }) => command))
     same(commands, [["a", "d"], ["c"]], `${scenario}: the commands in the logs`)
     same(violation, null, `${scenario}: violation`)
-    const possible = scheduleOf(2, "propose n1 a, propose n2 c, propose n1 d, crash n2")
+    const possible = scheduleOf(2, [propose("n1", "a"), propose("n2", "c"), propose("n1", "d"), crash("n2")])
     same(taken, possible, `${scenario}: the returned schedule, which has only the possible actions`)
     const nothing = project.replay(commandLoggers, { servers: 3, actions: [] }, [])
     same(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the world")
   })
 
   check("8b.18", [19], "`replay` stops after the first action that breaks a property", () => {
-    const schedule = scheduleOf(2, "heartbeat n1, heartbeat n2, heartbeat n1, heartbeat n2, heartbeat n1")
+    const schedule = scheduleOf(2, [
+      heartbeat("n1"),
+      heartbeat("n2"),
+      heartbeat("n1"),
+      heartbeat("n2"),
+      heartbeat("n1"),
+    ])
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const more = noServer("not even more", ({ commitIndex }) => commitIndex >= 3)
     const scenario = `servers that count heartbeats\n${formatSchedule(schedule)}\nreplay`
@@ -226,7 +299,14 @@ group("8b", "The cluster", () => {
   })
 
   check("8b.19", [19], "a step that throws counts as a violation", () => {
-    const schedule = scheduleOf(1, "timeout n1, heartbeat n1, timeout n1, heartbeat n1, timeout n1, heartbeat n1")
+    const schedule = scheduleOf(1, [
+      timeout("n1"),
+      heartbeat("n1"),
+      timeout("n1"),
+      heartbeat("n1"),
+      timeout("n1"),
+      heartbeat("n1"),
+    ])
     const { violation, schedule: taken } = project.replay(brokenClocks, schedule, [])
     const scenario = `a step that throws "the clock is broken" on a timeout after two heartbeats\n${formatSchedule(schedule)}`
     same(violation?.property, "step throws", `${scenario}\nreplay: the violated property`)
@@ -236,9 +316,14 @@ group("8b", "The cluster", () => {
   })
 
   check("8b.20", [19], "`replay` checks `properties` by default", () => {
-    const asked = "timeout n1, timeout n2, deliver RequestVote n1>n3 1, deliver RequestVote n2>n3 1"
-    const first = `${asked}, deliver voteGranted n3>n1 1`
-    const schedule = scheduleOf(3, `${first}, deliver voteGranted n3>n2 1, heartbeat n1`)
+    const asked = [
+      timeout("n1"),
+      timeout("n2"),
+      deliver(requestVote("n1", "n3", 1)),
+      deliver(requestVote("n2", "n3", 1)),
+    ]
+    const first = [...asked, deliver(vote("n3", "n1", 1))]
+    const schedule = scheduleOf(3, [...first, deliver(vote("n3", "n2", 1)), heartbeat("n1")])
     const { violation, schedule: taken } = project.replay(voteTwice, schedule)
     const scenario = `a Raft in which servers vote for every candidate\n${formatSchedule(schedule)}\nreplay`
     holds(violation !== null, `${scenario}: the violation`, "a violation, because a term has two leaders", "null")
@@ -267,7 +352,7 @@ group("8b", "The cluster", () => {
       same(world.history, expected.world.history, `${scenario}: the history`)
       same(moment, expected.moment, `${scenario}: the moment`)
     }
-    const withImpossible = actions.flatMap((action, i) => [...(i % 7 === 0 ? actionsOf("crash n9") : []), action])
+    const withImpossible = actions.flatMap((action, i) => [...(i % 7 === 0 ? [crash("n9")] : []), action])
     const { schedule, world } = project.replay(raft, { servers, actions: withImpossible })
     const scenario = "a random schedule with impossible actions added, replayed"
     same(schedule.actions, actions, scenario)

@@ -22,13 +22,25 @@ import { formatSchedule } from "./format.ts"
 const figure8 = await withBug("commit-old-term")
 
 /** Planted bugs that violate a Figure 3 property and are found quickly, grouped by the number of servers. */
-const bugsByServers: Readonly<Record<number, string>> = {
-  2: "elect-half",
-  3: `log-gap log-prev-term-ignored log-truncate-always log-heartbeat-unchecked log-dup-append follower-takes-commands
-    rep-ack-log-end rep-match-guess vote-twice vote-length-only candidate-same-term count-old-votes`,
-  5: "log-conflict-keeps-tail commit-max count-dup-votes",
+const bugsByServers: Readonly<Record<number, readonly string[]>> = {
+  2: ["elect-half"],
+  3: [
+    "log-gap",
+    "log-prev-term-ignored",
+    "log-truncate-always",
+    "log-heartbeat-unchecked",
+    "log-dup-append",
+    "follower-takes-commands",
+    "rep-ack-log-end",
+    "rep-match-guess",
+    "vote-twice",
+    "vote-length-only",
+    "candidate-same-term",
+    "count-old-votes",
+  ],
+  5: ["log-conflict-keeps-tail", "commit-max", "count-dup-votes"],
 }
-const plantedFor = async ([n, ids]: readonly [string, string]) =>
+const plantedFor = async ([n, ids]: readonly [string, readonly string[]]) =>
   (await withBugs(ids)).map((bug) => ({ ...bug, what: `planted: ${bug.id}; ${n} servers`, servers: Number(n) }))
 const planted = (await Promise.all(Object.entries(bugsByServers).map(plantedFor))).flat()
 const rare = ["log-truncate-always", "candidate-same-term", "count-old-votes"]

@@ -1,9 +1,9 @@
 import { check, forSeeds, group, holds, refuses, same } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
-import type { Always, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
+import type { Action, Always, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
 import { requestVote } from "../raft/build.ts"
 import { Random } from "../../workshop/lib/random.ts"
-import { actionsOf, scheduleOf } from "./actions.ts"
+import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { noServer, stateProperty } from "./laws.ts"
 import { violating } from "./schedules.ts"
@@ -15,7 +15,14 @@ import { formatAction, formatSchedule } from "./format.ts"
 
 const figure8 = await withBug("commit-old-term")
 
-const planted = await withBugs("vote-twice log-gap rep-match-guess count-refusals elected-commits vote-length-only")
+const planted = await withBugs([
+  "vote-twice",
+  "log-gap",
+  "rep-match-guess",
+  "count-refusals",
+  "elected-commits",
+  "vote-length-only",
+])
 
 /** The violation's description includes every server's count, so it changes when actions are removed. */
 const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
@@ -47,10 +54,10 @@ function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[]
 }
 
 /** Shrinks a schedule that can be shrunk in only one way, and checks that the result is `left`. */
-function shrinksTo(left: string, raft: Raft, schedule: Schedule, properties: readonly Property[]): void {
+function shrinksTo(left: readonly Action[], raft: Raft, schedule: Schedule, properties: readonly Property[]): void {
   const what = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
   const { actions } = shrinks(raft, schedule, properties, what)
-  same(actions, actionsOf(left), `${what}\n${formatSchedule(schedule)}\nthe remaining actions`)
+  same(actions, left, `${what}\n${formatSchedule(schedule)}\nthe remaining actions`)
 }
 
 /**
@@ -70,26 +77,39 @@ function proposals(commands: readonly Json[]): Schedule {
 
 group("8d", "Shrink", () => {
   check("8d.1", [27, 28], "actions unrelated to the violation are removed", () => {
-    const idle =
-      "heartbeat n2, propose n1 x, heartbeat n1, propose n1 x, heartbeat n1, heartbeat n2, timeout n2, heartbeat n1"
-    shrinksTo("heartbeat n1, heartbeat n1, heartbeat n1", counters(9), scheduleOf(2, idle), [atMostTwo])
+    const idle = [
+      heartbeat("n2"),
+      propose("n1", "x"),
+      heartbeat("n1"),
+      propose("n1", "x"),
+      heartbeat("n1"),
+      heartbeat("n2"),
+      timeout("n2"),
+      heartbeat("n1"),
+    ]
+    shrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], counters(9), scheduleOf(2, idle), [atMostTwo])
   })
 
   check("8d.2", [28], "impossible actions and actions after the violation are removed", () => {
-    const impossible = "drop RequestVote n1>n2 5"
-    const twice = "heartbeat n1, heartbeat n1"
-    const schedule = scheduleOf(
-      2,
-      `${impossible}, ${twice}, heartbeat n5, ${twice}, heartbeat n2, ${impossible}, ${twice}`,
-    )
-    shrinksTo(`${twice}, heartbeat n1`, counters(9), schedule, [atMostTwo])
+    const impossible = [drop(requestVote("n1", "n2", 5))]
+    const twice = [heartbeat("n1"), heartbeat("n1")]
+    const schedule = scheduleOf(2, [
+      ...impossible,
+      ...twice,
+      heartbeat("n5"),
+      ...twice,
+      heartbeat("n2"),
+      ...impossible,
+      ...twice,
+    ])
+    shrinksTo([...twice, heartbeat("n1")], counters(9), schedule, [atMostTwo])
   })
 
   check("8d.3", [28], "a schedule in which every action is needed is left unchanged", () => {
-    const all = "heartbeat n2, heartbeat n2, heartbeat n2"
+    const all = [heartbeat("n2"), heartbeat("n2"), heartbeat("n2")]
     shrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
     const one = noServer("no heartbeat at all", ({ commitIndex }) => commitIndex >= 1)
-    shrinksTo("heartbeat n1", counters(9), scheduleOf(1, "heartbeat n1"), [one])
+    shrinksTo([heartbeat("n1")], counters(9), scheduleOf(1, [heartbeat("n1")]), [one])
   })
 
   check("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
@@ -132,18 +152,39 @@ group("8d", "Shrink", () => {
       return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
     })
     const noLeader = noServer("no server leads", ({ role }) => role === "leader")
-    const beats = "heartbeat n2, timeout n2, heartbeat n1, timeout n2, heartbeat n1, timeout n2, heartbeat n1"
+    const beats = [
+      heartbeat("n2"),
+      timeout("n2"),
+      heartbeat("n1"),
+      timeout("n2"),
+      heartbeat("n1"),
+      timeout("n2"),
+      heartbeat("n1"),
+    ]
     for (const properties of [
       [atMostTwo, noLeader],
       [noLeader, atMostTwo],
     ])
-      shrinksTo("heartbeat n1, heartbeat n1, heartbeat n1", leadsBeforeHeartbeat, scheduleOf(2, beats), properties)
+      shrinksTo(
+        [heartbeat("n1"), heartbeat("n1"), heartbeat("n1")],
+        leadsBeforeHeartbeat,
+        scheduleOf(2, beats),
+        properties,
+      )
   })
 
   check("8d.7", [27, 28], "a schedule whose last step throws can be shrunk", () => {
-    const beats =
-      "timeout n1, heartbeat n2, heartbeat n1, timeout n1, heartbeat n2, heartbeat n1, heartbeat n2, timeout n1"
-    shrinksTo("heartbeat n1, heartbeat n1, timeout n1", brokenClocks, scheduleOf(2, beats), figure3)
+    const beats = [
+      timeout("n1"),
+      heartbeat("n2"),
+      heartbeat("n1"),
+      timeout("n1"),
+      heartbeat("n2"),
+      heartbeat("n1"),
+      heartbeat("n2"),
+      timeout("n1"),
+    ]
+    shrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], brokenClocks, scheduleOf(2, beats), figure3)
   })
 
   check("8d.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
@@ -152,11 +193,11 @@ group("8d", "Shrink", () => {
         return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
       return type === "RequestVote" ? { set: { commitIndex: commitIndex + 1 } } : undefined
     })
-    const message = "RequestVote n1>n2 1"
-    const asks = `duplicate ${message}, crash n3, duplicate ${message}, deliver ${message}`
+    const message = requestVote("n1", "n2", 1)
+    const asks = [duplicate(message), crash("n3"), duplicate(message), deliver(message)]
     const small = shrinks(
       asked,
-      scheduleOf(3, `timeout n1, heartbeat n2, ${asks}`),
+      scheduleOf(3, [timeout("n1"), heartbeat("n2"), ...asks]),
       [atMostTwo],
       "a message that arrives three times",
     )
@@ -164,10 +205,10 @@ group("8d", "Shrink", () => {
   })
 
   check("8d.9", [29], "a schedule that breaks no property is rejected", () => {
-    const fine = scheduleOf(3, "heartbeat n1, timeout n2")
+    const fine = scheduleOf(3, [heartbeat("n1"), timeout("n2")])
     refuses(() => project.shrink(correct, fine), "Error", [], `a correct Raft\n${formatSchedule(fine)}\nshrink`)
     refuses(() => project.shrink(correct, { servers: 3, actions: [] }), "Error", [], "an empty schedule: shrink")
-    const two = scheduleOf(2, "heartbeat n1, heartbeat n1")
+    const two = scheduleOf(2, [heartbeat("n1"), heartbeat("n1")])
     const scenario = `servers that count heartbeats; two are allowed\n${formatSchedule(two)}\nshrink`
     refuses(() => project.shrink(counters(9), two, [atMostTwo]), "Error", [], scenario)
   })

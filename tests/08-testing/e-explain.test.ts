@@ -1,7 +1,7 @@
 import { check, forSeeds, group, holds, same } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
-import { scheduleOf } from "./actions.ts"
+import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { noServer } from "./laws.ts"
 import { violating, walk } from "./schedules.ts"
@@ -10,6 +10,7 @@ import { correct, withBug } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
 import { counters, commandLoggers } from "./toys.ts"
 import { formatSchedule } from "./format.ts"
+import { requestVote, vote } from "../raft/build.ts"
 
 const voteTwice = await withBug("vote-twice")
 const logGap = await withBug("log-gap")
@@ -100,25 +101,25 @@ function hasRow({ id, log, role }: RaftNode, lines: readonly string[], label: st
 }
 
 /** n3 votes for n1, which leads term 1; with the planted bug vote-twice, n3 votes for n2 as well. */
-const elect = "timeout n1, deliver RequestVote n1>n3 1, deliver voteGranted n3>n1 1"
-const both = scheduleOf(3, `${elect}, timeout n2, deliver RequestVote n2>n3 1, deliver voteGranted n3>n2 1`)
+const elect = [timeout("n1"), deliver(requestVote("n1", "n3", 1)), deliver(vote("n3", "n1", 1))]
+const both = scheduleOf(3, [...elect, timeout("n2"), deliver(requestVote("n2", "n3", 1)), deliver(vote("n3", "n2", 1))])
 
 group("8e", "Explain", () => {
   check("8e.1", [30, 31, 32], "`explain` also works for a schedule that breaks nothing", () => {
-    const more = "propose n1 x, drop RequestVote n1>n2 1, crash n2, heartbeat n1"
-    explains(correct, scheduleOf(3, `${elect}, ${more}`), figure3, "a correct Raft")
+    const more = [propose("n1", "x"), drop(requestVote("n1", "n2", 1)), crash("n2"), heartbeat("n1")]
+    explains(correct, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
   })
 
   check("8e.2", [30], "an explanation starts with the broken property's name and description", () => {
     explains(voteTwice, both, figure3, "planted: vote-twice")
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
-    const beats = "heartbeat n1, heartbeat n2, heartbeat n2"
+    const beats = [heartbeat("n1"), heartbeat("n2"), heartbeat("n2")]
     explains(counters(9), scheduleOf(2, beats), [many], "servers that count heartbeats; a count of 2 is forbidden")
     const failing = toy((_, { type }) => {
       if (type === "propose") throw new RangeError("no proposals today")
       return undefined
     })
-    const thrown = scheduleOf(2, `${beats}, propose n2 x`)
+    const thrown = scheduleOf(2, [...beats, propose("n2", "x")])
     const head = explains(failing, thrown, figure3, "a step that throws on a proposal")
     const scenario = `a step that throws "no proposals today"\n${formatSchedule(thrown)}\nexplain`
     holds(head.includes("no proposals today"), scenario, "the error message at the start", head)
@@ -132,23 +133,32 @@ group("8e", "Explain", () => {
   })
 
   check("8e.4", [31], "every kind of action gets a line that includes its number and its server", () => {
-    const ask = (to: string) => `RequestVote n1>${to} 1`
-    const first = `timeout n1, duplicate ${ask("n2")}, drop ${ask("n3")}, heartbeat n3, deliver ${ask("n2")}, crash n2`
-    const more = "propose n3 x, timeout n1, timeout n3, heartbeat n2, drop RequestVote n1>n3 2"
-    explains(correct, scheduleOf(3, `${first}, ${more}`), figure3, "a correct Raft")
-    explains(correct, scheduleOf(3, "timeout n1"), figure3, "a single action on a correct Raft")
+    const first = [
+      timeout("n1"),
+      duplicate(requestVote("n1", "n2", 1)),
+      drop(requestVote("n1", "n3", 1)),
+      heartbeat("n3"),
+      deliver(requestVote("n1", "n2", 1)),
+      crash("n2"),
+    ]
+    const more = [propose("n3", "x"), timeout("n1"), timeout("n3"), heartbeat("n2"), drop(requestVote("n1", "n3", 2))]
+    explains(correct, scheduleOf(3, [...first, ...more]), figure3, "a correct Raft")
+    explains(correct, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
   })
 
   check("8e.5", [32], "the tables show the terms in the final logs", () => {
-    const timeouts = (server: string, n: number) => `${`timeout ${server}, `.repeat(n)}propose ${server} x`
+    const timeouts = (server: string, n: number) => [
+      ...Array.from({ length: n }, () => timeout(server)),
+      propose(server, "x"),
+    ]
     const logging = toy((node, event) => {
       if (event.type === "electionTimeout") return { set: { currentTerm: node.currentTerm + 1, role: "candidate" } }
       if (event.type === "heartbeatTimeout") return { set: { role: "leader" } }
       const { state } = commandLoggers.step(node, event)
       return state === node ? undefined : { set: state }
     })
-    const first = `${timeouts("n1", 31)}, propose n1 x, ${timeouts("n1", 4)}`
-    const schedule = scheduleOf(3, `${first}, ${timeouts("n2", 33)}, heartbeat n1`)
+    const first = [...timeouts("n1", 31), propose("n1", "x"), ...timeouts("n1", 4)]
+    const schedule = scheduleOf(3, [...first, ...timeouts("n2", 33), heartbeat("n1")])
     explains(logging, schedule, [], "servers that log every command and count timeouts as terms")
   })
 

@@ -1,16 +1,27 @@
-import type { Entry, Json, Log, RaftNode, Term } from "../../projects/03-planning/contract.ts"
+import type { Entry, Index, Json, Log, RaftNode, Term } from "../../projects/03-planning/contract.ts"
 import type { History, Moment } from "../../projects/08-testing/contract.ts"
-import { figure3, remember } from "../raft/reference.ts"
+import { candidate, entryOf, leader, server, servers } from "../raft/build.ts"
+import { emptyHistory, figure3, remember } from "../raft/reference.ts"
 
 /** Creates moments without using any of the student's code. */
 
+export interface Change {
+  /** Servers that are not listed are in their initial state. */
+  readonly before?: readonly RaftNode[]
+  /** What changes in one server. With a `role`, its vote and a leader's tables are set to match. */
+  readonly after: Pick<RaftNode, "id"> & Partial<RaftNode>
+  readonly history?: Partial<History>
+}
+
 /**
- * The moment when one server's state changes to `after`. No property is broken beforehand, so it makes no difference
+ * The moment when one server's state changes. No property is broken beforehand, so it makes no difference
  * whether a property looks at the whole cluster or only at what has changed.
  */
-export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: History): Moment {
-  const before = nodes.find(({ id }) => id === after.id)
-  if (!before) throw new Error(`unknown server ${after.id}`)
+export function momentOf(change: Change): Moment {
+  const nodes = servers(3).map((id) => change.before?.find((node) => node.id === id) ?? server(id))
+  const before = nodes.find(({ id }) => id === change.after.id)
+  if (!before) throw new Error(`unknown server ${change.after.id}`)
+  const [after, history] = [changed(before, change.after), { ...emptyHistory, ...change.history }]
   const idle = { before, after: before, effects: [], nodes, history }
   const wrong = figure3.find(({ broken }) => broken(idle) !== null)
   if (wrong) throw new Error(`broken before the moment: ${wrong.name}`)
@@ -18,10 +29,28 @@ export function becoming(nodes: readonly RaftNode[], after: RaftNode, history: H
   return { before, after, effects: [], nodes: now, history: remember(history, after) }
 }
 
-/** A log in which the entry at `place` has a different command but the same term. */
-export function otherCommand(log: Log, place: number): Log {
+function changed(before: RaftNode, fields: Partial<RaftNode>): RaftNode {
+  if (fields.role === undefined) return { ...before, ...fields }
+  const { id, currentTerm, log, commitIndex, lastApplied } = before
+  return { follower: server, candidate, leader }[fields.role](id, {
+    currentTerm,
+    log,
+    commitIndex,
+    lastApplied,
+    ...fields,
+  })
+}
+
+/** A history's committed entries, from index 1: each one's term, and the term in which it was committed. */
+export function committed(...all: readonly { readonly term: Term; readonly by: Term }[]): History["committed"] {
+  return all.map(({ term, by }, i) => ({ ...entryOf(i + 1, term), by }))
+}
+
+/** A log in which the entry at `index` has a different command but the same term. */
+export function otherCommandAt(index: Index, log: Log): Log {
+  const place = index - log.base.index - 1
   const entry = log.entries[place]
-  if (!entry) throw new Error(`no entry at position ${place}`)
+  if (!entry) throw new Error(`no entry at index ${index}`)
   return { ...log, entries: log.entries.with(place, { ...entry, command: "another command" }) }
 }
 

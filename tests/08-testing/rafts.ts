@@ -17,10 +17,10 @@ const mutants = raftMutants()
 export const correct: RaftUnderTest = watched(await linkRaft(reference), keepAlive)
 
 /** Returns one version of our Raft for each of the given planted bugs from projects 4 to 7. */
-export const withBugs = (ids: string) => Promise.all(ids.split(/\s+/).map((id) => mutantOf("bugs", id)))
+export const withBugs = (ids: readonly string[]) => Promise.all(ids.map((id) => mutantOf("bugs", id)))
 
 /** Returns one version of our Raft for each of the given variants. */
-export const withVariants = (ids: string) => Promise.all(ids.split(/\s+/).map((id) => mutantOf("variants", id)))
+export const withVariants = (ids: readonly string[]) => Promise.all(ids.map((id) => mutantOf("variants", id)))
 
 export const withBug = async (id: string): Promise<RaftUnderTest> => (await mutantOf("bugs", id)).raft
 export const withVariant = async (id: string): Promise<RaftUnderTest> => (await mutantOf("variants", id)).raft

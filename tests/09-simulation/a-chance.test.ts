@@ -1,9 +1,8 @@
 import { check, group, holds, refuses, same, show } from "#suite"
 import type { Distribution, Random } from "../../projects/09-simulation/contract.ts"
-import { checksOf, reader } from "../raft/rows.ts"
 import { count, evenly, likely, many, uniform, refusesNaming } from "./chances.ts"
 import { project, randomOf } from "./project.ts"
-import { distributionOf } from "./runs.ts"
+import { always, between, quantiles } from "./runs.ts"
 
 const firstOf = (random: Random, n = 4): readonly number[] => many(n, () => random.next())
 
@@ -38,22 +37,18 @@ function independent(one: Random, other: Random, scenario: string): void {
   evenly(pairs, 9, scenario, (i) => `in thirds ${Math.floor(i / 3) + 1} and ${(i % 3) + 1} of the range`)
 }
 
-/**
- * Sampling checks, written as rows: a distribution | the fraction of its samples in each range.
- *
- *     0=10 0.5=20 1=90 | 10-90 1, 10-15 0.25
- */
-const sampleRows = checksOf(
-  reader(([text = "", expected = ""]) => {
-    const n = 10_000
-    const samples = samplesOf(distributionOf(text), n)
-    for (const part of expected.split(", ")) {
-      const [from = 0, to = 0, probability = 0] = part.split(/[- ]/).map(Number)
-      const inside = count(samples, (ms) => ms >= from - 1e-9 && ms <= to + 1e-9)
-      likely(inside, n, probability, `${text}: samples from ${from} to ${to} ms`)
-    }
-  }),
-)
+/** Checks which fraction of a distribution's samples lies in each range of times. */
+function expectSamples(
+  distribution: Distribution,
+  ranges: readonly { from: number; to: number; fraction: number }[],
+): void {
+  const n = 10_000
+  const samples = samplesOf(distribution, n)
+  for (const { from, to, fraction } of ranges) {
+    const inside = count(samples, (ms) => ms >= from - 1e-9 && ms <= to + 1e-9)
+    likely(inside, n, fraction, `${show(distribution)}: samples from ${from} to ${to} ms`)
+  }
+}
 
 group("9a", "Randomness", () => {
   check("9a.1", [1], "the same seed gives the same stream", () => {
@@ -209,13 +204,12 @@ group("9a", "Randomness", () => {
     uniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
   })
 
-  sampleRows(`
-    9a.14 [5] \`constant\` always gives the same time
-      0    | 0-0 1
-      5    | 5-5 1
-      0.25 | 0.25-0.25 1
-      1e9  | 1e9-1e9 1
-  `)
+  check("9a.14", [5], "`constant` always gives the same time", () => {
+    expectSamples(always(0), [{ from: 0, to: 0, fraction: 1 }])
+    expectSamples(always(5), [{ from: 5, to: 5, fraction: 1 }])
+    expectSamples(always(0.25), [{ from: 0.25, to: 0.25, fraction: 1 }])
+    expectSamples(always(1e9), [{ from: 1e9, to: 1e9, fraction: 1 }])
+  })
 
   check("9a.15", [5], "`uniform` gives times that are evenly distributed between `from` and `to`", () => {
     for (const [from, to] of [
@@ -233,7 +227,7 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.16", [5], "samples depend only on the given stream", () => {
-    for (const distribution of ["0-9", "0=0 0.5=10 1=100"].map(distributionOf)) {
+    for (const distribution of [between(0, 9), quantiles([0, 0], [0.5, 10], [1, 100])]) {
       const scenario = `${distribution.kind}, 20 samples`
       const expected = samplesOf(distribution, 20)
       same(samplesOf(distribution, 20), expected, `${scenario} from the same stream, again`)
@@ -243,16 +237,50 @@ group("9a", "Randomness", () => {
     }
   })
 
-  sampleRows(`
-    9a.17 [6] quantiles: each point gives the fraction of samples at or below its time, with linear interpolation
-      0=1 0.5=3 0.9=10 1=110 | 1-110 1, 1-2 0.25, 1-3 0.5, 1-4.75 0.6, 1-6.5 0.7, 1-10 0.9, 1-60 0.95, 1-85 0.975
-      0=10 1=20              | 10-20 1, 10-12 0.2, 12-14 0.2, 14-16 0.2, 16-18 0.2, 18-20 0.2
+  check(
+    "9a.17",
+    [6],
+    "quantiles: each point gives the fraction of samples at or below its time, with linear interpolation",
+    () => {
+      expectSamples(quantiles([0, 1], [0.5, 3], [0.9, 10], [1, 110]), [
+        { from: 1, to: 110, fraction: 1 },
+        { from: 1, to: 2, fraction: 0.25 },
+        { from: 1, to: 3, fraction: 0.5 },
+        { from: 1, to: 4.75, fraction: 0.6 },
+        { from: 1, to: 6.5, fraction: 0.7 },
+        { from: 1, to: 10, fraction: 0.9 },
+        { from: 1, to: 60, fraction: 0.95 },
+        { from: 1, to: 85, fraction: 0.975 },
+      ])
+      expectSamples(quantiles([0, 10], [1, 20]), [
+        { from: 10, to: 20, fraction: 1 },
+        { from: 10, to: 12, fraction: 0.2 },
+        { from: 12, to: 14, fraction: 0.2 },
+        { from: 14, to: 16, fraction: 0.2 },
+        { from: 16, to: 18, fraction: 0.2 },
+        { from: 18, to: 20, fraction: 0.2 },
+      ])
+    },
+  )
 
-    9a.18 [6] two points with the same fraction leave a gap; two with the same time make that exact time occur often
-      0=0 0.5=10 0.5=20 1=30    | 0-30 1, 10.01-19.99 0, 0-10 0.5, 25-30 0.25
-      0=5 0.3=5 0.3=6 0.3=8 1=8 | 5-5 0.3, 8-8 0.7
-      0=1 0=4 1=6 1=9           | 4-6 1
-  `)
+  check(
+    "9a.18",
+    [6],
+    "two points with the same fraction leave a gap; two with the same time make that exact time occur often",
+    () => {
+      expectSamples(quantiles([0, 0], [0.5, 10], [0.5, 20], [1, 30]), [
+        { from: 0, to: 30, fraction: 1 },
+        { from: 10.01, to: 19.99, fraction: 0 },
+        { from: 0, to: 10, fraction: 0.5 },
+        { from: 25, to: 30, fraction: 0.25 },
+      ])
+      expectSamples(quantiles([0, 5], [0.3, 5], [0.3, 6], [0.3, 8], [1, 8]), [
+        { from: 5, to: 5, fraction: 0.3 },
+        { from: 8, to: 8, fraction: 0.7 },
+      ])
+      expectSamples(quantiles([0, 1], [0, 4], [1, 6], [1, 9]), [{ from: 4, to: 6, fraction: 1 }])
+    },
+  )
 
   check("9a.19", [7], "an invalid distribution is rejected", () => {
     const random = randomOf(1)
@@ -265,9 +293,19 @@ group("9a", "Randomness", () => {
     for (const to of [nan, infinite]) refused({ kind: "uniform", from: 1, to }, "to")
     refused({ kind: "uniform", from: 6, to: 5 }, "from", "to")
     refused({ kind: "quantiles", points: [] }, "points")
-    const incomplete = ["0=1", "1=1", "0.1=1 1=2", "0=1 0.9=2"]
-    const falling = ["0=1 0.6=2 0.5=3 1=4", "0=1 0.5=3 0.6=2 1=4", "0=1 2=3 1=4"]
-    const impossible = ["0=-1 1=4", "0=NaN 1=4", "0=1 NaN=2 1=4", "0=1 0.5=NaN 1=4", "0=1 1=Infinity"]
-    for (const points of [...incomplete, ...falling, ...impossible]) refused(distributionOf(points), "points")
+    const incomplete = [quantiles([0, 1]), quantiles([1, 1]), quantiles([0.1, 1], [1, 2]), quantiles([0, 1], [0.9, 2])]
+    const falling = [
+      quantiles([0, 1], [0.6, 2], [0.5, 3], [1, 4]),
+      quantiles([0, 1], [0.5, 3], [0.6, 2], [1, 4]),
+      quantiles([0, 1], [2, 3], [1, 4]),
+    ]
+    const impossible = [
+      quantiles([0, -1], [1, 4]),
+      quantiles([0, NaN], [1, 4]),
+      quantiles([0, 1], [NaN, 2], [1, 4]),
+      quantiles([0, 1], [0.5, NaN], [1, 4]),
+      quantiles([0, 1], [1, Infinity]),
+    ]
+    for (const wrong of [...incomplete, ...falling, ...impossible]) refused(wrong, "points")
   })
 })

@@ -1,20 +1,14 @@
 import fc from "fast-check"
 import { check, forAll, group, holds, same, show } from "#suite"
 import type { Link, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
-import { phrasesOf } from "../raft/notation.ts"
-import { checksOf, reader } from "../raft/rows.ts"
 import { count, evenly, likely, many, requireFrequencies, uniform, refusesNaming } from "./chances.ts"
 import { networkOf, project, randomOf } from "./project.ts"
-import { always, between, distributionOf } from "./runs.ts"
+import { always, between, quantiles } from "./runs.ts"
+import { network, NotingNetwork } from "./noting-network.ts"
 
 /** Messages are equally likely to be fast or slow. The arrival time shows which. */
 const [fast, slow] = [10, 100]
-const fastOrSlow = distributionOf(`0=${fast} 0.5=${fast} 0.5=${slow} 1=${slow}`)
-
-/** A network without faults, except for the given options. */
-function network(options: Partial<NetworkOptions> = {}, seed = 1): Network {
-  return networkOf({ latency: always(5), loss: 0, duplicate: 0, reorder: 0, ...options }, randomOf(seed))
-}
+const fastOrSlow = quantiles([0, fast], [0.5, fast], [0.5, slow], [1, slow])
 
 /** How many times each of `n` messages arrives. They are sent far apart in time. */
 function arrivals(of: Network, n: number, from = "n1", to = "n2"): readonly number[] {
@@ -24,60 +18,27 @@ function arrivals(of: Network, n: number, from = "n1", to = "n2"): readonly numb
 const rounded = (ms: number): number => Number(ms.toFixed(6))
 const isNear = (a: number, b: number): boolean => Math.abs(a - b) < 1e-6
 
-/** Frequency checks, written as rows: options | the fraction of messages that are lost, arrive once, or arrive twice. */
-const arrivalRows = checksOf(
-  reader(([options = "", expected = ""]) => {
-    const n = 5_000
-    const given = Object.fromEntries(phrasesOf(options).map(([name, [value]]) => [name, Number(value)]))
-    const times = arrivals(network(given), n)
-    for (const [name, [probability]] of phrasesOf(expected)) {
-      const happened = count(times, (each) => each === ["lost", "once", "twice"].indexOf(name))
-      likely(
-        happened,
-        n,
-        Number(probability),
-        `${options}: messages that ${name === "lost" ? "are lost" : `arrive ${name}`}`,
-      )
-    }
-  }),
-)
-
-/**
- * Checks for messages and cuts, written as rows: options | what happens, in order.
- *
- *     n1>n2 latency 50 | n1>n2 50, cut a n1>n2+n3, n1>n2 cut, undo a
- *
- * `n1>n2 50` sends a message at 0, which must arrive at 50. With `lost`, it must be lost; with `cut`, that direction must be cut.
- */
-const sendRow = reader(([options = "", happens = ""]) => {
-  const given: { links: Record<string, Partial<Link>> } & Partial<Link> = { links: {} }
-  for (const [name, values] of options === "none" ? [] : phrasesOf(options)) {
-    if (name.includes(">")) given.links[name] = linkOf(values)
-    else Object.assign(given, linkOf([name, ...values]))
+/** Checks which fraction of the messages is lost, arrives once, and arrives twice. */
+function expectArrivals(
+  options: Partial<NetworkOptions>,
+  expected: { lost?: number; once?: number; twice?: number },
+): void {
+  const n = 5_000
+  const times = arrivals(network(options), n)
+  for (const [copies, name] of (["lost", "once", "twice"] as const).entries()) {
+    const [fraction, happened] = [expected[name], count(times, (each) => each === copies)]
+    const what = name === "lost" ? "are lost" : `arrive ${name}`
+    if (fraction !== undefined) likely(happened, n, fraction, `${show(options)}: messages that ${what}`)
   }
-  const some = network(given)
-  const undo = new Map<string, () => void>()
-  const ends = (way: string) => way.split(">").map((side) => side.split("+"))
-  for (const [i, [name, values]] of phrasesOf(happens).entries()) {
-    const [first = "", way = ""] = values
-    const [from = [], to = []] = ends(name === "cut" ? way : name)
-    if (name === "cut") undo.set(first, some.cut(from, to))
-    else if (name === "undo") undo.get(first)?.()
-    else {
-      const [sender = "", receiver = ""] = [...from, ...to]
-      const scenario = `${options}\n${phrasesOf(happens).slice(0, i).flat(2).join(" ")}\n${name}`
-      same(some.isCut(sender, receiver), first === "cut", `${scenario}: isCut`)
-      const expected = first === "cut" || first === "lost" ? [] : values.map(Number)
-      same(some.send(sender, receiver, 0), expected, `${scenario}, sent at 0: arrival times`)
-    }
-  }
-})
-const sendRows = checksOf(sendRow)
+}
 
-/** `latency 50 loss 1` */
-function linkOf([name = "", value = "", ...more]: readonly string[]): Partial<Link> {
-  const own = { [name]: name === "latency" ? distributionOf(value) : Number(value) }
-  return more.length > 0 ? { ...own, ...linkOf(more) } : own
+/** Gives the link from n1 to n2 its own options, and checks when a message arrives on it and on the links beside it. */
+function expectOnlyOneLink(link: Partial<Link>, arrivals: readonly number[]): void {
+  const some = new NotingNetwork({ links: { "n1>n2": link } })
+  some.expectSend("n1", "n2", arrivals)
+  some.expectSend("n2", "n1", [5])
+  some.expectSend("n1", "n3", [5])
+  some.expectSend("n3", "n2", [5])
 }
 
 group("9c", "The network", () => {
@@ -97,13 +58,12 @@ group("9c", "The network", () => {
     }
   })
 
-  arrivalRows(`
-    9c.3 [15] messages are lost with probability \`loss\`
-      loss 0    | lost 0
-      loss 1    | lost 1
-      loss 0.02 | lost 0.02
-      loss 0.3  | lost 0.3
-  `)
+  check("9c.3", [15], "messages are lost with probability `loss`", () => {
+    expectArrivals({ loss: 0 }, { lost: 0 })
+    expectArrivals({ loss: 1 }, { lost: 1 })
+    expectArrivals({ loss: 0.02 }, { lost: 0.02 })
+    expectArrivals({ loss: 0.3 }, { lost: 0.3 })
+  })
 
   check("9c.4", [15], "whether a message is lost does not depend on the previous one", () => {
     const times = arrivals(network({ loss: 0.5 }), 8_000)
@@ -112,16 +72,16 @@ group("9c", "The network", () => {
     evenly(pairs, 4, "loss 0.5, pairs of messages", (i) => label[i] ?? "")
   })
 
-  arrivalRows(`
-    9c.5 [16] messages arrive twice with probability \`duplicate\`, and never more than twice
-      duplicate 0    | once 1
-      duplicate 1    | twice 1
-      duplicate 0.05 | once 0.95, twice 0.05
-      duplicate 0.4  | once 0.6, twice 0.4
+  check("9c.5", [16], "messages arrive twice with probability `duplicate`, and never more than twice", () => {
+    expectArrivals({ duplicate: 0 }, { once: 1 })
+    expectArrivals({ duplicate: 1 }, { twice: 1 })
+    expectArrivals({ duplicate: 0.05 }, { once: 0.95, twice: 0.05 })
+    expectArrivals({ duplicate: 0.4 }, { once: 0.6, twice: 0.4 })
+  })
 
-    9c.6 [15 16] only a message that is not lost can arrive twice
-      loss 0.4, duplicate 0.5 | lost 0.4, once 0.3, twice 0.3
-  `)
+  check("9c.6", [15, 16], "only a message that is not lost can arrive twice", () => {
+    expectArrivals({ loss: 0.4, duplicate: 0.5 }, { lost: 0.4, once: 0.3, twice: 0.3 })
+  })
 
   check("9c.7", [16], "if a message arrives twice, each arrival has its own latency", () => {
     const twice = network({ duplicate: 1, reorder: 1, latency: between(0, 100) })
@@ -184,17 +144,23 @@ group("9c", "The network", () => {
     }
   })
 
-  sendRows(`
-    9c.12 [17] each directed link is ordered separately: a message never waits for one on another link
-      n1>n2 latency 100 | n1>n2 100, n2>n1 5, n1>n3 5, n3>n2 5
-  `)
+  check(
+    "9c.12",
+    [17],
+    "each directed link is ordered separately: a message never waits for one on another link",
+    () => {
+      expectOnlyOneLink({ latency: always(100) }, [100])
+    },
+  )
 
   check("9c.13", [18], "a link may have its own options, which apply only to its direction", () => {
-    sendRow("n1>n2 loss 1                 | n1>n2 lost, n2>n1 5, n1>n3 5, n3>n2 5")
-    sendRow("n1>n2 latency 50             | n1>n2 50, n2>n1 5, n1>n3 5, n3>n2 5")
-    sendRow("n1>n2 duplicate 1            | n1>n2 5 5, n2>n1 5, n1>n3 5, n3>n2 5")
-    sendRow("n1>n2 duplicate 1 latency 50 | n1>n2 50 50, n2>n1 5, n1>n3 5, n3>n2 5")
-    sendRow("loss 1, duplicate 1, n1>n2 loss 0 duplicate 0 | n1>n2 5, n2>n1 lost")
+    expectOnlyOneLink({ loss: 1 }, [])
+    expectOnlyOneLink({ latency: always(50) }, [50])
+    expectOnlyOneLink({ duplicate: 1 }, [5, 5])
+    expectOnlyOneLink({ duplicate: 1, latency: always(50) }, [50, 50])
+    const lossy = new NotingNetwork({ loss: 1, duplicate: 1, links: { "n1>n2": { loss: 0, duplicate: 0 } } })
+    lossy.expectSend("n1", "n2", [5])
+    lossy.expectSend("n2", "n1", [])
     const free = network({ latency: fastOrSlow, links: { "n1>n2": { reorder: 1 } } })
     const took = many(1_000, (i) => (free.send("n1", "n2", i)[0] ?? 0) - i)
     const scenario = "latency 10 or 100 ms, reorder 0 (but 1 on link n1>n2); arrivals by delay in ms"
@@ -228,29 +194,64 @@ group("9c", "The network", () => {
     holds(show(of(2)) !== show(of(3)), "sixty messages, with a different stream", "different times", "the same")
   })
 
-  sendRows(`
-    9c.16 [19] a message sent in a cut direction never arrives; the other direction stays open
-      none | cut a n1+n2>n3+n4, n1>n3 cut, n1>n4 cut, n2>n3 cut, n2>n4 cut, n3>n1 5, n4>n1 5, n3>n2 5, n4>n2 5
-      none | cut a n1+n2>n3+n4, n1>n2 5, n2>n1 5, n3>n4 5, n1>n5 5, n5>n3 5
-      none | cut a n1+n2>n3+n4, undo a, n1>n3 5, n1>n4 5, n2>n3 5, n2>n4 5, n3>n1 5
-  `)
+  check("9c.16", [19], "a message sent in a cut direction never arrives; the other direction stays open", () => {
+    const some = new NotingNetwork()
+    const [senders, receivers] = [
+      ["n1", "n2"],
+      ["n3", "n4"],
+    ]
+    const undo = some.cut(senders, receivers)
+    for (const from of senders)
+      for (const to of receivers) {
+        some.expectSend(from, to, "cut")
+        some.expectSend(to, from, [5])
+      }
+    some.expectSend("n1", "n2", [5])
+    some.expectSend("n2", "n1", [5])
+    some.expectSend("n3", "n4", [5])
+    some.expectSend("n1", "n5", [5])
+    some.expectSend("n5", "n3", [5])
+    undo()
+    for (const from of senders) for (const to of receivers) some.expectSend(from, to, [5])
+    some.expectSend("n3", "n1", [5])
+  })
 
   check("9c.17", [19], "cuts stack, and undoing a cut twice is the same as undoing it once", () => {
-    const twice = "cut a n1>n2, cut b n1>n2+n3, undo a, n1>n2 cut, undo a, n1>n2 cut, undo b, n1>n2 5"
-    sendRow(`none | ${twice}, cut c n1>n2, undo a, undo b, n1>n2 cut, undo c, n1>n2 5`)
+    const some = new NotingNetwork()
+    const [first, second] = [some.cut(["n1"], ["n2"]), some.cut(["n1"], ["n2", "n3"])]
+    first()
+    some.expectSend("n1", "n2", "cut")
+    first()
+    some.expectSend("n1", "n2", "cut")
+    second()
+    some.expectSend("n1", "n2", [5])
+    const third = some.cut(["n1"], ["n2"])
+    first()
+    second()
+    some.expectSend("n1", "n2", "cut")
+    third()
+    some.expectSend("n1", "n2", [5])
+
     const server = fc.constantFrom("n1", "n2", "n3")
-    const step = fc.record({ undo: fc.boolean(), which: fc.nat({ max: 5 }), from: server, to: server })
+    const step = fc.record({ isUndo: fc.boolean(), which: fc.nat({ max: 5 }), from: server, to: server })
     forAll(fc.array(step, { maxLength: 15 }), (steps) => {
-      const cuts: { readonly way: string; undone: boolean }[] = []
-      const does = steps.flatMap(({ undo, which, from, to }) => {
-        const old = undo ? cuts[which] : undefined
-        if (old) old.undone = true
-        else cuts.push({ way: `${from}>${to}`, undone: false })
-        const isCut = (way: string) => cuts.some((each) => each.way === way && !each.undone)
-        const now = ["n1>n2", "n2>n1", "n1>n3", "n3>n2"].map((way) => `${way} ${isCut(way) ? "cut" : "5"}`)
-        return [old ? `undo c${which}` : `cut c${cuts.length - 1} ${from}>${to}`, ...now]
-      })
-      if (does.length > 0) sendRow(`none | ${does.join(", ")}`)
+      const random = new NotingNetwork()
+      const cuts: { readonly link: string; readonly undo: () => void; isUndone: boolean }[] = []
+      for (const { isUndo, which, from, to } of steps) {
+        const old = isUndo ? cuts[which] : undefined
+        old?.undo()
+        if (old) old.isUndone = true
+        else cuts.push({ link: `${from}>${to}`, undo: random.cut([from], [to]), isUndone: false })
+        for (const [sender, receiver] of [
+          ["n1", "n2"],
+          ["n2", "n1"],
+          ["n1", "n3"],
+          ["n3", "n2"],
+        ] as const) {
+          const isCut = cuts.some(({ link, isUndone }) => link === `${sender}>${receiver}` && !isUndone)
+          random.expectSend(sender, receiver, isCut ? "cut" : [5])
+        }
+      }
     })
   })
 

@@ -5,9 +5,9 @@ import { observer } from "../08-testing/laws.ts"
 import { logOf, server } from "../raft/build.ts"
 import { watched } from "../raft/toy.ts"
 import { varied } from "./chances.ts"
-import { protocolOf } from "./protocols.ts"
-import { runRows } from "./run-rows.ts"
-import { always, between, every, never, run, times } from "./runs.ts"
+import { expectRun } from "./expect-run.ts"
+import { protocols } from "./protocols.ts"
+import { always, between, every, never, pause, run, times } from "./runs.ts"
 import { counter, note, recording, saving, stepsOf, toy, type Seen } from "./toys.ts"
 
 const beats = "heartbeatTimeout"
@@ -44,22 +44,33 @@ group("9e", "The run", () => {
     same(seen.toSorted(), expected, scenario)
   })
 
-  runRows(`
-    9e.3 [28] every server, regardless of role, receives heartbeat timeouts at a steady rate
-      changing | heartbeat 50, duration 1040
-        | n1 heartbeatTimeout 50 100 .. 1000, n2 heartbeatTimeout 50 100 .. 1000, n3 heartbeatTimeout 50 100 .. 1000
-      saving | heartbeat 100, disk 30, duration 950 | n2 heartbeatTimeout 130 230 .. 930
+  check("9e.3", [28], "every server, regardless of role, receives heartbeat timeouts at a steady rate", () => {
+    expectRun(
+      protocols.changing,
+      { heartbeat: 50, duration: 1040 },
+      { heartbeatTimeout: { n1: every(50, 50, 1000), n2: every(50, 50, 1000), n3: every(50, 50, 1000) } },
+    )
+    expectRun(
+      protocols.saving,
+      { heartbeat: 100, disk: 30, duration: 950 },
+      { heartbeatTimeout: { n2: every(100, 130, 930) } },
+    )
+  })
 
-    9e.4 [29] \`electionTimeout\` keeps firing, regardless of what else the server does
-      busy   | heartbeat 70, election 150 | n1 electionTimeout 150 300 .. 900
-      gossip | heartbeat 70, election 150 | n2 electionTimeout 150 300 .. 900
+  check("9e.4", [29], "`electionTimeout` keeps firing, regardless of what else the server does", () => {
+    expectRun(protocols.busy, { heartbeat: 70, election: 150 }, { electionTimeout: { n1: every(150, 150, 900) } })
+    expectRun(protocols.gossip, { heartbeat: 70, election: 150 }, { electionTimeout: { n2: every(150, 150, 900) } })
+  })
 
-    9e.5 [29] \`resetElectionTimer\` restarts only the election timer
-      resetting-2nd | heartbeat 70, election 100
-        | n1 electionTimeout 100 240 380 520 660 800 940, n1 heartbeatTimeout 70 140 .. 980
-      renewing  | heartbeat 70, election 100 | n1 heartbeatTimeout 70 140 .. 980
-      resetting | heartbeat 70, election 100 | n1 electionTimeout none
-  `)
+  check("9e.5", [29], "`resetElectionTimer` restarts only the election timer", () => {
+    expectRun(
+      protocols.resetting2nd,
+      { heartbeat: 70, election: 100 },
+      { electionTimeout: { n1: [100, 240, 380, 520, 660, 800, 940] }, heartbeatTimeout: { n1: every(70, 70, 980) } },
+    )
+    expectRun(protocols.renewing, { heartbeat: 70, election: 100 }, { heartbeatTimeout: { n1: every(70, 70, 980) } })
+    expectRun(protocols.resetting, { heartbeat: 70, election: 100 }, { electionTimeout: { n1: [] } })
+  })
 
   check("9e.6", [29], "the election timer draws a new sample each time it starts", () => {
     const timers = { election: between(100, 200), heartbeat: never }
@@ -76,7 +87,7 @@ group("9e", "The run", () => {
   })
 
   check("9e.7", [29], "the election timer also draws a new sample when it is reset", () => {
-    const [, node] = protocolOf("resetting")
+    const { node } = protocols.resetting
     const timers = { heartbeat: 1_000, election: between(400, 1_200) }
     const timeouts = times(run({ node, duration: 60_500, timers }), "n1", "electionTimeout")
     const after = every(1_000, 1_000, 59_000).flatMap((from) => {
@@ -91,17 +102,31 @@ group("9e", "The run", () => {
     )
   })
 
-  runRows(`
-    9e.8 [30] a timer restarts when its event is handled, so at most one of its events is queued
-      counter | heartbeat 100, election 80, pause n1 150-650, duration 870
-        | n1 heartbeatTimeout 100 650 750 850, n1 electionTimeout 80 650 730 810
-      saving | heartbeat 100, disk 250, duration 1300 | n1 heartbeatTimeout 350 600 850 1100
+  check("9e.8", [30], "a timer restarts when its event is handled, so at most one of its events is queued", () => {
+    expectRun(
+      protocols.counter,
+      { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", 150, 500)] },
+      { heartbeatTimeout: { n1: [100, 650, 750, 850] }, electionTimeout: { n1: [80, 650, 730, 810] } },
+    )
+    expectRun(
+      protocols.saving,
+      { heartbeat: 100, disk: 250, duration: 1300 },
+      { heartbeatTimeout: { n1: [350, 600, 850, 1100] } },
+    )
+  })
 
-    9e.9 [30] a reset removes an \`electionTimeout\` that is waiting in the queue
-      saving-and-resetting | heartbeat 1000, election 1100, disk 250, duration 4000
-        | n1 electionTimeout none, n1 heartbeatTimeout 1250 2250 3250
-      saving | heartbeat 1000, election 1100, disk 250, duration 2300 | n1 electionTimeout 1250
-  `)
+  check("9e.9", [30], "a reset removes an `electionTimeout` that is waiting in the queue", () => {
+    expectRun(
+      protocols.savingAndResetting,
+      { heartbeat: 1000, election: 1100, disk: 250, duration: 4000 },
+      { electionTimeout: { n1: [] }, heartbeatTimeout: { n1: [1250, 2250, 3250] } },
+    )
+    expectRun(
+      protocols.saving,
+      { heartbeat: 1000, election: 1100, disk: 250, duration: 2300 },
+      { electionTimeout: { n1: [1250] } },
+    )
+  })
 
   check("9e.10", [31], "each `send` effect sends one message to its receiver, over the network", () => {
     const got: Readonly<Record<string, RaftEvent[]>> = { n1: [], n2: [], n3: [] }
@@ -170,7 +195,7 @@ group("9e", "The run", () => {
         terms.push(`${after.id}: ${nodes.map(({ currentTerm }) => currentTerm).join(" ")}`),
       ),
     ]
-    const [, node] = protocolOf("saving-sender")
+    const { node } = protocols.savingSender
     run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(50), duration: 170, properties })
     const scenario = "at 100, n2 handles a heartbeat and n1 starts a step that increments its term and is saved at 150"
     same(
@@ -185,11 +210,16 @@ group("9e", "The run", () => {
     varied(took, 10, 30, "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes")
   })
 
-  runRows(`
-    9e.14 [27 28] an idle server handles an event immediately
-      sender | heartbeat 100, latency 100, duration 950
-        | n2 RequestVoteResponse 200 300 .. 900, n3 RequestVoteResponse 200 300 .. 900, n2 heartbeatTimeout 100 200 .. 900
-  `)
+  check("9e.14", [27, 28], "an idle server handles an event immediately", () => {
+    expectRun(
+      protocols.sender,
+      { heartbeat: 100, latency: 100, duration: 950 },
+      {
+        RequestVoteResponse: { n2: every(100, 200, 900), n3: every(100, 200, 900) },
+        heartbeatTimeout: { n2: every(100, 100, 900) },
+      },
+    )
+  })
 })
 
 function differences(times: readonly number[]): readonly number[] {

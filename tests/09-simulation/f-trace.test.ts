@@ -4,7 +4,8 @@ import type { Fault, SimulateOptions } from "../../projects/09-simulation/contra
 import { stateProperty } from "../08-testing/laws.ts"
 import { correct as raft } from "../08-testing/rafts.ts"
 import { endOf, logOf, termIn } from "../raft/build.ts"
-import { runRows } from "./run-rows.ts"
+import { expectRun } from "./expect-run.ts"
+import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
 import { always, between, crash, linesOf, pause, run } from "./runs.ts"
 import { counter, gossip, note, recording, instantApplier, stepsOf, toy, type Seen } from "./toys.ts"
@@ -167,17 +168,53 @@ group("9f", "The trace", () => {
     same(statistics, expected, "the statistics, compared with the trace")
   })
 
-  runRows(`
-    9f.7 [56] \`elections\` and \`unavailable\` match the periods without a leader
-      leading-by-4 | heartbeat 100, duration 1050                                     | elections 100 400, unavailable 500
-      leading-by-4 | heartbeat 100, pause n1 210-230, duration 1050                   | elections 100 20 400, unavailable 520
-      leading-by-4 | heartbeat 100, partition n1 210-260, duration 1050               | elections 100 50 400, unavailable 550
-      leading-by-4 | servers 4, heartbeat 100, partition n1 n2 210-260, duration 1050 | elections 100 50 400, unavailable 550
-      leading-by-4 | heartbeat 100, oneWay n2+n3>n1 210-260, duration 1050            | elections 100 50 400, unavailable 550
-      leading-by-4 | heartbeat 100, crash n2 210-270, pause n3 240-300, duration 1050 | elections 100 30 400, unavailable 530
-      leading-by-4 | heartbeat 100, crash n2 210-270, duration 1050                   | elections 100 400, unavailable 500
-      leading-by-4 | heartbeat 100, crash n1 210-270, duration 1050                   | elections 100 160, unavailable 540
-  `)
+  check("9f.7", [56], "`elections` and `unavailable` match the periods without a leader", () => {
+    expectRun(protocols.leadingBy4, { heartbeat: 100, duration: 1050 }, { elections: [100, 400], unavailable: 500 })
+    expectRun(
+      protocols.leadingBy4,
+      { heartbeat: 100, duration: 1050, faults: [pause("n1", 210, 20)] },
+      { elections: [100, 20, 400], unavailable: 520 },
+    )
+    expectRun(
+      protocols.leadingBy4,
+      { heartbeat: 100, duration: 1050, faults: [{ kind: "partition", inside: ["n1"], at: 210, for: 50 }] },
+      { elections: [100, 50, 400], unavailable: 550 },
+    )
+    expectRun(
+      protocols.leadingBy4,
+      {
+        servers: 4,
+        heartbeat: 100,
+        duration: 1050,
+        faults: [{ kind: "partition", inside: ["n1", "n2"], at: 210, for: 50 }],
+      },
+      { elections: [100, 50, 400], unavailable: 550 },
+    )
+    expectRun(
+      protocols.leadingBy4,
+      {
+        heartbeat: 100,
+        duration: 1050,
+        faults: [{ kind: "oneWay", from: ["n2", "n3"], to: ["n1"], at: 210, for: 50 }],
+      },
+      { elections: [100, 50, 400], unavailable: 550 },
+    )
+    expectRun(
+      protocols.leadingBy4,
+      { heartbeat: 100, duration: 1050, faults: [crash("n2", 210, 60), pause("n3", 240, 60)] },
+      { elections: [100, 30, 400], unavailable: 530 },
+    )
+    expectRun(
+      protocols.leadingBy4,
+      { heartbeat: 100, duration: 1050, faults: [crash("n2", 210, 60)] },
+      { elections: [100, 400], unavailable: 500 },
+    )
+    expectRun(
+      protocols.leadingBy4,
+      { heartbeat: 100, duration: 1050, faults: [crash("n1", 210, 60)] },
+      { elections: [100, 160], unavailable: 540 },
+    )
+  })
 
   check("9f.8", [56], "an entry committed by several servers is counted once", () => {
     const { statistics, history } = project.simulate({ seed: 1, servers: 3, duration: 5_000, node: raft })

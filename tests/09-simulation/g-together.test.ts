@@ -6,10 +6,17 @@ import { correct as raft, withBugs, withVariants } from "../08-testing/rafts.ts"
 import { project } from "./project.ts"
 import { between, linesOf, run } from "./runs.ts"
 
-const others = await withVariants("at-the-heartbeat no-op")
-const bugs =
-  await withBugs(`propose-old-term follower-takes-commands sends-from-prev rep-nack-to-zero apply-skip leader-keeps-leading
-  vote-twice vote-not-noted`)
+const others = await withVariants(["at-the-heartbeat", "no-op"])
+const bugs = await withBugs([
+  "propose-old-term",
+  "follower-takes-commands",
+  "sends-from-prev",
+  "rep-nack-to-zero",
+  "apply-skip",
+  "leader-keeps-leading",
+  "vote-twice",
+  "vote-not-noted",
+])
 
 const plan = (until: number): FaultPlan => ({
   from: 0,

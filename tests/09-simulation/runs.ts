@@ -21,30 +21,10 @@ export type Of<T extends TraceEvent["type"]> = Extract<TraceEvent, { readonly ty
 
 export const always = (ms: number): Distribution => ({ kind: "constant", ms })
 export const between = (from: number, to: number): Distribution => ({ kind: "uniform", from, to })
-
-const distributions = new Map<string, Distribution>()
-
-/**
- * Parses a distribution: `5` is a constant 5 ms, `5-9` is uniform, and `0=5 0.5=7 1=9` lists quantiles. The same text always gives the same
- * object, since several faults in a plan may share one distribution.
- */
-export function distributionOf(text: string): Distribution {
-  const distribution = distributions.get(text) ?? parseDistribution(text)
-  distributions.set(text, distribution)
-  return distribution
-}
-
-function parseDistribution(text: string): Distribution {
-  if (!text.includes("=")) {
-    const [from = 0, to] = text.split("-").map(Number)
-    return to === undefined ? always(from) : between(from, to)
-  }
-  const points = text.split(" ").map((point) => {
-    const [fraction = 0, ms = 0] = point.split("=").map(Number)
-    return [fraction, ms] as const
-  })
-  return { kind: "quantiles", points }
-}
+export const quantiles = (...points: readonly (readonly [fraction: number, ms: number])[]): Distribution => ({
+  kind: "quantiles",
+  points,
+})
 
 /** A time longer than any simulation in this suite. */
 export const never = 1e9

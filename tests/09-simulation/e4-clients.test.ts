@@ -2,21 +2,29 @@ import { check, group, holds, same, show } from "#suite"
 import type { Effect } from "../../projects/03-planning/contract.ts"
 import type { Operation } from "../../projects/09-simulation/contract.ts"
 import { endOf } from "../raft/build.ts"
-import { one, runRow, runRows } from "./run-rows.ts"
-import { protocolOf } from "./protocols.ts"
-import { always, between, crash, linesOf, run, times } from "./runs.ts"
+import { expectRun, one } from "./expect-run.ts"
+import { protocols } from "./protocols.ts"
+import { always, between, crash, every, linesOf, pause, run, times } from "./runs.ts"
 import { applied, instantApplier, recording, stepsOf, toy, type Seen } from "./toys.ts"
 
 const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 
 group("9e", "The run", () => {
-  runRows(`
-    9e.30 [40 41] a client thinks, sends a request, and waits for the reply before sending the next
-      instant | servers 1, until 800 | n1 propose 55 115 .. 775, invoked 50 110 .. 770, returned 60 120 .. 780
+  check("9e.30", [40, 41], "a client thinks, sends a request, and waits for the reply before sending the next", () => {
+    expectRun(
+      protocols.instant,
+      { servers: 1, workload: { until: 800 } },
+      { propose: { n1: every(60, 55, 775) }, invoked: every(60, 50, 770), returned: every(60, 60, 780) },
+    )
+  })
 
-    9e.31 [40 43] a client also thinks after giving up, and sends nothing after \`until\`
-      silent | servers 1, patience 90, until 700 | invoked 50 190 .. 610, answered 0, gaveUp 5
-  `)
+  check("9e.31", [40, 43], "a client also thinks after giving up, and sends nothing after `until`", () => {
+    expectRun(
+      protocols.silent,
+      { servers: 1, workload: { patience: 90, until: 700 } },
+      { invoked: every(140, 50, 610), answered: 0, gaveUp: 5 },
+    )
+  })
 
   check("9e.32", [40], "clients c1, c2, … pick keys evenly, follow `mix`, and write unique values", () => {
     const workload = { clients: 4, keys: 3, mix: { read: 5, write: 3, cas: 2 }, think: between(5, 15), until: 5_000 }
@@ -87,10 +95,13 @@ group("9e", "The run", () => {
     }
   })
 
-  runRows(`
-    9e.34 [41] a request gets its reply when its entry is applied, and not before
-      late | servers 1, clients 1, heartbeat 200 | invoked 50 255 455 655 855, returned 205 405 605 805 never
-  `)
+  check("9e.34", [41], "a request gets its reply when its entry is applied, and not before", () => {
+    expectRun(
+      protocols.late,
+      { servers: 1, heartbeat: 200, workload: { clients: 1 } },
+      { invoked: [50, 255, 455, 655, 855], returned: [205, 405, 605, 805, null] },
+    )
+  })
 
   check("9e.35", [42], "after a refusal, a client retries with the leader named in the reply", () => {
     for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]) {
@@ -145,15 +156,21 @@ group("9e", "The run", () => {
     same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     const twice = `twice as many as the ${history.length} requests`
     holds(count === 2 * history.length && count > 0, `${scenario}: proposals`, twice, String(count))
-    runRow("redirecting | servers 2, clients 1, latency 0 | ends 1000")
+    expectRun(protocols.redirecting, { servers: 2, latency: 0, workload: { clients: 1 } }, { ends: 1000 })
   })
 
   check("9e.38", [43, 44], "a client that has given up ignores a late reply and does not retry", () => {
-    runRow(
-      "instant | servers 1, patience 30, latency 40 | n1 propose 90 170 .. 970, invoked 50 130 .. 930, answered 0, learned none",
+    expectRun(
+      protocols.instant,
+      { servers: 1, latency: 40, workload: { patience: 30 } },
+      { propose: { n1: every(80, 90, 970) }, invoked: every(80, 50, 930), answered: 0, learned: [] },
     )
-    runRow("refusing | servers 1, think 150, patience 60, latency 40 | n1 propose 190 400 .. 820")
-    const [what, node] = protocolOf("refusing")
+    expectRun(
+      protocols.refusing,
+      { servers: 1, latency: 40, workload: { think: always(150), patience: 60 } },
+      { propose: { n1: every(210, 190, 820) } },
+    )
+    const { what, node } = protocols.refusing
     const workload = { ...one, think: always(2_000), patience: 300 }
     const near = run({ node, servers: 1, workload, duration: 30_000 })
     const asked = times(near, "n1", "propose")
@@ -163,8 +180,16 @@ group("9e", "The run", () => {
 
   check("9e.39", [33], "a server that crashes loses its state machine and forgets its waiting clients", () => {
     // The proposal at 105 is in the log. After the crash, the server does not know that a client is waiting for it.
-    runRow(
-      "late | servers 1, think 100, patience 600, heartbeat 200, crash n1 150-170, duration 690 | invoked 100, returned never",
+    expectRun(
+      protocols.late,
+      {
+        servers: 1,
+        heartbeat: 200,
+        duration: 690,
+        workload: { think: always(100), patience: 600 },
+        faults: [crash("n1", 150, 20)],
+      },
+      { invoked: [100], returned: [null] },
     )
     const workload = { ...one, mix: { read: 3, write: 1, cas: 0 }, until: 9_000 }
     const crashes = [2_960, 5_000, 7_000]
@@ -184,11 +209,25 @@ group("9e", "The run", () => {
     }
   })
 
-  runRows(`
-    9e.40 [33 34 37] a pause delays clients, but a partition never does
-      instant | servers 2, clients 1, partition n1 10-910, oneWay n1>n2 10-910 | invoked 50 110 .. 950
-      instant | servers 1, clients 1, pause n1 100-300, duration 320           | returned 60 305
-  `)
+  check("9e.40", [33, 34, 37], "a pause delays clients, but a partition never does", () => {
+    expectRun(
+      protocols.instant,
+      {
+        servers: 2,
+        workload: { clients: 1 },
+        faults: [
+          { kind: "partition", inside: ["n1"], at: 10, for: 900 },
+          { kind: "oneWay", from: ["n1"], to: ["n2"], at: 10, for: 900 },
+        ],
+      },
+      { invoked: every(60, 50, 950) },
+    )
+    expectRun(
+      protocols.instant,
+      { servers: 1, duration: 320, workload: { clients: 1 }, faults: [pause("n1", 100, 200)] },
+      { returned: [60, 305] },
+    )
+  })
 
   const ordered = "the history lists every request once, in the order sent, with the times seen by the client"
   check("9e.41", [44], ordered, () => {
@@ -210,6 +249,10 @@ group("9e", "The run", () => {
     const [given, many] = [returns.length - answers.length, answers.length]
     const both = "some abandoned requests, and many replies"
     holds(given > 3 && many > 20, scenario, both, `${given} and ${many}`)
-    runRow("silent | servers 1, clients 1, duration 620 | invoked 50 600, returned never never, answered 0, gaveUp 1")
+    expectRun(
+      protocols.silent,
+      { servers: 1, duration: 620, workload: { clients: 1 } },
+      { invoked: [50, 600], returned: [null, null], answered: 0, gaveUp: 1 },
+    )
   })
 })

@@ -3,9 +3,10 @@ import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Moment, Property } from "../../projects/08-testing/contract.ts"
 import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
 import { observer, stateProperty } from "../08-testing/laws.ts"
-import { runRow, runRows } from "./run-rows.ts"
+import { expectRun } from "./expect-run.ts"
+import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
-import { always, between, crash, never, run } from "./runs.ts"
+import { always, between, crash, never, pause, run } from "./runs.ts"
 import { counter, reset, note, stepsOf, toy } from "./toys.ts"
 
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
@@ -111,53 +112,163 @@ group("9e", "The run", () => {
   })
 
   check("9e.46", [47], "if no leader emerges in time after the last fault, the run ends (Recovery)", () => {
-    runRow("counter | heartbeat 100, recovery 500, duration 3000 | violation 500 Recovery")
-    const faults = "crash n1 100-1600, crash n2 300-500"
-    runRow(`counter | heartbeat 100, recovery 500, ${faults}, duration 3000 | violation 2100 Recovery`)
-    runRow(`counter | heartbeat 100, recovery 500, ${faults}, duration 2000 | violation none`)
+    expectRun(
+      protocols.counter,
+      { heartbeat: 100, recovery: 500, duration: 3000 },
+      { violation: { at: 500, property: "Recovery" } },
+    )
+    expectRun(
+      protocols.counter,
+      { heartbeat: 100, recovery: 500, duration: 3000, faults: [crash("n1", 100, 1500), crash("n2", 300, 200)] },
+      { violation: { at: 2100, property: "Recovery" } },
+    )
+    expectRun(
+      protocols.counter,
+      { heartbeat: 100, recovery: 500, duration: 2000, faults: [crash("n1", 100, 1500), crash("n2", 300, 200)] },
+      { violation: null },
+    )
     const { violation } = project.simulate({ seed: 1, servers: 3, duration: 6_000, node: counter, workload: null })
     const label = "no server ever leads, no faults, `recovery` is not given: violation"
     same(violation, { property: "Recovery", at: 5_000 }, label)
   })
 
-  runRows(`
-    9e.47 [47] the cluster has recovered if it has a leader at any point after the last fault ends
-      leading-at-13   | servers 1, heartbeat 100, recovery 500, pause n1 850-860, pause n1 950-960, duration 3000 | violation none
-      leading-from-16 | servers 1, heartbeat 100, recovery 500, pause n1 950-960, duration 3000                   | violation 1460 Recovery
-      leading         | servers 1, heartbeat 100, recovery 500, duration 3000                                     | violation none
-      leading         | servers 1, heartbeat 100, recovery 500, pause n1 950-960, duration 3000                   | violation none
-      leading-once    | servers 1, heartbeat 100, recovery 500, crash n1 950-960, duration 3000                   | violation 1460 Recovery
+  check("9e.47", [47], "the cluster has recovered if it has a leader at any point after the last fault ends", () => {
+    expectRun(
+      protocols.leadingAt13,
+      {
+        servers: 1,
+        heartbeat: 100,
+        recovery: 500,
+        duration: 3000,
+        faults: [pause("n1", 850, 10), pause("n1", 950, 10)],
+      },
+      { violation: null },
+    )
+    expectRun(
+      protocols.leadingFrom16,
+      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", 950, 10)] },
+      { violation: { at: 1460, property: "Recovery" } },
+    )
+    expectRun(protocols.leading, { servers: 1, heartbeat: 100, recovery: 500, duration: 3000 }, { violation: null })
+    expectRun(
+      protocols.leading,
+      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", 950, 10)] },
+      { violation: null },
+    )
+    expectRun(
+      protocols.leadingOnce,
+      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [crash("n1", 950, 10)] },
+      { violation: { at: 1460, property: "Recovery" } },
+    )
+  })
 
-    9e.48 [48] a client that gives up too many times in a row ends the run (Every client is answered)
-      silent | servers 1, heartbeat 500, think 100, patience 1000, recovery 5000, duration 40000
-        | violation 11000 Every client is answered
-      silent | servers 1, heartbeat 500, think 100, patience 1000, recovery 5000, pause n1 100-1500, duration 40000
-        | violation 12100 Every client is answered
-      silent | servers 1, heartbeat 500, think 100, patience 2600, recovery 5000, duration 40000
-        | violation 10800 Every client is answered
-      silent | servers 1, heartbeat 500, think 100, patience 1000, recovery 5000, duration 10900 | violation none
-  `)
+  check("9e.48", [48], "a client that gives up too many times in a row ends the run (Every client is answered)", () => {
+    expectRun(
+      protocols.silent,
+      { servers: 1, heartbeat: 500, recovery: 5000, duration: 40000, workload: { think: always(100), patience: 1000 } },
+      { violation: { at: 11000, property: "Every client is answered" } },
+    )
+    expectRun(
+      protocols.silent,
+      {
+        servers: 1,
+        heartbeat: 500,
+        recovery: 5000,
+        duration: 40000,
+        workload: { think: always(100), patience: 1000 },
+        faults: [pause("n1", 100, 1400)],
+      },
+      { violation: { at: 12100, property: "Every client is answered" } },
+    )
+    expectRun(
+      protocols.silent,
+      { servers: 1, heartbeat: 500, recovery: 5000, duration: 40000, workload: { think: always(100), patience: 2600 } },
+      { violation: { at: 10800, property: "Every client is answered" } },
+    )
+    expectRun(
+      protocols.silent,
+      { servers: 1, heartbeat: 500, recovery: 5000, duration: 10900, workload: { think: always(100), patience: 1000 } },
+      { violation: null },
+    )
+  })
 
-  runRows(`
-    9e.49 [48] a reply resets the count of abandoned requests, and each client has its own count
-      answering-5th | servers 1, heartbeat 500, think 100, patience 1000, recovery 5000, duration 60000 | violation none, answered 13
-      silent | servers 1, heartbeat 500, clients 4, think 100, patience 1000, recovery 5000, duration 10000 | violation none
-      ignoring-c1 | servers 1, heartbeat 500, clients 3, writes, think 100, patience 1000, recovery 5000, duration 40000
-        | violation 11000 Every client is answered
-      ignoring-c3 | " | "
-  `)
+  check("9e.49", [48], "a reply resets the count of abandoned requests, and each client has its own count", () => {
+    expectRun(
+      protocols.answering5th,
+      { servers: 1, heartbeat: 500, recovery: 5000, duration: 60000, workload: { think: always(100), patience: 1000 } },
+      { violation: null, answered: 13 },
+    )
+    expectRun(
+      protocols.silent,
+      {
+        servers: 1,
+        heartbeat: 500,
+        recovery: 5000,
+        duration: 10000,
+        workload: { clients: 4, think: always(100), patience: 1000 },
+      },
+      { violation: null },
+    )
+    expectRun(
+      protocols.ignoringC1,
+      {
+        servers: 1,
+        heartbeat: 500,
+        recovery: 5000,
+        duration: 40000,
+        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: always(100), patience: 1000 },
+      },
+      { violation: { at: 11000, property: "Every client is answered" } },
+    )
+    expectRun(
+      protocols.ignoringC3,
+      {
+        servers: 1,
+        heartbeat: 500,
+        recovery: 5000,
+        duration: 40000,
+        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: always(100), patience: 1000 },
+      },
+      { violation: { at: 11000, property: "Every client is answered" } },
+    )
+  })
 
-  runRows(`
-    9e.50 [49] a message storm ends the run (Messages die down)
-      doubling | servers 2, heartbeat 100, duration 195 | violation 170 Messages die down
+  check("9e.50", [49], "a message storm ends the run (Messages die down)", () => {
+    expectRun(
+      protocols.doubling,
+      { servers: 2, heartbeat: 100, duration: 195 },
+      { violation: { at: 170, property: "Messages die down" } },
+    )
+  })
 
-    9e.51 [49] an endless exchange with zero latency also ends the run; traffic below the limit does not
-      endless      | servers 2, heartbeat 100, latency 0, duration 195                | violation 100 Messages die down
-      sending-3000 | servers 2, heartbeat 100, latency 250, duration 390              | violation none
-      sending-3000 | servers 2, heartbeat 100, latency 350, duration 490              | violation 400 Messages die down
-      sending-3000 | servers 2, heartbeat 100, latency 250, duplicate 1, duration 390 | violation 200 Messages die down
-      sending-3000 | servers 2, heartbeat 100, latency 350, loss 1, duration 690      | violation none
-  `)
+  check(
+    "9e.51",
+    [49],
+    "an endless exchange with zero latency also ends the run; traffic below the limit does not",
+    () => {
+      expectRun(
+        protocols.endless,
+        { servers: 2, heartbeat: 100, latency: 0, duration: 195 },
+        { violation: { at: 100, property: "Messages die down" } },
+      )
+      expectRun(protocols.sending3000, { servers: 2, heartbeat: 100, latency: 250, duration: 390 }, { violation: null })
+      expectRun(
+        protocols.sending3000,
+        { servers: 2, heartbeat: 100, latency: 350, duration: 490 },
+        { violation: { at: 400, property: "Messages die down" } },
+      )
+      expectRun(
+        protocols.sending3000,
+        { servers: 2, heartbeat: 100, latency: 250, duplicate: 1, duration: 390 },
+        { violation: { at: 200, property: "Messages die down" } },
+      )
+      expectRun(
+        protocols.sending3000,
+        { servers: 2, heartbeat: 100, latency: 350, loss: 1, duration: 690 },
+        { violation: null },
+      )
+    },
+  )
 
   check("9e.52", [50], "invalid options are rejected before the run starts", () => {
     const backwards = between(5, 1)

@@ -1,0 +1,129 @@
+import { check, group, holds, same, show } from "#suite"
+import type { RaftNode } from "../../projects/03-planning/contract.ts"
+import type { History } from "../../projects/08-testing/contract.ts"
+import { candidate, compacted, entries, leader, logOf, server } from "../raft/build.ts"
+import { formatNode } from "../raft/format.ts"
+import { emptyHistory } from "../raft/reference.ts"
+import { committed } from "./moments.ts"
+import { project } from "./project.ts"
+
+function remembered(before: Partial<History>, node: RaftNode) {
+  const history = { ...emptyHistory, ...before }
+  const scenario = `${show(history)}\nthen ${formatNode(node)}, lastApplied ${node.lastApplied}\nthe history afterwards`
+  return { history, got: project.remember(history, node), scenario }
+}
+
+function expectRemembers(before: Partial<History>, node: RaftNode, changes: Partial<History>): void {
+  const { history, got, scenario } = remembered(before, node)
+  const expected = { ...history, ...changes }
+  same([got, Object.keys(got.leaders)], [expected, Object.keys(expected.leaders)], scenario)
+}
+
+function expectSameHistory(before: Partial<History>, node: RaftNode): void {
+  const { history, got, scenario } = remembered(before, node)
+  const other = show(got) === show(history) ? "a copy of it" : show(got)
+  holds(got === history, scenario, "the history object that was passed in", other)
+}
+
+group("8a", "Properties", () => {
+  check("8a.1", [1], "`remember` records which server leads a term", () => {
+    same(project.emptyHistory, emptyHistory, "`emptyHistory`")
+    const history = { leaders: { 3: "n1", 7: "n2" } }
+    expectRemembers({}, leader("n2", { currentTerm: 7 }), { leaders: { 7: "n2" } })
+    expectRemembers(history, leader("n1", { currentTerm: 9 }), { leaders: { 3: "n1", 7: "n2", 9: "n1" } })
+    expectSameHistory(history, candidate("n1", { currentTerm: 9 }))
+    expectSameHistory(history, server("n1", { currentTerm: 9 }))
+  })
+
+  check("8a.2", [1], "`remember` records committed entries, in order, with `by` set to the server's term", () => {
+    same(project.emptyHistory, emptyHistory, "`emptyHistory`")
+    expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 3 }), {
+      committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }),
+    })
+    expectRemembers(
+      { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }) },
+      leader("n3", { currentTerm: 9, log: logOf(1, 1, 4, 4), commitIndex: 4 }),
+      {
+        leaders: { 9: "n3" },
+        committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 9 }),
+      },
+    )
+  })
+
+  check("8a.3", [1], "`remember` records applied entries", () => {
+    expectRemembers(
+      { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 7 }) },
+      server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 2 }),
+      { applied: entries(1, [1, 1]) },
+    )
+    expectRemembers(
+      {
+        committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 7 }),
+        applied: entries(1, [1, 1]),
+      },
+      server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 4 }),
+      { applied: entries(1, [1, 1, 4, 4]) },
+    )
+  })
+
+  check("8a.4", [1], "`remember` never removes what it has recorded", () => {
+    const history = {
+      leaders: { 7: "n2" },
+      committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
+      applied: entries(1, [1, 4]),
+    }
+    expectSameHistory(history, leader("n3", { currentTerm: 7 }))
+    expectRemembers(history, server("n3", { currentTerm: 9, log: logOf(2, 2, 9), commitIndex: 3, lastApplied: 3 }), {
+      committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }, { term: 9, by: 9 }),
+      applied: entries(1, [1, 4, 9]),
+    })
+    expectSameHistory(history, server("n3", { currentTerm: 9, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
+  })
+
+  check("8a.5", [1], "`remember` records only entries that are in the log", () => {
+    same(project.emptyHistory, emptyHistory, "`emptyHistory`")
+    expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 5, lastApplied: 5 }), {
+      committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
+      applied: entries(1, [1, 4]),
+    })
+    expectSameHistory(
+      { committed: committed({ term: 1, by: 4 }, { term: 4, by: 4 }), applied: entries(1, [1, 4]) },
+      server("n3", { currentTerm: 7, log: compacted(3, 4, 4, 4), commitIndex: 5, lastApplied: 5 }),
+    )
+    expectRemembers(
+      {
+        committed: committed({ term: 1, by: 4 }, { term: 4, by: 4 }, { term: 4, by: 4 }),
+        applied: entries(1, [1, 4, 4]),
+      },
+      server("n3", { currentTerm: 7, log: compacted(3, 4, 4, 4), commitIndex: 5, lastApplied: 5 }),
+      {
+        committed: committed(
+          { term: 1, by: 4 },
+          { term: 4, by: 4 },
+          { term: 4, by: 4 },
+          { term: 4, by: 7 },
+          { term: 4, by: 7 },
+        ),
+        applied: entries(1, [1, 4, 4, 4, 4]),
+      },
+    )
+  })
+
+  check("8a.6", [2], "when nothing is new, `remember` returns the same history object", () => {
+    const history = { leaders: { 7: "n2" }, committed: committed({ term: 1, by: 7 }), applied: entries(1, [1]) }
+    expectSameHistory(history, server("n1", { currentTerm: 7 }))
+    expectSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
+    expectSameHistory(history, leader("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
+    expectSameHistory(history, leader("n3", { currentTerm: 7, log: logOf(1, 4) }))
+    expectSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1), commitIndex: 9, lastApplied: 9 }))
+    expectSameHistory(
+      history,
+      server("n1", { currentTerm: 7, log: compacted(2, 1, 4), commitIndex: 3, lastApplied: 3 }),
+    )
+    expectRemembers(history, leader("n1", { currentTerm: 8, log: logOf(1, 4), commitIndex: 2, lastApplied: 2 }), {
+      leaders: { 7: "n2", 8: "n1" },
+      committed: committed({ term: 1, by: 7 }, { term: 4, by: 8 }),
+      applied: entries(1, [1, 4]),
+    })
+  })
+})

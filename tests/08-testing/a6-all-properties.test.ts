@@ -1,0 +1,251 @@
+import { check, forSeeds, group, holds, same, settings } from "#suite"
+import type { Property } from "../../projects/08-testing/contract.ts"
+import { Random } from "../../workshop/lib/random.ts"
+import { candidate, entries, leader, logOf, server } from "../raft/build.ts"
+import { figure3, inspect, properties } from "../raft/reference.ts"
+import { formatAction, formatMoment } from "./format.ts"
+import { happens, sometimesNames, stateProperty } from "./laws.ts"
+import { committed, momentOf, otherCommandAt } from "./moments.ts"
+import { always, project, says, sometimes } from "./project.ts"
+import { correct, withBugs, withVariants } from "./rafts.ts"
+import { walk } from "./schedules.ts"
+import { verdictsOf } from "./verdicts.ts"
+
+const choices = await withVariants([
+  "no-op",
+  "pipelining",
+  "at-the-heartbeat",
+  "whole-term-back",
+  "own-structure",
+  "apply-one-by-one",
+])
+const correctRafts = [{ id: "ours", raft: correct }, ...choices]
+const buggyRafts = await withBugs([
+  "log-gap",
+  "log-prev-term-ignored",
+  "log-dup-append",
+  "propose-old-term",
+  "sends-from-prev",
+  "commit-self-only",
+  "apply-uncommitted",
+  "elected-commits",
+  "vote-any-log",
+  "count-refusals",
+  "term-goes-back",
+  "leader-keeps-leading",
+])
+
+group("8a", "Properties", () => {
+  check("8a.20", [8], "the sentence describing a broken property mentions the servers, terms and indexes", () => {
+    const shift = settings().seedShift // so that a fixed sentence cannot mention all the terms
+    const before = [
+      server("n1", { currentTerm: 47 + shift, log: logOf(41 + shift, 41 + shift, 41 + shift, 45 + shift) }),
+    ]
+    verdictsOf("Election Safety").expectMentions(
+      ["n1", "n2", 47 + shift],
+      momentOf({
+        before: [leader("n1", { currentTerm: 47 + shift }), candidate("n2", { currentTerm: 47 + shift })],
+        after: { id: "n2", role: "leader" },
+        history: { leaders: { [47 + shift]: "n1" } },
+      }),
+    )
+    verdictsOf("Leader Append-Only").expectMentions(
+      ["n2", 47 + shift, 5],
+      momentOf({
+        before: [
+          leader("n2", {
+            currentTerm: 47 + shift,
+            log: logOf(41 + shift, 41 + shift, 41 + shift, 41 + shift, 41 + shift),
+          }),
+        ],
+        after: { id: "n2", log: logOf(41 + shift, 41 + shift, 41 + shift, 41 + shift) },
+      }),
+    )
+    verdictsOf("Log Matching").expectMentions(
+      ["n1", "n3", 4, 45 + shift],
+      momentOf({
+        before,
+        after: {
+          id: "n3",
+          currentTerm: 47 + shift,
+          log: otherCommandAt(4, logOf(41 + shift, 41 + shift, 41 + shift, 45 + shift)),
+        },
+      }),
+    )
+    verdictsOf("Log Matching").expectMentions(
+      ["n1", "n3", 45 + shift],
+      momentOf({
+        before,
+        after: { id: "n3", currentTerm: 47 + shift, log: logOf(41 + shift, 44 + shift, 44 + shift, 45 + shift) },
+      }),
+    )
+    verdictsOf("Leader Completeness").expectMentions(
+      ["n3", 47 + shift, 4],
+      momentOf({
+        before: [
+          server("n1", { currentTerm: 47 + shift, log: logOf(41 + shift, 41 + shift, 41 + shift, 45 + shift) }),
+          candidate("n3", { currentTerm: 47 + shift, log: logOf(41 + shift, 41 + shift, 41 + shift) }),
+        ],
+        after: { id: "n3", role: "leader" },
+        history: {
+          committed: committed(
+            { term: 41 + shift, by: 45 + shift },
+            { term: 41 + shift, by: 45 + shift },
+            { term: 41 + shift, by: 45 + shift },
+            { term: 41 + shift, by: 45 + shift },
+          ),
+        },
+      }),
+    )
+    verdictsOf("State Machine Safety").expectMentions(
+      ["n3", 4, 46 + shift],
+      momentOf({
+        before: [
+          server("n3", {
+            currentTerm: 47 + shift,
+            log: logOf(41 + shift, 41 + shift, 41 + shift, 46 + shift),
+            commitIndex: 4,
+            lastApplied: 3,
+          }),
+        ],
+        after: { id: "n3", lastApplied: 4 },
+        history: { applied: entries(1, [41 + shift, 41 + shift, 41 + shift, 45 + shift]) },
+      }),
+    )
+  })
+
+  check("8a.21", [9], "each of the three `sometimes` properties is true exactly when it should be", () => {
+    const before = [leader("n2", { currentTerm: 7, log: logOf(7, 7) })]
+    verdictsOf("a leader is elected").expectHappens(
+      true,
+      momentOf({ before: [candidate("n2", { currentTerm: 7 })], after: { id: "n2", role: "leader" } }),
+    )
+    verdictsOf("a leader is elected").expectHappens(
+      false,
+      momentOf({ after: { id: "n2", role: "candidate", currentTerm: 7 } }),
+    )
+    verdictsOf("an entry is committed").expectHappens(
+      true,
+      momentOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
+    )
+    verdictsOf("an entry is committed").expectHappens(
+      false,
+      momentOf({ before, after: { id: "n2", log: logOf(7, 7, 7) }, history: { leaders: { 7: "n2" } } }),
+    )
+    verdictsOf("entries are committed in two terms").expectHappens(
+      true,
+      momentOf({
+        before: [leader("n3", { currentTerm: 9, log: logOf(7, 7), commitIndex: 1 })],
+        after: { id: "n3", commitIndex: 2 },
+        history: { committed: committed({ term: 7, by: 7 }) },
+      }),
+    )
+    verdictsOf("entries are committed in two terms").expectHappens(
+      false,
+      momentOf({
+        before: [leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 1 })],
+        after: { id: "n2", commitIndex: 2 },
+        history: { committed: committed({ term: 7, by: 7 }) },
+      }),
+    )
+    verdictsOf("entries are committed in two terms").expectHappens(
+      false,
+      momentOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
+    )
+    verdictsOf("entries are committed in two terms").expectHappens(
+      true,
+      momentOf({
+        after: { id: "n2", currentTerm: 9 },
+        history: { committed: committed({ term: 5, by: 9 }, { term: 5, by: 7 }, { term: 5, by: 9 }) },
+      }),
+    )
+    verdictsOf("entries are committed in two terms").expectHappens(
+      false,
+      momentOf({ before: [leader("n3", { currentTerm: 9, log: logOf(5, 7) })], after: { id: "n3", commitIndex: 2 } }),
+    )
+  })
+
+  check("8a.27", [9], "the `sometimes` properties are true at the right moments of random schedules", () => {
+    const required = properties
+      .filter((each) => each.kind === "sometimes")
+      .filter(({ name }) => sometimesNames.includes(name))
+    forSeeds(827, 6, (seed) => {
+      for (const { moment } of walk(correct, 3, seed, 250)) {
+        if (!moment) continue
+        const wrong = required.find(({ name, happens }) => sometimes(name).happens(moment) !== happens(moment))
+        if (wrong) verdictsOf(wrong.name).expectHappens(wrong.happens(moment), moment, "a correct Raft")
+      }
+    })
+  })
+
+  check("8a.22", [11], "`inspect` returns the first broken property's name and description", () => {
+    const fine = stateProperty("fine", () => null)
+    const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
+    const wrong = stateProperty("wrong", () => "all wrong")
+    const rare = happens("rare", "step", () => true)
+    const moment = momentOf({ after: { id: "n2", currentTerm: 7 } })
+    const asks = (properties: readonly Property[], expected: unknown) => {
+      const names = properties.map(({ name }) => name).join(", ")
+      same(project.inspect(properties, moment), expected, `inspect: ${names}\n${formatMoment(moment)}`)
+    }
+    asks([fine, rare, late, wrong], { property: "late", what: "late: n2" })
+    asks([wrong, late], { property: "wrong", what: "all wrong" })
+    asks([fine, rare], null)
+    asks([], null)
+    forSeeds(822, 20, (seed) => {
+      const random = new Random(seed)
+      const some = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
+      asks(some, inspect(some, moment))
+    })
+    const second = momentOf({
+      before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
+      after: { id: "n2", role: "leader" },
+      history: { leaders: { 7: "n1" } },
+    })
+    const what = says("Election Safety", second)
+    same(
+      project.inspect(project.properties, second),
+      { property: "Election Safety", what },
+      `inspect, all of \`properties\`\n${formatMoment(second)}`,
+    )
+  })
+
+  check("8a.23", [10], "correct Rafts violate no property under random schedules", { timeFactor: 6 }, () => {
+    forSeeds(800, 3, (seed) => {
+      for (const { id, raft } of correctRafts) {
+        const servers = [3, 5, 4][seed % 3] ?? 3
+        for (const { moment, action } of walk(raft, servers, seed, 150)) {
+          if (!moment) continue
+          const wrong = project.properties.find((each) => each.kind === "always" && each.broken(moment) !== null)
+          if (wrong?.kind !== "always") continue
+          holds(
+            false,
+            `a correct Raft (${id}), after ${formatAction(action)}\n${formatMoment(moment)}`,
+            "no property broken",
+            `${wrong.name}: ${wrong.broken(moment) ?? ""}`,
+          )
+        }
+      }
+    })
+  })
+
+  check("8a.24", [3, 4, 5, 6, 7, 10], "violations in random schedules are found immediately", { timeFactor: 6 }, () => {
+    const mine = figure3.map(({ name }) => always(name))
+    forSeeds(8003, 3, (seed) => {
+      for (const { id, raft } of buggyRafts) {
+        for (const { moment, action } of walk(raft, 3, seed, 250)) {
+          if (!moment) continue
+          const expected = figure3.filter((each) => each.broken(moment) !== null).map(({ name }) => name)
+          const got = mine.filter((each) => each.broken(moment) !== null).map(({ name }) => name)
+          // Format the moment only on a mismatch, because formatting is the slowest part of this loop.
+          if (got.join() !== expected.join())
+            same(
+              got,
+              expected,
+              `planted: ${id}; after ${formatAction(action)}\n${formatMoment(moment)}\nbroken properties`,
+            )
+        }
+      }
+    })
+  })
+})

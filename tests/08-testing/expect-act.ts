@@ -1,0 +1,62 @@
+import { holds, same } from "#suite"
+import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import type { Acted, Action, Raft, World } from "../../projects/08-testing/contract.ts"
+import { server, servers } from "../raft/build.ts"
+import { toy } from "../raft/toy.ts"
+import { formatMessage, formatNode } from "../raft/format.ts"
+import { emptyHistory } from "../raft/reference.ts"
+import { project } from "./project.ts"
+import { formatAction, textOf } from "./format.ts"
+
+/** Each message is copied, since messages that are equal need not be the same object. */
+export function worldOf(
+  inFlight: readonly Message[],
+  nodes: readonly RaftNode[] = servers(3).map((id) => server(id)),
+): World {
+  return { nodes, inFlight: inFlight.map((message) => ({ ...message })), history: emptyHistory }
+}
+
+export function formatWorld({ nodes, inFlight }: World): string {
+  const messages = inFlight.length === 0 ? "nothing" : inFlight.map(formatMessage).join("; ")
+  return `${nodes.map(formatNode).join("\n")}\nin flight: ${messages}`
+}
+
+/** Performs an action, failing the check if the action is impossible. */
+export function acts(raft: Raft, world: World, action: Action): Acted {
+  const acted = project.act(raft, world, action)
+  holds(acted !== null, `${formatWorld(world)}\n${formatAction(action)}`, "a new world", "null")
+  return acted ?? { world, moment: null }
+}
+
+/** One action on three servers that count their events. */
+export interface Act {
+  readonly inFlight: readonly Message[]
+  readonly action: Action
+  /** What a server sends after any event. Default: nothing. */
+  readonly answers?: readonly Message[]
+  /** The server that must receive an event, and that event. */
+  readonly receives: readonly [ServerId, RaftEvent] | null
+  /** What must be in flight afterwards. */
+  readonly after: readonly Message[]
+  readonly inAnyOrder?: boolean
+}
+
+export function expectAct({ inFlight, action, answers = [], receives, after, inAnyOrder = false }: Act): void {
+  const got: unknown[] = []
+  const effects: readonly Effect[] = [{ type: "resetElectionTimer" }, { type: "refused", leader: null }]
+  const raft = toy((node, event) => {
+    got.push([node.id, event])
+    return { set: { commitIndex: node.commitIndex + 1 }, send: answers.map((message) => ({ ...message })), effects }
+  })
+  const world = worldOf(inFlight)
+  const scenario = `${formatWorld(world)}\n${formatAction(action)}`
+  const { world: reached, moment } = acts(raft, world, action)
+  const [id = "nobody"] = receives ?? []
+  same(got, receives ? [receives] : [], `${scenario}: which server received what`)
+  same(moment?.after.id ?? "nobody", id, `${scenario}: the moment's server`)
+  const nodes = world.nodes.map((node) => (node.id === id ? { ...node, commitIndex: 1 } : node))
+  same(reached.nodes, nodes, `${scenario}; each server counts its events: the servers afterwards`)
+  const inOrder = (all: readonly Message[]) => (inAnyOrder ? all.map(textOf).toSorted() : all)
+  const order = inAnyOrder ? "in any order" : "in order"
+  same(inOrder(reached.inFlight), inOrder(after), `${scenario}: what is in flight, ${order}`)
+}

@@ -1,0 +1,198 @@
+import { check, group } from "#suite"
+import { figure3 } from "../raft/reference.ts"
+import { expectNoViolation, expectViolation } from "./expect-exhaust.ts"
+import { laws } from "./laws.ts"
+import { planted, protocols } from "./protocols.ts"
+
+group("8f", "Exhaust", { timeFactor: 8 }, () => {
+  check("8f.13", [36], "the search finds a shortest schedule with a violation", () => {
+    for (const servers of [1, 2, 3])
+      for (const symmetry of [true, false]) {
+        expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(6)] }, { actions: 6 })
+        expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(8)] }, { actions: 4 })
+        expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(9)] }, { actions: 5 })
+        expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(1)] }, { actions: 1 })
+      }
+    expectViolation(
+      protocols.jumpers,
+      { servers: 2, terms: 1, properties: [laws.never(9), laws.never(8)] },
+      { actions: 4 },
+    )
+  })
+
+  check("8f.14", [33, 35, 36], "the same violation is found with and without symmetry and can be replayed", () => {
+    for (const symmetry of [true, false])
+      expectViolation(
+        planted("vote-twice"),
+        { servers: 3, terms: 1, messages: 3, symmetry, properties: figure3 },
+        { actions: 9 },
+      )
+    expectViolation(planted("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
+    for (const symmetry of [true, false]) {
+      expectViolation(
+        planted("count-refusals"),
+        { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
+        { actions: 10 },
+      )
+      expectViolation(
+        planted("commit-self-only"),
+        { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
+        { actions: 13 },
+      )
+    }
+  })
+
+  check("8f.15", [36], "the violation's description uses the same server names as its schedule", () => {
+    for (const symmetry of [true, false])
+      expectViolation(
+        protocols.callers,
+        { servers: 3, terms: 1, messages: 4, symmetry, properties: [laws.votesBelow(2)] },
+        { actions: 4 },
+      )
+  })
+
+  check("8f.16", [37], "a step that breaks a property is found even if it leads to a state already visited", () => {
+    for (const servers of [1, 2])
+      for (const symmetry of [true, false])
+        expectViolation(protocols.rings(4), { servers, symmetry, properties: [laws.neverBack] }, { actions: 4 })
+    expectViolation(protocols.resetters, { servers: 2, terms: 1, properties: [laws.noResetAt2] }, { actions: 3 })
+  })
+
+  check("8f.17", [36, 37], "a step that throws is reported", () => {
+    for (const symmetry of [true, false])
+      expectViolation(protocols.throwers, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
+  })
+
+  check(
+    "8f.18",
+    [38],
+    "in rounds mode, a whole election involving any subset of the other servers is a single move",
+    () => {
+      expectNoViolation(
+        protocols.callers,
+        { servers: 2, terms: 1, messages: 4, mode: "rounds", symmetry: false },
+        { states: 9, depth: 2 },
+      )
+      expectNoViolation(
+        protocols.callers,
+        { servers: 3, terms: 1, messages: 6, mode: "rounds", symmetry: false },
+        { states: 125, depth: 3 },
+      )
+      expectViolation(protocols.voteAnnouncers, {
+        servers: 3,
+        terms: 1,
+        messages: 8,
+        mode: "rounds",
+        properties: [laws.votesBelow(1)],
+      })
+      expectViolation(protocols.voteAnnouncers, {
+        servers: 3,
+        terms: 1,
+        messages: 8,
+        mode: "rounds",
+        properties: [laws.votesBelow(2)],
+      })
+      expectNoViolation(
+        protocols.voteAnnouncers,
+        { servers: 3, terms: 1, messages: 8, mode: "rounds", properties: [laws.hearsWhoWon, laws.hasTwoVotes] },
+        { never: ["hears-who-won"] },
+      )
+    },
+  )
+
+  check(
+    "8f.19",
+    [38],
+    "in rounds mode, an exchange with any subset of the others ends when nothing is in flight",
+    () => {
+      expectNoViolation(
+        protocols.pollers,
+        { servers: 2, messages: 4, mode: "rounds", symmetry: false },
+        { states: 4, depth: 2 },
+      )
+      expectNoViolation(
+        protocols.pollers,
+        { servers: 3, messages: 6, mode: "rounds", symmetry: false },
+        { states: 64, depth: 3 },
+      )
+      expectNoViolation(
+        protocols.pingPong(5),
+        { servers: 2, messages: 4, mode: "rounds", symmetry: false },
+        { states: 3, depth: 1 },
+      )
+      expectViolation(
+        protocols.pingPong(5),
+        { servers: 2, messages: 4, mode: "rounds", symmetry: false, properties: [laws.never(5)] },
+        { actions: 6 },
+      )
+    },
+  )
+
+  check("8f.20", [38], "in rounds mode, proposals, crashes and events that send nothing are also moves", () => {
+    expectNoViolation(
+      protocols.clocks,
+      { servers: 2, terms: 3, messages: 2, mode: "rounds", symmetry: false },
+      { states: 16, depth: 6 },
+    )
+    expectNoViolation(
+      protocols.commandLoggers,
+      { servers: 2, entries: 3, messages: 2, mode: "rounds", symmetry: false },
+      { states: 16, depth: 6 },
+    )
+    expectNoViolation(
+      protocols.counters(4),
+      { servers: 2, messages: 2, mode: "rounds", symmetry: false },
+      { states: 25, depth: 8 },
+    )
+    expectViolation(
+      protocols.counters(3),
+      { servers: 2, messages: 2, crashes: 1, mode: "rounds", symmetry: false, properties: [laws.neverBack] },
+      { actions: 2 },
+    )
+    expectNoViolation(protocols.counters(3), {
+      servers: 2,
+      messages: 2,
+      mode: "rounds",
+      symmetry: false,
+      properties: [laws.neverBack],
+    })
+  })
+
+  check(
+    "8f.21",
+    [38],
+    "rounds mode finds the Figure 8 bug with 3 servers, 4 terms and 1 entry",
+    { expensive: true, points: 3 },
+    () => {
+      expectViolation(planted("commit-old-term"), {
+        servers: 3,
+        terms: 4,
+        entries: 1,
+        messages: 4,
+        mode: "rounds",
+        maxStates: 400000,
+        properties: figure3,
+      })
+    },
+  )
+
+  check("8f.22", [10, 33, 38], "a correct Raft has no violations, and the search is complete", () => {
+    expectNoViolation(protocols.correct, {
+      servers: 3,
+      terms: 2,
+      entries: 1,
+      messages: 4,
+      mode: "rounds",
+      properties: "default",
+    })
+    expectNoViolation(protocols.correct, { servers: 3, terms: 1, entries: 1, messages: 2, properties: "default" })
+    expectViolation(planted("vote-any-log"), {
+      servers: 3,
+      terms: 3,
+      entries: 1,
+      messages: 4,
+      mode: "rounds",
+      properties: "default",
+    })
+  })
+})

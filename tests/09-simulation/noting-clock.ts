@@ -1,0 +1,74 @@
+import { refuses, same } from "#suite"
+import type { Millis, VirtualClock } from "../../projects/09-simulation/contract.ts"
+import { clockOf } from "./project.ts"
+
+/** A callback's name, and the time at which it was called. */
+type Call = readonly [name: string, at: Millis]
+
+/** A clock with named callbacks. It notes what is done to it, so that a failure can tell the whole story. */
+export class NotingClock {
+  readonly #clock: VirtualClock
+  readonly #cancels = new Map<string, () => void>()
+  readonly #story: string[] = []
+  #calls: Call[] = []
+  /** The callback that is running. */
+  #running: string | undefined
+
+  /** @param clock  default: a new one from the project under test */
+  constructor(clock = clockOf()) {
+    this.#clock = clock
+    same(clock.now, 0, "a new clock: the current time")
+  }
+
+  /** Schedules a callback. @param does  what it does when it is called */
+  at(time: Millis, name: string, does?: () => void): void {
+    this.#note(`schedule ${name} at ${time}`)
+    const cancel = this.#clock.at(time, () => {
+      this.#calls.push([name, this.#clock.now])
+      this.#running = name
+      does?.()
+      this.#running = undefined
+    })
+    this.#cancels.set(name, cancel)
+  }
+
+  /** Schedules callbacks that do nothing else, in the order given. */
+  schedule(times: Readonly<Record<string, Millis>>): void {
+    for (const [name, time] of Object.entries(times)) this.at(time, name)
+  }
+
+  cancel(name: string): void {
+    this.#note(`cancel ${name}`)
+    this.#cancels.get(name)?.()
+  }
+
+  /** @returns the calls since the last run */
+  run(until: Millis): readonly Call[] {
+    this.#note(`run(${until})`)
+    this.#clock.run(until)
+    const calls = this.#calls
+    this.#calls = []
+    return calls
+  }
+
+  /** @param expected  each callback that must be called and its time, in order */
+  expectRun(until: Millis, expected: Readonly<Record<string, Millis>>): void {
+    same(this.#calls, [], `${this.#story.join(", ")}\nthe calls before the clock runs`)
+    const calls = this.run(until)
+    const describe = (all: readonly Call[]): string => all.map(([name, at]) => `${name} at ${at}`).join(", ") || "none"
+    const story = this.#story.join(", ")
+    same(describe(calls), describe(Object.entries(expected)), `${story}\nthe calls and their times`)
+    same(this.#clock.now, until, `${story}\nthe current time`)
+  }
+
+  expectRefusal(method: "at" | "run", time: Millis): void {
+    const before = this.#clock.now
+    const call = (): unknown => (method === "at" ? this.at(time, "a refused callback") : this.#clock.run(time))
+    refuses(call, "RangeError", [], `at ${before} ms: ${method}(${time})`)
+    same(this.#clock.now, before, `after ${method}(${time}) was rejected: the current time`)
+  }
+
+  #note(action: string): void {
+    this.#story.push(this.#running === undefined ? action : `(in ${this.#running}: ${action})`)
+  }
+}

@@ -1,0 +1,39 @@
+import { same, show } from "#suite"
+import type { Millis, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
+import { networkOf, randomOf } from "./project.ts"
+import { always } from "./runs.ts"
+
+/** A network without faults, except for the given options. Messages take 5 ms. */
+export function network(options: Partial<NetworkOptions> = {}, seed = 1): Network {
+  return networkOf({ latency: always(5), loss: 0, duplicate: 0, reorder: 0, ...options }, randomOf(seed))
+}
+
+/** A network that notes its cuts, so that a failure can tell the whole story. */
+export class NotingNetwork {
+  readonly #network: Network
+  readonly #story: string[]
+  #cuts = 0
+
+  constructor(options: Partial<NetworkOptions> = {}) {
+    this.#network = network(options)
+    this.#story = [`latency 5 ms${Object.keys(options).length > 0 ? `, but ${show(options)}` : ""}`]
+  }
+
+  /** @returns a function that undoes the cut */
+  cut(from: readonly string[], to: readonly string[]): () => void {
+    const name = `cut ${++this.#cuts}`
+    this.#story.push(`${name}: from ${from.join(" and ")} to ${to.join(" and ")}`)
+    const undo = this.#network.cut(from, to)
+    return () => {
+      this.#story.push(`undo ${name}`)
+      undo()
+    }
+  }
+
+  /** Sends a message at time 0. @param arrivals  empty if it must be lost, and `cut` if that direction must be cut */
+  expectSend(from: string, to: string, arrivals: readonly Millis[] | "cut"): void {
+    const scenario = `${this.#story.join("\n")}\nfrom ${from} to ${to}`
+    same(this.#network.isCut(from, to), arrivals === "cut", `${scenario}: isCut`)
+    same(this.#network.send(from, to, 0), arrivals === "cut" ? [] : arrivals, `${scenario}, sent at 0: arrival times`)
+  }
+}
