@@ -5,7 +5,7 @@ import { print, progressLine } from "../lib/text/output.ts"
 import { count, dim, green, mark, red, wrap, formatJson } from "../lib/text/style.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { jobName, jobsOf, type Job } from "../run/verify/jobs.ts"
-import { judge, whySurvived, type StageVerdict } from "../run/verify/judge.ts"
+import { judge, whySurvived, type StageVerdict, type Tally } from "../run/verify/judge.ts"
 import { prove } from "../run/verify/prove.ts"
 import { isNamed } from "../suite/mutants.ts"
 import { convincing } from "../suite/protocol.ts"
@@ -16,7 +16,10 @@ interface VerifyOptions {
   readonly bug?: string
 }
 
-/** `workshop verify`: checks that the reference and the variants pass each suite, and that the skeleton and the planted bugs fail it. */
+/**
+ * `workshop verify`: checks that the reference and the variants pass each suite, that the skeleton and the planted bugs fail it,
+ * and that cores and first steps are as the spec says.
+ */
 export async function verify(stageText: string | undefined, options: VerifyOptions): Promise<boolean> {
   const { json, full = false, bug } = options
   const wanted = stageText === undefined ? stages : [parseStage(stageText)]
@@ -35,21 +38,24 @@ export async function verify(stageText: string | undefined, options: VerifyOptio
   const verdicts = wanted.map((stage) => judge(stage, results))
   const isGood = verdicts.every(({ problems }) => problems.length === 0)
   const effort = `${count(results.size, "run")} in ${((performance.now() - start) / 1000).toFixed(1)} s`
-  print(dim("project    reference      skeleton       planted bugs   variants"))
+  print(dim("project  reference   skeleton   planted bugs  variants   cores    first steps"))
   verdicts.forEach(printVerdict)
   if (json !== undefined) writeFileSync(json, formatJson(verdicts))
   print(`\n${isGood ? green("Verification passed.") : red("Verification failed.")} ${dim(effort)}`)
   return isGood
 }
 
-function printVerdict({ stage, reference, skeleton, bugs, variants, problems }: StageVerdict): void {
-  const counts = [
-    [reference.passed, reference.passed + reference.failed],
-    [skeleton.passed, skeleton.passed + skeleton.failed],
-    [bugs.killed, bugs.total],
-    [variants.passed, variants.total],
+function printVerdict({ stage, reference, skeleton, bugs, variants, cores, firstSteps, problems }: StageVerdict): void {
+  const share = ({ passed, failed }: Tally): string => `${passed} of ${passed + failed}`
+  const cells = [
+    String(stage).padStart(5).padEnd(7),
+    share(reference).padEnd(12),
+    share(skeleton).padEnd(11),
+    `${bugs.killed} of ${bugs.total}`.padEnd(14),
+    `${variants.passed} of ${variants.total}`.padEnd(11),
+    share(cores).padEnd(9),
+    share(firstSteps),
   ]
-  const cells = [String(stage).padStart(5).padEnd(9), ...counts.map((pair) => pair.join(" of ").padEnd(15))]
   print(`${problems.length === 0 ? mark.pass : mark.fail} ${cells.join("").trimEnd()}`)
   for (const problem of problems) print(`  ${mark.fail} ${wrap(problem, 4)}`)
 }

@@ -29,6 +29,17 @@ export const reference: CodeSource = { tree: root, reference: stages.map(({ n })
 
 export type Edits = Readonly<Record<string, readonly Edit[]>>
 
+/** Sorts a diff's edits by path. @param folderOf  the folder that a file's name is relative to */
+export function editsIn(folderOf: (file: string) => string, all: readonly Edit[]): Edits {
+  const edits: Record<string, Edit[]> = {}
+  for (const edit of all) {
+    const { file = "index.ts" } = edit
+    const path = `${folderOf(file)}/${file}`
+    edits[path] = [...(edits[path] ?? []), edit]
+  }
+  return edits
+}
+
 export interface Subject {
   /** As given on the command line: `projects`, `solutions` or a folder. */
   readonly name: string

@@ -4,8 +4,8 @@ import { filesIn } from "../lib/files.ts"
 import { kit, sealedPath } from "../lib/sealed/kit-info.ts"
 import { unseal, type Texts } from "../lib/sealed/seal.ts"
 import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
-import { isNamed, parseMutants, type Bug, type Edit, type Variant } from "../suite/mutants.ts"
-import { reference, type Edits, type CodeSource } from "./code-source.ts"
+import { isNamed, parseMutants, type Bug, type Variant } from "../suite/mutants.ts"
+import { editsIn, reference, type Edits, type CodeSource } from "./code-source.ts"
 
 /** A kit has no `bugs.diff` or `variants.diff`. Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage name. */
 
@@ -66,13 +66,8 @@ export function privateBugs(own = process.env.WORKSHOP_PRIVATE ?? ""): readonly 
 }
 
 export function codeSourceOf(stage: Stage, mutant: Pick<Variant, "edit">): CodeSource {
-  const edits: Record<string, Edit[]> = {}
-  for (const edit of mutant.edit) {
-    const { file = "index.ts" } = edit
-    const path = `${folder(file.startsWith("given/") ? "projects" : "solutions", stage)}/${file}`
-    edits[path] = [...(edits[path] ?? []), edit]
-  }
-  return { ...reference, edits }
+  const folderOf = (file: string): string => folder(file.startsWith("given/") ? "projects" : "solutions", stage)
+  return { ...reference, edits: editsIn(folderOf, mutant.edit) }
 }
 
 export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] {

@@ -1,14 +1,11 @@
-import { readFileSync, writeFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
-import { readSkeletons } from "../lib/skeletons.ts"
-import { readSpec } from "../lib/spec.ts"
 import { parseStage, root } from "../lib/stages.ts"
 import { codeSourceOf, findBug } from "../run/load-mutants.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { SuiteRunner } from "../run/suite-runner.ts"
-import { makeSkeletonTree } from "../run/verify/jobs.ts"
-import { parseMutants, type Edit, applyEdits } from "../suite/mutants.ts"
+import { parseMutants, type Edit } from "../suite/mutants.ts"
 import { makeFolder, only } from "./fixtures.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
@@ -77,30 +74,4 @@ test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with a
     config: { seedShift: 4711 },
   })
   expect(checks.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
-})
-
-/** Possible first steps in each project: changes to the skeletons, named after the checks that then pass. */
-const steps = changesIn("tests/first-steps.diff")
-
-const tree = makeSkeletonTree()
-
-test.each(steps)("the first step passes $id but not the next check", async ({ id, edit }) => {
-  const green = id.split(",")
-  const stage = parseStage(String(parseInt(id, 10)))
-  const skeletons = readSkeletons(`projects/${stage.name}`)
-  for (const { file = "index.ts", ...change } of edit) {
-    const path = join(tree, "projects", stage.name, file)
-    writeFileSync(path, applyEdits(readFileSync(path, "utf8"), [change], path))
-  }
-  const all = await runner.list(stage)
-  const next = all[all.findIndex((check) => check.id === green.at(-1)) + 1]?.id ?? ""
-  const checks = await runner.test(stage, { tree, reference: [], fillIn: stage.n }, { select: only(...green, next) })
-  for (const [path, text] of Object.entries(skeletons)) writeFileSync(join(tree, path), text) // for later projects
-  expect(checks.filter(({ failure }) => !failure).map((check) => check.id)).toEqual(green)
-  const { firstStep } = readSpec(stage)
-  for (const named of [green[0], green.at(-1)]) expect(firstStep).toContain(named)
-})
-
-test("each project has a first step", () => {
-  expect(steps.map(({ id }) => parseInt(id, 10))).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])
 })

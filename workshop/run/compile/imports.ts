@@ -50,7 +50,7 @@ export class Imports {
   constructor(source: CodeSource, external: readonly string[] = []) {
     this.#external = external
     this.#source = source
-    this.#files = new StudentFiles(source.tree)
+    this.#files = new StudentFiles(source.tree, source.edits)
   }
 
   readonly plugin: Plugin = {

@@ -1,8 +1,10 @@
 /** Follows names through a student's files, to find where each export is declared and whether it is finished. */
 import { readFileSync, statSync } from "node:fs"
-import { dirname, join, sep } from "node:path"
+import { dirname, join, relative, sep } from "node:path"
 import { memoize } from "../../lib/memoize.ts"
 import { folder, type Stage } from "../../lib/stages.ts"
+import { applyEdits } from "../../suite/mutants.ts"
+import type { Edits } from "../code-source.ts"
 import { outlineOf, type Outline } from "./outline.ts"
 import { promisedBy, type Promised } from "./promises.ts"
 
@@ -20,8 +22,10 @@ export type Attempt = Promised &
 /** The files below one `projects/` folder. Each is read once, so use a new object after a change. */
 export class StudentFiles {
   readonly #tree: string
+  readonly #edits: Edits
 
-  constructor(tree: string) {
+  constructor(tree: string, edits: Edits = {}) {
+    this.#edits = edits
     this.#tree = tree
   }
 
@@ -34,8 +38,11 @@ export class StudentFiles {
     return join(this.#tree, folder("projects", stage), file)
   }
 
-  /** An empty string if there is no such file. */
-  readonly text = memoize((path: string): string => (isFile(path) ? readFileSync(path, "utf8") : ""))
+  /** With the edits applied. An empty string if there is no such file. */
+  readonly text = memoize((path: string): string => {
+    const edits = this.#edits[relative(this.#tree, path).replaceAll(sep, "/")] ?? []
+    return isFile(path) ? applyEdits(readFileSync(path, "utf8"), edits, path) : ""
+  })
 
   outline(path: string): Promise<Outline | undefined> {
     return outlineOf(this.text(path))

@@ -7,10 +7,14 @@ import { root, type Stage } from "../../lib/stages.ts"
 import { applyEdits, type Bug, type Variant } from "../../suite/mutants.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { makeTree } from "../../lib/trees.ts"
+import { coresOf, makeCoreTree, type Core } from "./cores.ts"
+import { firstStepsOf, type FirstStep } from "./first-steps.ts"
 
 /** One run of one suite. */
 export type Job = { readonly stage: Stage } & (
   | { readonly kind: "reference" | "skeleton" }
+  | ({ readonly kind: "core" } & Core)
+  | ({ readonly kind: "first step" } & FirstStep)
   | { readonly kind: "bug"; readonly bug: Bug }
   | { readonly kind: "variants"; readonly variants: readonly Variant[] }
 )
@@ -29,18 +33,25 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   return [
     { stage, kind: "reference" },
     ...groups.map((group): Job => ({ stage, kind: "variants", variants: group })),
+    ...coresOf(stage).map((core): Job => ({ ...core, kind: "core" })),
     { stage, kind: "skeleton" },
+    ...firstStepsOf(stage).map((step): Job => ({ ...step, stage, kind: "first step" })),
     ...bugs.map((bug): Job => ({ stage, kind: "bug", bug })),
   ]
 }
 
-/** @param skeletons  a tree with the original skeletons */
-export function sourceOf(job: Job, skeletons: string): CodeSource {
+/** @param skeletons  a tree from `makeSkeletonTree` */
+export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource> {
+  const student = { tree: skeletons, reference: [], fillIn: job.stage.n }
   switch (job.kind) {
     case "reference":
       return reference
     case "skeleton":
-      return { tree: skeletons, reference: [], fillIn: job.stage.n }
+      return student
+    case "first step":
+      return { ...student, edits: job.edits ?? {} }
+    case "core":
+      return { ...student, tree: await makeCoreTree(job) }
     case "bug":
       return codeSourceOf(job.stage, job.bug)
     case "variants":
@@ -70,9 +81,13 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
   }
 }
 
-/** Creates a tree with the original skeletons. */
+/** Creates a tree with the skeletons. Each gets a comment, since the checks of an untouched optional part would not run at all. */
 export function makeSkeletonTree(): string {
   const tree = makeTree("skeletons")
-  writeFiles(tree, Object.entries(readSkeletons()))
+  const touched = (path: string, text: string): string => (path.endsWith(".ts") ? `${text}// touched\n` : text)
+  writeFiles(
+    tree,
+    Object.entries(readSkeletons()).map(([path, text]) => [path, touched(path, text)] as const),
+  )
   return tree
 }

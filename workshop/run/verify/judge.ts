@@ -3,14 +3,24 @@ import type { Stage } from "../../lib/stages.ts"
 import type { Bug } from "../../suite/mutants.ts"
 import { convincing, type CheckInfo } from "../../suite/protocol.ts"
 import type { CheckOutcome } from "../outcome.ts"
+import type { Core } from "./cores.ts"
+import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
+
+export interface Tally {
+  readonly passed: number
+  readonly failed: number
+}
 
 export interface StageVerdict {
   readonly stage: number
-  readonly reference: { readonly passed: number; readonly failed: number }
-  readonly skeleton: { readonly passed: number; readonly failed: number }
+  readonly reference: Tally
+  readonly skeleton: Tally
   readonly bugs: { readonly total: number; readonly killed: number; readonly survivors: readonly string[] }
   readonly variants: { readonly total: number; readonly passed: number; readonly failed: readonly string[] }
+  /** How many of the cores can be finished alone, and how many first steps do what the spec says. */
+  readonly cores: Tally
+  readonly firstSteps: Tally
   /** One line for each problem. Empty if the suite passes verification. */
   readonly problems: readonly string[]
 }
@@ -30,17 +40,24 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
     job.kind === "variants" ? job.variants.map(({ id }) => ({ id, failures: failuresIn(jobName(job), checks) })) : [],
   )
   const failed = variants.filter(({ failures }) => failures.length > 0)
+  const cores = own.flatMap(([job, checks]) => (job.kind === "core" ? [coreProblems(job, checks)] : []))
+  const steps = own.flatMap(([job, checks]) => (job.kind === "first step" ? [firstStepProblems(job, checks)] : []))
   return {
     stage: stage.n,
-    reference: tally(reference),
-    skeleton: tally(skeleton),
+    reference: tally(reference, ({ failure }) => !failure),
+    skeleton: tally(skeleton, ({ failure }) => !failure),
     bugs: { total: bugs.length, killed: bugs.length - survivors.length, survivors: survivors.map(({ id }) => id) },
     variants: { total: variants.length, passed: variants.length - failed.length, failed: failed.map(({ id }) => id) },
+    cores: tally(cores, ({ length }) => length === 0),
+    firstSteps: tally(steps, ({ length }) => length === 0),
     problems: [
       ...own.flatMap(([job, checks]) => harnessProblems(jobName(job), checks)).slice(0, 1), // it recurs in most runs
       ...failuresIn(`${stage.n} reference`, reference),
       ...ruleProblems(readSpec(stage), reference, bugs),
       ...skeletonProblems(skeleton),
+      ...cores.flat(),
+      ...steps.flat(),
+      ...(readSpec(stage).firstStep === "" ? [`${readSpec(stage).path} has no first step`] : []),
       ...survivors.map(({ id, survival }) => `${id} ${survival ?? ""}`),
       ...failed.flatMap(({ failures }) => failures),
       ...(bugs.length === 0 ? ["no planted bugs: nothing shows that the suite can catch bugs"] : []),
@@ -48,9 +65,15 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
   }
 }
 
-function tally(checks: Checks): { passed: number; failed: number } {
-  const passed = checks.filter(({ failure }) => !failure).length
-  return { passed, failed: checks.length - passed }
+function tally<T>(all: readonly T[], passes: (one: T) => boolean): Tally {
+  const passed = all.filter(passes).length
+  return { passed, failed: all.length - passed }
+}
+
+function coreProblems(core: Core, checks: Checks): readonly string[] {
+  const name = `${core.chapter ?? "the core"} alone`
+  if (checks.length === 0) return [`${name}: it has no checks`]
+  return [...failuresIn(name, checks), ...harnessProblems(name, checks)]
 }
 
 /** Explains why a bug survived. Returns `undefined` if a check that covers one of the broken rules had a `convincing` failure. */

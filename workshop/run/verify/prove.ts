@@ -3,6 +3,8 @@ import type { After } from "../../lib/clean-up.ts"
 import { convincing, defaultConfig, type CheckInfo, type TimeLimits } from "../../suite/protocol.ts"
 import type { CheckOutcome } from "../outcome.ts"
 import { SuiteRunner, type ProjectOptions } from "../suite-runner.ts"
+import { checksOfCore } from "./cores.ts"
+import { checksOfStep } from "./first-steps.ts"
 import { makeSkeletonTree, sourceOf, type Job } from "./jobs.ts"
 import { inParallel } from "../../lib/concurrency.ts"
 
@@ -20,7 +22,7 @@ export async function prove(after: After, jobs: readonly Job[], full: boolean, o
     const runner = new SuiteRunner({ reuse: true })
     after(() => runner.close())
     await inParallel(queue, width, async (job) => {
-      const checks = await runner.test(job.stage, sourceOf(job, skeletons), optionsFor(job, full, costs))
+      const checks = await runner.test(job.stage, await sourceOf(job, skeletons), optionsFor(job, full, costs))
       if (job.kind === "variants" && job.variants.length > 1 && checks.some(({ failure }) => failure))
         queue.unshift(...job.variants.map((variant) => ({ ...job, variants: [variant] }))) // find out which one fails
       else onResult(job, checks)
@@ -47,6 +49,13 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
         all.filter(({ rules }) => rules.some((rule) => breaks.includes(rule))).toSorted((a, b) => cost(a) - cost(b)),
       isEnough: ({ failure }) => failure !== undefined && convincing.has(failure.kind),
     }
+  }
+  const patient = { config: { timeLimits: generousLimits }, retries: "all" } as const
+  if (job.kind === "first step") return { ...patient, select: (all) => checksOfStep(job, all) }
+  if (job.kind === "core") {
+    // This is the reference's code again. The question is only what it needs, so a few seeds are enough.
+    const config = { ...patient.config, thoroughness: full ? 1 : 0.1 }
+    return { ...patient, config, select: (all) => checksOfCore(job, all) }
   }
   const isVariant = job.kind === "variants"
   return {
