@@ -12,6 +12,9 @@ export function withConflicts(step: FullStep): FullStep {
 /** The leader's side. A guard sees each refusal first. Then project 5's handler backs up by one index and retries. */
 export const backtracking: Part<never> = {
   name: "backtracking",
-  guards: { skip: () => notImplemented("backtracking: skip", "11, rule 9") },
+  guards: {
+    skip: (_, { type }) =>
+      type === "AppendEntriesResponse" ? notImplemented("backtracking: skip", "11, rule 9") : undefined,
+  },
   handlers: {},
 }

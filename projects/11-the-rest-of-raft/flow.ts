@@ -20,6 +20,6 @@ export const flow: Part<AppendEntriesResponse> = {
   },
   // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
   rules: {
-    sendMore: () => notImplemented("flow: sendMore", "11, rules 47 to 49"),
+    sendMore: ({ role }) => (role === "leader" ? notImplemented("flow: sendMore", "11, rules 47 to 49") : undefined),
   },
 }

@@ -7,7 +7,12 @@ import type { Part } from "./given/parts.ts"
 
 export const membership: Part<ChangeMembership> = {
   name: "membership",
-  guards: { noVote: () => notImplemented("membership: noVote", "11, rules 27 and 28") },
+  guards: {
+    noVote: (_, { type }) =>
+      type === "electionTimeout" || type === "TimeoutNow"
+        ? notImplemented("membership: noVote", "11, rules 27 and 28")
+        : undefined,
+  },
   handlers: {
     changeMembership: () => notImplemented("membership: changeMembership", "11, rules 20 and 21"),
   },

@@ -25,7 +25,8 @@ const note = (): undefined => notImplemented("prevote: replies to the leader", "
 export const prevote: Part<PreVoteEvent> = {
   name: "prevote",
   guards: {
-    loyal: () => notImplemented("prevote: loyal", "11, rule 36"),
+    loyal: (_, { type }) =>
+      type === "RequestVote" || type === "PreVote" ? notImplemented("prevote: loyal", "11, rule 36") : undefined,
     timesOut: (_, { type }) =>
       type === "electionTimeout" ? notImplemented("prevote: electionTimeout", "11, rules 38 and 41") : undefined,
   },

@@ -22,7 +22,7 @@ export function reads(lease: number | null): Part<Read | Confirm | ConfirmRespon
     },
     // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
     rules: {
-      release: () => notImplemented("reads: release", "11, rules 30 to 34"),
+      release: ({ role }) => (role === "leader" ? notImplemented("reads: release", "11, rules 30 to 34") : undefined),
     },
   }
 }

@@ -1,3 +1,4 @@
+import { isMessage } from "#03-planning"
 import { notImplemented } from "../not-implemented.ts"
 import type { HeartbeatTimeout } from "../03-planning/contract.ts"
 import type { Compact, InstallSnapshot, InstallSnapshotResponse } from "./contract.ts"
@@ -10,6 +11,13 @@ export const maxPart = 65_536
 
 export const snapshots: Part<Compact | InstallSnapshot | InstallSnapshotResponse | HeartbeatTimeout> = {
   name: "snapshots",
+  // Project 7's guard stops a message from an older term before any handler sees it. This guard runs first.
+  guards: {
+    fromThePast: ({ currentTerm }, event) =>
+      isMessage(event) && event.type === "InstallSnapshot" && event.term < currentTerm
+        ? notImplemented("snapshots: fromThePast", "11, rule 16")
+        : undefined,
+  },
   handlers: {
     compact: () => notImplemented("snapshots: compact", "11, rules 10 and 11"),
     InstallSnapshot: () => notImplemented("snapshots: InstallSnapshot", "11, rules 13 to 16"),

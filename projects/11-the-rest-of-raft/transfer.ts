@@ -9,7 +9,8 @@ import type { Part } from "./given/parts.ts"
 export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> = {
   name: "transfer",
   guards: {
-    takeNothingNew: () => notImplemented("transfer: takeNothingNew", "11, rule 44"),
+    takeNothingNew: (_, { type }) =>
+      type === "propose" ? notImplemented("transfer: takeNothingNew", "11, rule 44") : undefined,
   },
   handlers: {
     transferLeadership: () => notImplemented("transfer: transferLeadership", "11, rules 42 and 43"),
