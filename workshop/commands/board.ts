@@ -5,7 +5,7 @@ import { savedResult } from "../run/saved-results.ts"
 import { currentStage, isDone, isStarted } from "../run/progress.ts"
 import { stages, type Stage } from "../lib/stages.ts"
 import { placeOf } from "../lib/files.ts"
-import { languageFor } from "./language.ts"
+import { languageFor } from "../run/language.ts"
 import { formatFirstStep } from "./start.ts"
 import { bold, clip, cyan, dim, green, mark, wrap, yellow } from "../lib/text/style.ts"
 

@@ -1,19 +1,22 @@
-import { existsSync, readdirSync, statSync } from "node:fs"
+import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { join, resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
+import { readIdentity, toClassroom50 } from "../classroom/grade/classroom50.ts"
+import { formatTotal, partsOf, totalOf } from "../classroom/grade/feedback.ts"
 import { findSubmissions } from "../classroom/grade/find-submissions.ts"
-import { partsOf, totalOf } from "../classroom/grade/feedback.ts"
 import { grade as run, type GradeProgress } from "../classroom/grade/grading.ts"
 import { readScheme, type Scheme } from "../classroom/grade/marks.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
-import { allRecords, type StudentRecord, commonFailureOf } from "../classroom/grade/record.ts"
-import { writeReports } from "../classroom/grade/reports.ts"
 import type { Class, Submission } from "../classroom/grade/read-submission.ts"
+import { allRecords, commonFailureOf, isGraded, notGradedIn, type StudentRecord } from "../classroom/grade/record.ts"
+import { writeReports } from "../classroom/grade/reports.ts"
 import { formatProgress } from "../lib/core.ts"
+import { writeAtomically } from "../lib/files.ts"
 import { UsageError, parseStages, type Stage } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
-import { bold, count, dim, mark, messageOf, formatSome } from "../lib/text/style.ts"
+import { bold, count, dim, formatJson, formatSome, mark, messageOf, yellow } from "../lib/text/style.ts"
+import { requireCage } from "../run/cage/cage.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 
 interface GradeOptions {
@@ -24,29 +27,38 @@ interface GradeOptions {
   readonly private?: string
   readonly seconds: number
   readonly memory: number
-  readonly trust?: boolean
+  /** Everybody, or these students. */
+  readonly trust?: true | readonly string[]
   readonly watch?: boolean
+  readonly classroom50?: string
 }
 
 const pollInterval = 10_000
 
 /**
  * `workshop grade`: runs the suites on a class's submissions and writes grades and feedback. With `--watch`, it runs until Ctrl-C.
+ * @returns whether everything was graded
  */
-export async function grade(path: string, options: GradeOptions): Promise<void> {
+export async function grade(path: string, options: GradeOptions): Promise<boolean> {
+  requireCage("grade")
   let found = findSubmissions(path)
-  if (options.watch !== true) return await gradeAll(path, options, found)
+  if (options.classroom50 !== undefined) return await gradeForClassroom50(path, options, found, options.classroom50)
+  if (options.watch !== true) return isAllGraded(await gradeAll(path, options, found))
   for (let graded = ""; ; found = refetch(path) ?? found) {
     if (found.submissions.some(({ commit }) => commit === undefined))
       throw new UsageError(`--watch: ${path} is not a clone of a repository with a branch for each student`)
     const commits = found.submissions.map(({ student, commit = "" }) => `${student} ${commit}`).join("\n")
     if (commits !== graded) await gradeAll(path, options, found)
+    else warnIfStale(found)
     graded = commits
     await wait(pollInterval)
   }
 }
 
-/** Returns `undefined` after an error, since the network may be unavailable for a while. */
+const isAllGraded = (students: readonly StudentRecord[]): boolean =>
+  students.every(({ stages }) => stages.every(isGraded))
+
+/** Returns `undefined` after an error, since `--watch` should keep running. */
 function refetch(path: string): Class | undefined {
   try {
     return findSubmissions(path)
@@ -56,25 +68,40 @@ function refetch(path: string): Class | undefined {
   }
 }
 
-async function gradeAll(path: string, options: GradeOptions, { submissions, left }: Class): Promise<void> {
-  const { on, out, jobs = availableParallelism(), seconds, memory, trust = false, watch = false } = options
+/** Writes `file` only if there is a mark. Classroom 50 shows a failed run as an error, not as 0 points. */
+async function gradeForClassroom50(path: string, options: GradeOptions, found: Class, file: string): Promise<boolean> {
+  const identity = readIdentity(process.env)
+  if (found.submissions.length !== 1)
+    throw new UsageError(`--classroom50: expected one submission, but ${path} has ${found.submissions.length}`)
+  rmSync(file, { force: true })
+  const students = await gradeAll(path, options, found)
+  if (!isAllGraded(students)) return false
+  const records = students.flatMap(({ stages }) => stages.filter(isGraded))
+  writeAtomically(file, formatJson(toClassroom50(identity, records, readScheme(options.private), new Date())))
+  return true
+}
+
+async function gradeAll(path: string, options: GradeOptions, found: Class): Promise<readonly StudentRecord[]> {
+  const { on, out, jobs = availableParallelism(), seconds, memory, watch = false } = options
+  const { submissions, left } = found
   const stages = parseStages(options.stages)
   requireOutFolder(out, path)
   const own = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
+  const names = namesOf(submissions)
+  const trusted = trustedAmong(names, options)
   warnAbout(left, "skipped because they contain no submission")
   warnAboutMissingTimes(submissions, stages, scheme)
   const line = progressLine()
   const started = Date.now()
   const results: GradeProgress[] = []
-  const names = new Set(submissions.map(({ student }) => student))
   const report = (): readonly StudentRecord[] => {
-    const students = allRecords(out).filter(({ student }) => names.has(student))
+    const students = allRecords(out).filter(({ student }) => names.includes(student))
     writeReports(out, students, watch)
     return students
   }
-  const leftOut = await run(
-    { submissions, stages, on, out, jobs, scheme, seconds, memory, trust, private: own },
+  const needTrust = await run(
+    { submissions, stages, on, out, jobs, scheme, seconds, memory, trusted, private: own },
     (result) => {
       results.push(result)
       if (watch && result.known) return
@@ -85,21 +112,29 @@ async function gradeAll(path: string, options: GradeOptions, { submissions, left
   const students = report()
   line.clear()
   printTotals(students)
-  warnAbout(
-    leftOut.map(({ id }) => id),
-    "these checks start the students' programs, so they are neither run nor counted without --trust",
-  )
-  const partly = students.filter(({ remarks }) => remarks.length > 0)
-  warnAbout(namesOf(partly), "some files were ignored, or a project was submitted twice; see the students' feedback")
-  const unloadable = students.filter(({ stages }) => stages.some((record) => commonFailureOf(record) !== undefined))
-  warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
-  const others = allRecords(out).filter(({ student }) => !names.has(student))
+  const what = "these checks start the students' programs, so they are run and counted only with --trust"
+  if (trusted.length < names.length)
+    warnAbout(
+      needTrust.map(({ id }) => id),
+      what,
+    )
+  warnAboutFiles(students)
+  const others = allRecords(out).filter(({ student }) => !names.includes(student))
   warnAbout(namesOf(others), `no longer in ${path}, so omitted from the reports`)
+  warnIfStale(found)
+  printNotGraded(students)
   const unchanged = results.filter(({ known }) => known).length
   const again = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
-  const took = ((Date.now() - started) / 1000).toFixed(1)
-  print(`\n${count(results.length, "result")} in ${took} s${again}`)
+  print(`\n${count(results.length, "result")} in ${((Date.now() - started) / 1000).toFixed(1)} s${again}`)
   print(`${bold(join(out, "report.html"))}${watch ? ", wall.html (for the class)" : ""}, grades.csv, students/`)
+  return students
+}
+
+function trustedAmong(names: readonly string[], { trust = [] }: GradeOptions): readonly string[] {
+  if (trust === true) return names
+  const unknown = trust.find((name) => !names.includes(name))
+  if (unknown === undefined) return names.filter((name) => trust.includes(name))
+  throw new UsageError(`--trust ${unknown}: no such student; expected names separated by spaces: ${formatSome(names)}`)
 }
 
 /** Throws if the folder contains other files or is inside the submissions folder. */
@@ -118,6 +153,18 @@ function warnAboutMissingTimes(submissions: readonly Submission[], stages: reado
     warnAbout(namesOf(timeless), "no late penalty because the submission time is unknown (specify it in a list)")
 }
 
+function warnAboutFiles(students: readonly StudentRecord[]): void {
+  const partly = students.filter(({ remarks }) => remarks.length > 0)
+  warnAbout(namesOf(partly), "some files were ignored, or a project was submitted twice; see the students' feedback")
+  const unloadable = students.filter(({ stages }) => stages.filter(isGraded).some((each) => commonFailureOf(each)))
+  warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
+}
+
+function warnIfStale({ fetchError }: Class): void {
+  if (fetchError !== undefined)
+    print(yellow(`! git fetch failed, so the branches are graded as they were last fetched: ${fetchError}`))
+}
+
 const namesOf = (all: readonly { readonly student: string }[]): readonly string[] => all.map(({ student }) => student)
 
 function warnAbout(names: readonly string[], what: string): void {
@@ -128,10 +175,10 @@ function warnAbout(names: readonly string[], what: string): void {
 function printResult(
   line: ReturnType<typeof progressLine>,
   count: string,
-  { student, record, known }: GradeProgress,
+  { student, result, known }: GradeProgress,
 ): void {
-  const what = `${student}, project ${record.stage}: ${formatProgress(partsOf(record))}`
-  const text = `${count} ${what}${known ? " (unchanged)" : ""}`
+  const what = isGraded(result) ? formatProgress(partsOf(result)) : "not graded"
+  const text = `${count} ${student}, project ${result.stage}: ${what}${known ? " (unchanged)" : ""}`
   if (process.stdout.isTTY) line.show(() => text)
   else print(text)
 }
@@ -139,7 +186,22 @@ function printResult(
 function printTotals(students: readonly StudentRecord[]): void {
   for (const student of students) {
     const { mark: got, worth } = totalOf(student)
-    const sign = got >= worth ? mark.pass : got === 0 ? mark.fail : mark.todo
-    print(`  ${sign} ${student.student} ${dim(`${got} of ${worth}`)}`)
+    if (got === null) print(yellow(`  ! ${student.student} ${formatTotal(student)}`))
+    else {
+      const sign = got >= worth ? mark.pass : got === 0 ? mark.fail : mark.todo
+      print(`  ${sign} ${student.student} ${dim(formatTotal(student))}`)
+    }
   }
+}
+
+function printNotGraded(students: readonly StudentRecord[]): void {
+  const all = students.flatMap((record) =>
+    notGradedIn(record).map((result) => ({ student: record.student, ...result })),
+  )
+  if (all.length === 0) return
+  print(bold(yellow(`\nNot graded: ${count(all.length, "project")}. The next run that includes them tries again.`)))
+  for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
+  const names = new Set(namesOf(all.filter(({ needsTrust }) => needsTrust)))
+  const words = [...names].map((name) => (/^[\w.-]+$/.test(name) ? name : `"${name}"`)).join(" ")
+  if (names.size > 0) print(`Python and Go cannot run in the cage. Read docs/grading.md, then add: --trust ${words}`)
 }

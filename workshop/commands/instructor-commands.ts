@@ -55,8 +55,14 @@ export function addInstructorCommands(program: Command): void {
       "a folder with your own points, deadlines, seeds, checks and planted bugs: see docs/grading.md",
     )
     .option("--watch", "grade each branch as it is pushed and update the pages, until Ctrl-C")
-    .option("--trust", "run submissions with all your permissions, and include the checks that start student programs")
-    .option("--seconds <n>", "the time limit for each project in a submission", integer(1), 300)
+    .option("--trust [students...]", "run these submissions (default: all) outside the cage, as Python and Go require")
+    .option("--classroom50 <file>", "also write the result of a single submission in Classroom 50's format")
+    .option(
+      "--seconds <n>",
+      "how long each project may compute or sleep; waiting for a busy machine does not count",
+      integer(1),
+      300,
+    )
     .option("--memory <n>", "the memory limit for each project in a submission, in MiB", integer(1), 2048)
     .action(call(async () => (await import("./grade.ts")).grade))
 }

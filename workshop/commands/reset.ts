@@ -7,7 +7,7 @@ import { folder, parseStage, root, scratch, UsageError, type Stage } from "../li
 import { print } from "../lib/text/output.ts"
 import { cyan, formatList } from "../lib/text/style.ts"
 import { confirm, type Consent } from "../lib/text/ask.ts"
-import { skeletonIn } from "./language.ts"
+import { skeletonIn } from "../run/language.ts"
 
 /** Has a folder for each time that a project was replaced. Paths below that folder are the same as in the repository. */
 const copiesOf = (stage: Stage): string => join(scratch, "kept", stage.name)

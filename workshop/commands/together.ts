@@ -6,9 +6,11 @@ import { tryTogether, type Outcome } from "../classroom/together/together.ts"
 import { scratch } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
 import { bold, formatList, mark } from "../lib/text/style.ts"
+import { requireCage } from "../run/cage/cage.ts"
 
 /** `workshop together`: runs a class's servers in one cluster and writes a page showing which of them violated a property. */
 export async function together(path: string): Promise<void> {
+  requireCage("together")
   const { submissions } = findSubmissions(path)
   const outcomes: Outcome[] = []
   const { members, verdict } = await tryTogether(submissions, 1000, (outcome) => {

@@ -3,21 +3,26 @@ import { writeSync } from "node:fs"
 import { createInterface, type Interface } from "node:readline"
 import { hasCode } from "../lib/files.ts"
 import { usualOptions, type CheckInfo, type Failure, type RunSettings } from "../suite/protocol.ts"
+import { setUsedTime } from "../suite/watchdog.ts"
 import type { CodeSource } from "./code-source.ts"
 
 /** The messages between a suite's process and its parent. */
 
-/** To the suite's process: load a project, run a check, or use the linked text it requested. */
-export type Request =
-  { readonly load: RunSettings } | { readonly run: string } | { readonly linked: number; readonly text: string }
+/** What a suite's process is asked to do: load a project, or run a check. */
+export type Task = { readonly load: RunSettings } | { readonly run: string }
+
+/** To the suite's process: a task, the linked text that it requested, or the time that it has used, in milliseconds. */
+export type Request = Task | { readonly linked: number; readonly text: string } | { readonly used: number }
 
 /** To the parent: first the list of checks, then a reply to each request, preceded by the check's output. */
 export type Report =
   | { readonly checks: readonly CheckInfo[] }
   | { readonly loaded: true }
   | { readonly printed: string }
-  /** A heartbeat. `isGuarded`: the process is running code that has its own time limit. */
-  | { readonly isGuarded: boolean }
+  /** A heartbeat, with the time limit of the call that is running, if it has one. */
+  | { readonly callLimit: number | null }
+  /** Our own code failed before any project was loaded. */
+  | { readonly fault: string }
   | { readonly link: number; readonly source: CodeSource; readonly entry: string }
   | {
       readonly ran: string
@@ -98,7 +103,7 @@ export function reportReader(
 }
 
 const linked: ((text: string) => void)[] = []
-let handle: (request: Exclude<Request, { linked: number }>) => void = () => undefined
+let handle: (task: Task) => void = () => undefined
 let input: Interface | undefined
 
 /** Reads the parent's requests. When the parent exits, so does this process, along with every process it started. */
@@ -107,9 +112,11 @@ function read(): void {
     .on("line", (line) => {
       const request = JSON.parse(line) as Request
       if ("linked" in request) linked[request.linked]?.(request.text)
+      else if ("used" in request) setUsedTime(request.used)
       else handle(request)
     })
     .on("close", () => {
+      if (isCaged) process.kill(process.pid, "SIGALRM") // a project can close the input, and SIGKILL would look like the system's doing
       process.kill(process.platform === "win32" ? process.pid : -process.pid, "SIGKILL") // see `detached` in `suite-process.ts`
     })
 }

@@ -1,20 +1,23 @@
-import { randomInt } from "node:crypto"
+import { Random } from "../lib/random.ts"
 import type { CheckInfo, Failure, FailureKind, TimeLimits, RunSettings } from "../suite/protocol.ts"
 import type { Cage } from "./cage/cage.ts"
 import { byId, isWrong, type CheckOutcome } from "./outcome.ts"
 import type { CheckReport } from "./messages.ts"
 import { ProcessDied, type SuiteProcess } from "./suite-process.ts"
+import { canMeasureTime } from "./time/stopwatch.ts"
+import { NotGraded } from "./time/watchdog.ts"
 
 export interface RunOptions {
   /** Selects and orders the checks. Default: all. */
   readonly select?: (all: readonly CheckInfo[]) => readonly CheckInfo[]
-  /** Whether to run the checks in random order. */
-  readonly shuffle?: boolean
+  /** A seed for the order of the checks in each group. */
+  readonly shuffle?: number
   readonly onCheck?: (check: CheckOutcome, milliseconds: number) => void
   readonly onOutput?: (text: string, check: string) => void
   readonly isEnough?: (check: CheckOutcome) => boolean
   /** Which checks to retry after a timeout. `first` stops retrying after any other failure, since that bug may cause the timeouts. */
   readonly retries?: "all" | "first"
+  /** For grading: the time that the whole run may use. No limit then depends on how busy the machine is: see `time/stopwatch.ts`. */
   readonly seconds?: number
   /** Runs the suite and an untrusted project in this cage. */
   readonly cage?: Cage
@@ -43,6 +46,9 @@ export class SuiteRun {
   #unloadable: Failure | undefined
   #hasDied = false
   #isOver = false
+  #keepsTime = false
+  /** In milliseconds. */
+  #used = 0
 
   /** @param unloadable  why the project's files cannot be loaded. If this is set, every check fails for this reason */
   constructor(settings: RunSettings, options: RunOptions, processes: ProcessPool, unloadable?: Failure) {
@@ -55,12 +61,12 @@ export class SuiteRun {
   /** @returns the checks that ran, sorted by id */
   async all(checks: readonly CheckInfo[]): Promise<readonly CheckOutcome[]> {
     const { width = 1, seconds, shuffle } = this.#options
-    const end = () => {
-      this.#isOver = true
-      for (const process of this.#open) process.end()
-    }
-    const timer = seconds === undefined ? undefined : setTimeout(end, 1000 * seconds)
-    const queue = shuffle === true ? shuffled(inBatches(checks)) : inBatches(checks)
+    this.#keepsTime = seconds !== undefined && (await canMeasureTime())
+    // Without a way to measure the time used, the clock on the wall ends the run, and there is no telling whose fault that is.
+    const giveUp = () =>
+      this.#end(new NotGraded("time ran out, and `ps` is needed to tell whether the machine was busy"))
+    const timer = seconds === undefined || this.#keepsTime ? undefined : setTimeout(giveUp, 1000 * seconds)
+    const queue = shuffle === undefined ? inBatches(checks) : shuffled(inBatches(checks), shuffle)
     // The longest checks are last, so half of the processes start from the end.
     const lanes = Array.from({ length: Math.min(width, checks.length) }, (_, i) =>
       this.#work(() => (i % 2 === 0 ? queue.shift() : queue.pop())),
@@ -88,6 +94,16 @@ export class SuiteRun {
     if (process) this.#close(process)
   }
 
+  #end(cause?: Error): void {
+    this.#isOver = true
+    for (const process of this.#open) process.end(cause)
+  }
+
+  #charge(milliseconds: number): void {
+    this.#used += milliseconds
+    if (this.#used > 1000 * (this.#options.seconds ?? Infinity)) this.#end()
+  }
+
   #close(process: SuiteProcess): void {
     this.#open.delete(process)
     this.#processes.close(process)
@@ -97,12 +113,13 @@ export class SuiteRun {
   async #load(check: CheckInfo): Promise<SuiteProcess | undefined> {
     const process = await this.#processes.open()
     this.#open.add(process)
+    if (this.#keepsTime) process.keepTime((milliseconds) => this.#charge(milliseconds))
     const isFirst = process.isFresh
     try {
       await process.load({ ...this.#settings, timeLimits: this.#timeLimitsFor(check) })
       return process
     } catch (error) {
-      if (this.#isOver) return process
+      if (this.#isOver && error instanceof ProcessDied) return process
       this.#close(process)
       if (!(error instanceof ProcessDied)) throw error
       if (!isFirst) return await this.#load(check) // an earlier project in this process may be at fault
@@ -114,7 +131,7 @@ export class SuiteRun {
   #timeLimitsFor({ id }: CheckInfo): TimeLimits {
     const { computing, waiting } = this.#settings.timeLimits
     if (this.#retried.has(id)) return { computing: 4 * computing, waiting: 3 * waiting }
-    if (!this.#hasDied) return { computing, waiting }
+    if (!this.#hasDied || this.#keepsTime) return { computing, waiting }
     return { computing: Math.min(computing, 500), waiting: Math.min(waiting, 1000) } // the next process will probably also die
   }
 
@@ -155,8 +172,14 @@ export class SuiteRun {
   }
 }
 
-function shuffled<T>(items: T[]): T[] {
-  return Array.from({ length: items.length }).flatMap(() => items.splice(randomInt(items.length), 1))
+/** Shuffles the checks within each group. The groups keep their order, so that the first ones run even if time runs out. */
+function shuffled(batches: readonly (readonly CheckInfo[])[], seed: number): (readonly CheckInfo[])[] {
+  const random = new Random(seed)
+  const places = batches.map((batch) => {
+    const group = batches.findIndex(([first]) => first?.group === batch[0]?.group)
+    return { batch, place: group + random.next() }
+  })
+  return places.toSorted((a, b) => a.place - b.place).map(({ batch }) => batch)
 }
 
 /** Groups each check with those that must follow it in the same process. */

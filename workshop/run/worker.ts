@@ -7,7 +7,7 @@ import { loadFor, loadProject } from "../suite/load-project.ts"
 import type { Failure } from "../suite/protocol.ts"
 import { keepAlive, watchFromOutside } from "../suite/watchdog.ts"
 import { lockDown } from "./cage/lockdown.ts"
-import { isCaged, listen, mustFail, report, type Report, type Request } from "./messages.ts"
+import { isCaged, listen, mustFail, report, type Report, type Task } from "./messages.ts"
 
 /** The maximum number of `console` calls forwarded per check. Printing is slow and could make a loop look infinite. */
 const maxPrinted = 10
@@ -25,8 +25,8 @@ export function serve(): void {
     console[method] = (...args: unknown[]) => {
       if (printed++ < maxPrinted) report({ printed: format(...args) })
     }
-  watchFromOutside((isGuarded) => {
-    report({ isGuarded })
+  watchFromOutside((callLimit) => {
+    report({ callLimit })
   })
   listen((request) => {
     printed = 0
@@ -35,9 +35,13 @@ export function serve(): void {
   report({ checks: checks.map(({ info }) => info) })
 }
 
-async function answer(request: Exclude<Request, { linked: number }>): Promise<Report> {
+async function answer(request: Task): Promise<Report> {
   if ("load" in request) {
-    if (isCaged) lockDown(process.cwd())
+    try {
+      if (isCaged) lockDown(process.cwd())
+    } catch (error) {
+      return { fault: `the cage cannot be locked on Node ${process.version}: ${String(error)}` }
+    }
     keepAlive() // our own setup must not count against the project's time limit
     await loadProject(request.load)
     return { loaded: true }

@@ -1,9 +1,9 @@
 import { types } from "node:util"
-import { createContext, Script } from "node:vm"
+import { createContext, Script, type RunningScriptOptions } from "node:vm"
 import { running } from "./calls.ts"
 import { fail } from "./failure.ts"
 import { perProject, settings } from "./settings.ts"
-import { cpuTime, guarded } from "./watchdog.ts"
+import { cpuTime, guarded, usedTime } from "./watchdog.ts"
 
 let body: () => unknown
 /** Only code in a `Script` can have a timeout. This script has its own global object, which a project cannot change. */
@@ -17,6 +17,11 @@ const context = createContext({
 /** The number of calls and waits that were interrupted. */
 export const timeouts = perProject(() => ({ count: 0 }))
 
+/** Later limits are shorter after a timeout, except during grading: slow but correct code must not fail because of another check. */
+export function countTimeout(): void {
+  if (usedTime() === undefined) timeouts().count++
+}
+
 /** Whether correct code may have been interrupted in this process. If so, the surrounding code may be in an invalid state. */
 export const interrupted = { ever: false }
 
@@ -24,7 +29,7 @@ export const interrupted = { ever: false }
 export function bounded<T>(body: () => T, timeFactor = 1): T {
   const end = runWithin(body, timeFactor * Math.max(1, settings().thoroughness) * cpuLimit())
   if (end) return end.value
-  timeouts().count++
+  countTimeout()
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the check"
   const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
@@ -39,27 +44,27 @@ const nearly = 0.9
 
 /** Runs `body` for at most `usual` ms of CPU time. Returns null on a timeout. On a busy machine, `body` may run more than once. */
 export function runWithin<T>(body: () => T, usual: number): { readonly value: T } | null {
+  if (usedTime() !== undefined) return runUntil({ breakOnSigint: true }, usual, body) // the parent interrupts it
   for (let time = usual; time <= maxStretch * usual;) {
-    const end = runFor(time, body)
-    if ("value" in end) return end
-    if (end.computed > nearly * usual) return null
+    const before = cpuTime()
+    const end = runUntil({ timeout: Math.min(Math.ceil(time), 2 ** 31 - 1) }, usual, body)
+    const computed = cpuTime() - before
+    if (end || computed > nearly * usual) return end
     interrupted.ever = true
-    time *= Math.min(10, Math.max(2, usual / end.computed))
+    time *= Math.min(10, Math.max(2, usual / computed))
   }
   return null
 }
 
-/** @returns the value, or the CPU time in milliseconds after a timeout */
-function runFor<T>(milliseconds: number, toRun: () => T): { readonly value: T } | { readonly computed: number } {
-  const before = cpuTime()
+/** @returns null if it was stopped by `stop` */
+function runUntil<T>(stop: RunningScriptOptions, limit: number, toRun: () => T): { readonly value: T } | null {
   body = toRun
   running.calls = []
   try {
-    const timeout = Math.min(Math.ceil(milliseconds), 2 ** 31 - 1)
-    return { value: guarded(() => script.runInContext(context, { timeout, displayErrors: false }) as T) }
+    return { value: guarded(limit, () => script.runInContext(context, { ...stop, displayErrors: false }) as T) }
   } catch (error) {
     if (!isTimeout(error)) throw error
-    return { computed: cpuTime() - before }
+    return null
   }
 }
 
@@ -72,5 +77,9 @@ function cpuLimit(): number {
 
 /** The error comes from the script's context, which has its own `Error`. */
 function isTimeout(error: unknown): boolean {
-  return types.isNativeError(error) && "code" in error && error.code === "ERR_SCRIPT_EXECUTION_TIMEOUT"
+  return (
+    types.isNativeError(error) &&
+    "code" in error &&
+    /^ERR_SCRIPT_EXECUTION_(TIMEOUT|INTERRUPTED)$/.test(String(error.code))
+  )
 }

@@ -1,8 +1,9 @@
-import { timeouts } from "./time-limit.ts"
+import { countTimeout, timeouts } from "./time-limit.ts"
 import { running, type Call } from "./calls.ts"
 import { CheckFailure } from "./failure.ts"
 import { every, isIdle } from "./idle.ts"
 import { settings } from "./settings.ts"
+import { usedTime } from "./watchdog.ts"
 
 /** Waits for `promise`. On a timeout, the failure message includes `what`. */
 export async function awaiting<T>(what: Call | string, promise: Promise<T>): Promise<T> {
@@ -67,17 +68,19 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
   const most = timeFactor * (timeouts().count > 0 ? Math.min(patience.waiting, 1000) : patience.waiting)
   const deadline = new Promise<never>((_, reject) => {
     let [waited, silent] = [0, 0]
+    const start = usedTime() ?? 0
+    const isLate = (): boolean => waited >= most && (usedTime() ?? Infinity) - start >= most
     timer = every(tick, () => {
       waited += tick
       silent = isIdle() ? silent + tick : 0
-      if (waited < most && silent < silence) return
+      if (!isLate() && silent < silence) return
       const { awaited = "an event that never occurred" } = running
       const what = typeof awaited === "string" ? awaited : `\`${awaited.name}\` to settle`
       if (silent >= silence) {
         reject(new CheckFailure({ kind: "stuck", summary: `gave up waiting for ${what}: no pending I/O` }))
         return
       }
-      timeouts().count++
+      countTimeout()
       reject(new CheckFailure({ kind: "late", summary: `waited ${most / 1000} s for ${what}` }))
     })
   })

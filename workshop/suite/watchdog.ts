@@ -8,25 +8,25 @@ export function cpuTime(): number {
 
 /** An infinite loop in a callback blocks all timers, so the parent kills a suite's process if it stops sending heartbeats. */
 
-let notifyParent: (isGuarded: boolean) => void = () => undefined
-let isGuarded = false
+let notifyParent: (callLimit: number | null) => void = () => undefined
+let callLimit: number | null = null
 let lastBeat = 0
 const now = performance.now.bind(performance) // a check may temporarily replace the original
 
-/** @param notify  tells the parent that this process is alive, and whether it is running code that has its own time limit */
+/** @param notify  tells the parent that this process is alive, and the time limit of the call that is running */
 export function watchFromOutside(notify: typeof notifyParent): void {
   notifyParent = notify
   every(200, keepAlive)
 }
 
-/** Runs code that has its own time limit, so that the parent does not need to watch it. */
-export function guarded<T>(body: () => T): T {
-  const outer = isGuarded
-  notifyParent((isGuarded = true))
+/** Runs code that has its own time limit, in milliseconds. */
+export function guarded<T>(limit: number, body: () => T): T {
+  const outer = callLimit
+  notifyParent((callLimit = limit))
   try {
     return body()
   } finally {
-    notifyParent((isGuarded = outer))
+    notifyParent((callLimit = outer))
   }
 }
 
@@ -34,5 +34,14 @@ export function guarded<T>(body: () => T): T {
 export function keepAlive(): void {
   if (now() - lastBeat < 200) return
   lastBeat = now()
-  notifyParent(isGuarded)
+  notifyParent(callLimit)
+}
+
+let used: number | undefined
+
+/** During grading, the parent keeps the time. This is how much this process has used, in milliseconds; otherwise `undefined`. */
+export const usedTime = (): number | undefined => used
+
+export function setUsedTime(milliseconds: number): void {
+  used = milliseconds
 }

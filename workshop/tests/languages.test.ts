@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
 import type { Project } from "../../projects/04-the-log/contract.ts"
 import { readSubmission } from "../classroom/grade/read-submission.ts"
-import { addShared, fileIn, skeletonIn } from "../commands/language.ts"
+import { addShared, fileIn, skeletonIn } from "../run/language.ts"
 import { parseStage, root, stages } from "../lib/stages.ts"
 import { layOut, codeSourceFor, type Subject } from "../run/code-source.ts"
 import { bundleProject } from "../run/bundle.ts"
@@ -104,7 +104,7 @@ test.skipIf(!hasPython)("`grade` runs other languages only with --trust", async 
   const judged = async (trust: boolean): Promise<readonly unknown[]> =>
     (await makeJudge({ trust }).judge(stage, files, only("4d.3"))).map(({ failure }) => failure?.summary)
   expect(await judged(true)).toEqual([undefined])
-  expect(await judged(false)).toEqual([expect.stringMatching(/in python .* grade them in a container, with --trust/)])
+  await expect(judged(false)).rejects.toThrow("it uses python")
 })
 
 describe.skipIf(!hasPython)("a program that", () => {

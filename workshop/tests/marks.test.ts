@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest"
 import { grade } from "../classroom/grade/grading.ts"
 import { markOf, readScheme } from "../classroom/grade/marks.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
-import { allRecords } from "../classroom/grade/record.ts"
+import { allRecords, isGraded } from "../classroom/grade/record.ts"
 import { readSubmission } from "../classroom/grade/read-submission.ts"
 import { furtherRules } from "../lib/core.ts"
 import { readSpec } from "../lib/spec.ts"
@@ -76,8 +76,11 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
   const marks = async (n: string, worth = 10, from = submissions) => {
     const scheme = { ...readScheme(), worth: { [n]: worth } }
     const more = { submissions: from, out: join(scratch, "grades"), jobs: 1, scheme, stages: parseStages(n) }
-    await grade({ ...judgeOptions, ...more, on: "reference" }, (progress) => known.push(progress.known))
-    return allRecords(more.out).map(({ student, stages }) => [student, ...stages.map(({ mark }) => mark)])
+    await grade({ ...judgeOptions, ...more, on: "reference", trusted: [] }, (progress) => known.push(progress.known))
+    return allRecords(more.out).map(({ student, stages }) => [
+      student,
+      ...stages.filter(isGraded).map(({ mark }) => mark),
+    ])
   }
   expect(await marks("4")).toEqual([
     ["projects", 0],

@@ -22,7 +22,7 @@ export function submissionsInBranches(clone: string, scratch: string): Class {
     }
   }
   const refs = "refs/remotes/origin"
-  if (run("remote").split("\n").includes("origin")) run("fetch", "--quiet", "--prune", "origin")
+  const fetchError = run("remote").split("\n").includes("origin") ? fetchInto(clone) : undefined
   const lines = run("for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", refs).split("\n")
   const branches = lines.flatMap((line) => {
     const [commit = "", name = ""] = line.split(" ")
@@ -34,5 +34,16 @@ export function submissionsInBranches(clone: string, scratch: string): Class {
     if (!existsSync(folder)) run("archive", "--format=tar", `--output=${folder}`, commit, "projects")
     return { student: name.replaceAll("/", "-"), folder, submitted: null, commit }
   })
-  return { submissions, left: branches.filter((each) => !begun.includes(each)).map(({ name }) => name) }
+  if (submissions.length === 0 && fetchError !== undefined) throw new UsageError(`${clone}: ${fetchError}`)
+  return { submissions, left: branches.filter((each) => !begun.includes(each)).map(({ name }) => name), fetchError }
+}
+
+/** Returns git's message if it fails. Grading goes on, since a container may have neither a network nor write access. */
+function fetchInto(clone: string): string | undefined {
+  try {
+    git(clone, ["fetch", "--quiet", "--prune", "origin"])
+    return undefined
+  } catch (error) {
+    return /^(?:fatal|error): (.*)/m.exec(messageOf(error))?.[1] ?? messageOf(error)
+  }
 }

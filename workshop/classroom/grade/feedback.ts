@@ -1,19 +1,30 @@
 import { splitCore, formatProgress, type CoreAndFurther } from "../../lib/core.ts"
 import { specOf } from "../../lib/spec.ts"
 import { parseStage } from "../../lib/stages.ts"
-import { commonFailureOf, type CheckRecord, type Marks, type StageRecord, type StudentRecord } from "./record.ts"
+import {
+  commonFailureOf,
+  isGraded,
+  type CheckRecord,
+  type StageRecord,
+  type StageResult,
+  type StudentRecord,
+} from "./record.ts"
 import { hundredths } from "./marks.ts"
 
 export function formatFeedback(student: StudentRecord): string {
-  const { mark, worth } = totalOf(student)
   const remarks = student.remarks.map((remark) => `- ${remark}\n`).join("")
-  const projects = student.stages.map((record) => {
-    return `## Project ${headingOf(record.stage)}: ${record.mark} of ${record.worth}\n\n${formatStageFeedback(record)}`
+  const projects = student.stages.map((result) => {
+    const mark = isGraded(result) ? `${result.mark} of ${result.worth}` : "not graded"
+    return `## Project ${headingOf(result.stage)}: ${mark}\n\n${formatStageFeedback(result)}`
   })
-  return [`# ${student.student}: ${mark} of ${worth}\n`, remarks, ...projects].filter((part) => part !== "").join("\n")
+  return [`# ${student.student}: ${formatTotal(student)}\n`, remarks, ...projects]
+    .filter((part) => part !== "")
+    .join("\n")
 }
 
-export function formatStageFeedback(record: StageRecord): string {
+export function formatStageFeedback(record: StageResult): string {
+  if (!isGraded(record))
+    return `This project has no mark yet, and that is not your fault:\n\n${quoted(record.notGraded)}\n`
   const { points, maxPoints, late, commit, checks } = record
   const parts = partsOf(record)
   const off = late === 0 ? "" : `, ${late}% late penalty`
@@ -47,7 +58,15 @@ export const partsOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRec
 
 export const headingOf = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 
-export function totalOf({ stages }: StudentRecord): Pick<StageRecord, "mark" | "worth"> {
-  const sum = (field: keyof Marks) => hundredths(stages.reduce((total, record) => total + record[field], 0))
-  return { mark: sum("mark"), worth: sum("worth") }
+/** `mark` is `null` if a project was not graded, since the sum of the others would count it as 0. */
+export function totalOf({ stages }: StudentRecord): { readonly mark: number | null; readonly worth: number } {
+  const sum = (values: readonly number[]): number => hundredths(values.reduce((total, value) => total + value, 0))
+  const mark = stages.every(isGraded) ? sum(stages.map((record) => record.mark)) : null
+  return { mark, worth: sum(stages.map(({ worth }) => worth)) }
+}
+
+export function formatTotal(student: StudentRecord): string {
+  const { mark, worth } = totalOf(student)
+  if (mark !== null) return `${mark} of ${worth}`
+  return student.stages.some(isGraded) ? "partly not graded" : "not graded"
 }

@@ -1,65 +1,117 @@
 import { createHash } from "node:crypto"
 import { isInterrupted, withCleanUp } from "../../lib/clean-up.ts"
-import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
-import type { Stage } from "../../lib/stages.ts"
-import { limitBundler } from "../../run/cage/cage.ts"
-import type { CheckInfo } from "../../suite/protocol.ts"
-import { markOf, type Scheme } from "./marks.ts"
-import { readRecord, writeRecord, type StageRecord, toCheckRecord } from "./record.ts"
-import { SubmissionJudge, type JudgeOptions } from "./submission-judge.ts"
-import { readSubmission, type Submission } from "./read-submission.ts"
 import { inParallel } from "../../lib/concurrency.ts"
+import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
+import { memoize } from "../../lib/memoize.ts"
+import type { Stage } from "../../lib/stages.ts"
+import { messageOf } from "../../lib/text/style.ts"
+import { limitBundler } from "../../run/cage/cage.ts"
+import { NotGraded } from "../../run/time/watchdog.ts"
+import type { CheckInfo } from "../../suite/protocol.ts"
+import { markOf, worthOf, type Scheme } from "./marks.ts"
+import { readSubmission, type Submission, type SubmittedFiles } from "./read-submission.ts"
+import { isGraded, readRecord, toCheckRecord, writeRecord, type StageRecord, type StageResult } from "./record.ts"
+import { NeedsTrust, SubmissionJudge, type JudgeOptions } from "./submission-judge.ts"
 
-export interface GradeOptions extends JudgeOptions {
+export interface GradeOptions extends Omit<JudgeOptions, "trust"> {
   readonly submissions: readonly Submission[]
   readonly stages: readonly Stage[]
   readonly out: string
   readonly jobs: number
   readonly scheme: Scheme
+  /** The students whose submissions run without a cage. */
+  readonly trusted: readonly string[]
 }
 
 export interface GradeProgress {
   readonly student: string
-  readonly record: StageRecord
+  readonly result: StageResult
+  /** Whether the result comes from an earlier run. */
   readonly known: boolean
 }
 
 /**
- * Grades every submission and writes each result to disk immediately. Unchanged submissions are not run again.
- * @returns the checks that did not run because submissions are untrusted
+ * Grades every submission and writes each result to disk immediately. Unchanged submissions are not run again, unless they were not
+ * graded.
+ * @returns the checks that count only for trusted submissions
  */
 export async function grade(
   options: GradeOptions,
   onProgress: (progress: GradeProgress) => void,
 ): Promise<readonly CheckInfo[]> {
-  const { submissions, stages, on, out, jobs, seconds, memory, private: own, scheme } = options
-  if (!options.trust) await limitBundler()
+  const { submissions, stages, jobs, trusted } = options
+  if (trusted.length < submissions.length) await limitBundler()
   return await withCleanUp(async (after) => {
     after(() => {
       if (isInterrupted()) process.stderr.write("\ninterrupted: run the same command again to continue\n")
     })
-    const config = { seedShift: scheme.seeds, ...options.config }
-    const judge = new SubmissionJudge({ ...options, config })
-    after(() => judge.close())
-    const all = await Promise.all(stages.map((stage) => judge.checksOf(stage)))
-    const ours = [versionOf(), own.digest, on, seconds, memory, scheme.seeds, options.trust].join("\n")
-    await inParallel([...submissions], jobs, async (submission) => {
-      const { student, submitted } = submission
-      const { files, commit, digest, remarks } = readSubmission(submission, stages)
-      const records = new Map(readRecord(out, student)?.stages.map((record) => [record.stage, record]))
-      for (const stage of stages) {
-        const key = createHash("sha256").update([ours, digest, stage.name].join("\n")).digest("hex")
-        const known = [...records.values()].find((each) => each.key === key)
-        const checks = known?.checks ?? (await judge.judge(stage, files)).map(toCheckRecord)
-        const marks = markOf(stage, checks, submitted, scheme) // always recomputed, since the scheme may have changed
-        const record = { stage: stage.n, key, commit: known?.commit ?? commit, checks, ...marks }
-        const sorted = [...records.set(stage.n, record).values()].toSorted((a, b) => a.stage - b.stage)
-        writeRecord(out, { student, commit, submitted, remarks, stages: sorted })
-        onProgress({ student, record, known: known !== undefined })
-      }
+    const config = { seedShift: options.scheme.seeds, ...options.config }
+    const judgeFor = memoize((trust: boolean) => {
+      const judge = new SubmissionJudge({ ...options, config, trust })
+      after(() => judge.close())
+      return judge
     })
-    return all.flat().filter((check) => !judge.canRun(check))
+    const first = judgeFor(trusted.length === submissions.length)
+    const all = await Promise.all(stages.map((stage) => first.checksOf(stage)))
+    const context = { ...options, judgeFor, version: versionOf() }
+    await inParallel([...submissions], jobs, (submission) => gradeStudent(context, submission, onProgress))
+    return all.flat().filter(({ startsPrograms }) => startsPrograms)
   })
+}
+
+interface Context extends GradeOptions {
+  readonly judgeFor: (trust: boolean) => SubmissionJudge
+  /** A hash of the suites, the solutions and the command. */
+  readonly version: string
+}
+
+async function gradeStudent(
+  context: Context,
+  submission: Submission,
+  onProgress: (progress: GradeProgress) => void,
+): Promise<void> {
+  const { stages, out, scheme } = context
+  const { student, submitted } = submission
+  const results = new Map(readRecord(out, student)?.stages.map((result) => [result.stage, result]))
+  let read: SubmittedFiles | undefined
+  for (const stage of stages) {
+    const before = results.get(stage.n)
+    const earlier = before && isGraded(before) ? before : undefined
+    let result: StageResult
+    try {
+      read ??= readSubmission(submission, stages)
+      const { key, commit, checks } = await runUnlessKnown(context, student, stage, read, earlier)
+      // The marks are always recomputed, since the scheme may have changed.
+      result = { stage: stage.n, key, commit, checks, ...markOf(stage, checks, submitted, scheme) }
+    } catch (error) {
+      const notGraded = error instanceof NotGraded ? error.message : `the grader failed: ${messageOf(error)}`
+      result = { stage: stage.n, worth: worthOf(stage, scheme), notGraded, needsTrust: error instanceof NeedsTrust }
+    }
+    const sorted = [...results.set(stage.n, result).values()].toSorted((a, b) => a.stage - b.stage)
+    writeRecord(out, { student, commit: read?.commit ?? null, submitted, remarks: read?.remarks ?? [], stages: sorted })
+    onProgress({ student, result, known: isGraded(result) && result.key === earlier?.key })
+  }
+}
+
+async function runUnlessKnown(
+  { version, private: own, on, seconds, memory, scheme, trusted, judgeFor }: Context,
+  student: string,
+  stage: Stage,
+  { files, digest, commit }: SubmittedFiles,
+  earlier: StageRecord | undefined,
+): Promise<Pick<StageRecord, "key" | "commit" | "checks">> {
+  const keyFor = (trust: boolean): string => {
+    const parts = [version, own.digest, on, seconds, memory, scheme.seeds, trust, digest, stage.name]
+    return createHash("sha256").update(parts.join("\n")).digest("hex")
+  }
+  const trust = trusted.includes(student)
+  if (earlier?.key === keyFor(trust)) return earlier
+  try {
+    return { key: keyFor(trust), commit, checks: (await judgeFor(trust).judge(stage, files)).map(toCheckRecord) }
+  } catch (error) {
+    if (error instanceof NeedsTrust && earlier?.key === keyFor(true)) return earlier // from a run with --trust, perhaps in a container
+    throw error
+  }
 }
 
 const versionOf = (): string =>

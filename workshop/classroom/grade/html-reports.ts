@@ -1,6 +1,6 @@
 import { isComplete, formatProgress } from "../../lib/core.ts"
-import { formatFeedback, partsOf, headingOf, totalOf } from "./feedback.ts"
-import { commonFailureOf, type StageRecord, type StudentRecord } from "./record.ts"
+import { formatFeedback, formatTotal, partsOf, headingOf } from "./feedback.ts"
+import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "./record.ts"
 import { count } from "../../lib/text/style.ts"
 
 /** Formats the class report as a single file, with a row for each student and a column for each project. */
@@ -11,17 +11,17 @@ export function formatReportPage(
 ): string {
   const columns = graded.map((n) => ({ title: escapeHtml(headingOf(n)), records: recordsOf(students, n) }))
   const means = columns.map(({ records }) => {
+    if (records.length === 0) return "<td>–</td>"
     const sum = records.reduce((total, { points, maxPoints }) => total + points / maxPoints, 0)
     return formatCell(sum / records.length, `${records.length} graded`)
   })
   const rows = students.map((student) => {
-    const { mark, worth } = totalOf(student)
     const name = `<a href="#${anchor(student)}">${escapeHtml(student.student)}</a>`
-    return `<tr><th>${name}</th>${formatCells(student, graded)}<td>${mark} of ${worth}</td></tr>`
+    return `<tr><th>${name}</th>${formatCells(student, graded)}<td>${formatTotal(student)}</td></tr>`
   })
   return formatPage(
     count(students.length, "student"),
-    `<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Click a name to see what failed.</p>
+    `${formatNotGraded(students)}<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Click a name to see what failed.</p>
 <div class="scroll"><table>
 <tr><th>student</th>${formatHeadings(graded)}<th>total</th></tr>
 ${rows.join("\n")}
@@ -58,12 +58,22 @@ ${body}
 }
 
 const recordsOf = (students: readonly StudentRecord[], n: number): readonly StageRecord[] =>
-  students.flatMap(({ stages }) => stages.filter(({ stage }) => stage === n))
+  students.flatMap(({ stages }) => stages.filter(isGraded).filter(({ stage }) => stage === n))
+
+function formatNotGraded(students: readonly StudentRecord[]): string {
+  const lines = students.flatMap((each) =>
+    notGradedIn(each).map(({ stage, notGraded }) => `${each.student}, project ${stage}: ${notGraded}`),
+  )
+  if (lines.length === 0) return ""
+  const items = lines.map((line) => `<li>${escapeHtml(line)}</li>`).join("")
+  return `<div class="not-graded"><h2>Not graded</h2><p>These projects have no mark. The next run tries again.</p><ul>${items}</ul></div>\n`
+}
 
 function formatCells(student: StudentRecord, graded: readonly number[]): string {
   const cells = graded.map((n) => {
     const record = student.stages.find(({ stage }) => stage === n)
     if (!record) return "<td>–</td>"
+    if (!isGraded(record)) return '<td class="not-graded">not graded</td>'
     if (record.checks.every(({ unwritten }) => unwritten)) return "<td>not started</td>"
     const share = record.worth === 0 ? record.points / record.maxPoints : record.mark / record.worth
     const parts = partsOf(record)
@@ -104,6 +114,8 @@ body { margin: 2rem auto; max-width: 75rem; padding: 0 1rem; }
 th { font-weight: 500; text-align: left; vertical-align: bottom; padding: .3rem .6rem; }
 td { text-align: right; white-space: nowrap; padding: .3rem .6rem; border-radius: 4px; }
 td[style] { background: light-dark(hsl(var(--hue) 65% 80%), hsl(var(--hue) 45% 28%)); }
+.not-graded { outline: 3px solid light-dark(#b45309, #fbbf24); outline-offset: -3px; font-weight: 600; }
+div.not-graded { padding: .2rem 1.2rem; font-weight: 400; }
 .wall { font-size: 1.8rem; }
 .wall td:not([style]) { text-align: left; }
 pre { white-space: pre-wrap; overflow-wrap: anywhere; font-size: .85rem; border-top: 1px solid; padding-top: 1rem; }

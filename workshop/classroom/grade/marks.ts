@@ -70,10 +70,12 @@ function withoutAccidents(checks: readonly CheckRecord[]): readonly CheckRecord[
   return checks.map((check) => (isAccident(check) ? { ...check, passed: false } : check))
 }
 
+export const worthOf = ({ n }: Stage, scheme: Scheme): number => scheme.worth[n] ?? 10
+
 /** Computes the marks for a project. `submitted` is in milliseconds since 1970, or `null` if unknown. */
-export function markOf({ n }: Stage, checks: readonly CheckRecord[], submitted: number | null, scheme: Scheme): Marks {
-  const [worth, late] = [scheme.worth[n] ?? 10, latePenalty(scheme, n, submitted)]
-  const { core, further } = splitCore(specOf(n), withoutAccidents(checks))
+export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: number | null, scheme: Scheme): Marks {
+  const [worth, late] = [worthOf(stage, scheme), latePenalty(scheme, stage.n, submitted)]
+  const { core, further } = splitCore(specOf(stage.n), withoutAccidents(checks))
   const maxPoints = pointsOf(core)
   const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
   const points = hundredths(earned(core) + bonus)

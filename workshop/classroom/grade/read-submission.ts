@@ -3,7 +3,7 @@ import { basename, join, posix } from "node:path"
 import { stages, type Stage } from "../../lib/stages.ts"
 import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
-import { hashFiles } from "../../lib/files.ts"
+import { hasCode, hashFiles } from "../../lib/files.ts"
 
 export interface Submission {
   readonly student: string
@@ -19,6 +19,8 @@ export interface Submission {
 export interface Class {
   readonly submissions: readonly Submission[]
   readonly left: readonly string[]
+  /** Why the branches of a clone may be out of date. */
+  readonly fetchError?: string | undefined
 }
 
 /** A submission's files, keyed by paths that start with `projects/`. */
@@ -34,6 +36,9 @@ export interface SubmittedFiles {
 }
 
 const limits = { files: 2_000, source: 250_000, bytes: 20 * 2 ** 20, depth: 17, entries: 50_000, remarks: 20 }
+
+/** These errors say nothing about the submission, so its files must not be treated as missing. */
+const machineFaults = ["EACCES", "EIO", "EMFILE", "ENFILE", "ENOMEM", "ESTALE"]
 
 const ignored = (path: string, why: string): string => oneLine(`${path} was ignored: ${why}`)
 
@@ -68,6 +73,7 @@ export function readSubmission({ folder, commit }: Submission, wanted: readonly 
         files.set(to, withoutMaps(read()))
         total += size
       } catch (error) {
+        if (hasCode(error, machineFaults)) throw error
         remarks.push(ignored(to, messageOf(error)))
       }
   }
@@ -97,6 +103,7 @@ function filesIn(folder: string, remarks: string[]): readonly SubmittedFile[] {
           found.push({ ...file, path: posix.join(path, file.path) })
       else found.push({ path, size: stat.size, time: stat.mtimeMs, read: () => readFileSync(there) })
     } catch (error) {
+      if (hasCode(error, machineFaults)) throw error
       const why = isArchive(String(there)) ? `it cannot be unpacked (${messageOf(error)})` : messageOf(error)
       remarks.push(ignored(path || basename(folder), why))
     }

@@ -37,18 +37,34 @@ const stageRecord = marks.extend({
   checks: z.array(check),
 })
 
+/** A project that has no mark, for a reason that is not the submission's fault. The next run tries again. */
+const notGradedRecord = z.object({
+  stage: z.number(),
+  worth: z.number(),
+  /** The reason. Students can read it too. */
+  notGraded: z.string(),
+  needsTrust: z.boolean(),
+})
+
 const studentRecord = z.object({
   student: z.string(),
   commit: z.string().nullable(),
   submitted: z.number().nullable(),
   remarks: z.array(z.string()).readonly(),
-  stages: z.array(stageRecord),
+  stages: z.array(z.union([stageRecord, notGradedRecord])),
 })
 
 export type Marks = z.infer<typeof marks>
 export type CheckRecord = z.infer<typeof check>
 export type StageRecord = z.infer<typeof stageRecord>
+export type NotGradedRecord = z.infer<typeof notGradedRecord>
+export type StageResult = StageRecord | NotGradedRecord
 export type StudentRecord = z.infer<typeof studentRecord>
+
+export const isGraded = (result: StageResult): result is StageRecord => !("notGraded" in result)
+
+export const notGradedIn = ({ stages }: StudentRecord): readonly NotGradedRecord[] =>
+  stages.filter((result) => "notGraded" in result)
 
 export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcome): CheckRecord {
   const base = { id, title, rules: [...rules], points, passed: failure === undefined }

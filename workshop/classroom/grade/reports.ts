@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { formatReportPage, formatWallPage } from "./html-reports.ts"
 import { formatFeedback, formatStageFeedback, headingOf, totalOf } from "./feedback.ts"
-import { folderOf, type StudentRecord } from "./record.ts"
+import { folderOf, isGraded, type StudentRecord } from "./record.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
 /** Writes the HTML report, the CSV file and each student's feedback. `isLive` adds `wall.html` and makes the pages auto-refresh. */
@@ -23,9 +23,12 @@ function formatCsv(students: readonly StudentRecord[], graded: readonly number[]
   const head = ["student", "commit", "submitted", ...graded.map((n) => `project ${n}`), "total", "of"]
   const rows = students.map((student) => {
     const { mark, worth } = totalOf(student)
-    const marks = graded.map((n) => student.stages.find(({ stage }) => stage === n)?.mark ?? "")
+    const marks = graded.map((n) => {
+      const result = student.stages.find(({ stage }) => stage === n)
+      return result === undefined ? "" : isGraded(result) ? result.mark : "not graded"
+    })
     const when = student.submitted === null ? "" : new Date(student.submitted).toISOString()
-    return [student.student, student.commit ?? "", when, ...marks, mark, worth]
+    return [student.student, student.commit ?? "", when, ...marks, mark ?? "not graded", worth]
   })
   return [head, ...rows].map((row) => row.map(formatCsvCell).join(",") + "\r\n").join("")
 }
@@ -40,10 +43,9 @@ function formatCsvCell(value: string | number): string {
 function toGradescope(student: StudentRecord): unknown {
   const tests = student.stages.map((record) => ({
     name: headingOf(record.stage),
-    score: record.mark,
-    max_score: record.worth,
+    ...(isGraded(record) && { score: record.mark, max_score: record.worth }),
     output: formatStageFeedback(record),
     output_format: "md",
   }))
-  return { score: totalOf(student).mark, output: student.remarks.join("\n"), visibility: "visible", tests }
+  return { score: totalOf(student).mark ?? undefined, output: student.remarks.join("\n"), visibility: "visible", tests }
 }

@@ -1,25 +1,28 @@
 import { withCleanUp } from "../../lib/clean-up.ts"
-import { languageOf } from "../../lib/files.ts"
+import { hasCode, languageOf } from "../../lib/files.ts"
+import { readSpec } from "../../lib/spec.ts"
 import { UsageError, type Stage } from "../../lib/stages.ts"
-import { openCage } from "../../run/cage/cage.ts"
+import { messageOf } from "../../lib/text/style.ts"
 import { removeTree } from "../../lib/trees.ts"
-import { layOut, codeSourceFor, type EarlierProjects } from "../../run/code-source.ts"
 import { linkedFor } from "../../raft/link/link.ts"
+import { BrokenSuite } from "../../run/bundle-suite.ts"
+import { openCage } from "../../run/cage/cage.ts"
+import { layOut, codeSourceFor, type EarlierProjects, type Subject } from "../../run/code-source.ts"
 import { mustFail } from "../../run/messages.ts"
+import type { CheckOutcome } from "../../run/outcome.ts"
 import type { RunOptions } from "../../run/suite-run.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { runnableChecks } from "../../run/test-session.ts"
-import { BrokenSuite } from "../../run/bundle-suite.ts"
-import type { CheckInfo, Failure, TestConfig } from "../../suite/protocol.ts"
+import { NotGraded } from "../../run/time/watchdog.ts"
+import { ruleProblems } from "../../run/verify/judge.ts"
+import type { CheckInfo, Failure, FailureKind, TestConfig } from "../../suite/protocol.ts"
+import { languageUsed, ourSubmission } from "./our-submission.ts"
 import type { Private } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
-import { readSpec } from "../../lib/spec.ts"
-import { ruleProblems } from "../../run/verify/judge.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
 
 export interface JudgeOptions {
   readonly on: EarlierProjects
-  /** The time limit for each project in a submission. */
+  /** The time that each project in a submission may use. */
   readonly seconds: number
   readonly config?: Partial<TestConfig>
   readonly private: Private
@@ -29,25 +32,49 @@ export interface JudgeOptions {
   readonly trust: boolean
 }
 
+/** The cage cannot run an interpreter or a compiler. */
+export class NeedsTrust extends NotGraded {
+  constructor(language: string) {
+    super(`it uses ${language}, which the instructor grades separately`)
+  }
+}
+
 const suiteWasChanged: Failure = {
   kind: "broken",
   summary: "result invalid: a check designed to fail has passed, so this project has tampered with the suite",
 }
 
-/** Runs suites on submissions like `workshop test`, but in a cage: see ADR 24. */
+/** The failures that a fault in the machine, the cage or the suite could also cause. */
+const doubtful: readonly FailureKind[] = ["threw", "load", "hung", "stuck", "late", "crashed", "harness"]
+
+/** A submission can have a file where we need a folder, or the reverse, or a name that this file system refuses. */
+const badPathCodes = [
+  "EEXIST",
+  "EISDIR",
+  "ENOTDIR",
+  "ENAMETOOLONG",
+  "EILSEQ",
+  "ERR_FS_CP_DIR_TO_NON_DIR",
+  "ERR_FS_CP_NON_DIR_TO_DIR",
+]
+
+/** The results of a run, and the language other than TypeScript that it needed. */
+interface Run {
+  readonly checks: readonly CheckOutcome[]
+  readonly language?: string | undefined
+}
+
+/** Runs suites on submissions like `workshop test`, but in a cage: see ADR 24 and ADR 30. */
 export class SubmissionJudge {
   readonly #options: JudgeOptions
   readonly #runner: SuiteRunner
+  /** The checks that our own solution has passed on this machine, with its language. */
+  readonly #working = new Set<string>()
 
   constructor(options: JudgeOptions) {
     this.#options = options
     const { checks, folder } = options.private
     this.#runner = new SuiteRunner({ more: checks, env: { WORKSHOP_PRIVATE: folder } })
-  }
-
-  /** Checks that start a project's programs cannot run in the cage. */
-  canRun({ startsPrograms }: CheckInfo): boolean {
-    return this.#options.trust || !startsPrograms
   }
 
   /** Lists all checks, including the instructor's own. @throws UsageError if the instructor's checks are invalid */
@@ -65,47 +92,87 @@ export class SubmissionJudge {
     }
   }
 
-  /** Runs a project's checks on one submission: either all of them or those selected by `some`. */
+  /**
+   * Runs a project's checks on one submission: either all of them or those selected by `some`.
+   * @throws if there is no result that a mark could be based on. Whatever the submission does wrong is a failed check instead
+   */
   async judge(
     stage: Stage,
     files: ProjectFiles,
     some: RunOptions["select"] = (all) => all,
   ): Promise<readonly CheckOutcome[]> {
-    let all = some((await this.checksOf(stage)).filter((check) => this.canRun(check)))
-    const module = `projects/${stage.name}/index.ts`
-    const failed = (failure: Failure) => all.map((check) => ({ ...check, failure }))
-    if (!files.has(module)) return failed({ kind: "not-written", summary: `${module} is missing` })
-    const { on, seconds, memory, config, trust, private: own } = this.#options
-    return await withCleanUp(async (after) => {
-      const subject = layOut("a submission", stage, files) // fails if the submission has a folder in place of a given file
-      after(() => removeTree(subject.tree))
-      all = runnableChecks(stage, subject.tree, all)
-      const language = languageOf(stage, subject.tree)
-      if (language !== undefined && !trust) {
-        const summary = `projects in ${language} cannot run in the cage: grade them in a container, with --trust`
-        return failed({ kind: "load", summary })
-      }
-      const readable = own.folder === "" ? [] : [own.folder]
-      const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
-        config: { untrusted: !trust && stage.n < 10, ...config }, // projects 10 and 11 are too large to reload for every check
-        select: () => [...all, mustFail],
-        shuffle: true, // so that a submission cannot return prepared answers in the right order
-        maps: true,
-        retries: "all",
-        seconds,
-        ...(!trust && { cage: openCage(after, { readable, memory, seconds, link: linkedFor }) }),
-      })
-      const byId = new Map(results.map((check) => [check.id, check]))
-      if (byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure) return failed(suiteWasChanged)
-      const late: Failure = { kind: "hung", summary: `not run: the project exceeded its time limit of ${seconds} s` }
-      return all.map((check) => byId.get(check.id) ?? { ...check, failure: late })
-    }).catch((error: unknown) => {
-      if (error instanceof UsageError) throw error
-      return failed({ kind: "load", summary: `the project could not be graded: ${String(error)}` }) // keep grading the others
-    })
+    const all = (await this.checksOf(stage)).filter(({ startsPrograms }) => this.#options.trust || !startsPrograms)
+    const run = await this.#run(stage, files, some(all))
+    await this.#requireOursToPass(stage, run)
+    return run.checks
   }
 
   close(): void {
     this.#runner.close()
+  }
+
+  /** A failure counts against a student only if our solution passes that check, on this machine and in the same cage. */
+  async #requireOursToPass(stage: Stage, { checks, language }: Run): Promise<void> {
+    const keyOf = ({ id }: CheckInfo): string => `${id} ${language ?? ""}`
+    const failed = checks.filter(({ failure }) => failure && doubtful.includes(failure.kind))
+    const enough = failed.every(({ failure }) => failure?.kind === "load") ? failed.slice(0, 1) : failed
+    const open = enough.filter((check) => !this.#working.has(keyOf(check)))
+    if (open.length === 0) return
+    const ours = await this.#run(stage, ourSubmission(language), open)
+    for (const check of ours.checks) if (!check.failure) this.#working.add(keyOf(check))
+    const wrong = ours.checks.find(({ failure }) => failure)
+    if (!wrong) return
+    const whose = language === undefined ? "our own solution" : `our own solution in ${language}`
+    throw new NotGraded(`${whose} fails check ${wrong.id} on the grading machine: ${wrong.failure?.summary ?? ""}`)
+  }
+
+  async #run(stage: Stage, files: ProjectFiles, all: readonly CheckInfo[]): Promise<Run> {
+    const failed = (failure: Failure): Run => ({ checks: all.map((check) => ({ ...check, failure })) })
+    const module = `projects/${stage.name}/index.ts`
+    if (!files.has(module)) return failed({ kind: "not-written", summary: `${module} is missing` })
+    const { on, trust } = this.#options
+    let subject: Subject
+    try {
+      subject = layOut("a submission", stage, files)
+    } catch (error) {
+      if (!hasCode(error, badPathCodes)) throw error
+      return failed({ kind: "load", summary: `your files cannot be unpacked: ${messageOf(error)}` })
+    }
+    try {
+      const language = languageUsed(stage, subject.tree, on)
+      const claimed = languageOf(stage, subject.tree)
+      if (claimed !== undefined && claimed !== language)
+        return failed({ kind: "load", summary: `this project says that it is in ${claimed}, but its file is missing` })
+      if (claimed !== undefined && !trust) throw new NeedsTrust(claimed)
+      const checks = await this.#test(stage, subject, runnableChecks(stage, subject.tree, all))
+      // A project in TypeScript needs trust only if it really imports an earlier one in another language.
+      const isRefused = language !== undefined && checks[0]?.failure?.at?.startsWith(`projects/${language}/`) === true
+      if (isRefused && !trust) throw new NeedsTrust(language)
+      return { checks, language: trust ? language : undefined }
+    } finally {
+      removeTree(subject.tree)
+    }
+  }
+
+  #test(stage: Stage, subject: Subject, all: readonly CheckInfo[]): Promise<readonly CheckOutcome[]> {
+    const { on, seconds, memory, config, trust, private: own } = this.#options
+    const readable = own.folder === "" ? [] : [own.folder]
+    return withCleanUp(async (after) => {
+      const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
+        config: { untrusted: !trust && stage.n < 10, ...config }, // projects 10 and 11 are too large to reload for every check
+        select: () => [...all, mustFail],
+        shuffle: config?.seedShift ?? 0, // so that a submission cannot return prepared answers in the right order
+        maps: true,
+        retries: "all",
+        seconds,
+        ...(!trust && { cage: openCage(after, { readable, memory, seconds: 2 * seconds + 60, link: linkedFor }) }),
+      })
+      const byId = new Map(results.map((check) => [check.id, check]))
+      const isForged = byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure
+      const notRun: Failure = { kind: "hung", summary: `not run: the project had used up its ${seconds} s` }
+      return all.map((check) =>
+        isForged ? { ...check, failure: suiteWasChanged } : (byId.get(check.id) ?? { ...check, failure: notRun }),
+      )
+    })
   }
 }

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process"
 import { readdirSync, rmSync, symlinkSync, mkdtempSync, realpathSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { root } from "../../lib/stages.ts"
+import { root, UsageError } from "../../lib/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { After } from "../../lib/clean-up.ts"
 
@@ -14,10 +14,18 @@ export interface Cage {
   readonly readable: readonly string[]
   /** The memory limit, in MiB. */
   readonly memory: number
-  /** The CPU time limit, in seconds. */
+  /** The CPU time after which the system kills the process, in seconds. */
   readonly seconds: number
   /** Links a Raft for the suite, which cannot start a bundler in the cage. */
   readonly link?: (source: CodeSource, entry: string) => Promise<string>
+}
+
+/** @throws UsageError on Windows, which has neither the limits nor the signals that a cage uses */
+export function requireCage(command: string): void {
+  if (process.platform === "win32")
+    throw new UsageError(
+      `${command} does not run on Windows: use WSL (https://learn.microsoft.com/windows/wsl/install)`,
+    )
 }
 
 /** Creates a cage with an empty folder. The folder is outside the repository because socket paths must be short. */

@@ -3,7 +3,7 @@ import { basename, join } from "node:path"
 import { filesIn, languageOf } from "../lib/files.ts"
 import { readSkeletons, type Skeletons } from "../lib/skeletons.ts"
 import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
-import { isStarted } from "../run/progress.ts"
+import { isStarted } from "./progress.ts"
 
 /** Contains `bridge.ts` and a folder of skeletons for each language. */
 const templates = "workshop/languages"

@@ -1,0 +1,59 @@
+/**
+ * The `result.json` of Classroom 50: https://github.com/foundation50/classroom50/wiki/Advanced-Autograding#the-resultjson-contract
+ * Its scores are whole numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a test of its own.
+ */
+import { isComplete } from "../../lib/core.ts"
+import { UsageError } from "../../lib/stages.ts"
+import { headingOf, partsOf } from "./feedback.ts"
+import type { Scheme } from "./marks.ts"
+import type { StageRecord } from "./record.ts"
+
+/** Reads which submission is being graded from the variables that Classroom 50's runner sets. @throws UsageError if one is missing */
+export function readIdentity(env: NodeJS.ProcessEnv) {
+  const required = (name: string): string => {
+    const value = env[name] ?? ""
+    if (value === "") throw new UsageError(`--classroom50: ${name} is not set; Classroom 50 sets it for an autograder`)
+    return value
+  }
+  return {
+    classroom: required("CLASSROOM"),
+    assignment: required("ASSIGNMENT"),
+    assignment_type: required("ASSIGNMENT_TYPE"),
+    owner: required("OWNER"),
+    submission: required("SUBMISSION_TAG"),
+    commit: required("COMMIT_URL"),
+    release: required("RELEASE_URL"),
+    review: required(env.REVIEW_URL ? "REVIEW_URL" : "COMMIT_URL"),
+  }
+}
+
+export type Identity = ReturnType<typeof readIdentity>
+
+/** @param time  Classroom 50 replaces this with the time of the commit */
+export function toClassroom50(identity: Identity, records: readonly StageRecord[], scheme: Scheme, time: Date): object {
+  const tests = records.flatMap((record) => testsFor(record, scheme))
+  const sum = (field: "score" | "max-score"): number => tests.reduce((total, test) => total + test[field], 0)
+  const datetime = time.toISOString().replace(/\.\d+/, "")
+  return {
+    schema: "classroom50/result/v1",
+    ...identity,
+    datetime,
+    score: sum("score"),
+    "max-score": sum("max-score"),
+    tests,
+  }
+}
+
+function testsFor(record: StageRecord, scheme: Scheme) {
+  const { core, further } = partsOf(record)
+  const [mark, worth] = [Math.round(100 * record.mark), Math.round(100 * record.worth)]
+  const name = `Project ${headingOf(record.stage)}`
+  const main = { "test-name": name, passed: isComplete(core), score: Math.min(mark, worth), "max-score": worth }
+  const most = further.length === 0 ? 0 : Math.ceil(record.worth * scheme.further)
+  if (most === 0) return [main]
+  // The bonus is optional, so it never fails.
+  return [
+    main,
+    { "test-name": `${name}: bonus`, passed: true, score: Math.min(most, mark - main.score), "max-score": most },
+  ]
+}

@@ -1,0 +1,36 @@
+/** Our own solutions, as a student would submit them. Grading them shows whether the machine, the cage and the suite work. */
+import { cpSync, existsSync } from "node:fs"
+import { join } from "node:path"
+import { languageOf, ownFileOf, writeFiles } from "../../lib/files.ts"
+import { memoize } from "../../lib/memoize.ts"
+import { folder, root, stages, type Stage } from "../../lib/stages.ts"
+import { makeTree, removeTree } from "../../lib/trees.ts"
+import type { EarlierProjects } from "../../run/code-source.ts"
+import { addShared, fileIn, skeletonIn } from "../../run/language.ts"
+import { readSubmission, type ProjectFiles } from "./read-submission.ts"
+
+/** @param language  for the projects that are available in it; `undefined` means TypeScript */
+export const ourSubmission = memoize((language: string | undefined): ProjectFiles => {
+  const tree = makeTree("ours")
+  const copy = (from: string, to: string): void => cpSync(join(root, from), join(tree, to), { recursive: true })
+  for (const stage of stages)
+    if (fileIn(language, stage) === undefined) copy(folder("solutions", stage), folder("projects", stage))
+    else writeFiles(tree, Object.entries(skeletonIn(language, stage)))
+  if (language !== undefined) {
+    addShared(language, tree)
+    copy(`solutions/${language}`, `projects/${language}`)
+  }
+  const { files } = readSubmission({ student: "", folder: tree, submitted: null }, stages)
+  removeTree(tree)
+  return files
+})
+
+/** The language other than TypeScript of a project, or else of an earlier project that it may build on. Its file must really exist. */
+export function languageUsed(stage: Stage, tree: string, on: EarlierProjects): string | undefined {
+  const used = on === "mine" ? stages.slice(0, stage.n) : [stage]
+  const last = used.findLast((each) => {
+    const file = fileIn(languageOf(each, tree), each)
+    return file !== undefined && file === ownFileOf(each, tree) && existsSync(join(tree, file))
+  })
+  return last && languageOf(last, tree)
+}

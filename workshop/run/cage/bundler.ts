@@ -1,0 +1,50 @@
+/** A few lines of a submission can make the bundler use up all memory, or take years. It runs outside the cage, so it has its own limits. */
+import { spawnSync } from "node:child_process"
+import { setTimeout as wait } from "node:timers/promises"
+import { samplingInterval } from "../time/processes.ts"
+import { between, Stopwatch } from "../time/stopwatch.ts"
+
+/** CPU time in milliseconds, and memory in MiB. */
+const limits = { computed: 15_000, memory: 4096 }
+
+/** On Linux, the bundler's process inherits this limit from ours. It is a soft limit, so a cage can set a higher one. */
+export async function limitBundler(): Promise<void> {
+  await stopBundler() // the bundler may already be running
+  spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${limits.memory * 2 ** 20}:`])
+}
+
+/** Waits for a build. If the bundler exceeds a limit or dies, the build fails as it would for a syntax error. */
+export async function withinLimits<T>(build: Promise<T>): Promise<T> {
+  const done = new AbortController()
+  try {
+    const built = await Promise.race([build.catch(nullIfDied), limitExceeded(done.signal)])
+    if (built !== null) return built
+  } finally {
+    done.abort()
+  }
+  await stopBundler()
+  const errors = [{ text: "the bundler cannot read these files", pluginName: "", location: null }]
+  throw Object.assign(new Error("the bundler has stopped"), { errors })
+}
+
+/** The next build starts a new process. */
+async function stopBundler(): Promise<void> {
+  const { stop } = await import("esbuild")
+  await stop()
+}
+
+function nullIfDied(error: unknown): null {
+  if (error instanceof Error && error.message.startsWith("The service")) return null
+  throw error
+}
+
+/** Only CPU time counts, since the bundler sleeps while it waits for our plugins. */
+async function limitExceeded(signal: AbortSignal): Promise<null> {
+  const stopwatch = new Stopwatch(process.pid, ({ name }) => name.endsWith("esbuild"))
+  const sample = () => wait(samplingInterval, undefined, { signal }).then(() => stopwatch.sample())
+  const start = await sample()
+  for (;;) {
+    const now = await sample()
+    if (between(start, now).computed > limits.computed || now.memory > limits.memory) return null
+  }
+}

@@ -1,0 +1,74 @@
+/** Asks the operating system what a process and its descendants are doing. */
+import { execFile } from "node:child_process"
+import { existsSync, readdirSync, readFileSync } from "node:fs"
+import { promisify } from "node:util"
+
+export interface ProcessInfo {
+  readonly name: string
+  /** The CPU time used so far, in milliseconds. */
+  readonly cpu: number
+  /** The precision of `cpu`, in milliseconds. */
+  readonly precision: number
+  /** The memory in use, in MiB. */
+  readonly memory: number
+  /** Whether it is waiting for an event. A process that is waiting for a core or for the disk is not asleep. */
+  readonly isAsleep: boolean
+}
+
+const hasProc = process.platform === "linux" && existsSync(`/proc/${process.pid}/task/${process.pid}/children`)
+
+/** How often `processesFrom` may be called, in milliseconds. Starting `ps` costs much more than reading `/proc`. */
+export const samplingInterval = hasProc ? 50 : 200
+
+/** Lists a process and its descendants. Returns `undefined` on a system that has neither `/proc` nor `ps`, such as Windows. */
+export async function processesFrom(pid: number): Promise<readonly ProcessInfo[] | undefined> {
+  if (hasProc) return fromProc(pid)
+  if (process.platform === "win32") return undefined
+  const columns = ["pid", "ppid", "state", "time", "rss", "comm"].flatMap((name) => ["-o", `${name}=`])
+  const options = { env: { ...process.env, LC_ALL: "C" }, maxBuffer: 2 ** 26 }
+  const listed = await promisify(execFile)("ps", ["-A", ...columns], options).catch(() => undefined)
+  return listed && parsePs(listed.stdout, pid)
+}
+
+/** Sleeping, idle, or already exited. */
+const isAsleep = (state: string): boolean => /^[SIZX]/.test(state)
+
+/** See proc_pid_stat(5). Times are in hundredths of a second, and include those of children that have exited. */
+function fromProc(pid: number): readonly ProcessInfo[] {
+  const read = (path: string): string => readFileSync(`/proc/${pid}/${path}`, "latin1")
+  const fieldsOf = (stat: string): readonly string[] => stat.slice(stat.lastIndexOf(")") + 2).split(" ")
+  try {
+    const stat = read("stat")
+    const threads = readdirSync(`/proc/${pid}/task`)
+    const times = fieldsOf(stat).slice(11, 15)
+    const own: ProcessInfo = {
+      name: stat.slice(stat.indexOf("(") + 1, stat.lastIndexOf(")")),
+      cpu: 10 * times.reduce((sum, time) => sum + Number(time), 0),
+      precision: 10,
+      memory: Number(/^VmRSS:\s*(\d+)/m.exec(read("status"))?.[1] ?? 0) / 1024,
+      isAsleep: threads.every((thread) => isAsleep(fieldsOf(read(`task/${thread}/stat`))[0] ?? "")),
+    }
+    const children = threads.flatMap((thread) => read(`task/${thread}/children`).match(/\d+/g) ?? [])
+    return [own, ...children.flatMap((child) => fromProc(Number(child)))]
+  } catch {
+    return [] // the process or one of its threads has just exited
+  }
+}
+
+/** Parses the output of `ps`. macOS prints times as `1:02.34`, and Linux as `00:01:02`. */
+export function parsePs(text: string, pid: number): readonly ProcessInfo[] {
+  const rows = text.split("\n").map((line) => line.trim().split(/\s+/))
+  const withDescendants = (row: readonly string[]): readonly ProcessInfo[] => {
+    const [own, , state = "", time = "", kibibytes, ...name] = row
+    const seconds = time.split(":").reduce((sum, part) => 60 * sum + parseFloat(part), 0)
+    const info: ProcessInfo = {
+      name: name.join(" "),
+      cpu: Math.round(1000 * seconds),
+      precision: time.includes(".") ? 10 : 1000,
+      memory: Number(kibibytes) / 1024,
+      isAsleep: isAsleep(state),
+    }
+    return [info, ...rows.filter(([, parent]) => parent === own).flatMap(withDescendants)]
+  }
+  return rows.filter(([own]) => own === String(pid)).flatMap(withDescendants)
+}

@@ -1,0 +1,78 @@
+/** Watches a suite's process from outside, since a process that is blocked or in an infinite loop cannot stop itself. */
+import { setImmediate as turn } from "node:timers/promises"
+import { samplingInterval } from "./processes.ts"
+import { between, isStarved, Stopwatch, type Sample, type Times } from "./stopwatch.ts"
+
+/** A result that cannot be used for a mark, for a reason that is not the submission's fault. */
+export class NotGraded extends Error {
+  override readonly name = "NotGraded"
+}
+
+/** What is wrong with a process. `too slow` means that one call has used up its time: the process can go on if it is interrupted. */
+export type Alarm = "too slow" | "blocked" | "starved"
+
+interface Listener {
+  readonly onAlarm: (alarm: Alarm) => void
+  /** If this is set, the process is sampled all the time, and the watchdog also enforces the time limits for calls. */
+  readonly onSample?: (sample: Sample) => void
+  readonly isWaitingForUs: () => boolean
+}
+
+/** A process that has sent a heartbeat within this many milliseconds is not blocked. */
+const maxSilence = 400
+
+export class Watchdog {
+  readonly #stopwatch: Stopwatch
+  /** The time limit of the call that is running, if it has one. */
+  #callLimit: number | null = null
+  #lastBeat = 0
+  /** The first sample after the last heartbeat. */
+  #start: Times | undefined
+  #hasInterrupted = false
+
+  constructor(pid: number) {
+    this.#stopwatch = new Stopwatch(pid)
+  }
+
+  /** Records a heartbeat. `callLimit` is in milliseconds. */
+  beat(callLimit: number | null): void {
+    this.#lastBeat = performance.now()
+    if (callLimit !== null && callLimit === this.#callLimit) return // the same call is still running
+    this.#callLimit = callLimit
+    this.#start = undefined
+    this.#hasInterrupted = false
+  }
+
+  /** Watches the process until `work` settles. `limit` is the CPU time allowed between two heartbeats, in milliseconds. */
+  async watch<T>(work: Promise<T>, limit: number, listener: Listener): Promise<T> {
+    const { onAlarm, onSample, isWaitingForUs } = listener
+    let isOver = false
+    const look = async (): Promise<void> => {
+      await turn() // first read any reports that have already arrived
+      if (isOver || (!onSample && performance.now() - this.#lastBeat < maxSilence)) return
+      const sample = await this.#stopwatch.sample(isWaitingForUs())
+      if (isOver) return
+      onSample?.(sample)
+      const alarm = this.#alarmFor(between((this.#start ??= sample), sample), limit, onSample !== undefined)
+      if (alarm === "too slow") this.#hasInterrupted = true
+      if (alarm !== undefined) onAlarm(alarm)
+    }
+    const timer = setTimeout(() => void look().then(() => isOver || timer.refresh()), samplingInterval)
+    this.beat(null)
+    try {
+      return await work
+    } finally {
+      isOver = true
+      clearTimeout(timer)
+    }
+  }
+
+  #alarmFor(times: Times, limit: number, timesCalls: boolean): Alarm | undefined {
+    const { computed, used } = times
+    if (isStarved(times)) return "starved"
+    if (this.#callLimit === null) return computed > 1.2 * limit || used > 10 * limit ? "blocked" : undefined
+    if (!timesCalls) return used > 100 * limit ? "blocked" : undefined
+    if (!this.#hasInterrupted) return used > this.#callLimit ? "too slow" : undefined
+    return used > this.#callLimit + limit ? "blocked" : undefined // a system call cannot be interrupted
+  }
+}
