@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process"
 import { readdirSync, rmSync, symlinkSync, mkdtempSync, realpathSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -70,16 +69,6 @@ export function cagedCommand(cage: Cage, args: readonly string[]): readonly [str
     `--max-old-space-size=${Math.floor(memory / 2)}`,
   ]
   return ["/bin/sh", ["-c", limits, "sh", process.execPath, ...flags, ...args]]
-}
-
-/**
- * A few lines of a submission can make the bundler use up all memory. On Linux, the bundler's process inherits this limit from ours.
- * It is a soft limit, so a cage can set a higher one.
- */
-export async function limitBundler(): Promise<void> {
-  const { stop } = await import("esbuild")
-  await stop() // the bundler may already be running
-  spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${4 * 2 ** 30}:`])
 }
 
 /** The environment variables for a caged process. None of ours are inherited. */

@@ -1,8 +1,8 @@
 /** Turns "whose code, with which edits, filled in how" into JavaScript, for suites, tools, the lab, servers, grading and kits. */
-import { setTimeout } from "node:timers/promises"
 import type * as esbuild from "esbuild"
 import { createQueue } from "../../lib/concurrency.ts"
 import type { CodeSource } from "../code-source.ts"
+import { orRestart, withinLimits } from "./bundler-process.ts"
 import type { FilledIn } from "./fill-in.ts"
 import { Imports } from "./imports.ts"
 import { readFiles, type FormatPath } from "./read-files.ts"
@@ -21,8 +21,8 @@ export const bundleDefaults = {
 export interface CompileOptions extends esbuild.BuildOptions {
   /** How `import.meta.dirname` and `import.meta.filename` are written in the output. Default: as strings. */
   readonly formatPath?: FormatPath
-  /** Whether to give up after 30 s, since some types take years to parse. */
-  readonly hasTimeLimit?: boolean
+  /** Whether to limit the bundler's time and memory, as a submission requires. */
+  readonly hasLimits?: boolean
 }
 
 export interface Compiled extends esbuild.BuildResult<{ write: false; metafile: true }> {
@@ -41,9 +41,9 @@ const enqueue = createQueue()
  * @throws esbuild's BuildFailure: see `toLoadFailure`
  */
 export function compile(source: CodeSource, options: CompileOptions): Promise<Compiled> {
-  const { plugins = [], formatPath = JSON.stringify, hasTimeLimit = false, ...rest } = options
+  const { plugins = [], formatPath = JSON.stringify, hasLimits = false, ...rest } = options
   return enqueue(async () => {
-    const { build, stop } = await import("esbuild") // most processes that import this module bundle nothing
+    const { build } = await import("esbuild") // most processes that import this module bundle nothing
     const imports = new Imports(source, rest.external)
     const building = build({
       ...bundleDefaults,
@@ -53,20 +53,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       metafile: true,
       write: false,
     })
-    try {
-      const built = await (hasTimeLimit ? Promise.race([building, timeLimit()]) : building)
-      return { ...built, filledIn: imports.filledIn(built.metafile) }
-    } catch (error) {
-      if (!(error instanceof Error) || !error.message.startsWith("The service")) throw error
-      await stop() // the next build starts a new bundler process
-      const errors = [{ text: "the bundler cannot read these files", pluginName: "compile", location: null }]
-      throw Object.assign(new Error("the bundler has stopped"), { errors })
-    }
+    const built = await (hasLimits ? withinLimits(building) : orRestart(building))
+    return { ...built, filledIn: imports.filledIn(built.metafile) }
   })
-}
-
-/** Rejects as esbuild does when its process dies. Time during which this process is too busy to read a reply is not counted. */
-async function timeLimit(): Promise<never> {
-  for (let seconds = 0; seconds < 30; seconds++) await setTimeout(1_000, undefined, { ref: false })
-  throw new Error("The service timed out")
 }

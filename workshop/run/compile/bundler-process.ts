@@ -1,30 +1,39 @@
 /** A few lines of a submission can make the bundler use up all memory, or take years. It runs outside the cage, so it has its own limits. */
 import { spawnSync } from "node:child_process"
 import { setTimeout as wait } from "node:timers/promises"
+import type { BuildFailure } from "esbuild"
 import { samplingInterval } from "../time/processes.ts"
 import { between, Stopwatch } from "../time/stopwatch.ts"
 
 /** CPU time in milliseconds, and memory in MiB. */
-const limits = { computed: 15_000, memory: 4096 }
+const limits = { computed: 15_000, memory: 1024 }
 
-/** On Linux, the bundler's process inherits this limit from ours. It is a soft limit, so a cage can set a higher one. */
+/** A backstop for memory that grows between two samples. On Linux, the bundler inherits this limit from us. It is a soft limit, so a cage can set a higher one. */
 export async function limitBundler(): Promise<void> {
   await stopBundler() // the bundler may already be running
-  spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${limits.memory * 2 ** 20}:`])
+  spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${4 * limits.memory * 2 ** 20}:`])
 }
 
-/** Waits for a build. If the bundler exceeds a limit or dies, the build fails as it would for a syntax error. */
+/** Waits for a build. If the bundler dies, or the result is `null`, the build fails as it would for a syntax error. */
+export async function orRestart<T>(build: Promise<T | null>): Promise<T> {
+  const built = await build.catch(nullIfDied)
+  if (built !== null) return built
+  await stopBundler()
+  const errors = [{ text: "the bundler cannot read these files", pluginName: "compile", location: null }]
+  throw Object.assign(new Error("the bundler has stopped"), { errors })
+}
+
+/** Like `orRestart`, but also gives up at a limit. An exception in one of our plugins is rethrown, so that it is not blamed on the code. */
 export async function withinLimits<T>(build: Promise<T>): Promise<T> {
   const done = new AbortController()
   try {
-    const built = await Promise.race([build.catch(nullIfDied), limitExceeded(done.signal)])
-    if (built !== null) return built
+    return await orRestart(Promise.race([build, limitExceeded(done.signal)]))
+  } catch (error) {
+    const thrown: unknown = (error as Partial<BuildFailure>).errors?.[0]?.detail
+    throw thrown instanceof Error ? thrown : error
   } finally {
     done.abort()
   }
-  await stopBundler()
-  const errors = [{ text: "the bundler cannot read these files", pluginName: "", location: null }]
-  throw Object.assign(new Error("the bundler has stopped"), { errors })
 }
 
 /** The next build starts a new process. */
