@@ -15,9 +15,11 @@ export function addInstructorCommands(program: Command): void {
   program
     .command("kit")
     .description("for instructors: create the repository that students work in, or add solutions to it")
-    .argument("<out>", "a new folder; or, with --with-reference, an existing kit")
+    .argument("<out>", "a new folder; or, with --with-reference or --update, an existing kit")
     .option("--without <what>", "what to omit: tests, solutions, or tests,solutions")
     .option("--with-reference <which>", "include readable solutions to these projects, such as 1-4 or 1,3,5-7")
+    .option("--address <url>", "the repository that you will push the kit to; students get updates from there")
+    .option("--update", "bring an existing kit up to date with this repository")
     .option("--site <folder>", "also build a website with the kit's documents, in a new folder")
     .action(call(async () => (await import("./kit.ts")).kit))
 
@@ -39,6 +41,10 @@ export function addInstructorCommands(program: Command): void {
     .argument("<submissions>", "same as for grade")
     .action(call(async () => (await import("./together.ts")).together))
 
+  addGrade(program)
+}
+
+function addGrade(program: Command): void {
   program
     .command("grade")
     .description("for instructors: run the suites on a whole class and write grades and feedback")

@@ -171,6 +171,12 @@ program
   .option("-y, --yes", "do not ask for confirmation")
   .action(call(async () => (await import("./reset.ts")).reset))
 
+program
+  .command("update")
+  .description("get released solutions and corrections from your course; keeps everything you wrote")
+  .argument("[address]", "the course's repository; needed at most once")
+  .action(call(async () => (await import("./update.ts")).update))
+
 addInstructorCommands(program)
 
 program

@@ -48,5 +48,7 @@ function requireReleased(stage: Stage): void {
   if (!kit || kit.released.includes(stage.n)) return
   const n = String(stage.n)
   const ways = `A hint may be enough: npx workshop hint ${n}. Later projects can use ours: --on reference`
-  throw new UsageError(`our solution to project ${n} is not released yet. ${ways}`)
+  throw new UsageError(
+    `our solution to project ${n} is not released yet (npx workshop update gets new releases). ${ways}`,
+  )
 }

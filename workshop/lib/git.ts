@@ -1,11 +1,31 @@
 import { execFileSync } from "node:child_process"
 
+interface GitOptions {
+  /** A file to use as the index, so that the user's index is not modified. */
+  readonly index?: string
+  readonly input?: string
+}
+
 /**
  * Runs git in a folder and returns its output. If this command was called from a git hook, the hook's repository is ignored.
- * @param index  a file to use as the index, so that the user's index is not modified
  * @throws Error whose message ends with git's error message
  */
-export function git(cwd: string, args: readonly string[], index?: string): string {
+export function git(cwd: string, args: readonly string[], { index, input }: GitOptions = {}): string {
   const env = { ...process.env, GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: index }
-  return execFileSync("git", args, { cwd, env, encoding: "utf8", stdio: "pipe" }).trim()
+  return execFileSync("git", args, { cwd, env, input, encoding: "utf8", stdio: "pipe", maxBuffer: 2 ** 28 }).trim()
+}
+
+/** Like `git`, but returns `undefined` if it fails. */
+export function tryGit(cwd: string, args: readonly string[]): string | undefined {
+  try {
+    return git(cwd, args)
+  } catch {
+    return undefined
+  }
+}
+
+/** The reason that git gave for an error, in one line. */
+export function reasonOf(error: unknown): string {
+  const text = error instanceof Error ? error.message : String(error)
+  return /^(?:fatal|error): (.*)/m.exec(text)?.[1] ?? text.trim().split("\n").at(-1) ?? ""
 }

@@ -22,8 +22,8 @@ const shippedFolder = memoize((stage: Stage): string => {
   try {
     mkdirSync(fresh, { recursive: true })
     try {
-      git(root, ["read-tree", hash], `${fresh}.index`)
-      git(root, ["checkout-index", "--all", `--prefix=${fresh}/`], `${fresh}.index`)
+      git(root, ["read-tree", hash], { index: `${fresh}.index` })
+      git(root, ["checkout-index", "--all", `--prefix=${fresh}/`], { index: `${fresh}.index` })
     } catch {
       cpSync(join(root, own), fresh, { recursive: true })
     }
@@ -75,10 +75,10 @@ export function changedFiles(stage: Stage, tree = root): readonly string[] {
 export function currentList(): string {
   const index = join(scratch, "skeletons.index")
   mkdirSync(scratch, { recursive: true })
-  git(root, ["read-tree", "--empty"], index)
-  git(root, ["add", "projects"], index)
+  git(root, ["read-tree", "--empty"], { index })
+  git(root, ["add", "projects"], { index })
   const paths = stages.map((stage) => folder("projects", stage))
-  const lines = paths.map((path) => `${git(root, ["write-tree", `--prefix=${path}/`], index)} ${path}\n`)
+  const lines = paths.map((path) => `${git(root, ["write-tree", `--prefix=${path}/`], { index })} ${path}\n`)
   rmSync(index)
   return lines.join("")
 }

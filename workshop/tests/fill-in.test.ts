@@ -10,7 +10,7 @@ import { describeFilledIn } from "../run/compile/fill-in.ts"
 import { StudentFiles } from "../run/compile/student-files.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { SuiteRunner } from "../run/suite-runner.ts"
-import { skeletonIn } from "../commands/language.ts"
+import { skeletonIn } from "../run/language.ts"
 import { judgeOptions, only } from "./fixtures.ts"
 import { styles, together, type Texts } from "./styles.ts"
 

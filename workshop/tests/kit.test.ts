@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process"
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { tmpdir } from "node:os"
@@ -151,6 +150,13 @@ describe("a student", () => {
     await student.prints("", 0, /✔ 1 .*core done/)
   })
 
+  test("has no unreleased solution on disk afterwards", () => {
+    const made = filesIn(".workshop", student.path).filter(
+      (path) => !/^\.workshop\/(command|skeletons|zod)\//.test(path),
+    )
+    expect(made.filter((path) => /\.[cm]?[jt]s$/.test(path))).toEqual([])
+  })
+
   test("finds Figure 8 in our Raft with a planted bug", async () => {
     await student.prints("search --bug commit-old-term", 1, "counting its copies")
   })
@@ -172,27 +178,6 @@ describe("a release", () => {
     expect(commits()).toHaveLength(1)
     await student.prints("solution 4 --yes", 0, "solutions/04-the-log/index.ts")
     await student.prints("diff 4 --yes", 0, "-// mine")
-  })
-
-  test("can be merged into a repository created from a template, using the commands in the guide", () => {
-    const copy = join(scratch, "copy")
-    const [, commands = ""] = /```sh\n(git fetch [^]*?)```/.exec(readFileSync(join(root, "docs/kit.md"), "utf8")) ?? []
-    const script = `
-      git -C "$KIT" add solutions kit.json && git -C "$KIT" commit --quiet -m "solution"
-      git clone --quiet "$KIT" . && git checkout --quiet HEAD~1 && rm -rf .git && git init --quiet
-      echo "// theirs" > projects/04-the-log/index.ts && git add . && git commit --quiet -m "made from a template"
-      ${commands.replace(/https:\S+/, '"$KIT"')}`
-    const who = { GIT_AUTHOR_NAME: "x", GIT_AUTHOR_EMAIL: "x", GIT_COMMITTER_NAME: "x", GIT_COMMITTER_EMAIL: "x" }
-    mkdirSync(copy)
-    execFileSync("sh", ["-ec", script], {
-      cwd: copy,
-      env: { ...process.env, ...who, KIT: student.path },
-      stdio: "pipe",
-    })
-    const there = new Repository(copy)
-    expect(there.read("projects/04-the-log/index.ts")).toBe("// theirs\n")
-    expect(JSON.parse(there.read("kit.json"))).toMatchObject({ released: [4] })
-    expect(filesIn("solutions", copy)).toEqual(["solutions/04-the-log/index.ts"])
   })
 
   test("reports a solution that was already released, and does not overwrite other files", async () => {
@@ -223,6 +208,7 @@ test.each([
   [join(scratch, "new"), { without: "hints" }, "--without hints"],
   [join(scratch, "new"), { withReference: "4-2" }, "4 comes after 2"],
   [join(scratch, "new"), { withReference: "12" }, "unknown project"],
+  [join(scratch, "new"), { update: true }, "not a kit"],
   [join(scratch, "kit"), {}, "already a kit"],
   [join(scratch, "kit"), { without: "tests" }, "already a kit"],
 ])("incorrect usage is reported: kit %s %o", async (folder, options, message) => {

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { UsageError } from "../../lib/stages.ts"
 import type { Class } from "./read-submission.ts"
-import { git } from "../../lib/git.ts"
+import { git, reasonOf } from "../../lib/git.ts"
 import { messageOf } from "../../lib/text/style.ts"
 
 const ignored = ["HEAD", "main", "master"]
@@ -44,6 +44,6 @@ function fetchInto(clone: string): string | undefined {
     git(clone, ["fetch", "--quiet", "--prune", "origin"])
     return undefined
   } catch (error) {
-    return /^(?:fatal|error): (.*)/m.exec(messageOf(error))?.[1] ?? messageOf(error)
+    return reasonOf(error)
   }
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs"
-import { dirname, join } from "node:path"
+import { join, posix } from "node:path"
 import * as z from "zod"
 import { filesIn, readFiles, type Files } from "../../lib/files.ts"
 import { readSkeletons } from "../../lib/skeletons.ts"
@@ -17,6 +17,7 @@ export interface Sealed {
  * records mention planted bugs.
  */
 const copied = [
+  ".devcontainer/devcontainer.json",
   ".editorconfig",
   ".gitignore",
   ".prettierignore",
@@ -81,7 +82,7 @@ function partsFor({ suites, references }: Sealed, text: string): string {
 function withoutDeadLinks(path: string, text: string, files: Files): string {
   return text.replace(/(?<!!)\[([^\]]*)\]\(([^)\s]+)\)/g, (link, words: string, target: string) => {
     if (/^([a-z]+:|#)/.test(target)) return link
-    const aim = join(dirname(path), target.split("#")[0] ?? "").replace(/\/$/, "")
+    const aim = posix.join(posix.dirname(path), target.split("#")[0] ?? "").replace(/\/$/, "")
     return [...files.keys()].some((each) => each === aim || each.startsWith(`${aim}/`)) ? link : words
   })
 }

@@ -9,6 +9,8 @@ const schema = z.object({
   /** The workshop's version, and the commit that the kit was made from, if known. */
   version: z.string(),
   from: z.string().nullable(),
+  /** Where `workshop update` finds the course. */
+  address: z.string().optional(),
   edition: z.string(),
   suites: z.boolean(),
   /** The projects with a sealed reference solution, and those with a readable one in `solutions/`. */

@@ -1,0 +1,46 @@
+/**
+ * A kit's git history. Each version that `kit` makes is a commit of its own, without the instructor's changes, and follows the version
+ * before it. An update can then tell which files the instructor has changed.
+ */
+import { git, reasonOf } from "../../lib/git.ts"
+import type { Files } from "../../lib/files.ts"
+import { commitTree, treeFrom } from "../../lib/update/update.ts"
+
+const messages = { first: "Initial workshop files", later: "Updated workshop files" }
+
+/** Creates a git repository with one commit. Returns git's error message on failure. */
+export function initRepository(out: string, files: Files, address: string | undefined): string | undefined {
+  try {
+    git(out, ["init", "-b", "main"])
+    if (address !== undefined) git(out, ["remote", "add", "--", "origin", address])
+    addAll(out, out, files, {})
+    git(out, ["commit", "-qm", messages.first])
+    return undefined
+  } catch (error) {
+    return reasonOf(error)
+  }
+}
+
+/** Records the files in `folder` as the kit's next version, without changing any branch. @returns the commit */
+export function commitVersion(kit: string, folder: string, files: Files): string {
+  const last = git(kit, [
+    "log",
+    "-1",
+    "--format=%H",
+    "--topo-order",
+    ...Object.values(messages).map((text) => `--grep=^${text}$`),
+  ])
+  const first = git(kit, ["rev-list", "--max-parents=0", "HEAD"]).split("\n").at(-1) ?? "" // if the instructor made the first commit
+  const tree = treeFrom(kit, (index) => addAll(kit, folder, files, { index }))
+  return commitTree(kit, tree, [last === "" ? first : last], messages.later)
+}
+
+/** Git is told which files are programs, since Windows does not record that. */
+function addAll(repository: string, folder: string, files: Files, options: { readonly index?: string }): void {
+  const programs = [...files].flatMap(([path, content]) => (isProgram(content) ? [path] : []))
+  git(repository, ["--work-tree", folder, "add", "--all"], options)
+  git(repository, ["--work-tree", folder, "update-index", "--chmod=+x", "--", ...programs], options)
+}
+
+export const isProgram = (content: string | Uint8Array): boolean =>
+  typeof content === "string" && content.startsWith("#!")
