@@ -85,28 +85,31 @@ async function resetAndRestore() {
   await run("reset 1 --yes", 0, /has been reset/)
 }
 
-async function cluster(project, port) {
-  const servers = start(`cluster --project ${project} --subject solutions --fresh --port ${port}`)
-  /** Sends a command again while there is an election, as any client must. */
-  const ask = async (words, reply) => {
-    let said = ""
-    for (let tries = 0; tries < 20 && !reply.test(said); tries++)
-      said = await start(`cli -p ${leader} ${words}`).shows(/(.+)\r?\n/)
-    if (!reply.test(said)) throw new Error(`${words}: expected ${reply}, got ${said}`)
+/** Repeats a command until it gets this reply, as any client must while there is an election. It tries each port in turn. */
+async function ask(ports, words, reply) {
+  let said = ""
+  for (let tries = 0; tries < 60; tries++) {
+    said = await start(`cli -p ${ports[tries % ports.length]} ${words}`).shows(/(.+)\r?\n/)
+    if (reply.test(said)) return reply.exec(said)[1]
   }
-  const nextLeader = () => servers.shows(/port (\d+) +leader in term/)
-  let leader = await nextLeader()
-  await ask("SET x kept", /^OK/)
+  throw new Error(`${words}: expected ${reply}, got ${said}`)
+}
+
+async function cluster(project, first) {
+  const servers = start(`cluster --project ${project} --subject solutions --fresh --port ${first}`)
+  const ports = [first, first + 1, first + 2]
+  await servers.shows(/leader in term/)
+  await ask(ports, "SET x kept", /^OK/)
   for (const fault of ["kill", "pause"]) {
-    const id = `n${leader - port + 1}`
-    servers.type(`${fault} ${id}`)
-    await servers.shows(new RegExp(`${id} .* (killed|paused)`))
-    leader = await nextLeader()
-    await ask("GET x", /kept/)
+    const n = await ask(ports, "RAFT state", /(?:led by |^"(?=n\d leader))n(\d)/)
+    const [own, others] = [ports[n - 1], ports.filter((_, i) => i !== n - 1)]
+    servers.type(`${fault} n${n}`)
+    await servers.shows(/killed|paused/)
+    await ask([own], "PING", fault === "kill" ? /cannot reach/ : /has not replied/)
+    await ask(others, "GET x", /kept/)
     servers.type("heal")
-    await servers.shows(new RegExp(`${id} .* (follower in term \\d+, led by|leader in term)`))
+    await ask([own], "GET x", /kept/)
   }
-  await ask("GET x", /kept/)
   servers.type("quit")
   await servers.ends(0)
 }

@@ -29,7 +29,12 @@ async function open(host: string, port: number): Promise<Connection> {
  * @returns the connection to the server that gave the final reply
  */
 async function send(connection: Connection, words: readonly string[], redirects = 5): Promise<Connection> {
-  const reply = await connection.client.command(...words.map(toBytes))
+  const slow = setTimeout(() => {
+    console.error(`${connection.address} has not replied for 3 seconds. Still waiting; press Ctrl-C to give up.`)
+  }, 3_000)
+  const reply = await connection.client.command(...words.map(toBytes)).finally(() => {
+    clearTimeout(slow)
+  })
   const moved = reply.type === "error" && redirects > 0 ? /^MOVED \d+ \[?(.+?)\]?:(\d+)$/.exec(reply.value) : null
   if (moved === null) {
     console.log(show(reply))
@@ -63,6 +68,7 @@ async function repl(host: string, port: number): Promise<void> {
     terminal.setPrompt(`${connection.address}> `)
     terminal.prompt()
   }
+  terminal.on("SIGINT", () => process.exit(130)) // also while a command waits for its reply
   prompt()
   for await (const line of terminal) {
     const words = split(line)
