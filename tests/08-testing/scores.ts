@@ -56,20 +56,62 @@ export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
 }
 
 /**
- * Planted bugs in projects 4 to 7 that were added later. Checks are not scored on them, so that the scores of finished projects do
- * not change.
+ * Planted bugs in projects 4 to 7 on which a student's checks are not scored. Most show only with huge numbers or long logs. List a
+ * new bug here unless it should change everybody's marks.
  */
-const notScored =
-  `rep-leads-on rep-repeated-command rep-texts-as-numbers rep-long-texts-cut commit-ends-at-1000 commit-half-of-six
-  terms-modulo terms-end half-of-eight ae-known-leaders-only ae-acks-committed answers-by-kind vote-known-only
-  vote-members-only cand-ignores-unknown-leader log-last-term-spread log-max-by-default propose-uncommitted-limit
-  commit-followers-only waiting-at-most-1000 terms-far-ahead older-known-types-only follower-wins
-  log-position-32-bit log-max-32-bit log-terms-as-text log-naturals-32-bit log-first-and-last-checked
-  log-entries-spread log-first-thousand log-below-base-last-term retry-unbounded snapshot-one-at-a-time
-  snapshots-before-heartbeats rep-match-32-bit rep-late-as-text commit-32-bit commit-min-as-text answers-as-text
-  overwritten-terms-as-text overwritten-three newer-term-32-bit vote-again-unchecked vote-not-while-led
-  last-term-as-text last-index-as-text commit-ends-of-voters rep-late-success-sends rep-late-refusal-answered
-  vote-after-own rep-last-thousand`.split(/\s+/)
+const notScored = [
+  "rep-leads-on",
+  "rep-repeated-command",
+  "rep-texts-as-numbers",
+  "rep-long-texts-cut",
+  "commit-ends-at-1000",
+  "commit-half-of-six",
+  "terms-modulo",
+  "terms-end",
+  "half-of-eight",
+  "ae-known-leaders-only",
+  "ae-acks-committed",
+  "answers-by-kind",
+  "vote-known-only",
+  "vote-members-only",
+  "cand-ignores-unknown-leader",
+  "log-last-term-spread",
+  "log-max-by-default",
+  "propose-uncommitted-limit",
+  "commit-followers-only",
+  "waiting-at-most-1000",
+  "terms-far-ahead",
+  "older-known-types-only",
+  "follower-wins",
+  "log-position-32-bit",
+  "log-max-32-bit",
+  "log-terms-as-text",
+  "log-naturals-32-bit",
+  "log-first-and-last-checked",
+  "log-entries-spread",
+  "log-first-thousand",
+  "log-below-base-last-term",
+  "retry-unbounded",
+  "snapshot-one-at-a-time",
+  "snapshots-before-heartbeats",
+  "rep-match-32-bit",
+  "rep-late-as-text",
+  "commit-32-bit",
+  "commit-min-as-text",
+  "answers-as-text",
+  "overwritten-terms-as-text",
+  "overwritten-three",
+  "newer-term-32-bit",
+  "vote-again-unchecked",
+  "vote-not-while-led",
+  "last-term-as-text",
+  "last-index-as-text",
+  "commit-ends-of-voters",
+  "rep-late-success-sends",
+  "rep-late-refusal-answered",
+  "vote-after-own",
+  "rep-last-thousand",
+]
 
 /** Rafts with a planted bug, split by whether the bug is in the students' catalogue. */
 export const [inCatalogue, others] = splitByCatalogue()

@@ -39,12 +39,25 @@ test("in plain Vitest, as run by an editor, checks for unwritten functions are s
   expect(err).toMatch(/❯ tests\/04-the-log\/a-reading\.test\.ts:\d+/)
 })
 
-test.each(
-  `tset | blame | test 12 | test 4 --subject docs | test 4 --on theirs | test 4 --json - --check 4 | test 4 --watch --json -
-  test 7 --seed x | light --port many | light --controller nowhere | start 4 --language cobol | start 3 --language go
-  search --bug nonsense | search --bug commit-max --subject projects | search --subject n1=projects,2=x
-  simulate --faults earthquake=3 | simulate --trace /no/such/folder/file --subject solutions`.split(/ \| |\n +/),
-)("incorrect usage prints one line and exits with code 2: %s", async (words) => {
+test.each([
+  "tset",
+  "blame",
+  "test 12",
+  "test 4 --subject docs",
+  "test 4 --on theirs",
+  "test 4 --json - --check 4",
+  "test 4 --watch --json -",
+  "test 7 --seed x",
+  "light --port many",
+  "light --controller nowhere",
+  "start 4 --language cobol",
+  "start 3 --language go",
+  "search --bug nonsense",
+  "search --bug commit-max --subject projects",
+  "search --subject n1=projects,2=x",
+  "simulate --faults earthquake=3",
+  "simulate --trace /no/such/folder/file --subject solutions",
+])("incorrect usage prints one line and exits with code 2: %s", async (words) => {
   const { code, err, out } = await runHere(...words.split(" "))
   expect([code, out, err]).toEqual([2, "", expect.stringMatching(/^workshop: .*\n(.*\n)?$/)])
 })
