@@ -6,7 +6,6 @@ import json
 import os
 import queue
 import random
-import signal
 import socket
 import time
 
@@ -189,5 +188,4 @@ if __name__ == "__main__":
         parser.error(f"{options.id} is not in the cluster")
     if not options.new and not os.path.exists(path):
         parser.error(f"{path} is missing, and this is not the first start of a new cluster")
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
     Server(options.id, cluster, path).run()

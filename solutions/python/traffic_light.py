@@ -107,7 +107,10 @@ def tick():
 def listen(buttons):
     presses = {f"{direction}-B".encode(): direction for direction in green}
     while True:
-        direction = presses.get(buttons.recv(100))
+        try:
+            direction = presses.get(buttons.recv(65536))
+        except ConnectionResetError:
+            continue  # on Windows: a datagram that we sent found no listener
         if direction:
             events.put({"type": "button", "direction": direction})
 

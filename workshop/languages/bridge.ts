@@ -1,9 +1,9 @@
-import { spawn, spawnSync } from "node:child_process"
-import { once, type EventEmitter } from "node:events"
-import { closeSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
+import type { EventEmitter } from "node:events"
+import { join, normalize } from "node:path"
 import { isDeepStrictEqual } from "node:util"
+import { commandIn } from "./pipe/command.ts"
+import { Links } from "./pipe/link.ts"
+import { describeFault, Pipe, type Fault } from "./pipe/pipe.ts"
 
 // Given. Calls the functions of the program in this folder by exchanging lines of JSON. docs/languages.md describes the protocol.
 
@@ -16,6 +16,8 @@ interface Line {
   readonly error?: { readonly name: string; readonly message: string; readonly stack: string }
   readonly ask?: (...args: Args) => unknown
   readonly args?: Args
+  /** The stack trace of a slow call. */
+  readonly busy?: string
 }
 
 const constants = new Map<string, unknown>([
@@ -33,37 +35,30 @@ const fields: Readonly<Record<string, readonly string[]>> = {
 /** In project 6, these fields are opaque to the program. They can hold any value, and must be returned unchanged. */
 const passedOn = ["initial", "machine", "state", "result", "proposal"]
 
-const noStart = "your program does not start: look for a compile error in the output above"
-
-type Program = ReturnType<typeof start>
+const folder = import.meta.dirname
+let links: Links | undefined
+let command: readonly string[] | undefined
 /** Idle programs, ready for the next call. A program that was interrupted or sent an invalid reply is not reused. */
-const idle: Program[] = []
+const idle: Pipe[] = []
 let calls = 0
-/** Whether the first program replied. If it did not, no other is started, so that a compile error is printed only once. */
-let starts: boolean | undefined
-let buffer = Buffer.alloc(1 << 16)
+/** Only the program's own time in one call counts. After an infinite loop, the limit is shorter, since more are likely. */
+let limits = { start: 60, reply: 2 }
+let hasReplied = false
+/** Why the first program did not reply. No other is started then, so that a compile error is printed only once. */
+let noStart: string | undefined
 
 // The lab reloads this module after each change. Stop any programs started by the previous copy.
 const modules: EventEmitter = process
-modules.emit(import.meta.dirname)
-modules.once(import.meta.dirname, () => {
-  for (const { calls } of idle) closeSync(calls)
-})
+modules.emit(folder)
+modules.once(folder, () => links?.close())
 
-/** Starts a program. It exits when its input ends, so it never outlives this process. */
-function start() {
-  const folder = mkdtempSync(join(tmpdir(), "program-"))
-  const pipes = [join(folder, "calls"), join(folder, "answers")] as const
-  spawnSync("mkfifo", pipes)
-  const command = ["-c", 'exec sh start.sh <"$0" >"$1"', ...pipes]
-  const child = spawn("sh", command, { cwd: import.meta.dirname, stdio: ["ignore", "ignore", "inherit"] })
-  child.unref()
-  const program = { child, calls: openSync(pipes[0], "w"), answers: openSync(pipes[1], "r") } // waits for the other side
-  rmSync(folder, { recursive: true })
-  return program
+function start(): Pipe {
+  if (noStart !== undefined) throw toError(noStart)
+  links ??= new Links(join(folder, "pipe"))
+  return new Pipe(links.open((command ??= commandIn(folder)), folder))
 }
 
-function call(program: Program, name: string, args: Args): Line {
+function call(program: Pipe, name: string, args: Args): Line {
   const id = ++calls
   const held: unknown[] = []
   /** Replaces values that JSON cannot represent. Functions are held here, and the program refers to them by number. */
@@ -76,30 +71,38 @@ function call(program: Program, name: string, args: Args): Line {
   const restore = (_: string, part: { $held?: number } | null) => (part?.$held === undefined ? part : held[part.$held])
   const isData = name.endsWith("step") // most calls are to a `step`, whose arguments are plain data
   for (let sent: object = { id, call: name, args }; ;) {
-    const text = exchange(program, JSON.stringify(sent, isData ? undefined : replace))
-    starts ??= text !== ""
-    if (!text.endsWith("\n"))
-      throw toError(starts ? `your program exited during \`${name}\`: check its output` : noStart)
-    const line = JSON.parse(text, held.length > 0 ? restore : undefined) as Line
-    if (!line.ask && line.id !== id) throw toError(`your program did not reply to \`${name}\`: it wrote ${text}`)
+    const { lines, fault, busy = "" } = program.ask([JSON.stringify(sent, isData ? undefined : replace)], limits)
+    if (fault) throw errorFor(fault, name, busy)
+    hasReplied = true
+    const [text = ""] = lines
+    const line = parse(text, held.length > 0 ? restore : undefined)
+    if (!line?.ask && line?.id !== id) {
+      program.close()
+      throw toError(`your program did not reply to \`${name}\`: it wrote ${text.slice(0, 200)}`)
+    }
     if (!line.ask) return line
     sent = { value: line.ask(...(line.args ?? [])) }
   }
 }
 
-/** Writes a line and waits for the reply. If the program exits, the reply is incomplete. */
-function exchange({ calls, answers }: Program, line: string): string {
+function parse(text: string, restore?: Parameters<typeof JSON.parse>[1]): Line | null {
   try {
-    writeFileSync(calls, `${line}\n`)
+    return JSON.parse(text, restore) as Line | null
   } catch {
-    return "" // the program has exited
+    return null
   }
-  for (let end = 0; ;) {
-    const size = readSync(answers, buffer, { offset: end })
-    end += size
-    if (size === 0 || buffer[end - 1] === 10) return buffer.toString("utf8", 0, end)
-    if (end === buffer.length) buffer = Buffer.concat([buffer, buffer])
+}
+
+function errorFor(fault: Fault, name: string, busy: string): Error {
+  if (fault.kind === "stuck" && (hasReplied || busy !== "")) {
+    limits = { ...limits, reply: 0.5 }
+    return toError("it took too long: an infinite loop?", "TimeoutError", parse(busy)?.busy)
   }
+  if (hasReplied || fault.kind === "unasked") return toError(`during \`${name}\`, your program ${describeFault(fault)}`)
+  const advice =
+    fault.kind === "missing" ? `Is ${command?.[0] ?? ""} installed?` : "Look for a compile error in its output"
+  noStart = `your program does not start: it ${describeFault(fault)}. ${advice}`
+  return toError(noStart)
 }
 
 function resultsOf({ results = [], error }: Line): Args {
@@ -110,8 +113,8 @@ function resultsOf({ results = [], error }: Line): Args {
 
 /** Creates an error whose stack lists only the program's files. `stack` is in Python's or Go's format, most recent call first. */
 function toError(message: string, name = "Error", stack = ""): Error {
-  const places = stack.matchAll(/([^"\t\n]+\/(?!main\.)\w+\.\w+)(?:", line |:)(\d+)/g)
-  const at = [...places].map(([, file = "", row = ""]) => `\n    at ${file}:${row}:1`)
+  const places = stack.matchAll(/([^"\t\n]+[/\\](?!main\.)\w+\.\w+)(?:", line |:)(\d+)/g)
+  const at = [...places].map(([, file = "", row = ""]) => `\n    at ${normalize(file)}:${row}:1`)
   return Object.assign(new Error(message), { name, stack: `${name}: ${message}${at.join("")}` })
 }
 
@@ -124,11 +127,12 @@ async function serve(file: string, name: string, options: Options) {
   const program = start()
   const [port] = resultsOf(call(program, `${file}.${name}`, [options]))
   const stop = options.clock?.every(1000, () => call(program, `${file}.tick`, []))
-  const ended = once(program.child, "exit")
-  const close = async (): Promise<void> => {
+  const running = setInterval(() => undefined, 60_000) // tells the suite that a reply may still come from outside
+  const close = (): Promise<void> => {
     stop?.()
-    program.child.kill()
-    await ended
+    clearInterval(running)
+    program.close()
+    return Promise.resolve()
   }
   return await Promise.resolve({ port, close })
 }
@@ -136,7 +140,6 @@ async function serve(file: string, name: string, options: Options) {
 /** Returns a project's exports. `file` is the student's file, without its extension. */
 export function functionsIn<P extends object>(file: string): P {
   const run = (name: string, args: Args): unknown => {
-    if (starts === false) throw toError(noStart)
     const program = idle.pop() ?? start()
     const line = call(program, `${file}.${name}`, args)
     idle.push(program)

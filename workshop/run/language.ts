@@ -5,7 +5,7 @@ import { readSkeletons, type Skeletons } from "../lib/skeletons.ts"
 import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
 import { isStarted } from "./progress.ts"
 
-/** Contains `bridge.ts` and a folder of skeletons for each language. */
+/** Contains `bridge.ts`, the pipe that it uses, and a folder of skeletons for each language. */
 const templates = "workshop/languages"
 
 /** The student's source file for a project. Returns `undefined` for TypeScript, or if the project is not available in `language`. */
@@ -53,4 +53,5 @@ export function addShared(language: string, tree = root): void {
   const to = join(tree, "projects", language)
   cpSync(join(root, templates, language), to, { recursive: true, force: false })
   cpSync(join(root, templates, "bridge.ts"), join(to, "bridge.ts"))
+  cpSync(join(root, templates, "pipe"), join(to, "pipe"), { recursive: true })
 }

@@ -11,6 +11,7 @@ import { SuiteRun, type ProcessPool, type RunOptions } from "./suite-run.ts"
 import type { CodeSource } from "./code-source.ts"
 import { SuiteProcess } from "./suite-process.ts"
 import { bundleSuite } from "./bundle-suite.ts"
+import { languageOf } from "../lib/files.ts"
 import { memoize } from "../lib/memoize.ts"
 
 interface RunnerOptions {
@@ -74,7 +75,11 @@ export class SuiteRunner {
     }
     const withBundle = cage && { ...cage, readable: [...cage.readable, place] }
     const kind = source.reference.includes(stage.n) ? "solutions" : "projects"
-    const settings = { ...defaultConfig, ...config, ...builds, stage: stage.n, tree: source.tree, kind } as const
+    const usual = { ...defaultConfig, ...config }
+    // In another language, the pipe limits each call. This process only converts data, which is not the student's time.
+    const factor = kind === "projects" && languageOf(stage, source.tree) !== undefined && !cage ? 30 : 1
+    const timeLimits = { ...usual.timeLimits, computing: factor * usual.timeLimits.computing }
+    const settings = { ...usual, timeLimits, ...builds, stage: stage.n, tree: source.tree, kind } as const
     const pool: ProcessPool = {
       open: () => this.#take(stage, withBundle),
       close: (process) => {

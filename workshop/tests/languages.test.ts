@@ -1,16 +1,17 @@
 import { spawn, spawnSync, execFileSync } from "node:child_process"
 import { once } from "node:events"
-import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs"
+import { cpSync, readFileSync, writeFileSync } from "node:fs"
 import { delimiter, dirname, join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
 import type { Project } from "../../projects/04-the-log/contract.ts"
 import { readSubmission } from "../classroom/grade/read-submission.ts"
+import { addShared, fileIn, skeletonIn } from "../commands/language.ts"
 import { addShared, fileIn, skeletonIn } from "../run/language.ts"
 import { parseStage, root, stages } from "../lib/stages.ts"
 import { layOut, codeSourceFor, type Subject } from "../run/code-source.ts"
 import { bundleProject } from "../run/bundle.ts"
 import { SuiteRunner } from "../run/suite-runner.ts"
-import { isInstalled, makeJudge, only } from "./fixtures.ts"
+import { isInstalled, isRunning, makeJudge, only } from "./fixtures.ts"
 import { applyEdits } from "../suite/mutants.ts"
 import { makeTree } from "../lib/trees.ts"
 
@@ -118,11 +119,11 @@ describe.skipIf(!hasPython)("a program that", () => {
       'raise NotImplementedError("lastTerm: 4, rule 1")',
       /`lastTerm` is not written yet: .* project 4, rule 1/,
     ],
-    ["exits", "import os; os._exit(3)", /your program exited during `the_log.lastTerm`/],
+    ["exits", "import os; os._exit(3)", /during `the_log.lastTerm`, your program exited with code 3/],
     ["never returns", "while True: pass", /^TimeoutError: .*\n +at \S+the_log.py:\d+/],
     ["waits forever", "import time; time.sleep(1000)", /^TimeoutError: .*\n +at \S+the_log.py:\d+/],
-    ["replies with garbage", `${raw}('{"id":1,nonsense}\\n')`, /^SyntaxError/],
-    ["replies twice", `${raw}('{"id": 9, "results": [0]}\\n')`, /SyntaxError|it wrote {"id"/],
+    ["replies with garbage", `${raw}('{"id":1,nonsense}\\n')`, /it wrote {"id":1,nonsense|more than one line/],
+    ["replies twice", `${raw}('{"id": 9, "results": [0]}\\n')`, /more than one line|it wrote {"id"/],
     ["calls itself", "return lastTerm(log)", /^RecursionError: .*\n +at \S+the_log.py:\d+/],
   ])("%s is reported", async (_, line, message) => {
     const { tree } = solved("python", ["the_log.py", "def lastTerm(log):\n", `def lastTerm(log):\n    ${line}\n`])
@@ -152,9 +153,9 @@ describe.skipIf(!hasPython)("a program that", () => {
     const child = spawn(process.execPath, ["-e", script, module], { stdio: ["ignore", "pipe", "inherit"] })
     await once(child.stdout, "data")
     const pid = readFileSync(join(subject.tree, "projects/python/pid"), "utf8")
-    expect(existsSync(`/proc/${pid}`)).toBe(true)
+    expect(isRunning(Number(pid))).toBe(true)
     child.kill("SIGKILL")
-    await expect.poll(() => existsSync(`/proc/${pid}`), { timeout: 60_000 }).toBe(false)
+    await expect.poll(() => isRunning(Number(pid)), { timeout: 60_000 }).toBe(false)
   })
 })
 
@@ -163,7 +164,10 @@ test.skipIf(!hasPython)("the replies in docs/languages.md are correct", () => {
   const examples = readFileSync(join(root, "docs/languages.md"), "utf8").match(/^[→←] {.*\n/gm) ?? []
   const linesAfter = (sign: string): string =>
     examples.flatMap((line) => (line.startsWith(sign) ? [line.slice(2)] : [])).join("")
-  const { stdout } = spawnSync("sh", ["start.sh"], { cwd, input: linesAfter("→"), encoding: "utf8" })
-  expect(stdout.replace(/"stack":"(\\.|[^"\\])*"/, '"stack":"…"')).toEqual(linesAfter("←"))
+  const [python = "", ...args] = commandIn(cwd)
+  const { stdout } = spawnSync(python, args, { cwd, input: linesAfter("→"), encoding: "utf8" })
+  expect(stdout.replace(/^{"busy".*\n/gm, "").replace(/"stack":"(\\.|[^"\\])*"/, '"stack":"…"')).toEqual(
+    linesAfter("←"),
+  )
   expect(examples.length).toBe(12)
 })

@@ -10,8 +10,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strings"
+	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 )
 
@@ -30,8 +30,12 @@ func read(line any) {
 	}
 }
 
-func reply(id int64, results []any, problem any) {
-	if err := output.Encode(map[string]any{"id": id, "results": results, "error": problem}); err != nil {
+var writing sync.Mutex
+
+func write(line map[string]any) {
+	writing.Lock()
+	defer writing.Unlock()
+	if err := output.Encode(line); err != nil {
 		log.Fatal(err)
 	}
 }
@@ -39,23 +43,22 @@ func reply(id int64, results []any, problem any) {
 // running is the id of the call in progress, or 0. Setting a timer for each call would be much slower.
 var running atomic.Int64
 
-// watch reports where a call is stuck after a second. Go cannot stop a goroutine, so the program then restarts itself.
+// watch says where a slow call is. The workshop decides whether it has taken too long.
 func watch() {
-	var id int64
-	for ticks := 0; ticks < 10; ticks++ {
-		time.Sleep(100 * time.Millisecond)
-		if now := running.Load(); now == 0 || now != id {
-			id, ticks = now, 0
+	stacks := make([]byte, 1<<16)
+	for {
+		before := running.Load()
+		time.Sleep(200 * time.Millisecond)
+		if before != 0 && before == running.Load() {
+			_, stack, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "goroutine 1 ")
+			write(map[string]any{"busy": stack})
 		}
 	}
-	stacks := make([]byte, 1<<16)
-	_, stack, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "goroutine 1 ")
-	reply(id, nil, map[string]any{"name": "TimeoutError", "message": "it took too long: an infinite loop?", "stack": stack})
-	log.Fatal(syscall.Exec(os.Args[0], os.Args, os.Environ()))
 }
 
 func main() {
 	os.Stdout = os.Stderr // keeps your own output out of the replies
+	debug.SetGCPercent(800) // collect garbage less often: calls allocate a lot, but keep nothing
 	go watch()
 	for {
 		var call struct {
@@ -65,7 +68,7 @@ func main() {
 		}
 		read(&call)
 		results, problem := run(call.ID, reflect.ValueOf(functions[call.Call]), call.Args)
-		reply(call.ID, results, problem)
+		write(map[string]any{"id": call.ID, "results": results, "error": problem})
 	}
 }
 
@@ -93,7 +96,7 @@ func run(id int64, function reflect.Value, args []JSON) (results []any, problem 
 }
 
 func (machine Machine) apply(state, command JSON) (JSON, JSON) {
-	output.Encode(map[string]any{"ask": machine.Apply, "args": []JSON{state, command}})
+	write(map[string]any{"ask": machine.Apply, "args": []JSON{state, command}})
 	var answer struct{ Value struct{ State, Result JSON } }
 	read(&answer)
 	return answer.Value.State, answer.Value.Result

@@ -2,40 +2,51 @@
 
 import gc
 import json
-import math
 import os
-import signal
 import sys
+import threading
+import time
 import traceback
 
-answers, sys.stdout = open(1, "w"), sys.stderr  # keeps your own output out of the replies
-sys.stderr.reconfigure(line_buffering=True, write_through=False)  # one write per printed line
+if len(sys.argv) > 1:  # project 10: main.py the_system.py --cluster …
+    from launch import launch
+
+    del sys.argv[0]
+    sys.exit(launch(sys.argv[0]))
+
+answers, sys.stdout = open(1, "wb"), sys.stderr  # keeps your own output out of the replies
+sys.stderr.reconfigure(line_buffering=True, write_through=False, newline="\n")  # one write per printed line
 encode = json.JSONEncoder(check_circular=False, separators=(",", ":")).encode
 names = {"ValueError": "RangeError", "NotImplementedError": "NotImplemented"}
-ticks = {signal.SIGPROF: 5, signal.SIGALRM: 1}  # for CPU time and for elapsed time
-used = -math.inf
-
-
-def tick(kind, _):
-    """Detects an infinite loop by its CPU time, so that machine load does not matter."""
-    global used
-    used += ticks[kind]
-    if used > 10:
-        raise TimeoutError("it took too long: an infinite loop?")
+writing = threading.Lock()
+running = None  # the line that is being worked on
 
 
 def read():
-    global used
-    line = sys.stdin.buffer.readline() or os._exit(0)  # even if other threads are running
-    message = json.loads(line, object_hook=Data if b'"$held"' in line else None)
-    used = 0
-    return message
+    global running
+    running = None
+    running = sys.stdin.buffer.readline() or os._exit(0)  # even if other threads are running
+    return json.loads(running, object_hook=Data if b'"$held"' in running else None)
 
 
 def write(**message):
-    global used
-    used = -math.inf  # only your code is timed, and the next call may not arrive for hours
-    print(encode(message), file=answers, flush=True)  # without a buffer, a signal would cut off long lines
+    line = encode(message).encode() + b"\n"
+    with writing:
+        try:
+            answers.write(line)
+            answers.flush()
+        except OSError:
+            os._exit(0)  # nobody is listening any more
+
+
+def watch():
+    """Says where a slow call is. The workshop decides whether it has taken too long."""
+    while True:
+        before = running
+        time.sleep(0.2)
+        if running is not None and running is before:
+            frame = sys._current_frames()[threading.main_thread().ident]
+            write(busy="".join(reversed(traceback.format_stack(frame))))
 
 
 class Data(dict):
@@ -59,8 +70,6 @@ def answer(id, call, args):
 
 
 gc.set_threshold(100_000)  # collect rarely: parsed JSON has no cycles
-for kind, timer in (signal.SIGPROF, signal.ITIMER_PROF), (signal.SIGALRM, signal.ITIMER_REAL):
-    signal.signal(kind, tick)
-    signal.setitimer(timer, 0.5, 0.5)
+threading.Thread(target=watch, daemon=True).start()
 while True:
     answer(**read())

@@ -1,1 +1,0 @@
-GOGC=800 exec go run . # collect garbage less often: calls allocate a lot, but keep nothing

@@ -1,0 +1,133 @@
+// Given. Blocking access to other programs' input and output. pipe.ts builds on it.
+
+import { readSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { StringDecoder } from "node:string_decoder"
+import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads"
+
+/** A program and its arguments, or a line for the system's shell. */
+export type Command = readonly string[] | string
+
+/** Why a program is no longer running. */
+export type Ending =
+  | { readonly kind: "missing"; readonly reason: string }
+  | { readonly kind: "exited"; readonly how: string }
+  | { readonly kind: "stuck"; readonly seconds: number }
+
+export type Request = { readonly program: number } & (
+  | { readonly type: "start"; readonly command: Command; readonly cwd: string; readonly relay: boolean }
+  | { readonly type: "read"; readonly write: string }
+  | { readonly type: "stop"; readonly grace: number }
+)
+
+export interface Answers {
+  /** The file descriptors of the program's input and output, or `null` if the thread has to pass the text on. */
+  readonly start: readonly [number, number] | null
+  readonly read: string | null
+  readonly stop: Ending
+}
+
+/** Numbers that both threads see. */
+export interface Shared {
+  /** The number of the last request that was answered. */
+  readonly answered: Int32Array
+  /** The program that is being timed (0 for none), its limit in milliseconds, and how often the clock has been set. */
+  readonly clock: Int32Array
+}
+
+export interface Link {
+  /** Writes `text`, and waits for any output. Returns `null` once the program has ended. */
+  exchange(text: string): string | null
+  /** Has the program killed unless this is called again within `seconds` of processor time. `null` stops the clock. */
+  allow(seconds: number | null): void
+  /** Ends the program's input, and waits until it has exited. After `grace` ms, it is killed with all that it started. */
+  stop(grace: number): Ending
+}
+
+const numbers = (length: number): Int32Array => new Int32Array(new SharedArrayBuffer(4 * length))
+const buffer = Buffer.alloc(1 << 16)
+
+/**
+ * Starts programs. Calls to them block, because `step` is synchronous, so a second thread has to own the programs and watch
+ * the clock. On Windows, Node has no file descriptors for pipes, and that thread also does the reading and writing.
+ */
+export class Links {
+  readonly #thread: Worker
+  readonly #port: MessagePort
+  readonly #shared: Shared = { answered: numbers(1), clock: numbers(3) }
+  readonly #relay: boolean
+  readonly #open = new Map<number, Link>()
+  #requests = 0
+
+  /**
+   * @param folder  the folder of this file, which a bundled copy does not know
+   * @param relay   whether to go through the thread on every system, so that tests cover what Windows does
+   */
+  constructor(folder: string, relay = false) {
+    const { port1, port2 } = new MessageChannel()
+    const workerData = { port: port2, ...this.#shared }
+    this.#port = port1
+    this.#relay = relay
+    this.#thread = new Worker(join(folder, "thread.js"), { execArgv: [], workerData, transferList: [port2] })
+    this.#thread.unref()
+    process.on("exit", this.close)
+  }
+
+  /** Starts a program. It does not outlive this process. */
+  open(command: Command, cwd: string): Link {
+    const program = this.#requests + 1
+    const files = this.#request({ type: "start", program, command, cwd, relay: this.#relay })
+    const { clock } = this.#shared
+    let ending: Ending | undefined
+    const exchange = files ? direct(...files) : (write: string) => this.#request({ type: "read", program, write })
+    const link: Link = {
+      exchange: (text) => (ending ? null : exchange(text)),
+      allow: (seconds) => {
+        const timed = Atomics.exchange(clock, 0, 0)
+        if (timed !== program) this.#open.get(timed)?.stop(0) // its caller was interrupted in the middle of a call
+        Atomics.store(clock, 1, 1000 * (seconds ?? 0))
+        Atomics.add(clock, 2, 1)
+        if (seconds !== null) Atomics.store(clock, 0, program)
+      },
+      stop: (grace) => {
+        this.#open.delete(program)
+        return (ending ??= this.#request({ type: "stop", program, grace }))
+      },
+    }
+    this.#open.set(program, link)
+    return link
+  }
+
+  /** Stops every program, and ends the thread. */
+  readonly close = (): void => {
+    process.off("exit", this.close)
+    for (const link of this.#open.values()) link.stop(1000)
+    void this.#thread.terminate()
+  }
+
+  #request<R extends Request>(request: R): Answers[R["type"]] {
+    const number = ++this.#requests
+    this.#port.postMessage([number, request])
+    for (;;) {
+      const answered = Atomics.load(this.#shared.answered, 0)
+      const got = receiveMessageOnPort(this.#port)?.message as [number, Answers[R["type"]] | Error] | undefined
+      if (!got) Atomics.wait(this.#shared.answered, 0, answered)
+      else if (got[1] instanceof Error) throw got[1]
+      else if (got[0] === number) return got[1] // other answers are for callers that were interrupted
+    }
+  }
+}
+
+/** This is several times faster than going through the thread. */
+function direct(input: number, output: number): Link["exchange"] {
+  const decoder = new StringDecoder()
+  return (text) => {
+    try {
+      if (text !== "") writeFileSync(input, text)
+    } catch {
+      // The program has ended, but may have written something before that.
+    }
+    const size = readSync(output, buffer)
+    return size === 0 ? null : decoder.write(buffer.subarray(0, size))
+  }
+}

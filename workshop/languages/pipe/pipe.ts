@@ -1,0 +1,96 @@
+// Given. Exchanges lines with another program, for projects in other languages and for `--program`.
+
+import type { Ending, Link } from "./link.ts"
+
+/** Why a program gave no more replies. It is no longer running. */
+export type Fault = Ending | { readonly kind: "unasked"; readonly line: string }
+
+export interface Replies {
+  /** One line for each line that was sent, unless there is a fault. */
+  readonly lines: readonly string[]
+  readonly fault?: Fault
+  /** With a fault: the last `{"busy": …}` line, in which a slow program may say where it is. */
+  readonly busy?: string
+}
+
+/** How long a program may take for one reply, in seconds of processor time: see `availableTime` in thread.js. */
+export interface Limits {
+  /** Until it has written its first line. It may have to be compiled. */
+  readonly start: number
+  readonly reply: number
+}
+
+/** In characters. What is written at once must fit in the system's buffer, or each side could wait for the other to read. */
+const batchSize = 2_000
+/** In characters. A program that never ends its line must not fill our memory. */
+const longestLine = 100_000_000
+
+export class Pipe {
+  readonly #link: Link
+  #unfinished = ""
+  #hasWritten = false
+
+  constructor(link: Link) {
+    this.#link = link
+  }
+
+  /** Sends lines, and waits for one reply to each. */
+  ask(calls: readonly string[], limits: Limits): Replies {
+    const lines: string[] = []
+    let [sent, busy] = [0, ""]
+    this.#link.allow(this.#hasWritten ? limits.reply : limits.start)
+    while (lines.length < calls.length) {
+      const batch = sent === lines.length ? batchFrom(calls, sent) : []
+      sent += batch.length
+      const text = this.#link.exchange(batch.length === 0 ? "" : `${batch.join("\n")}\n`)
+      if (text === null) return { lines, fault: this.close(), busy }
+      for (const line of this.#linesIn(text)) {
+        const isNote = line.startsWith('{"busy":')
+        if (!isNote && lines.length === sent) return { lines, fault: this.#reject(line) }
+        if (!isNote || !this.#hasWritten) this.#link.allow(limits.reply)
+        this.#hasWritten = true
+        if (isNote) busy = line
+        else lines.push(line)
+      }
+    }
+    this.#link.allow(null)
+    return { lines }
+  }
+
+  /** Ends the program's input, and waits until it has exited. After a second, it is killed with all that it started. */
+  close(): Ending {
+    return this.#link.stop(1000)
+  }
+
+  #reject(line: string): Fault {
+    this.#link.stop(0)
+    return { kind: "unasked", line }
+  }
+
+  #linesIn(text: string): readonly string[] {
+    const [first = "", ...rest] = text.split("\n")
+    const lines = [this.#unfinished + first, ...rest]
+    this.#unfinished = lines.pop() ?? ""
+    return this.#unfinished.length > longestLine ? [this.#unfinished.slice(0, 200)] : lines
+  }
+}
+
+function batchFrom(calls: readonly string[], from: number): readonly string[] {
+  let [to, size] = [from + 1, calls[from]?.length ?? 0]
+  while (to < calls.length && (size += calls[to]?.length ?? 0) < batchSize) to++
+  return calls.slice(from, to)
+}
+
+/** What the program did, as in "it exited with code 3". */
+export function describeFault(fault: Fault): string {
+  switch (fault.kind) {
+    case "missing":
+      return `could not be started (${fault.reason})`
+    case "exited":
+      return `exited ${fault.how}`
+    case "stuck":
+      return `did not reply within ${fault.seconds} s of processor time`
+    case "unasked":
+      return `wrote more than one line: ${fault.line.slice(0, 200)}`
+  }
+}

@@ -1,0 +1,150 @@
+// Given. The other half of link.ts: the thread that owns the programs. It is JavaScript so that Node can run it as it is.
+
+import { spawn, spawnSync } from "node:child_process"
+import { performance } from "node:perf_hooks"
+import { clearTimeout, setInterval, setTimeout } from "node:timers"
+import { fileURLToPath, URL } from "node:url"
+import { workerData } from "node:worker_threads"
+
+/** @import { Answers, Command, Ending, Request, Shared } from "./link.ts" */
+
+/** @type {Shared & { port: import("node:worker_threads").MessagePort }} */
+const { port, answered, clock } = workerData
+const isWindows = process.platform === "win32"
+
+/** Kills the programs if this process dies first. On Windows, Node itself does that. */
+const guard = isWindows
+  ? undefined
+  : spawn(process.execPath, [fileURLToPath(new URL("guard.js", import.meta.url))], {
+      detached: true,
+      env: {},
+      stdio: ["pipe", "ignore", "ignore"],
+    }).stdin.on("error", () => undefined)
+
+class Program {
+  /** @type {Ending | undefined} */
+  #ending
+  /** @type {AsyncIterator<string> | undefined} */
+  #chunks
+
+  /** @param {Command} command @param {string} cwd */
+  constructor(command, cwd) {
+    const shell = typeof command === "string"
+    const [file = "", ...args] = shell ? [command] : command
+    // `detached` makes it the leader of a process group, so that everything it starts can be killed with it.
+    const child = spawn(file, args, { cwd, shell, detached: !isWindows, stdio: ["pipe", "pipe", "inherit"] })
+    const { pid } = child
+    this.child = child
+    this.input = child.stdin.on("error", () => undefined) // it shows when the output ends
+    this.output = child.stdout
+    if (pid !== undefined) guard?.write(`${pid}\n`)
+    /** @type {Promise<Ending>} */
+    this.ended = new Promise((resolve) => {
+      child.on("error", ({ message }) => resolve({ kind: "missing", reason: message }))
+      child.on("exit", (code, signal) => {
+        if (guard && pid !== undefined) killGroup(pid) // whatever it left behind would keep its output open
+        guard?.write(`-${pid}\n`)
+        resolve(this.#ending ?? { kind: "exited", how: signal ? `on ${signal}` : `with code ${code}` })
+      })
+    })
+  }
+
+  /**
+   * Hands the input and output over to the main thread. Node has no documented way to do this, so `null` is a possible answer.
+   * @returns {Answers["start"]}
+   */
+  handOver() {
+    const [input, output] = [this.input, this.output].map((stream) => Reflect.get(stream, "_handle"))
+    if (![input, output].every((handle) => handle?.fd >= 0 && handle.setBlocking && handle.readStop)) return null
+    if (this.child.pid === undefined) return null
+    output.readStop()
+    for (const handle of [input, output]) handle.setBlocking(true)
+    Object.assign(this.child, { stdin: null, stdio: [] }) // or Node would close them on exit, while they are in use
+    return [input.fd, output.fd]
+  }
+
+  /** @param {string} write @returns {Promise<Answers["read"]>} */
+  async read(write) {
+    if (write !== "") this.input.write(write)
+    this.#chunks ??= this.output.setEncoding("utf8")[Symbol.asyncIterator]()
+    return (await this.#chunks.next().catch(() => undefined))?.value ?? null
+  }
+
+  /** @param {Ending} [why] */
+  kill(why) {
+    const { pid, exitCode, signalCode } = this.child
+    this.#ending ??= why
+    if (pid !== undefined && exitCode === null && signalCode === null) {
+      if (isWindows) spawnSync("taskkill", ["/pid", String(pid), "/t", "/f"], { stdio: "ignore" })
+      else killGroup(pid)
+      this.child.kill("SIGKILL")
+    }
+    if (this.#chunks) this.output.destroy()
+  }
+
+  /** @param {number} grace */
+  async stop(grace) {
+    this.input.destroy()
+    const timer = setTimeout(() => this.kill(), grace)
+    const ending = await this.ended
+    clearTimeout(timer)
+    this.output.destroy()
+    return ending
+  }
+}
+
+/** @param {number} pid */
+function killGroup(pid) {
+  try {
+    process.kill(-pid, "SIGKILL")
+  } catch {
+    // nothing is left of it
+  }
+}
+
+/** @type {Map<number, Program>} */
+const programs = new Map()
+
+/** @param {Request} request */
+async function handle(request) {
+  if (request.type === "start") {
+    const program = new Program(request.command, request.cwd)
+    programs.set(request.program, program)
+    return request.relay ? null : program.handOver()
+  }
+  const program = programs.get(request.program)
+  if (!program) throw new Error("this program was stopped")
+  if (request.type === "read") return await program.read(request.write)
+  programs.delete(request.program)
+  return await program.stop(request.grace)
+}
+
+port.on("message", async (/** @type {[number, Request]} */ [number, request]) => {
+  port.postMessage([number, await handle(request).catch((error) => new Error(String(error)))])
+  Atomics.store(answered, 0, number)
+  Atomics.notify(answered, 0)
+})
+
+/** How often the clock is looked at, in milliseconds. */
+const tick = 200
+
+/**
+ * How many milliseconds of processor time a program can have had during one tick. Systems have no common way to ask for another
+ * process's time, but they share a processor evenly: so this thread computes for a moment, and sees what share it gets. On a
+ * busy machine, a time limit therefore lasts longer. Only a call that has already taken a whole tick is measured.
+ */
+function availableTime() {
+  const [began, before] = [performance.now(), process.cpuUsage()]
+  while (performance.now() < began + tick / 4);
+  const { user, system } = process.cpuUsage(before)
+  return tick * Math.min(1, (user + system) / 1000 / (performance.now() - began))
+}
+
+let [lastSet, used] = [0, 0]
+setInterval(() => {
+  const [timed = 0, limit = 0, set = 0] = [0, 1, 2].map((at) => Atomics.load(clock, at))
+  const program = programs.get(timed)
+  if (!program || set !== lastSet) [lastSet, used] = [set, 0]
+  else if (used < limit) used += availableTime()
+  else program.kill({ kind: "stuck", seconds: limit / 1000 })
+}, tick)

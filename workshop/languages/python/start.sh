@@ -1,1 +1,0 @@
-cd "$(dirname "$0")" && exec python3 -B -u "${@:-main.py}"
