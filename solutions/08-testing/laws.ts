@@ -95,8 +95,8 @@ function law(name: string, broken: Law["broken"]): Law {
 }
 
 /** Returns the first law that a step breaks, with a description of the violation. */
-export function brokenLaw(step: Stepped): Violation | null {
-  for (const law of laws) {
+export function brokenLaw(step: Stepped, among = laws): Violation | null {
+  for (const law of among) {
     const what = law.broken(step)
     if (what !== null) return { property: law.name, what }
   }

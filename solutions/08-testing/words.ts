@@ -1,5 +1,6 @@
 import type { Effect, Log, Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Action, Moment } from "../../projects/08-testing/contract.ts"
+import { lastDifference, lastIndex } from "./log.ts"
 
 /** The entries' terms, in order. Long lists show only the first and last few. */
 export function termsOf({ entries }: Pick<Log, "entries">): string {
@@ -36,10 +37,16 @@ export function formatAction(action: Action): string {
 
 /** A short description of a message, without its receiver. */
 export function formatMessage(message: Message): string {
-  return `${message.type} from ${message.from} (term ${String(message.term)}, ${details(message)})`
+  return `${nameOf(message)} from ${message.from} (term ${String(message.term)}, ${details(message)})`
+}
+
+/** A Raft behind `--program` has its own names for its messages, and describes them itself. */
+function nameOf(message: Message): string {
+  return "name" in message ? String(message.name) : message.type
 }
 
 function details(message: Message): string {
+  if ("text" in message) return String(message.text)
   switch (message.type) {
     case "AppendEntries": {
       const { prevLogIndex, prevLogTerm, entries } = message
@@ -68,12 +75,17 @@ export function formatReaction({ before, after, effects }: Moment): string {
   const said = [
     ...roleChange(before, after),
     ...voteChange(before, after),
-    ...(log === before.log ? [] : [`has ${formatLog(log)}`]),
+    ...(isSameLog(before.log, log) ? [] : [`has ${formatLog(log)}`]),
     ...learned.map(([peer, match]) => `knows that ${peer} has everything up to ${String(match)}`),
     ...(commitIndex > before.commitIndex ? [`considers everything up to entry ${String(commitIndex)} committed`] : []),
     ...sending(effects),
   ]
   return said.length === 0 ? "Nothing changes." : `It ${said.join("; ")}.`
+}
+
+/** By value: a step may return a copy, as it always does in another language. */
+function isSameLog(a: Log, b: Log): boolean {
+  return a.base.index === b.base.index && lastIndex(a) === lastIndex(b) && lastDifference(a, b, lastIndex(a)) === null
 }
 
 function roleChange(before: RaftNode, { role, currentTerm }: RaftNode): readonly string[] {
@@ -96,6 +108,8 @@ function voteChange(before: RaftNode, after: RaftNode): readonly string[] {
   const { votedFor, votesGranted, id, role } = after
   const isNew = votedFor !== before.votedFor || after.currentTerm !== before.currentTerm
   if (votedFor !== null && votedFor !== id && isNew) return [`votes for ${votedFor}`]
+  if (votedFor === null && before.votedFor !== null && after.currentTerm <= before.currentTerm)
+    return [`forgets its vote for ${before.votedFor}`]
   const grown = role === "candidate" && before.role === "candidate" && votesGranted.length > before.votesGranted.length
   return grown ? [`has votes from ${votesGranted.join(", ")}`] : []
 }
@@ -105,7 +119,7 @@ function sending(effects: readonly Effect[]): readonly string[] {
   const receivers = new Map<string, string[]>()
   for (const effect of effects) {
     if (effect.type !== "send") continue
-    const { type, to } = effect.message
+    const [type, { to }] = [nameOf(effect.message), effect.message]
     receivers.set(type, [...(receivers.get(type) ?? []), to])
   }
   return [...receivers].map(([type, to]) => `sends ${type} to ${[...new Set(to)].join(", ")}`)

@@ -22,7 +22,11 @@ export function begin(raft: Raft, servers: number): World {
   return { nodes: ids.map((id) => raft.initialNode(id, ids)), inFlight: [], history: emptyHistory }
 }
 
-export function restart(raft: Raft, node: RaftNode): RaftNode {
+/** Some Rafts decide for themselves what survives a crash: project 11's, and those behind `--program`. */
+export type Restartable = Raft & { readonly restart?: (node: RaftNode) => RaftNode }
+
+export function restart(raft: Restartable, node: RaftNode): RaftNode {
+  if (raft.restart) return raft.restart(node)
   const { id, voters, oldVoters, currentTerm, votedFor, log } = node
   return { ...raft.initialNode(id, voters), oldVoters, currentTerm, votedFor, log }
 }

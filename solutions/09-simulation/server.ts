@@ -99,7 +99,7 @@ export class Server {
     this.#queue = []
     this.#service = startService(store)
     const before = this.#node
-    this.#node = restart(this.#ground.raft, before)
+    this.#node = trying(() => restart(this.#ground.raft, before))
     this.#ground.onCrash(before, this.#node)
   }
 

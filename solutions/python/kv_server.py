@@ -19,12 +19,15 @@ def listen(host, port, handle):
 
     def accept():
         while True:
-            start(attend, server.accept()[0])
+            try:
+                start(attend, server.accept()[0])
+            except OSError:
+                pass  # on Windows and macOS: the client has already gone
 
     def attend(connection):
-        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         with connection, connection.makefile("rb") as stream:
             try:
+                connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 handle(connection, stream)
             except OSError:
                 pass  # the client has disconnected

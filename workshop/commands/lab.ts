@@ -9,13 +9,14 @@ import { makeTree } from "../lib/trees.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { bold, cyan, dim } from "../lib/text/style.ts"
 import type { Place } from "../raft/lab/http-server.ts"
-import { newScene } from "../raft/lab/scene.ts"
+import { newScene, programInScenes } from "../raft/lab/scene.ts"
+import { openProgram, type ProgramChoice } from "../raft/program/index.ts"
 import { serveCrossing, serveLab } from "../raft/lab/lab-server.ts"
 import { courseScenes, findScene } from "../raft/lab/saved-scenes.ts"
 import { serveCluster, type System } from "../raft/lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../raft/link/find-code.ts"
 
-export interface LabOptions extends Place {
+export interface LabOptions extends Place, ProgramChoice {
   readonly open: boolean
   readonly subject: string | undefined
   readonly bug: string | undefined
@@ -39,6 +40,14 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   const { bug, subject, on, servers: count } = options
   if (bug !== undefined && subject !== undefined)
     throw new UsageError("--bug cannot be used with --subject: the bug is planted in the reference")
+  const program = openProgram(options)
+  if (program) {
+    after(() => program.close())
+    const scene = name === undefined ? newScene(count) : findScene(name)
+    program.raft.initialNode("n1", ["n1", "n2", "n3"]) // reports a broken adapter before the page opens
+    const own = { ...scene, raft: programInScenes, notes: scene.raft === programInScenes ? scene.notes : [] }
+    return { address: await serveLab(after, own, options, on, programInScenes, program), title: scene.title }
+  }
   if (options.cluster) {
     const system = await bundleSystem(options)
     return { address: await serveCluster(after, options, { ...system, count }), title: "The live cluster" }
@@ -47,6 +56,8 @@ async function serve(after: After, name: string | undefined, options: LabOptions
     return { address: await serveCrossing(after, bug ?? subject ?? "projects", options), title: "The traffic light" }
   if (bug !== undefined) findBug(bug) // reports an unknown id before the page opens
   const scene = name === undefined ? newScene(count) : findScene(name)
+  if (scene.raft === programInScenes && (bug ?? subject) === undefined)
+    throw new UsageError(`${name ?? ""}: this scene is for a Raft of your own design; add --program and its command`)
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
   const defaultRaft = isCourse && scene.raft === "solutions" ? "projects" : scene.raft // the scene works with any correct Raft
   return { address: await serveLab(after, scene, options, on, bug ?? subject ?? defaultRaft), title: scene.title }

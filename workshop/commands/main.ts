@@ -60,10 +60,26 @@ const raftOptions = (command: Command, servers: number): Command =>
     )
     .addOption(whose("tools", "whose project 8 (or 9) tools to use (default: yours, once they pass their checks)"))
 
-raftOptions(program.command("search"), 3)
+/** The options for a Raft of any design. @param others  the options that choose a Raft or its tools in another way */
+const programOptions = (command: Command, ...others: readonly string[]): Command =>
+  command
+    .addOption(
+      new Option(
+        "--program <command>",
+        "use a Raft of any design, through the adapter that this command starts: see docs/own-raft.md",
+      ).conflicts(["subject", "on", "bug", ...others]),
+    )
+    .option("--ordered", "with --program: messages never overtake each other or arrive twice, as on TCP")
+    .option("--no-restarts", "with --program: servers never lose their memory")
+
+programOptions(raftOptions(program.command("search"), 3), "tools")
   .description("run random schedules on a Raft implementation to find a short counterexample to a Figure 3 property")
   .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
-  .option("--schedules <n>", "the number of schedules to try", integer(1), 20000)
+  .option(
+    "--schedules <n>",
+    "the number of schedules to try (default: 20000, or as many as fit in a minute)",
+    integer(1),
+  )
   .action(call(async () => (await import("./search.ts")).search))
 
 raftOptions(program.command("exhaust"), 3)
@@ -75,7 +91,7 @@ raftOptions(program.command("exhaust"), 3)
   .option("--rounds", "treat a whole election or replication round as one step: less exact, but faster")
   .action(call(async () => (await import("./search.ts")).exhaust))
 
-raftOptions(program.command("simulate"), 5)
+programOptions(raftOptions(program.command("simulate"), 5), "tools")
   .description(
     "simulate a cluster and its clients under faults, show a timeline, and check safety, liveness and linearizability",
   )
@@ -86,11 +102,14 @@ raftOptions(program.command("simulate"), 5)
   )
   .option("--trace <file>", "write every event as a line of JSON")
   .option("--until-failure", "try seeds until one fails")
-  .option("--seeds <n>", "with --until-failure: the number of seeds to try", integer(1), 1000)
+  .option(
+    "--seeds <n>",
+    "with --until-failure: the number of seeds to try (default: 1000, or as many as fit in a minute)",
+    integer(1),
+  )
   .action(call(async () => (await import("./simulate.ts")).simulate))
 
-program
-  .command("lab")
+programOptions(program.command("lab"), "cluster")
   .description("step through your own Raft cluster in the browser, and see the reason for each server's actions")
   .argument("[scene]", "a scene file or name; use traffic-light for project 2")
   .option("--subject <what>", `the Raft implementation to use: ${subjectHelp}`)

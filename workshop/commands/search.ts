@@ -1,54 +1,102 @@
-import type { Bounds, Found, Project as Testing, Raft } from "../../projects/08-testing/contract.ts"
+import type {
+  Bounds,
+  Found,
+  Project as Testing,
+  Raft,
+  Searched,
+  SearchOptions,
+} from "../../projects/08-testing/contract.ts"
 import { isDeterministic, saveSchedule } from "../raft/lab/saved-scenes.ts"
+import type { Chosen } from "../raft/link/choose.ts"
 import { linkTesting } from "../raft/link/link.ts"
 import { refuseUnwritten, withRaft, type ToolChoice } from "../raft/link/with-raft.ts"
-import { parseStage } from "../lib/stages.ts"
+import { parseStage, UsageError } from "../lib/stages.ts"
+import type { CodeSource } from "../run/code-source.ts"
 import { print, progressLine } from "../lib/text/output.ts"
-import { bold, count, cyan, dim, wrapForTerminal, green, mark, red, wrap, yellow } from "../lib/text/style.ts"
+import { bold, count, cyan, dim, wrapForTerminal, green, mark, red, wrap } from "../lib/text/style.ts"
+import { effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning, type Effort } from "./effort.ts"
 
 export interface RandomOptions extends ToolChoice {
   readonly seed: number
-  readonly schedules: number
+  readonly schedules: number | undefined
 }
 
 export interface ExhaustOptions extends ToolChoice, Bounds {
   readonly rounds?: boolean
 }
 
+const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, program?.laws)
+
 /** `workshop search`: looks for a violation using random schedules and explains the shortest counterexample. True if none is found. */
 export async function search(options: RandomOptions): Promise<boolean> {
   const { servers, seed, schedules } = options
-  const heading = `Search · ${servers} servers`
-  return withRaft(heading, parseStage("8"), options, linkTesting, ({ raft, again, advice }, testing) => {
-    const line = progressLine()
-    const started = performance.now()
-    const result = testing.search({
-      raft,
-      servers,
-      seed,
-      schedules,
-      onProgress: (progress) => {
-        line.show(() => `… ${formatProgress(progress, performance.now() - started)}`)
+  return withRaft(`Search · ${servers} servers`, parseStage("8"), options, link, (chosen, testing) => {
+    const command = (more: string): string => `npx workshop search --servers ${servers} ${more}${chosen.again}`
+    const [line, effort, started] = [progressLine(), effortFor(options, schedules, 20_000), performance.now()]
+    let current = seed
+    let lawSeed = seed
+    let [tried, summary] = [0, ""]
+    const { found, never } = testing.storyFirst(
+      chosen.raft,
+      (raft, { properties }) => {
+        if (properties) return testing.search({ raft, servers, seed: lawSeed, schedules: 1, properties })
+        const onProgress: SearchOptions["onProgress"] = (progress) => {
+          current = seed + progress.schedules
+          line.show(() => `… ${formatProgress(progress, performance.now() - started)}`)
+        }
+        const result = searchWithin(effort, testing, { raft, servers, seed, onProgress })
+        ;[tried, summary] = [result.schedules, formatProgress(result, performance.now() - started)]
+        return result
       },
-    })
+      (violation) => {
+        line.clear()
+        printBrokenLaw(violation, (lawSeed = current))
+        print(`  ${dim("Looking for the harm that this can do…")}`)
+      },
+    )
     line.clear()
-    const took = performance.now() - started
-    if (!result.found) return printNoViolation(`${formatProgress(result, took)}: no violation.`, result.never, advice)
-    refuseUnwritten(result.found.violation)
-    print(wrapForTerminal(`${bold(red("Found"))} in ${formatProgress(result, took)}, with seed ${result.found.seed}.`))
-    printFound(raft, testing, result.found, options)
-    const { property } = result.found.violation
-    const few = testing.laws.some(({ name }) => name === property) ? " --schedules 1" : "" // laws are checked after all schedules have run
-    const command = `npx workshop search --servers ${servers} --seed ${result.found.seed}${few}`
-    print(`${dim("To reproduce:")} ${cyan(command + again)}`)
+    chosen.program?.verify()
+    if (!found) {
+      const isTested = printNoViolation(`${summary}: no violation.`, never, chosen.advice)
+      if (isTested) printCoverage(chosen.program)
+      if (tried < effort.most) printStoppedEarly(command(`--seed ${seed + tried} --schedules ${effort.most - tried}`))
+      return isTested
+    }
+    refuseUnwritten(found.violation)
+    const isLaw = testing.laws.some(({ name }) => name === found.violation.property)
+    const where = isLaw ? `no harm in ${summary}, but the rule is broken` : `in ${summary}`
+    print(wrapForTerminal(`${bold(red("Found"))} ${where}, with seed ${found.seed}.`))
+    printFound(chosen, testing, found, options)
+    print(`${dim("To reproduce:")} ${cyan(command(`--seed ${found.seed}${isLaw ? " --schedules 1" : ""}`))}`)
     return false
   })
+}
+
+/** Searches in portions of about 200 ms, since a search cannot be told to stop. The result does not depend on their sizes. */
+function searchWithin(effort: Effort, testing: Testing, options: SearchOptions): Searched {
+  const started = performance.now()
+  let sum: Searched | undefined
+  do {
+    const { schedules: done = 0, actions = 0, never } = sum ?? {}
+    const portion = Math.max(1, Math.floor((200 * done) / (performance.now() - started + 1)))
+    const part = testing.search({
+      ...options,
+      properties: testing.properties,
+      seed: options.seed + done,
+      schedules: Math.min(portion, effort.most - done),
+      onProgress: (now) => options.onProgress?.({ schedules: done + now.schedules, actions: actions + now.actions }),
+    })
+    const stillNever = part.never.filter((name) => never?.includes(name) ?? true)
+    sum = { ...part, schedules: done + Math.max(1, part.schedules), actions: actions + part.actions, never: stillNever }
+  } while (!sum.found && sum.schedules < effort.most && !effort.isOver())
+  return sum
 }
 
 /** `workshop exhaust`: tries every schedule within the bounds. True if no property is violated. */
 export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   const heading = `Exhaustive search · ${options.servers} servers`
-  return withRaft(heading, parseStage("8"), options, linkTesting, ({ raft, advice }, testing) => {
+  return withRaft(heading, parseStage("8"), options, link, (chosen, testing) => {
+    const { raft, advice } = chosen
     const line = progressLine()
     const started = performance.now()
     const result = testing.exhaust({
@@ -74,24 +122,42 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
         `${bold(red("Found"))} after ${what}: no shorter schedule within the bounds leads to a violation.`,
       ),
     )
-    printFound(raft, testing, result.found, options)
+    printFound(chosen, testing, result.found, options)
     return false
   })
 }
 
-function printFound(raft: Raft, testing: Testing, found: Omit<Found, "seed">, options: ToolChoice): void {
+function printFound(
+  { raft, program }: Chosen,
+  testing: Testing,
+  found: Omit<Found, "seed">,
+  options: ToolChoice,
+): void {
   const { property, what } = found.violation
   if (!isDeterministic(testing, raft, found.schedule)) {
+    if (program)
+      throw new UsageError(
+        `the adapter is at fault, not the Raft: it is not deterministic. This happened only once: ${what}`,
+      )
     print(`\n${bold(`${property}:`)} ${what}\n`)
     const why = "`step` does not always return the same result for the same input. It must depend only on its input."
     print(wrap(`Replaying the same actions causes no violation: ${why}`, 0))
     return
   }
   const started = performance.now()
-  const smallest = testing.shrink(raft, found.schedule)
+  const line = progressLine()
+  let replays = 0
+  const initialNode: Raft["initialNode"] = (id, voters) => {
+    if (id === voters[0]) replays++
+    line.show(() => `… shrinking: ${count(replays, "shorter schedule")} tried`)
+    return raft.initialNode(id, voters)
+  }
+  const smallest = testing.shrink({ ...raft, initialNode }, found.schedule)
+  line.clear()
   const took = ((performance.now() - started) / 1000).toFixed(2)
   print(`Shrunk from ${count(found.schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
   print(wrapForTerminal(testing.explain(raft, smallest)))
+  program?.adviceFor(smallest).forEach(printWarning)
   saveSchedule(testing, raft, smallest, options).forEach(print)
 }
 
@@ -106,10 +172,9 @@ function printNoViolation(text: string, never: readonly string[], advice?: strin
       "no leader was ever elected. Does any server become a candidate, and do the others reply? Or are the bounds too small for an election?"
     print(`  ${wrap(`${red("But nothing was tested:")} ${why}`, 2)}`)
   } else if (never.length > 0) {
-    const what = `These cases never occurred, so they were not tested: ${never.join("; ")}.`
-    print(`${yellow("!")} ${wrap(what, 2)}`)
+    printWarning(`These cases never occurred, so they were not tested: ${never.join("; ")}.`)
   }
-  if (advice !== undefined) print(`${yellow("!")} ${wrap(advice, 2)}`)
+  if (advice !== undefined) printWarning(advice)
   return isTested
 }
 

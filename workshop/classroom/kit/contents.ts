@@ -33,6 +33,9 @@ const copied = [
   "docs/prepare.md",
   "docs/student.md",
   "docs/languages.md",
+  "docs/own-raft.md",
+  "docs/adapters/python/adapter.py", // but not the Raft beside it
+  "docs/adapters/go/",
   "docs/paper.md",
   "docs/glossary.md",
   "docs/links.md",

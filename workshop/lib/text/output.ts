@@ -23,19 +23,20 @@ export function outputPrinter(): (text: string, check: string) => void {
   }
 }
 
-/** In milliseconds. */
-const redrawInterval = 100
+/** In milliseconds: how often a progress line is redrawn on a terminal, and how often a new one is written elsewhere. */
+const [redrawInterval, logInterval] = [100, 15_000]
 
-/** A progress line that is updated in place. It is shown only on a terminal. */
+/** A progress line that is updated in place. Without a terminal, it goes to standard error, and only if the work is long. */
 export function progressLine(): { show(text: () => string): void; clear(): void } {
-  const { stdout } = process
-  let last = 0
+  const { stdout, stderr } = process
+  let last = stdout.isTTY ? 0 : performance.now()
   return {
     show: (text) => {
       const now = performance.now()
-      if (!stdout.isTTY || now - last < redrawInterval) return
+      if (now - last < (stdout.isTTY ? redrawInterval : logInterval)) return
       last = now
-      stdout.write(`\r\x1b[K${dim(text())}`)
+      if (stdout.isTTY) stdout.write(`\r\x1b[K${dim(text())}`)
+      else stderr.write(`${text()}\n`)
     },
     clear: () => {
       if (stdout.isTTY) stdout.write("\r\x1b[K")

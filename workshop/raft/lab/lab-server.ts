@@ -7,8 +7,9 @@ import { folder, parseStage, root, stages } from "../../lib/stages.ts"
 import type { EarlierProjects } from "../../run/code-source.ts"
 import { loadCrossing } from "./crossing-graph.ts"
 import { labFiles, pageFiles } from "./page-files.ts"
-import { loadRaft, type LoadedRaft } from "./load-raft.ts"
-import type { Scene } from "./scene.ts"
+import { loadProgram, loadRaft, type LoadedRaft } from "./load-raft.ts"
+import { programInScenes, type Scene } from "./scene.ts"
+import type { Program } from "../program/index.ts"
 import { serve, type Place, type ServeOptions } from "./http-server.ts"
 
 const replayRequest = z.object({
@@ -45,6 +46,7 @@ async function serveAndWatch(
 /**
  * Serves the lab on this machine.
  * @param raft  the Raft to run the scene on. Default: the one specified by the scene
+ * @param program  from the command line. A scene or a request can choose it, but never name a command
  * @returns the page's URL
  */
 export async function serveLab(
@@ -53,6 +55,7 @@ export async function serveLab(
   place: Place,
   on: EarlierProjects | undefined,
   raft = scene.raft,
+  program?: Program,
 ): Promise<string> {
   const rafts = new Map<string, Promise<LoadedRaft>>()
   const files = new Map(await labFiles({ scene, raft, isSite: false }))
@@ -62,7 +65,7 @@ export async function serveLab(
   const handle = async (body: unknown) => {
     const { raft: name, ...request } = replayRequest.parse(body)
     if (/[./\\]/.test(name) && name !== raft) throw new Error(`to run ${name}, start the lab with --subject ${name}`)
-    const loaded = rafts.get(name) ?? loadRaft(name, on)
+    const loaded = rafts.get(name) ?? (name === programInScenes ? loadProgram(program) : loadRaft(name, on))
     rafts.set(name, loaded)
     const { what, replay } = await loaded
     return { ...replay(request), what }

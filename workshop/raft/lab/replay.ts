@@ -67,7 +67,6 @@ type Restart = (before: RaftNode) => RaftNode
 export class SceneReplayer {
   readonly #tools: TestingWithLaws
   readonly #raft: Raft
-  readonly #restart: Restart | undefined
   #because: readonly string[] = []
   #servers = 0
   #worlds: World[] = []
@@ -76,9 +75,9 @@ export class SceneReplayer {
 
   constructor(tools: TestingWithLaws, raft: Raft & { readonly restart?: Restart }) {
     this.#tools = tools
-    this.#restart = raft.restart
     this.#raft = {
       initialNode: (id, voters) => raft.initialNode(id, voters),
+      ...(raft.restart && { restart: raft.restart }),
       step: (node, event) => {
         const stepped = raft.step(node, event)
         this.#because = stepped.because
@@ -120,7 +119,7 @@ export class SceneReplayer {
     this.#because = []
     this.#worlds.push(world)
     try {
-      const acted = action && this.#act(world, action)
+      const acted = action && this.#tools.act(this.#raft, world, action)
       if (!acted) return { ...emptyFrame, possible: false }
       this.#worlds[at + 1] = acted.world
       const { moment } = acted
@@ -143,23 +142,12 @@ export class SceneReplayer {
     }
   }
 
-  /**
-   * Performs an action as project 8 does. After a crash, it calls the implementation's own `restart`, if there is one,
-   * since some implementations persist more state.
-   */
-  #act(world: World, action: Action): ReturnType<TestingWithLaws["act"]> {
-    const acted = this.#tools.act(this.#raft, world, action)
-    if (!acted?.moment || action.type !== "crash" || !this.#restart) return acted
-    const after = this.#restart(acted.moment.before)
-    const nodes = acted.world.nodes.map((node) => (node.id === after.id ? after : node))
-    return { world: { ...acted.world, nodes }, moment: { ...acted.moment, after, nodes } }
-  }
-
   #suggest(seed: number): string {
     const world = this.world(this.#actions.length)
     const next = random(seed + this.#actions.length)
     const leader = world.nodes.findIndex(({ role }) => role === "leader") + 1
-    if (this.#restart && leader > 0 && next() < 0.1) return `${pick(["m", "k"], next)}${leader}`
+    const hasOperator = world.nodes.some((node) => "snapshot" in node) // project 11
+    if (hasOperator && leader > 0 && next() < 0.1) return `${pick(["m", "k"], next)}${leader}`
     const action = this.#tools.suggest(world, next)
     const isRepeated = action.type === "propose" && this.#actions.some((each) => each.startsWith("p")) && next() < 0.5
     return isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)

@@ -5,7 +5,8 @@ import { root, scratch, UsageError } from "../../lib/stages.ts"
 import { messageOf, cyan, dim } from "../../lib/text/style.ts"
 import type { Choice } from "../link/choose.ts"
 import { course } from "./course.ts"
-import { parseScene, sizes, formatScene, formatSchedule, type Scene } from "./scene.ts"
+import { formatProgramChoice } from "../program/index.ts"
+import { parseScene, programInScenes, sizes, formatScene, formatSchedule, type Scene } from "./scene.ts"
 
 /** The folders for scenes saved by commands and for the course's scenes. */
 const savedFolder = join(scratch, "scenes")
@@ -20,13 +21,9 @@ export function isDeterministic(testing: Testing, raft: Raft, schedule: Schedule
  * Saves a failing schedule as a scene, replacing any earlier scene with the same title.
  * @returns lines that explain how to open it; none if the servers run different implementations, which the lab cannot show
  */
-export function saveSchedule(
-  testing: Testing,
-  raft: Raft,
-  schedule: Schedule,
-  { subject, bug, on }: Choice,
-): readonly string[] {
+export function saveSchedule(testing: Testing, raft: Raft, schedule: Schedule, choice: Choice): readonly string[] {
   const { servers } = schedule
+  const { subject, bug, on, program } = choice
   if (subject?.includes("=") === true || servers < sizes.min || servers > sizes.max) return []
   const title = testing.replay(raft, schedule).violation?.property ?? ""
   const actions = formatSchedule(testing, raft, schedule)
@@ -35,9 +32,16 @@ export function saveSchedule(
   mkdirSync(savedFolder, { recursive: true })
   writeFileSync(
     join(savedFolder, `${name}.json`),
-    formatScene({ title, servers, raft: bug ?? subject ?? "projects", actions, notes: [] }),
+    formatScene({
+      title,
+      servers,
+      raft: program === undefined ? (bug ?? subject ?? "projects") : programInScenes,
+      actions,
+      notes: [],
+    }),
   )
-  return [`${dim("To see it:")} ${cyan(`npx workshop lab ${name}${on === undefined ? "" : ` --on ${on}`}`)}`]
+  const options = formatProgramChoice(choice) + (on === undefined ? "" : ` --on ${on}`)
+  return [`${dim("To see it:")} ${cyan(`npx workshop lab ${name}${options}`)}`]
 }
 
 /** Reads a scene. @param name  a file, or the name of a saved scene or of a course scene, such as `figure-8` */

@@ -17,7 +17,7 @@ export const isYes = (answer: AnyMessage): boolean =>
 export interface Scene {
   readonly title: string
   readonly servers: number
-  /** The Raft that its notes describe: `projects`, `solutions`, `project-11`, or a planted bug's id. */
+  /** The Raft that its notes describe: `projects`, `solutions`, `project-11`, `program`, or a planted bug's id. */
   readonly raft: string
   /** Written in the notation described below. */
   readonly actions: readonly string[]
@@ -36,6 +36,9 @@ const note = z.object({
 export interface Note extends z.infer<typeof note> {
   readonly at: number
 }
+
+/** A scene's name for the Raft behind `--program`. The command itself is never stored, so that opening a scene cannot run one. */
+export const programInScenes = "program"
 
 export const newScene = (servers: number): Scene => ({
   title: "The Raft lab",

@@ -4,13 +4,14 @@ import { wasDone } from "../../run/progress.ts"
 import { type EarlierProjects, type CodeSource, reference } from "../../run/code-source.ts"
 import { parseStage, root, UsageError, type Stage } from "../../lib/stages.ts"
 import { describeFilledIn } from "../../run/compile/fill-in.ts"
-import { withFrozenInput, mixRafts } from "./wrap-raft.ts"
+import { withFrozenInput, withPlaces, mixRafts } from "./wrap-raft.ts"
 import { filledInFor, linkRaft, linkMutant } from "./link.ts"
 import { findBug } from "../../run/load-mutants.ts"
+import { formatProgramChoice, openProgram, type Program, type ProgramChoice } from "../program/index.ts"
 import { findCode } from "./find-code.ts"
 
-/** The `--subject`, `--on` and `--bug` options, and the number of servers. */
-export interface Choice {
+/** The `--subject`, `--on`, `--bug` and `--program` options, and the number of servers. */
+export interface Choice extends ProgramChoice {
   /** `projects` (the default), `solutions`, a folder, or several: `n1=projects,n2=solutions`. */
   readonly subject: string | undefined
   /** Which version of the earlier projects to use with project 7. Default: the subject's own, with ours for anything not written yet. */
@@ -27,9 +28,17 @@ export interface Chosen {
   readonly again: string
   /** For a planted bug: what to try if no violation is found. */
   readonly advice?: string
+  /** With `--program`. It must be closed. */
+  readonly program?: Program
 }
 
-export async function chooseRaft({ subject, on, bug, servers }: Choice): Promise<Chosen> {
+export async function chooseRaft(choice: Choice): Promise<Chosen> {
+  const { subject, on, bug, servers } = choice
+  const program = openProgram(choice)
+  if (program) {
+    const { consensus } = await linkRaft(reference)
+    return { raft: { ...program.raft, consensus }, what: program.what, again: formatProgramChoice(choice), program }
+  }
   const earlier = on === undefined ? "" : ` --on ${on}` // `--on` also applies to the tools
   if (bug !== undefined) {
     if (subject !== undefined && subject !== "solutions")
@@ -71,7 +80,8 @@ async function chooseOne(name: string, on: EarlierProjects | undefined): Promise
   const what = { solutions: "the reference solution", projects: yours }[name] ?? name
   const onOurs = on === "reference" && name !== "solutions" ? ", with our earlier projects" : ""
   const raft = await linkRaft(findCode(name, parseStage("7"), on))
-  return { raft: withFrozenInput(raft), what: what + onOurs + describeFilledIn(filledInFor(raft)) }
+  const consensus = { ...raft.consensus, serve: withPlaces(raft.consensus.serve) }
+  return { raft: { ...withFrozenInput(raft), consensus }, what: what + onOurs + describeFilledIn(filledInFor(raft)) }
 }
 
 /** Selects the project 8 or 9 tools. Default: the student's own once the core passes its checks, and ours until then. */

@@ -20,13 +20,14 @@ export async function withRaft<T, Tools extends object>(
   title: string,
   stage: Stage,
   options: ToolChoice,
-  link: (tools: CodeSource, raft: Chosen["raft"]) => Promise<Tools>,
+  link: (tools: CodeSource, chosen: Chosen) => Promise<Tools>,
   work: (chosen: Chosen, tools: Tools) => T | Promise<T>,
 ): Promise<T> {
-  const { source, what } = chooseTools(stage, options.tools, options.on)
+  // A program saves its own state, which only our tools allow for.
+  const { source, what } = chooseTools(stage, options.program === undefined ? options.tools : "reference", options.on)
   const chosen = await chooseRaft(options)
   try {
-    const tools = await link(source, chosen.raft)
+    const tools = await link(source, chosen)
     const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n) // the rest are listed on the Raft line
     const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) => wrap(fact, 2))
     process.stdout.write(`${bold(title)}\n${dim(facts.join("\n"))}\n\n`)
@@ -34,7 +35,10 @@ export async function withRaft<T, Tools extends object>(
     return await work({ ...chosen, again: chosen.again + again }, tools)
   } catch (error) {
     if (!(error instanceof Error) || error.name !== "NotImplemented") throw error
-    throw new UsageError(`${error.message}. To use ours, omit --on mine`) // otherwise, the function would have been filled in
+    // Without --on mine, the function is filled in, unless it is in another language.
+    throw new UsageError(options.on === "mine" ? `${error.message}. To use ours, omit --on mine` : error.message)
+  } finally {
+    chosen.program?.close()
   }
 }
 

@@ -64,7 +64,7 @@ export async function run(
   })
   closeSync(output)
   const { code } = await toEnd(child)
-  return { code, printed: comparable(readFileSync(file, "utf8")) }
+  return { code, printed: comparable(readFileSync(file, "utf8").replace(/^… .*\n/gm, "")) } // progress lines depend on the machine
 }
 
 /** Returns a pattern for the output shown in a document. `…` matches any text or, on a line of its own, any number of lines. */

@@ -3,6 +3,10 @@ import type { Action } from "../../../../projects/08-testing/contract.ts"
 import { commandName, isYes, type AnyMessage } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 
+/** A message of a Raft behind `--program` has none of our fields, only a name and a description. */
+export const isOpaque = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
+  "body" in message
+
 /** Returns the style for a term's colour. Terms 1 to 8 use the same colours as the slides; later terms use variations of them. */
 export function colour(term: number): string {
   const [index, round] = term === 0 ? [0, 0] : [((term - 1) % 8) + 1, Math.floor((term - 1) / 8)]
@@ -11,6 +15,7 @@ export function colour(term: number): string {
 
 /** Returns a plain-language version of a message and its key fields. */
 export function paraphrase(message: AnyMessage): readonly [text: string, fields: string] {
+  if (isOpaque(message)) return [message.name, message.text]
   switch (message.type) {
     case "RequestVote": {
       const { lastLogIndex, lastLogTerm } = message
@@ -39,6 +44,8 @@ const entryName = (index: number, term: number): string => `${index} from term $
 
 /** Returns a short label for a message's arrow. */
 export function label(message: AnyMessage): string {
+  if (isOpaque(message))
+    return message.type.endsWith("Response") ? "reply" : message.type === "RequestVote" ? "vote?" : "append"
   if (message.type === "RequestVote") return "vote?"
   if (message.type === "InstallSnapshot") return "snapshot"
   if (message.type === "AppendEntries")

@@ -1,5 +1,5 @@
 import { firstViolation, violationOf } from "../replay.ts"
-import { parseAction, type Note } from "../scene.ts"
+import { parseAction, programInScenes, type Note } from "../scene.ts"
 import { currentBranch, commonPrefixLength } from "../action-tree.ts"
 import { advise } from "../advice.ts"
 import { html, type Markup } from "./markup.ts"
@@ -36,11 +36,12 @@ export function guide(session: Session): Guide {
     isAsking && state ? questionView(parseAction([...actions.slice(0, at), upcoming], at, state), state) : null
   const hasNarration =
     isAtNote || next !== undefined || question !== null || at === broken || at === difference?.at || at === end
-  const advice = state && !hasNarration ? advise(state) : null
+  const advice = state && !hasNarration && raft !== programInScenes ? advise(state) : null
   const isWatching = session.isWatching && notes.length > 0 && hasNarration
   const violation = at === broken || (notes.length === 0 && at > broken) ? violationOf(states[broken]) : null
   const view = html`${problem !== null && html`<p class="bad">${problem}</p>`}
     ${violation && html`<p class="bad"><b>✘ ${violation.property}</b> at step ${broken}: ${violation.what}</p>`}
+    ${raft === programInScenes && !violation && html`<p>You are the clock, the network and the clients. Make a timer fire, and deliver the messages.</p>`}
     ${advice && html`<p class="situation">${advice.situation}</p>`}
     ${advice ? html`<p>${advice.instruction}</p>` : note && at !== end && html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`}
     ${at === end && broken === -1 && html`<p class="situation">The story ends here. With this Raft, no property is violated: the overwritten entry was never committed, and no client was told that it was.</p>`}

@@ -1,5 +1,5 @@
 import type { LabData } from "../page-files.ts"
-import { formatScene, fromLink, newScene, parseScene, toLink } from "../scene.ts"
+import { formatScene, fromLink, newScene, parseScene, programInScenes, toLink } from "../scene.ts"
 import { attempt, onClick, onSave, pageData, showMessage } from "./common.ts"
 import { describeAction } from "./descriptions.ts"
 import { guide } from "./guide.ts"
@@ -142,7 +142,8 @@ document.addEventListener("keydown", (event) => {
 async function openAddress(): Promise<void> {
   const [kind, value = "", , step] = location.hash.slice(1).split(/[=&]/)
   if (kind === "s") return await session.open(await fromLink(value))
-  if (kind === "servers") return await session.open(newScene(Number(value)))
+  const raft = data.raft === programInScenes ? data.raft : "projects"
+  if (kind === "servers") return await session.open({ ...newScene(Number(value)), raft })
   if (kind !== "scene") return await session.open(data.scene, data.raft)
   const scene = data.scenes[value]
   if (!scene) throw new Error(`Unknown scene “${value}”. Choose one under “Scenes”.`)

@@ -4,7 +4,7 @@ import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
 import { expectedAnswer, type Request } from "../expected-answer.ts"
 import { html, type Markup } from "./markup.ts"
 import { isYes } from "../scene.ts"
-import { describeAction, fieldsOf } from "./descriptions.ts"
+import { describeAction, fieldsOf, isOpaque } from "./descriptions.ts"
 
 /** A reader's prediction of whether a server accepts the next request. */
 export interface Guess {
@@ -16,6 +16,7 @@ export interface Guess {
 function requestIn(action: Action | null, { nodes }: ClusterState): readonly [Request, RaftNode] | null {
   const message = action && "message" in action && action.type !== "drop" ? action.message : null
   const node = nodes.find(({ id }) => id === message?.to)
+  if (message && isOpaque(message)) return null
   return node && (message?.type === "RequestVote" || message?.type === "AppendEntries") ? [message, node] : null
 }
 

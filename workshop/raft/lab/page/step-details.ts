@@ -1,5 +1,6 @@
 import { firstViolation, violationOf, type ClusterState, type Difference } from "../replay.ts"
 import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
+import { programInScenes } from "../scene.ts"
 import { legend } from "./timeline.ts"
 import type { Session } from "./lab-session.ts"
 import { html, type Markup } from "./markup.ts"
@@ -7,7 +8,7 @@ import { reasonView } from "./reasons.ts"
 import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
 
 /** Shows the last step and everything it changed. @param isAsking  hides both while the reader is making a prediction */
-export function stepView({ replay: { states, actions }, at }: Session, isAsking: boolean): Markup {
+export function stepView({ replay: { states, actions }, at, raft }: Session, isAsking: boolean): Markup {
   const [before, state, last] = [states[at - 1], states[at], actions.length]
   if (last === 0) return html``
   const controls = html`<p>
@@ -22,7 +23,8 @@ export function stepView({ replay: { states, actions }, at }: Session, isAsking:
   return html`${controls}
     <p>${action ? describeAction(action) : impossible}.</p>
     ${reasonView(states, at, null)} ${changesView(before, state)}
-    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`} ${action && referencesView(action)}`
+    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`}
+    ${action && raft !== programInScenes && referencesView(action)}`
 }
 
 /** For the server that acted, shows which fields changed and which messages it sent. */

@@ -1,0 +1,76 @@
+"""Lets the workshop test the Raft in raft.py. Copy this file, and change what mentions that Raft. See docs/own-raft.md."""
+
+import dataclasses
+import json
+import sys
+import traceback
+
+replies, sys.stdout = sys.stdout, sys.stderr  # anything that the Raft prints must stay out of the replies
+sys.dont_write_bytecode = True
+
+import raft
+
+# For each of the Raft's message classes, the nearest of Figure 2's four types.
+TYPES = {"Ballot": "RequestVote", "Vote": "RequestVoteResponse", "Sync": "AppendEntries", "Synced": "AppendEntriesResponse"}
+
+
+class Server:
+    """One server, and its surroundings: it replaces the Raft's network, disk, timer and state machine."""
+
+    def __init__(self, id, servers, disk, maxEntries):
+        self.done = {"send": [], "save": {}, "apply": [], "reset": False}
+        self.peer = raft.Peer(id, servers, self, disk, batch=maxEntries)
+
+    # What the Raft calls. Each method only notes what it was asked to do.
+
+    def send(self, to, message):
+        name = type(message).__name__
+        fields = dataclasses.asdict(message)  # a copy, since the Raft may change its lists later
+        self.done["send"].append({"to": to, "type": TYPES[name], "name": name, "body": {"class": name, **fields}})
+
+    def store(self, key, value):
+        self.done["save"][key] = value
+
+    def execute(self, command):
+        self.done["apply"].append(command)
+
+    def restart_timer(self):
+        self.done["reset"] = True
+
+    # What the workshop calls.
+
+    def handle(self, call):
+        if call["call"] == "timeout":
+            self.peer.on_silence()
+        elif call["call"] == "heartbeat":
+            self.peer.on_pulse()
+        elif call["call"] == "propose":
+            self.peer.submit(call["command"])
+        elif call["call"] == "receive":
+            kind = getattr(raft, call["body"].pop("class"))
+            self.peer.on_message(call["from"], kind(**call["body"]))
+
+    def describe(self):
+        done, self.done = self.done, {"send": [], "save": {}, "apply": [], "reset": False}
+        return {
+            "role": type(self.peer.role).__name__.lower(),
+            "term": self.peer.epoch,
+            "vote": self.peer.backed,
+            "log": self.peer.history,  # a list of [term, command]
+            "commit": self.peer.decided + 1,  # this Raft counts from 0, and the workshop wants the number of entries
+            **done,
+        }
+
+
+servers = {}
+for line in sys.stdin:
+    call = json.loads(line)
+    try:
+        if call["call"] == "start":
+            servers[call["id"]] = Server(call["id"], call["servers"], call["disk"], call["maxEntries"])
+        servers[call["id"]].handle(call)
+        reply = servers[call["id"]].describe()
+    except Exception as error:
+        place = traceback.extract_tb(error.__traceback__)[-1]
+        reply = {"error": repr(error), "where": f"{place.filename}:{place.lineno}"}
+    print(json.dumps(reply), file=replies, flush=True)

@@ -1,0 +1,49 @@
+import type { Violation } from "../../projects/08-testing/contract.ts"
+import { print } from "../lib/text/output.ts"
+import { cyan, dim, wrap, yellow } from "../lib/text/style.ts"
+import type { Choice } from "../raft/link/choose.ts"
+import type { Program } from "../raft/program/index.ts"
+
+/** What `search` and `simulate` have in common: how long they try, and what they say besides their verdict. */
+
+/** In milliseconds. */
+const usualTime = 60_000
+
+export interface Effort {
+  /** The most tries. */
+  readonly most: number
+  /** Whether to stop although there are tries left. */
+  isOver(): boolean
+}
+
+/** A number of tries that was asked for is always made. Otherwise, a slow Raft gets as many as fit in a minute. */
+export function effortFor({ bug, subject }: Choice, asked: number | undefined, usual: number): Effort {
+  const isOurs = bug !== undefined || subject === "solutions" // examples must have the same result on a busy machine
+  const started = performance.now()
+  return {
+    most: asked ?? usual,
+    isOver: () => asked === undefined && !isOurs && performance.now() - started > usualTime,
+  }
+}
+
+export function printWarning(text: string): void {
+  print(`${yellow("!")} ${wrap(text, 2)}`)
+}
+
+export function printStoppedEarly(command: string): void {
+  print(`${dim("Stopped after a minute. To go on:")} ${cyan(command)}`)
+}
+
+/** Reports a broken law while the search for its consequences goes on. */
+export function printBrokenLaw({ property, what }: Violation, seed: number): void {
+  printWarning(`Seed ${seed} breaks a rule. ${property}: ${what}.`)
+}
+
+/** For a program in which nothing was found: says what that does and does not mean. */
+export function printCoverage(program: Program | undefined): void {
+  if (!program) return
+  const { tested, untested } = program.coverage()
+  print(`  ${wrap(`Tested: ${tested}.`, 2)}`)
+  printWarning("Not tested:")
+  for (const each of untested) print(`  - ${wrap(each, 4)}`)
+}

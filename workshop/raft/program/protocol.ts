@@ -1,0 +1,84 @@
+/** The lines that the workshop and an adapter exchange. docs/own-raft.md describes them for the adapter's author. */
+
+import * as z from "zod"
+import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import { UsageError } from "../../lib/stages.ts"
+import { clip } from "../../lib/text/style.ts"
+
+export type Disk = Readonly<Record<string, unknown>>
+
+export type Call = { readonly id: ServerId } & (
+  | { readonly call: "start"; readonly servers: readonly ServerId[]; readonly disk: Disk; readonly maxEntries: number }
+  | { readonly call: "timeout" | "heartbeat" }
+  | { readonly call: "propose"; readonly command: string }
+  | { readonly call: "receive"; readonly from: ServerId; readonly body: unknown }
+)
+
+const natural = z.int().min(0)
+
+const message = z.strictObject({
+  to: z.string(),
+  type: z.enum(["RequestVote", "RequestVoteResponse", "AppendEntries", "AppendEntriesResponse"]),
+  body: z.unknown().refine((body) => body !== undefined, "Required: the message itself, as any JSON value"),
+  name: z.string().nullish(),
+  text: z.string().nullish(),
+})
+
+/** Optional fields may be `null`, which is how many languages write an empty list. */
+const reply = z.strictObject({
+  role: z.enum(["follower", "candidate", "leader"]),
+  term: z.int(),
+  vote: z.string().nullish(),
+  keep: natural.nullish(),
+  log: z.array(z.tuple([z.int(), z.string().nullable()], "Expected [term, command]")).nullable(),
+  commit: natural,
+  apply: z.array(z.string()).nullish(),
+  save: z.record(z.string(), z.unknown()).nullish(),
+  send: z.array(message).nullish(),
+  reset: z.boolean().nullish(),
+})
+
+const thrown = z.object({ error: z.string(), where: z.string().nullish() })
+
+export type Reply = z.infer<typeof reply>
+
+/** The adapter does not follow the protocol. This says nothing about the Raft behind it. */
+export class AdapterError extends UsageError {
+  /** @param what  what the program did, as in "exited with code 1" */
+  constructor(call: string, what: string, advice: string) {
+    const lines = [`the adapter is at fault, not the Raft: it ${what}`, `The call was: ${clip(call, 300)}`]
+    super([...lines, `${advice} The protocol is in docs/own-raft.md.`].join("\n"))
+  }
+}
+
+/** An exception in the Raft, as reported by its adapter. */
+export class RaftError extends Error {
+  override readonly name = "Exception"
+}
+
+/** @throws RaftError or AdapterError */
+export function parseReply(call: string, line: string): Reply {
+  const json = parseJson(line)
+  if (typeof json !== "object" || json === null) {
+    const what = `wrote a line that is not a JSON object: ${JSON.stringify(clip(line, 200))}`
+    throw new AdapterError(call, what, "Print everything except replies to standard error.")
+  }
+  const parsed = "error" in json ? thrown.safeParse(json) : reply.safeParse(json)
+  if (!parsed.success) {
+    const what = `replied in the wrong shape: ${clip(line, 300)}\n${clip(z.prettifyError(parsed.error), 600)}`
+    throw new AdapterError(call, what, "Correct these fields.")
+  }
+  const { data } = parsed
+  if ("error" in data) throw new RaftError(data.where ? `${data.error} (at ${data.where})` : data.error)
+  // The order of messages to different servers means nothing, and often comes from a hash table.
+  data.send?.sort((a, b) => Number(a.to > b.to) - Number(a.to < b.to))
+  return data
+}
+
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
