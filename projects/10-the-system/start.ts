@@ -5,7 +5,7 @@ import type { Addressed, Operated, RaftServer, ServerOptions, ServerParts } from
 // only the dependencies passed to it here. Which commands get an immediate reply, and which go through the log?
 
 export function startServer(options: ServerOptions): Promise<RaftServer> {
-  return notImplemented("startServer", "10, rules 27, 29, 41, 42 and 46")
+  return notImplemented("startServer", "10, rules 27, 29, 41, 42, 46 and 49")
 }
 
 /** The startup code shared by all servers. Project 11 passes in its own parts. */

@@ -321,30 +321,42 @@ export interface Storage extends Disk<Saved> {
 /** @typeParam C  any value that identifies a waiting request; it is opaque to the replica */
 export interface FullReplica<C> {
   readonly node: FullNode
-  readonly service: Service<MachineState, C>
+  readonly service: Service<MachineState, PendingRequest<C>>
   /** The requests waiting for each read, keyed by read number. */
-  readonly reads: Readonly<Record<number, readonly PendingRead<C>[]>>
+  readonly reads: Readonly<Record<number, readonly PendingRequest<C>[]>>
   /** How many reads have been requested so far. */
   readonly asked: number
   /** The machine's state after the entry at `index`, kept for use in the next snapshot. */
   readonly checkpoint: { readonly index: Index; readonly machine: MachineState }
+  /** How many `heartbeatTimeout`s there have been. This is the replica's only clock. */
+  readonly beats: number
+  /** On leaders: the value of `beats` when the last message from each server arrived. */
+  readonly heardAt: Readonly<Record<ServerId, number>>
+  /** An operator's order that waits for servers to respond. */
+  readonly order: PendingOrder<C> | null
 }
 
-export interface PendingRead<C> {
+export interface PendingRequest<C> {
   readonly client: C
   readonly request: Request
+  /** The connection that the request arrived on. A request without one has a connection to itself. */
+  readonly connection?: number
+}
+
+/** What an operator asks for with `RAFT members` or `RAFT transfer`. */
+export type Order = ChangeMembership | TransferLeadership
+
+export interface PendingOrder<C> {
+  readonly client: C
+  readonly order: Order
+  /** The value of `beats` when the order arrived. */
+  readonly since: number
 }
 
 export type FullInput<C> =
   | Exclude<FullEvent, Propose | ProposeAll | Read | Compact>
-  /** A client's request. For `now`, see `Read`. `ordered` is true if an earlier write on the same connection is still pending. */
-  | {
-      readonly type: "request"
-      readonly client: C
-      readonly request: Request
-      readonly now?: number
-      readonly ordered?: boolean
-    }
+  /** A client's request. For `now`, see `Read`. */
+  | (PendingRequest<C> & { readonly type: "request"; readonly now?: number })
   /** The client has stopped waiting for a reply. */
   | { readonly type: "giveUp"; readonly client: C }
 
@@ -359,7 +371,15 @@ export interface FullHandled<C> {
   readonly outputs: readonly FullOutput<C>[]
 }
 
-export interface ReplicaOptions {
+/** These must be the same on all servers. */
+export interface Limits {
+  /** The maximum size of the store, in characters of JSON. */
+  readonly maxState: number
+  /** The maximum number of keys that `KEYS` searches. */
+  readonly maxKeys: number
+}
+
+export interface ReplicaOptions extends Limits {
   readonly step: FullStep
   readonly cluster: ServerOptions["cluster"]
   /** The log is compacted when it has this many applied entries. */
@@ -369,7 +389,7 @@ export interface ReplicaOptions {
 // ---- The server. -----------------------------------------------------------------------------------------------------
 
 export interface FullServerOptions extends ServerOptions {
-  /** The initial voters. Default: all servers in the cluster. */
+  /** The initial voters. Default: all servers in the cluster. Pass an empty list for a server that is joining. */
   readonly voters?: readonly ServerId[]
   /** See `ReplicaOptions`. Default 2,000, or higher if the snapshot is large. */
   readonly compactAt?: number
@@ -377,7 +397,12 @@ export interface FullServerOptions extends ServerOptions {
   readonly lease?: boolean
   /** If set, servers accept only messages signed with this secret. */
   readonly secret?: string
+  /** A backup file. The server starts with its state, as the only voter of another cluster. */
+  readonly restore?: string
 }
+
+/** The parts of this project that a running server needs. */
+export type ServerCode = Pick<Project, "stepWith" | "leaseFor" | "openStorage" | "startFullReplica" | "handleAll">
 
 /** What `projects/11-the-rest-of-raft/index.ts` exports. */
 export interface Project {

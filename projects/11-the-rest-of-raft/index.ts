@@ -1,13 +1,31 @@
-export { backtracking, withConflicts } from "./backtracking.ts"
-export { flow, maxInFlight, withRoom } from "./flow.ts"
+import type { Project } from "./contract.ts"
+import { startServerWith } from "./given/start.ts"
+import { combine } from "./given/step.ts"
+import { backtracking, withConflicts } from "./backtracking.ts"
+import { flow, withRoom } from "./flow.ts"
+import { membership } from "./membership.ts"
+import { prevote } from "./prevote.ts"
+import { leaseFor, reads } from "./reads.ts"
+import { handleAll, startFullReplica } from "./replica.ts"
+import { snapshots } from "./snapshots.ts"
+import { openStorage } from "./storage.ts"
+import { transfer } from "./transfer.ts"
+
+// This file hands the chapters to the given code, which imports none of them.
+
+export const stepWith: Project["stepWith"] = (chapters, lease = null) =>
+  combine(
+    { backtracking, withConflicts, snapshots, membership, reads, prevote, transfer, flow, withRoom },
+    chapters,
+    lease,
+  )
+
+export const startFullServer: Project["startFullServer"] = (options) =>
+  startServerWith({ stepWith, leaseFor, openStorage, startFullReplica, handleAll }, options)
+
 export { openFolder } from "./given/folder.ts"
 export { firstSaved, startNode } from "./given/node.ts"
-export { membership } from "./membership.ts"
-export { prevote } from "./prevote.ts"
-export { leaseFor, reads } from "./reads.ts"
-export { handleAll, startFullReplica } from "./replica.ts"
-export { maxPart, snapshots } from "./snapshots.ts"
-export { startFullServer } from "./given/start.ts"
-export { chapters, stepWith } from "./given/step.ts"
-export { openStorage } from "./storage.ts"
-export { transfer } from "./transfer.ts"
+export { chapters } from "./given/step.ts"
+export { maxInFlight } from "./flow.ts"
+export { maxPart } from "./snapshots.ts"
+export { handleAll, leaseFor, openStorage, startFullReplica }

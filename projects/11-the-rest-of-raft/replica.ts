@@ -13,5 +13,5 @@ export function handleAll<C>(
   replica: FullReplica<C>,
   inputs: readonly FullInput<C>[],
 ): FullHandled<C> {
-  return notImplemented("handleAll", "11, rules 51 to 56 and 61")
+  return notImplemented("handleAll", "11, rules 51 to 56, 61, 63 and 66 to 69")
 }

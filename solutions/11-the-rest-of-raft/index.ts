@@ -1,13 +1,31 @@
-export { backtracking, withConflicts } from "./backtracking.ts"
-export { flow, maxInFlight, withRoom } from "./flow.ts"
+import type { Project } from "../../projects/11-the-rest-of-raft/contract.ts"
+import { startServerWith } from "../../projects/11-the-rest-of-raft/given/start.ts"
+import { combine } from "../../projects/11-the-rest-of-raft/given/step.ts"
+import { backtracking, withConflicts } from "./backtracking.ts"
+import { flow, withRoom } from "./flow.ts"
+import { membership } from "./membership.ts"
+import { prevote } from "./prevote.ts"
+import { leaseFor, reads } from "./reads.ts"
+import { handleAll, startFullReplica } from "./replica.ts"
+import { snapshots } from "./snapshots.ts"
+import { openStorage } from "./storage.ts"
+import { transfer } from "./transfer.ts"
+
+// This file hands the chapters to the given code, which imports none of them.
+
+export const stepWith: Project["stepWith"] = (chapters, lease = null) =>
+  combine(
+    { backtracking, withConflicts, snapshots, membership, reads, prevote, transfer, flow, withRoom },
+    chapters,
+    lease,
+  )
+
+export const startFullServer: Project["startFullServer"] = (options) =>
+  startServerWith({ stepWith, leaseFor, openStorage, startFullReplica, handleAll }, options)
+
 export { openFolder } from "../../projects/11-the-rest-of-raft/given/folder.ts"
 export { firstSaved, startNode } from "../../projects/11-the-rest-of-raft/given/node.ts"
-export { membership } from "./membership.ts"
-export { prevote } from "./prevote.ts"
-export { leaseFor, reads } from "./reads.ts"
-export { handleAll, startFullReplica } from "./replica.ts"
-export { maxPart, snapshots } from "./snapshots.ts"
-export { startFullServer } from "../../projects/11-the-rest-of-raft/given/start.ts"
-export { chapters, stepWith } from "../../projects/11-the-rest-of-raft/given/step.ts"
-export { openStorage } from "./storage.ts"
-export { transfer } from "./transfer.ts"
+export { chapters } from "../../projects/11-the-rest-of-raft/given/step.ts"
+export { maxInFlight } from "./flow.ts"
+export { maxPart } from "./snapshots.ts"
+export { handleAll, leaseFor, openStorage, startFullReplica }

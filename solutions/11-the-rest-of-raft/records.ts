@@ -35,8 +35,7 @@ export function readRecords(bytes: Uint8Array, name: string): Records {
     } else if (at === file.length || isTorn(file, at, end)) return { texts, length: at }
     else
       throw new Error(
-        `${name} is damaged at byte ${String(at)}: there is no valid record here, but more records follow. ` +
-          "Do not start this server with this file: restore it from a backup, or start it as a new server so that the others send it a snapshot",
+        `${name} is damaged at byte ${String(at)}: there is no valid record here, but more records follow`,
       )
   }
 }

@@ -8,16 +8,31 @@ import type {
   FullNode,
   FullOutput,
   FullReplica,
+  Order,
+  PendingRequest,
   ReplicaOptions,
   Snapshot,
 } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { fullMachine, isRead, look, read, toEntry, write } from "../../projects/11-the-rest-of-raft/given/machine.ts"
+import { isRead, orderIn, read, toEntry, write } from "../../projects/11-the-rest-of-raft/given/machine.ts"
 import { error, redirect, tell } from "../../projects/11-the-rest-of-raft/given/replies.ts"
+import { isNeeded, notice } from "./followers.ts"
+import { limited, look } from "./limits.ts"
+import { decide } from "./orders.ts"
+import { connectionsOf, takeReads } from "./waiting-reads.ts"
 
 export function startFullReplica<C>(node: FullNode): FullReplica<C> {
   const machine = read(node.snapshot.data)
   const checkpoint = { index: node.lastApplied, machine }
-  return { node, service: { machine, waiting: [] }, reads: {}, asked: 0, checkpoint }
+  return {
+    node,
+    service: { machine, waiting: [] },
+    reads: {},
+    asked: 0,
+    checkpoint,
+    beats: 0,
+    heardAt: {},
+    order: null,
+  }
 }
 
 /**
@@ -35,7 +50,8 @@ export function handleAll<C>(
     current = handled.replica
     for (const output of handled.outputs) outputs.push(output)
   }
-  for (const input of grouped(inputs)) note(handleOne(options, current, input))
+  for (const input of grouped(replica, inputs)) note(handleOne(options, current, input))
+  note(carryOutOrder(options, current))
   note(compact(options, current))
   const [before, after] = [replica.node, current.node]
   const save: readonly FullOutput<C>[] = isSaved(before, after) ? [] : [{ type: "save", before, after }]
@@ -53,16 +69,27 @@ interface Requests<C> {
   readonly requests: Asked<C>[]
 }
 
-type Single<C> = Exclude<FullInput<C>, Asked<C>>
+type Single<C> = Exclude<FullInput<C>, Asked<C>> | { readonly type: "order"; readonly client: C; readonly order: Order }
 
-function grouped<C>(inputs: readonly FullInput<C>[]): readonly (Single<C> | Requests<C>)[] {
+/** A read counts as a write if an earlier request on its connection is in the log. Otherwise it could overtake that request. */
+function grouped<C>(
+  { service }: FullReplica<C>,
+  inputs: readonly FullInput<C>[],
+): readonly (Single<C> | Requests<C>)[] {
+  const inLog = connectionsOf(service.waiting.map(({ proposal }) => proposal))
   const groups: (Single<C> | Requests<C>)[] = []
   for (const input of inputs) {
     if (input.type !== "request") {
       groups.push(input)
       continue
     }
-    const type = isRead(input.request) && input.ordered !== true ? "reads" : "writes"
+    const order = orderIn(input.request)
+    if (order) {
+      groups.push({ type: "order", client: input.client, order })
+      continue
+    }
+    const type = isRead(input.request) && !inLog.has(input.connection) ? "reads" : "writes"
+    if (type === "writes" && input.connection !== undefined) inLog.add(input.connection)
     const last = groups.at(-1)
     if (last?.type === type) last.requests.push(input)
     else groups.push({ type, requests: [input] })
@@ -82,22 +109,30 @@ function handleOne<C>(
       return ask(options, replica, input.requests)
     case "giveUp":
       return giveUp(replica, input.client)
+    case "order":
+      return replica.order
+        ? { replica, outputs: [{ type: "reply", client: input.client, reply: error("ERR another order is waiting") }] }
+        : {
+            replica: { ...replica, order: { client: input.client, order: input.order, since: replica.beats } },
+            outputs: [],
+          }
     default:
-      return take(options, replica, input)
+      return take(options, notice(replica, input), input)
   }
 }
 
 type Asked<C> = Extract<FullInput<C>, { readonly type: "request" }>
 
-/** Proposes all the commands together, so that they go to each follower in one message. */
+/**
+ * Proposes all the commands together, so that they go to each follower in one message. Reads that are still waiting on the same
+ * connections go into the log first. Otherwise they could see writes that were sent after them.
+ */
 function propose<C>(options: ReplicaOptions, replica: FullReplica<C>, writes: readonly Asked<C>[]): FullHandled<C> {
-  const commands = writes.map(({ request }) => toEntry(request))
-  return take(
-    options,
-    replica,
-    { type: "proposeAll", commands },
-    writes.map(({ client }) => client),
-  )
+  const connections = connectionsOf(writes)
+  const { taken, reads } = takeReads(replica.reads, ({ connection }) => connections.has(connection))
+  const proposals = [...taken, ...writes]
+  const commands = proposals.map(({ request }) => toEntry(request))
+  return take(options, { ...replica, reads }, { type: "proposeAll", commands }, proposals)
 }
 
 /**
@@ -106,7 +141,7 @@ function propose<C>(options: ReplicaOptions, replica: FullReplica<C>, writes: re
  */
 function ask<C>(options: ReplicaOptions, replica: FullReplica<C>, requests: readonly Asked<C>[]): FullHandled<C> {
   const asked = replica.asked + 1
-  const reads = { ...replica.reads, [asked]: requests.map(({ client, request }) => ({ client, request })) }
+  const reads = { ...replica.reads, [asked]: requests }
   const now = requests.every((each) => each.now !== undefined) ? requests.at(-1)?.now : undefined
   return take(options, { ...replica, asked, reads }, { type: "read", read: asked, ...(now !== undefined && { now }) })
 }
@@ -116,7 +151,7 @@ function take<C>(
   options: ReplicaOptions,
   replica: FullReplica<C>,
   event: FullEvent,
-  clients: readonly C[] = [],
+  proposals: readonly PendingRequest<C>[] = [],
 ): FullHandled<C> {
   const { state, effects } = options.step(replica.node, event)
   let current: FullReplica<C> = { ...replica, node: state }
@@ -129,7 +164,7 @@ function take<C>(
   const restored = effects.findLastIndex(({ type }) => type === "restore")
   for (const effect of effects.slice(0, restored + 1))
     if (effect.type === "restore") note(restore(current, effect.snapshot))
-  note(apply(options, current, effects.slice(restored + 1), clients))
+  note(apply(options, current, effects.slice(restored + 1), proposals))
   for (const effect of effects) {
     if (effect.type === "readable" || effect.type === "notReadable") note(answerRead(options, current, effect))
     else for (const output of toOutput<C>(effect)) outputs.push(output)
@@ -138,22 +173,28 @@ function take<C>(
 }
 
 function apply<C>(
-  { cluster }: ReplicaOptions,
+  options: ReplicaOptions,
   replica: FullReplica<C>,
   effects: readonly FullEffect[],
-  clients: readonly C[],
+  proposals: readonly PendingRequest<C>[],
 ): FullHandled<C> {
+  const ours = effects.filter(concernsMachine)
+  if (ours.length === 0) return { replica, outputs: [] }
+  const machine = limited(options)
   let { service } = replica
   const outputs: FullOutput<C>[] = []
-  const note = (some: readonly ServedEffect[], client?: C): void => {
-    const served = serve(fullMachine, service, some, client)
+  const note = (some: readonly ServedEffect[], proposal?: PendingRequest<C>): void => {
+    const served = serve(machine, service, some, proposal)
     service = served.service
     for (const answer of served.answers)
-      outputs.push({ type: "reply", client: answer.proposal, reply: tell(cluster, replica.node, answer) })
+      outputs.push({
+        type: "reply",
+        client: answer.proposal.client,
+        reply: tell(options.cluster, replica.node, answer),
+      })
   }
   // First handle each proposal's `accepted` or `refused` effect in order, then the applied entries, which may include those proposals.
-  const ours = effects.filter(concernsMachine)
-  for (const [i, answer] of ours.filter(({ type }) => type !== "apply").entries()) note([answer], clients[i])
+  for (const [i, answer] of ours.filter(({ type }) => type !== "apply").entries()) note([answer], proposals[i])
   note(ours.filter(({ type }) => type === "apply"))
   return { replica: { ...replica, service }, outputs }
 }
@@ -175,38 +216,49 @@ function restore<C>(replica: FullReplica<C>, { lastIncludedIndex, data }: Snapsh
       service: { machine, waiting: waiting.filter((each) => !isPast(each)) },
       checkpoint: { index: lastIncludedIndex, machine },
     },
-    outputs: waiting.filter(isPast).map(({ proposal }) => ({ type: "reply", client: proposal, reply: unknown })),
+    outputs: waiting.filter(isPast).map(({ proposal }) => ({ type: "reply", client: proposal.client, reply: unknown })),
   }
 }
 
 type ReadAnswer = Extract<FullEffect, { readonly type: "readable" | "notReadable" }>
 
-function answerRead<C>({ cluster }: ReplicaOptions, replica: FullReplica<C>, answer: ReadAnswer): FullHandled<C> {
-  const { [answer.read]: pending, ...reads } = replica.reads
-  if (!pending) return { replica, outputs: [] }
-  const outputs = pending.map(({ client, request }): FullOutput<C> => {
+/** With a lease, a read can be served before an earlier one. Earlier reads on its connection are served with it, or they could see a newer state. */
+function answerRead<C>(options: ReplicaOptions, replica: FullReplica<C>, answer: ReadAnswer): FullHandled<C> {
+  const connections = connectionsOf(replica.reads[answer.read] ?? [])
+  const { taken, reads } = takeReads(
+    replica.reads,
+    ({ connection }, read) => read === answer.read || (read < answer.read && connections.has(connection)),
+  )
+  const outputs = taken.map(({ client, request }): FullOutput<C> => {
     const reply =
       answer.type === "readable"
-        ? look(replica.service.machine, request)
-        : redirect(cluster, replica.node, answer.leader)
+        ? look(options, replica.service.machine, request)
+        : redirect(options.cluster, replica.node, answer.leader)
     return { type: "reply", client, reply }
   })
   return { replica: { ...replica, reads }, outputs }
+}
+
+function carryOutOrder<C>(options: ReplicaOptions, replica: FullReplica<C>): FullHandled<C> {
+  const { order } = replica
+  const decision = order && decide(options, replica, order)
+  if (!decision) return { replica, outputs: [] }
+  const free = { ...replica, order: null }
+  const handled = decision.event ? take(options, free, decision.event) : { replica: free, outputs: [] }
+  return { ...handled, outputs: [...handled.outputs, { type: "reply", client: order.client, reply: decision.reply }] }
 }
 
 const unknown = error("UNKNOWN the command was not committed in time; it may still be applied later")
 
 function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
   const { service } = replica
-  const waiting = service.waiting.filter(({ proposal }) => proposal !== client)
-  const open = Object.entries(replica.reads)
-  const isReading = open.some(([, pending]) => pending.some((read) => read.client === client))
-  if (waiting.length === service.waiting.length && !isReading) return { replica, outputs: [] }
-  const reads = Object.fromEntries(
-    open.map(([read, pending]) => [read, pending.filter((each) => each.client !== client)]),
-  )
+  const waiting = service.waiting.filter(({ proposal }) => proposal.client !== client)
+  const { taken, reads } = takeReads(replica.reads, (pending) => pending.client === client)
+  const order = replica.order?.client === client ? null : replica.order
+  if (waiting.length === service.waiting.length && taken.length === 0 && order === replica.order)
+    return { replica, outputs: [] }
   return {
-    replica: { ...replica, reads, service: { ...service, waiting } },
+    replica: { ...replica, reads, order, service: { ...service, waiting } },
     outputs: [{ type: "reply", client, reply: unknown }],
   }
 }
@@ -221,6 +273,8 @@ function compact<C>(options: ReplicaOptions, replica: FullReplica<C>): FullHandl
   const [first, stays] = [node.log.base.index, Math.ceil(options.compactAt / 4)]
   if (checkpoint.index > first) {
     if (node.lastApplied - checkpoint.index < stays) return { replica, outputs: [] }
+    const mayWait = node.lastApplied - first < 10 * options.compactAt
+    if (mayWait && isNeeded(replica, checkpoint.index)) return { replica, outputs: [] }
     const data = write(checkpoint.machine)
     return take(options, replica, { type: "compact", index: checkpoint.index, data })
   }

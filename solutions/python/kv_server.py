@@ -119,9 +119,9 @@ def apply(name, args):
     """Returns the reply to a command, or None if there is no value."""
     count, run = commands.get(name, (None, None))
     if run is None:
-        return b"-ERR unknown command '%s'\r\n" % name
+        return b"-ERR unknown command '%s'\r\n" % re.sub(rb"[\r\n]", b" ", name)
     if len(args) not in count:
-        return b"-ERR wrong number of arguments for '%s'\r\n" % name
+        return b"-ERR wrong number of arguments for '%s' command\r\n" % name.lower()
     return run(*args)
 
 
@@ -131,11 +131,21 @@ def put(key, value):
 
 
 def add(key, by=b"1"):
-    try:
-        store[key] = b"%d" % (int(store.get(key, 0)) + int(by))
-    except ValueError:
+    before, step = integer(store.get(key, b"0")), integer(by)
+    if before is None or step is None:
         return b"-ERR value is not an integer or out of range\r\n"
+    if before + step not in int64:
+        return b"-ERR increment or decrement would overflow\r\n"
+    store[key] = b"%d" % (before + step)
     return b":%s\r\n" % store[key]
+
+
+int64 = range(-(2**63), 2**63)
+
+
+def integer(text):
+    """Rule 20. Python's own `int` also accepts "007", " 7" and "1_0"."""
+    return int(text) if re.fullmatch(rb"0|-?[1-9][0-9]{0,18}", text) and int(text) in int64 else None
 
 
 def cas(key, expected, value):
@@ -151,7 +161,7 @@ def keys(pattern):
     return b"*%d\r\n" % len(found) + b"".join(map(bulk, found))
 
 
-many = range(1, 65536)
+many = range(1, 2**31)
 commands = {
     b"PING": (range(2), lambda text=None: b"+PONG\r\n" if text is None else bulk(text)),
     b"ECHO": ([1], bulk),

@@ -6,6 +6,11 @@ import json
 import os
 import queue
 import random
+<<<<<<< HEAD
+=======
+import re
+import signal
+>>>>>>> ae0a4eda (The replica decides on order, limits and an operator's orders; a server knows its own folder; snapshots travel only by chapter 3's code)
 import socket
 import time
 
@@ -42,7 +47,7 @@ class Server:
                     event, *client = self.inputs.get(timeout=max(0, min(beatAt, voteAt) - now))
                 except queue.Empty:
                     continue
-            before, (self.node, effects) = self.node, step(self.node, event)
+            before, (self.node, effects) = self.node, step(doubt(self.node, event), event)
             save(self.journal, before, self.node)
             for effect in effects:
                 if effect["type"] == "resetElectionTimer":
@@ -54,13 +59,15 @@ class Server:
                 answer["proposal"].put(answer)
 
     def ask(self, name, args):
-        """Handles a client command. Everything except PING and RAFT goes through the log, even reads."""
-        if name == b"PING":
+        """Handles a client command. Everything except PING, ECHO and RAFT goes through the log, even reads."""
+        if name in (b"PING", b"ECHO"):
             return kv_server.apply(name, args)
         if name == b"RAFT":
             return kv_server.bulk(json.dumps({**self.node, "log": None, "lastIndex": lastIndex(self.node["log"])}).encode())
-        client = queue.Queue()
-        self.inputs.put([{"type": "propose", "command": toRequest(name, args)}, client])
+        request, client = toRequest(name, args), queue.Queue()
+        if request is None:
+            return b"-ERR usage: SESSION OPEN or SESSION ONCE <session> <sequence> <command...>\r\n"
+        self.inputs.put([{"type": "propose", "command": request}, client])
         try:
             answer = client.get(timeout=patience)
         except queue.Empty:
@@ -79,6 +86,13 @@ class Server:
             text = stream.read(length)
             if len(text) == length:
                 self.inputs.put([json.loads(text)])
+
+
+def doubt(node, event):
+    """Rule 50: a follower that refuses entries may have lost some that it acknowledged."""
+    if event["type"] != "AppendEntriesResponse" or event["success"] or event["term"] != node["currentTerm"]:
+        return node
+    return {**node, "matchIndex": {peer: 0 if peer == event["from"] else match for peer, match in node["matchIndex"].items()}}
 
 
 def sendTo(address, messages):
@@ -116,7 +130,15 @@ def openJournal(path, node):
             entries[saved["from"] - 1 :] = saved["entries"]
             node = {**node, "currentTerm": saved["currentTerm"], "votedFor": saved["votedFor"]}
             end += len(line)
-    file.truncate(end)
+    if file.tell() > end:
+        print(f"# {path}: dropped the last {file.tell() - end} bytes, a save that is incomplete or damaged", flush=True)
+        os.truncate(path, end)  # Windows cannot truncate through a handle that appends
+    if end == 0:  # rule 42: a new server's journal must not look like one that has been emptied
+        save(file, node, {**node, "votedFor": node["id"]})
+    if os.name != "nt":  # rule 48; Windows cannot sync a folder
+        folder = os.open(os.path.dirname(path), os.O_RDONLY)
+        os.fsync(folder)
+        os.close(folder)
     return {**node, "log": {**node["log"], "entries": entries}}, file
 
 
@@ -135,12 +157,14 @@ def save(file, before, node):
 
 
 def toRequest(name, args):
-    """Converts a client's command to the form stored in the log."""
+    """Converts a client's command to the form stored in the log. Returns None for an invalid SESSION command."""
     words = [word.decode("latin-1") for word in (name, *args)]
     if name != b"SESSION":
         return {"type": "plain", "command": {"name": words[0], "args": words[1:]}}
-    if words[1].upper() == "OPEN":
+    if len(words) == 2 and words[1].upper() == "OPEN":
         return {"type": "open"}
+    if len(words) < 5 or words[1].upper() != "ONCE" or not re.fullmatch("[1-9][0-9]{0,14}", words[3]):
+        return None
     _, _, session, sequence, name, *args = words
     return {"type": "once", "session": session, "sequence": int(sequence), "command": {"name": name, "args": args}}
 
@@ -186,6 +210,12 @@ if __name__ == "__main__":
     path = os.path.join(options.data, f"{options.id}.journal")
     if options.id not in cluster:
         parser.error(f"{options.id} is not in the cluster")
+<<<<<<< HEAD
     if not options.new and not os.path.exists(path):
         parser.error(f"{path} is missing, and this is not the first start of a new cluster")
+=======
+    if not options.new and not (os.path.exists(path) and os.path.getsize(path) > 0):
+        parser.error(f'{path} is missing or empty. Only a new cluster starts with --new: see "Project 10" in docs/operating.md')
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+>>>>>>> ae0a4eda (The replica decides on order, limits and an operator's orders; a server knows its own folder; snapshots travel only by chapter 3's code)
     Server(options.id, cluster, path).run()

@@ -1,6 +1,7 @@
 import type { Socket } from "node:net"
 import { awaiting, show, wrapInstance, type After } from "#suite"
 import type { Client, Server } from "../../projects/01-kv-server/contract.ts"
+import { replyEnd } from "../../workshop/lib/replies.ts"
 import { project } from "./project.ts"
 import { listen, openSocket } from "./sockets.ts"
 
@@ -85,20 +86,6 @@ export class Wire {
 
 export function request(...words: readonly string[]): string {
   return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`
-}
-
-/** Returns the end position of the reply that starts at `from`, or null if the reply is incomplete. */
-export function replyEnd(text: string, from: number): number | null {
-  const lineEnd = text.indexOf("\r\n", from)
-  if (lineEnd === -1) return null
-  const length = Number(text.slice(from + 1, lineEnd))
-  if (text[from] === "$" && length >= 0) {
-    const end = lineEnd + 2 + length + 2
-    return end <= text.length ? end : null
-  }
-  let end: number | null = lineEnd + 2
-  if (text[from] === "*") for (let i = 0; i < length && end !== null; i++) end = replyEnd(text, end)
-  return end
 }
 
 /** A fake server for testing the client. It records what it receives and passes it to `onData`. */

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
+import { dirname, join } from "node:path"
 import { check, group, holds, refuses, same, type After } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Journal } from "../../projects/10-the-system/contract.ts"
@@ -165,6 +165,14 @@ group("10c", "The journal", () => {
     writeFileSync(file, damaged)
     refuses(() => open(file), "Error", [file], "the first 12 bytes of a journal are overwritten")
     same(readFileSync(file).equals(damaged), true, "whether the file is unchanged")
+  })
+
+  check("10c.11", [48], "a new journal's name is synced to disk, not only its contents", ({ after }) => {
+    const disk = WatchedDisk.watch(after)
+    const file = journalPath(after)
+    open(file, after).save(server("n1"), server("n1", { currentTerm: 1 }))
+    const isSynced = disk.synced.has(dirname(file)) || process.platform === "win32" // Windows cannot sync a folder
+    holds(isSynced, "a new journal is opened, and saves a term", "its folder is synced", "it is not")
   })
 
   check("10c.10", [22], "when `save` returns, everything is synced to disk", ({ after }) => {

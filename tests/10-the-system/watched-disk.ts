@@ -1,5 +1,6 @@
 import fs from "node:fs"
 import { syncBuiltinESMExports } from "node:module"
+import { resolve } from "node:path"
 import type { After } from "#suite"
 
 const { openSync, writeSync, writevSync, fsyncSync, fdatasyncSync, writeFileSync, appendFileSync } = fs
@@ -9,6 +10,8 @@ const real = { openSync, writeSync, writevSync, fsyncSync, fdatasyncSync, writeF
 export class WatchedDisk {
   /** The number of syncs so far, regardless of which function caused them. */
   syncs = 0
+  /** The files and folders that were synced. */
+  readonly synced = new Set<string>()
   /** Whether writing to the given file fails. */
   failing: (path: string) => boolean = () => false
   readonly #paths = new Map<unknown, string>()
@@ -53,7 +56,9 @@ export class WatchedDisk {
       const path = this.#paths.get(args[0]) ?? String(args[0])
       if (this.failing(path)) throw Object.assign(new Error(`ENOSPC: no space left, ${path}`), { code: "ENOSPC" })
       const result: unknown = Reflect.apply(call, undefined, args)
-      if (isSynced(...args)) this.syncs++
+      if (!isSynced(...args)) return result
+      this.syncs++
+      this.synced.add(resolve(path))
       return result
     }
   }

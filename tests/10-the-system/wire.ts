@@ -1,7 +1,7 @@
 import type { Socket } from "node:net"
 import type { After } from "#suite"
 import { listen, type Listener } from "../01-kv-server/sockets.ts"
-import { replyEnd } from "../01-kv-server/wire.ts"
+import { replyEnd } from "../../workshop/lib/replies.ts"
 
 /** Helpers that speak raw RESP without using any of the student's code. */
 

@@ -20,7 +20,7 @@ import { toHistoryEffects } from "./full-cluster.ts"
 import { until } from "./crashes.ts"
 import { Disk, type Files } from "./disk.ts"
 import { openOn } from "./saved-states.ts"
-import { project, stepWith } from "./project.ts"
+import { project, roomy, stepWith } from "./project.ts"
 import { formatFullEvent, formatFullNode } from "./format.ts"
 
 export interface DiskClusterOptions {
@@ -72,7 +72,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       this.#steps.push({ before: node, after: stepped.state, effects: stepped.effects.flatMap(toHistoryEffects) })
       return stepped
     }
-    this.#options = { step, cluster: addresses, compactAt }
+    this.#options = { ...roomy, step, cluster: addresses, compactAt }
     this.#voters = voters
     this.#sendsFirst = sendsFirst
     this.#dies = dies

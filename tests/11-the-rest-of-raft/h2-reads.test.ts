@@ -35,10 +35,6 @@ group("11h", "Reads", () => {
             | b gives up then c gives up then d gives up                                     | b UNKNOWN, c UNKNOWN, d UNKNOWN
             | n2 follows                                                                     | a null, e null
 
-    11h.28 [61] a read after a write on the same connection goes through the log and sees the write
-      leads | w: SET k v and r: GET k (ordered) | appended SET k v; GET k
-            | n2 follows                        | w OK, r "v"
-
     11h.30 [35 53] a lease covers a read only if the read's own timestamp falls within the lease
       leads, lease 100 | a: GET k (at 1000) then n2 follows                     | a null
                        | b: GET k (at 1050)                                     | b null

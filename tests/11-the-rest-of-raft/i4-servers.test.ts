@@ -1,13 +1,13 @@
 import { once } from "node:events"
-import { rmSync } from "node:fs"
+import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs"
 import { createConnection } from "node:net"
 import { join } from "node:path"
-import { awaiting, check, group, holds, same, show, type After } from "#suite"
+import { awaiting, check, group, holds, same, rejects, show, type After } from "#suite"
 import { fullCodec } from "../../projects/11-the-rest-of-raft/given/codec.ts"
 import type { FullServerOptions } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { askStatus, type Status } from "../../workshop/raft/cluster/status.ts"
 import { frame } from "../03-planning/wire.ts"
-import { calm, TestCluster, until } from "../10-the-system/clusters.ts"
+import { calm, layOut, TestCluster, until } from "../10-the-system/clusters.ts"
 import { load, members, operate } from "./operator.ts"
 import { project } from "./project.ts"
 
@@ -60,7 +60,12 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const cluster = await start(after, { secret: "a secret of this cluster" })
     const leader = await cluster.leader()
     const other = cluster.ids.find((id) => id !== leader) ?? ""
-    const forged = { from: other, to: leader, term: 99 }
+    const forged = {
+      from: other,
+      to: leader,
+      term: 99,
+      stamp: { cluster: 0, folder: "a", isBlank: false, yours: null },
+    }
     for (const message of [
       { type: "RequestVote", ...forged, lastLogIndex: 99, lastLogTerm: 99 },
       { type: "AppendEntriesResponse", ...forged, success: false, matchIndex: 0 },
@@ -100,6 +105,46 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await cluster.stop(other)
     await clients.progress(40)
     await clients.judge(`${lost} loses its folder and is added as a new member; then ${other} stops`)
+  })
+
+  check("11i.37", [62], "a server does not start on a folder without a log, or on another's", async ({ after }) => {
+    const cluster = await start(after, {}, 2)
+    await cluster.stopAll()
+    const [n1, n2] = [join(cluster.data, "n1"), join(cluster.data, "n2")]
+    const files = project.openFolder(n1)
+    for (const name of files.list()) files.remove(name)
+    await rejects(cluster.start("n1"), "Error", [n1, "--join"], "n1's log is deleted, but not its folder")
+    for (const name of readdirSync(n1)) rmSync(join(n1, name))
+    mkdirSync(join(n1, "lost+found"))
+    await rejects(cluster.start("n1"), "Error", [n1, "--join"], "n1's folder holds only lost+found")
+    rmSync(n1, { recursive: true })
+    renameSync(n2, n1)
+    await rejects(cluster.start("n1"), "Error", [n1, "n2"], "n1 is started on n2's folder")
+  })
+
+  check("11i.38", [70], "a second server does not start on a folder that is in use", async ({ after }) => {
+    const { data } = await start(after, {}, 1)
+    const second = project.startFullServer({ cluster: await layOut(1), id: "n1", data })
+    after(() => second.then((server) => server.close(), String))
+    await rejects(second, "Error", ["in use"], "n1 is running; another n1 starts on its folder, with other ports")
+  })
+
+  check("11i.39", [71], "a server says what it drops from the end of its log", async ({ after }) => {
+    const lines: string[] = []
+    const cluster = await start(after, { log: (line) => lines.push(line) }, 1)
+    const set = async (value: string) => (await cluster.wire(await cluster.leader())).ask("SET", "k", value)
+    await set("1")
+    const files = project.openFolder(join(cluster.data, "n1"))
+    after(() => files.close())
+    const sizes = new Map(files.list().map((name) => [name, files.read(name).length]))
+    await set("2")
+    await cluster.stop("n1")
+    for (const [name, size] of sizes)
+      if (files.list().includes(name) && files.read(name).length > size + 3) files.truncate(name, size + 3)
+    await cluster.start("n1")
+    await cluster.leader()
+    const said = lines.filter((line) => line.includes("dropped"))
+    holds(said.length > 0, "a server starts with three bytes of its last save", "a line with `dropped`", show(lines))
   })
 
   check("11i.35", [63], "a leader being removed hands over first and redirects its clients", async ({ after }) => {

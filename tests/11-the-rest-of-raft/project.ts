@@ -1,6 +1,6 @@
 import { subject, wrapInstance } from "#suite"
 import * as z from "zod"
-import type { Chapter, FullStep, Project } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type { Chapter, FullStep, Limits, Project } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { id, log, natural } from "../raft/shapes.ts"
 
 const snapshot = z.object({
@@ -32,6 +32,9 @@ export const project = subject<Project>({
     leaseFor: z.number(),
   },
 })
+
+/** Limits that a check does not reach by accident. */
+export const roomy: Limits = { maxState: 10_000_000, maxKeys: 10_000 }
 
 /** The step function from projects 4 to 7, with the given chapters (default: all). */
 export function stepWith(chapters: readonly Chapter[] = project.chapters, lease: number | null = null): FullStep {

@@ -8,6 +8,7 @@ import type {
   FullNode,
   FullOutput,
   FullReplica,
+  Limits,
   ReplicaOptions,
   Saved,
 } from "../../projects/11-the-rest-of-raft/contract.ts"
@@ -16,13 +17,14 @@ import { clientInput, formatReply } from "../10-the-system/replica-rows.ts"
 import { servers, vote } from "../raft/build.ts"
 import { Machines } from "./machines.ts"
 import { eventsOf } from "./notation.ts"
-import { project, stepWith } from "./project.ts"
+import { project, roomy, stepWith } from "./project.ts"
 
 export interface ServerOptions {
   readonly chapters?: readonly Chapter[]
   readonly voters?: readonly ServerId[]
   readonly saved?: Saved
   readonly compactAt?: number
+  readonly limits?: Partial<Limits>
   readonly step?: ReplicaOptions["step"]
 }
 
@@ -36,7 +38,7 @@ export class Server {
 
   constructor(id: ServerId, options: ServerOptions = {}) {
     const { chapters = [], voters = servers(3), saved, compactAt = 1_000_000, step } = options
-    this.#options = { step: step ?? stepWith(chapters), cluster: addresses, compactAt }
+    this.#options = { ...roomy, ...options.limits, step: step ?? stepWith(chapters), cluster: addresses, compactAt }
     this.#replica = project.startFullReplica<string>(project.startNode(id, saved ?? project.firstSaved(voters)))
   }
 
@@ -76,11 +78,11 @@ export class Server {
     return [...beat(), ...beat(), ...beat()]
   }
 
-  /** A read may have a time: `a: GET k (at 1050)`, or follow a write on the same connection: `a: GET k (ordered)`. */
+  /** A read may have a time: `a: GET k (at 1050)`, and any request may have a connection: `a: GET k (at 1050) (on 1)`. */
   #inputsOf(text: string): readonly FullInput<string>[] {
-    const [, request = text, now, ordered] = /^(.+) \((?:at (\d+)|(ordered))\)$/.exec(text) ?? []
+    const [, request = text, now, on] = /^(.+?)(?: \(at (\d+)\))?(?: \(on (\d+)\))?$/.exec(text) ?? []
     const input = clientInput(request, this.node)
-    if (input) return [{ ...input, ...(now && { now: Number(now) }), ...(ordered && { ordered: true }) }]
+    if (input) return [{ ...input, ...(now && { now: Number(now) }), ...(on && { connection: Number(on) }) }]
     const rounds = new Set(this.sent.flatMap((message) => (message.type === "Confirm" ? [message.round] : [])))
     return eventsOf(text, { node: () => this.node, rounds, machines: new Machines() }, this.node.id).filter(isInput)
   }

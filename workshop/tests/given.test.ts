@@ -1,24 +1,20 @@
 import { once } from "node:events"
-import { readdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import fc from "fast-check"
+import { mkdirSync, readdirSync, symlinkSync } from "node:fs"
 import { createConnection } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { Readable } from "node:stream"
 import { text } from "node:stream/consumers"
-import { expect, test, vi, afterAll } from "vitest"
+import { expect, test, vi } from "vitest"
 import type { Codec } from "../../projects/03-planning/contract.ts"
 import { runProgram } from "../../projects/03-planning/given/terminal.ts"
-import type { Ask, Project as System, MachineState } from "../../projects/10-the-system/contract.ts"
+import type { Ask, Project as System } from "../../projects/10-the-system/contract.ts"
 import { openLocked } from "../../projects/10-the-system/given/lock.ts"
 import { keySlot } from "../../projects/10-the-system/given/redis-cluster.ts"
 import { Room } from "../../projects/10-the-system/given/room.ts"
 import { Timers } from "../../projects/10-the-system/given/timers.ts"
-import type { InstallSnapshot } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { fullCodec, type FullPacket } from "../../projects/11-the-rest-of-raft/given/codec.ts"
-import { isNeeded, worthCompacting } from "../../projects/11-the-rest-of-raft/given/compaction.ts"
-import { read, write } from "../../projects/11-the-rest-of-raft/given/machine.ts"
-import { linesOf, readState, valuesIn } from "../../projects/11-the-rest-of-raft/given/state-lines.ts"
-import { sizeOf, States, type StatePacket } from "../../projects/11-the-rest-of-raft/given/states.ts"
+import { worthCompacting } from "../../projects/11-the-rest-of-raft/given/compaction.ts"
+import { keysIn, sizeOf } from "../../projects/11-the-rest-of-raft/given/sizes.ts"
 import { notImplemented } from "../../projects/not-implemented.ts"
 import { apply, emptyState } from "../../solutions/01-kv-server/kv.ts"
 import { withCleanUp } from "../lib/clean-up.ts"
@@ -39,6 +35,8 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   expect(n1?.decode(send(n2, "n2", "n1", 2))).toMatchObject({ nonce: 2 })
   const packets = [3, 4].map((nonce) => send(n1, "n1", "n2", nonce))
   expect(packets.map((packet) => n2?.decode(packet))).toMatchObject([{ nonce: 3 }, { nonce: 4 }])
+  const restarted = fullCodec("a secret")
+  expect(n2?.decode(send(restarted, "n1", "n2", 7))).toEqual(isPing) // n1 was restarted, and its earlier packets stay used
   for (const packet of packets) {
     expect(() => n2?.decode(packet)).toThrow("arrived twice")
     expect(later?.decode(packet)).toEqual(isPing) // n2 was restarted
@@ -48,18 +46,23 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   expect(later?.decode(send(n1, "n1", "n2", 6))).toMatchObject({ nonce: 6 })
 })
 
-test("if several servers start in the same folder at the same time, exactly one gets the lock", async () => {
-  const folder = makeTree("lock-test")
-  const path = join(folder, "n1.journal")
-  for (let round = 0; round < 30; round++) {
-    const all = await Promise.allSettled([1, 2, 3].map(() => openLocked(path, () => round)))
-    const winners = all.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []))
-    expect(winners).toHaveLength(1)
-    await expect(openLocked(path, () => 0)).rejects.toThrow("is in use by another server")
-    await winners[0]?.[1]() // the socket file remains, as after a crash
-  }
-  if (process.platform === "linux") expect(readdirSync(folder).join()).toContain("lock") // containers that share the folder also share the lock
-})
+test.each(["n1.journal", ""])(
+  "if several servers lock '%s' at the same time, exactly one gets the lock",
+  async (name) => {
+    const folder = makeTree("lock-test")
+    const [own, link] = [join(folder, "n1"), join(folder, "n2")]
+    mkdirSync(own)
+    symlinkSync(own, link, "junction")
+    for (let round = 0; round < 30; round++) {
+      const all = await Promise.allSettled([own, link, own].map((each) => openLocked(join(each, name), () => round)))
+      const winners = all.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []))
+      expect(winners).toHaveLength(1)
+      await expect(openLocked(join(link, name), () => 0)).rejects.toThrow("is in use by another server")
+      await winners[0]?.[1]() // the lock's file remains, as after a crash
+    }
+    expect(readdirSync(folder)).toEqual(["n1", "n2"]) // a container may see nothing but its own folder
+  },
+)
 
 test("an election timeout never fires early, since leases rely on it", async () => {
   const early: number[] = []
@@ -100,26 +103,12 @@ test("a log is compacted when it is as large as the snapshot, or too large for m
   const limit = (state: number, entry: number): number => {
     const entries = Array.from({ length: 9 }, () => ({ term: 1, command: "x".repeat(entry) }))
     const snapshot = { ...place, data: "x".repeat(state) }
-    return worthCompacting(2_000, { snapshot, log: { base: { index: 0, term: 0 }, entries } })
+    return worthCompacting({ snapshot, log: { base: { index: 0, term: 0 }, entries } })
   }
   expect(limit(0, 100)).toBe(2_000)
   expect(limit(1_500_000, 100)).toBeGreaterThan(10_000)
   expect(limit(10_000_000, 100)).toBe(20_000) // adding an entry copies the list
   expect(limit(0, 1_000_000)).toBeLessThan(150)
-})
-
-test("entries that a follower still needs stay in the log, unless there are too many", () => {
-  const [few, many] = [10, 30_000].map((n) =>
-    Array.from({ length: n }, () => ({ term: 1, command: "x".repeat(3_000) })),
-  )
-  const needed = (match: number, entries = few ?? [], state = 1_000_000): boolean => {
-    const log = { base: { index: 100, term: 1 }, entries }
-    const snapshot = { ...place, data: "x".repeat(state) }
-    return isNeeded({ id: "n1", role: "leader", matchIndex: { n1: 900, n2: 900, n3: match }, log, snapshot }, 500)
-  }
-  expect([500, 499, 100, 99, 0].map((match) => needed(match))).toEqual([false, true, true, false, false])
-  expect(needed(499, many)).toBe(false)
-  expect(needed(499, few, 100)).toBe(false) // a small snapshot is cheaper to send than the log entries
 })
 
 test("when capacity becomes available, only as many clients are woken as will fit", async () => {
@@ -165,96 +154,13 @@ test("keys have the same slots as in Redis", () => {
   expect(keySlot("a{}{b}")).not.toBe(keySlot("b"))
 })
 
-/** Large states are kept in separate files, which servers copy from each other. */
-
-const folder = mkdtempSync(join(tmpdir(), "states-"))
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true })
-})
-
-const sessions = { 1: { sequence: 1, reply: null, used: 3 } }
-const store = Array.from({ length: 40 }, (_, i) => [
-  {},
-  { [`key \u00ff☃ ${i}`]: "x".repeat(i), ["__proto__"]: "1" },
-  [],
-])
-const state: MachineState = { store, applied: 7, opened: 2, sessions }
-
-/** Creates a server's `States`. `lose` decides whether its next outgoing packet is lost. */
-function server(id: string, others: Map<string, States>, lose: () => boolean = () => false) {
-  const broken: unknown[] = []
-  const states = new States({
-    id,
-    folder: join(folder, id),
-    piece: 20,
-    send: (packet: StatePacket) => {
-      if (!lose()) others.get(packet.to)?.onPacket(packet)
-    },
-    onBroken: (error) => broken.push(error),
-  })
-  others.set(id, states)
-  const ready = async (machine: MachineState): Promise<void> => {
-    while (!states.ready(machine)) await new Promise(setImmediate)
-  }
-  return { states, ready, broken }
-}
-
-test("values are counted regardless of the store's structure", () => {
-  expect(valuesIn({ a: "1", b: "2" })).toBe(2)
-  expect(valuesIn(store)).toBe(80)
+test("a store is measured correctly, whatever its structure", () => {
+  fc.assert(
+    fc.property(fc.jsonValue(), (value) => sizeOf(value) === JSON.stringify(value).length),
+    { seed: 1 },
+  )
+  expect(keysIn({ a: "1", b: "2" })).toBe(2)
   let ours = emptyState
   for (const key of ["a", "b", "c", "a"]) ours = apply(ours, { name: "SET", args: [key, "1"] }).state
-  expect(valuesIn(ours)).toBe(3)
-})
-
-const part = (data: string): InstallSnapshot => ({
-  ...{ type: "InstallSnapshot", from: "n1", to: "n2", term: 1, lastIncludedIndex: 7, lastIncludedTerm: 1 },
-  ...{ configuration: { voters: [], oldVoters: [] }, offset: 0, data, done: true },
-})
-
-test("any state can be restored from its serialized lines, no matter how they are split", async () => {
-  const odd = { a: [], b: {}, c: [[[1, [2]]], null, "\n"], d: { "": { "0": true } }, e: -1.5 }
-  for (const each of [state, odd, [], 7]) {
-    const bytes = Buffer.from([...linesOf(each)].join(""))
-    for (const size of [1, 7, bytes.length]) {
-      const count = Math.ceil(bytes.length / size)
-      const pieces = Array.from({ length: count }, (_, i) => bytes.subarray(i * size, (i + 1) * size))
-      expect(JSON.stringify(await readState(Readable.from(pieces)))).toBe(JSON.stringify(each))
-    }
-  }
-})
-
-test("a large state is written to a file and copied by another server despite lost packets", async () => {
-  const servers = new Map<string, States>()
-  const [n1, small] = [server("n1", servers), { ...state, store: [], sessions: {} }]
-  await n1.ready(small)
-  expect(write(small)).toBe(JSON.stringify(small))
-  await n1.ready(state)
-  const name = write(state)
-  expect([readdirSync(join(folder, "n1")), sizeOf(name)]).toEqual([
-    [name],
-    readFileSync(join(folder, "n1", name)).length,
-  ])
-
-  let count = 0
-  const n2 = server("n2", servers, () => ++count % 10 === 0)
-  await n2.states.open("")
-  // The leader resends this snapshot part with every heartbeat. Raft receives the part once the state has been copied.
-  n2.states.arriving(part(name))
-  n2.states.onPacket({ type: "StatePiece", from: "n3", to: "n2", name, offset: 0, data: "these are\nno lines" })
-  await expect.poll(() => n2.states.arriving(part(name)), { timeout: 60_000, interval: 50 }).toEqual(part(name))
-  expect(count).toBeGreaterThan(10)
-  expect(n2.states.arriving(part("{}"))).toEqual(part("{}"))
-  n2.states.keep(name)
-  const again = server("n2", servers)
-  await again.states.open(name)
-  expect(JSON.stringify(read(name))).toBe(JSON.stringify(state))
-  expect([n1.broken, n2.broken]).toEqual([[], []])
-
-  await n1.ready({ ...state, applied: 8 })
-  n1.states.keep("")
-  await expect.poll(() => readdirSync(join(folder, "n1"))).toEqual([])
-  const file = join(folder, "n2", name)
-  writeFileSync(file, readFileSync(file, "utf8").replace("xxx", "yyy"))
-  await expect(server("n2", servers).states.open(name)).rejects.toThrow("is damaged")
+  expect([keysIn(ours), sizeOf(ours)]).toEqual([3, JSON.stringify(ours).length])
 })

@@ -2,6 +2,7 @@ import { expect, test } from "vitest"
 import type { RespValue } from "../../projects/10-the-system/contract.ts"
 import { withCleanUp } from "../lib/clean-up.ts"
 import { Load, type Connect } from "../raft/cluster/load.ts"
+import { checkPipeline } from "../raft/soak/pipelines.ts"
 import { planFaults, runSoak, type PlannedFault } from "../raft/soak/run-soak.ts"
 import { makeTree } from "../lib/trees.ts"
 import { messageOf } from "../lib/text/style.ts"
@@ -35,6 +36,19 @@ test("a load test detects lost and duplicate writes, and stale reads", async () 
   expect(await judge((words, correct) => (isTotal(words) ? "999" : correct))).toContain("some were applied twice")
   expect(await judge(([name], correct) => (name === "INCR" ? "1" : correct))).toContain("two INCRs returned 1")
   expect(await judge(([name], correct) => (name === "GET" ? null : correct))).toContain("are not linearizable")
+})
+
+test("a pipeline's replies must fit the order of its commands", () => {
+  const check = (lines: string, replies: readonly string[]) => () =>
+    checkPipeline(
+      lines.split("; ").map((line) => line.split(" ")),
+      replies.map((reply) => `${reply.replace(/^\d$/, "$$1\r\n$&")}\r\n`),
+    )
+  expect(check("INCR k; GET k; DEL k; GET k", [":1", "1", ":1", "$-1"])()).toBe(4)
+  expect(check("INCR k; GET k; INCR k; GET k", ["-TRYAGAIN x", "$-1", "-UNKNOWN x", "1"])()).toBe(1)
+  expect(check("INCR k; GET k; DEL k", [":1", "$-1", ":1"])).toThrow("command 2 on a connection")
+  expect(check("GET k; INCR k", ["1", ":1"])).toThrow("command 1 on a connection")
+  expect(check("GET total; GET total", ["7", "6"])).toThrow("command 2 on a connection")
 })
 
 test("a seed determines the list of faults", () => {

@@ -7,11 +7,12 @@ import type { RaftServer, ServerOptions } from "../contract.ts"
 /**
  * Runs one server of a cluster as a program, configured by command-line options.
  * @param more  additional options and their types
+ * @param start  resolves to null if the options ask for something other than a server
  */
 export async function runServer(
   usage: string,
   more: FlagTypes,
-  start: (options: ServerOptions, typed: Flags["more"]) => Promise<RaftServer>,
+  start: (options: ServerOptions, typed: Flags["more"]) => Promise<RaftServer | null>,
 ): Promise<void> {
   await runProgram(async () => {
     const flags = readFlags(usage, { ...more, data: { type: "string" }, new: { type: "boolean" } })
@@ -24,6 +25,7 @@ export async function runServer(
       { cluster: readCluster(file, id), id, data: String(data), isNew: isNew === true, log },
       typed,
     )
+    if (!server) return
     attend(server)
     log(`${id} is ready`)
   })

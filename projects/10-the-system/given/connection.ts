@@ -42,7 +42,7 @@ export const lingerMs = 1_000
 
 /** Whether a command bypasses Raft. Such commands are handled even if too many others are in flight. */
 const isQuick = (command: Command): boolean =>
-  ["PING", "RAFT", "CLUSTER", "READONLY", "READWRITE"].includes(command.name.toUpperCase())
+  ["PING", "ECHO", "RAFT", "CLUSTER", "READONLY", "READWRITE"].includes(command.name.toUpperCase())
 
 /** A command's place in the queue. Replies are sent in command order, regardless of which is ready first. */
 interface Place {
@@ -51,6 +51,8 @@ interface Place {
 
 /** A connection to one client. */
 export class Connection {
+  static #opened = 0
+  readonly #number = ++Connection.#opened
   readonly #socket: Socket
   readonly #ask: Ask
   readonly #room: Room
@@ -211,7 +213,7 @@ export class Connection {
       place.reply = asRedisCluster(command, reply)
       this.#flushSoon()
     }
-    this.#ask(command, answer, this)
+    this.#ask(command, answer, this.#number)
     return true
   }
 

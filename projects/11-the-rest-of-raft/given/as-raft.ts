@@ -2,10 +2,10 @@
  * Given: Raft with snapshots and membership changes, wrapped as a project 8 `Raft` for the lab. An operator's requests
  * arrive as client commands: `members n1 n2 n3` and `compact`.
  */
+import { stepWith } from "#11-the-rest-of-raft"
 import type { ServerId, Stepped } from "../../03-planning/contract.ts"
 import type { FullEffect, FullEvent, FullNode } from "../contract.ts"
 import { firstSaved, startNode } from "./node.ts"
-import { stepWith } from "./step.ts"
 
 const full = stepWith(["snapshots", "membership"])
 

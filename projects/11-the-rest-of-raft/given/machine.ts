@@ -3,6 +3,7 @@ import * as z from "zod"
 import type { Json } from "../../03-planning/contract.ts"
 import type { StateMachine } from "../../06-consensus/contract.ts"
 import type { MachineState, Request, RespValue } from "../../10-the-system/contract.ts"
+import type { Limits, Order } from "../contract.ts"
 import { isConfiguration } from "./configuration.ts"
 
 /** Project 10's machine, wrapped to ignore configuration changes. */
@@ -11,19 +12,12 @@ export const fullMachine: StateMachine<MachineState, RespValue | null> = {
   apply: (state, command: Json) => (isConfiguration(command) ? { state, result: null } : machine.apply(state, command)),
 }
 
-/** States stored in their own files (`states.ts`), and the names of those files. */
-const names = new WeakMap<MachineState, string>()
-const named = new Map<string, WeakRef<MachineState>>()
+/** A snapshot is written and read in one go, and `KEYS` searches in one go. Beyond these limits, that would take too long. */
+export const limits: Limits = { maxState: 25_000_000, maxKeys: 25_000 }
 
-/** Registers `name` for `state`, so that `write` returns the name and `read` returns the state. */
-export function nameState(state: MachineState, name: string): void {
-  names.set(state, name)
-  named.set(name, new WeakRef(state))
-}
-
-/** Returns the state as JSON, or its file name if the state is large. */
+/** Returns the state as a snapshot's `data`. */
 export function write(state: MachineState): string {
-  return names.get(state) ?? JSON.stringify(state)
+  return JSON.stringify(state)
 }
 
 const written = z.looseObject({
@@ -33,15 +27,13 @@ const written = z.looseObject({
   sessions: z.record(z.string(), z.looseObject({ sequence: z.number(), used: z.number() })),
 })
 
-export function isState(value: unknown): value is MachineState {
+function isState(value: unknown): value is MachineState {
   return written.safeParse(value).success
 }
 
 /** @throws Error if `data` was not produced by `write`. An empty string represents the initial state. */
 export function read(data: string): MachineState {
   if (data === "") return machine.initial
-  const known = named.get(data)?.deref()
-  if (known) return known
   const state: unknown = JSON.parse(data)
   if (isState(state)) return state
   throw new Error(`invalid machine state: ${data.slice(0, 80)}`)
@@ -54,9 +46,17 @@ export function isRead(request: Request): boolean {
   return request.type === "plain" && readers.has(request.command.name.toUpperCase())
 }
 
-/** Serves a read without changing the state. Even `applied` is unchanged, since it must be the same on all servers. */
-export function look(state: MachineState, request: Request): RespValue {
-  return machine.apply(state, toEntry(request)).result
+/** Returns the order that a request stands for, or null if it is a client's. The console sends `RAFT members` and `RAFT transfer`. */
+export function orderIn(request: Request): Order | null {
+  if (request.type !== "plain" || request.command.name !== "RAFT") return null
+  const [what, ...servers] = request.command.args
+  if (what === "members") return { type: "changeMembership", voters: servers }
+  return what === "transfer" ? { type: "transferLeadership", to: servers[0] ?? "" } : null
+}
+
+/** Whether an entry's command is a request with a client's command in it. Every such entry comes from `toEntry`. */
+export function hasCommand(command: Json): command is Json & Extract<Request, { readonly command: unknown }> {
+  return typeof command === "object" && command !== null && "command" in command
 }
 
 export function toEntry(request: Request): Json {

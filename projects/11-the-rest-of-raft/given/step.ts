@@ -1,21 +1,38 @@
-import {
-  backtracking,
-  flow,
-  membership,
-  prevote,
-  reads,
-  snapshots,
-  transfer,
-  withConflicts,
-  withRoom,
-} from "#11-the-rest-of-raft"
 import { compose } from "#03-planning"
 import { replication, type ReplicationEvent } from "#05-log-replication"
 import { commitment } from "#06-consensus"
 import { election, type ElectionEvent } from "#07-leader-election"
-import type { AppendEntries, Change, Feature, Step, Typed } from "../../03-planning/contract.ts"
-import type { Chapter, FullEffect, FullEvent, FullNode, FullStep, ProposeAll } from "../contract.ts"
-import { ownEntry } from "./parts.ts"
+import type {
+  AppendEntries,
+  AppendEntriesResponse,
+  Change,
+  ElectionTimeout,
+  Feature,
+  HeartbeatTimeout,
+  Step,
+  Typed,
+} from "../../03-planning/contract.ts"
+import type {
+  ChangeMembership,
+  Chapter,
+  Compact,
+  Confirm,
+  ConfirmResponse,
+  FullEffect,
+  FullEvent,
+  FullNode,
+  FullStep,
+  InstallSnapshot,
+  InstallSnapshotResponse,
+  MinimumElectionTimeout,
+  PreVote,
+  PreVoteResponse,
+  ProposeAll,
+  Read,
+  TimeoutNow,
+  TransferLeadership,
+} from "../contract.ts"
+import { ownEntry, type Part } from "./parts.ts"
 
 export const chapters: readonly Chapter[] = [
   "backtracking",
@@ -27,72 +44,84 @@ export const chapters: readonly Chapter[] = [
   "flow",
 ]
 
-/**
- * Given. The order matters in two places. The guards of `membership` and `prevote` must run before project 7's, which
- * react to every message's term. The voters must also be known before any rule counts votes.
- */
-export function stepWith(wanted: readonly Chapter[], lease: number | null = null): FullStep {
-  const has = (...any: readonly Chapter[]): boolean => any.some((chapter) => wanted.includes(chapter))
-  const features = compose<FullNode, FullEffect, Events>(
-    only(has("membership"), membership),
-    only(has("prevote"), prevote),
-    only(has("transfer"), transfer),
-    only(has("snapshots"), snapshots),
-    election,
-    only(has("backtracking"), backtracking),
-    only(has("membership", "reads"), ownEntry),
-    replication,
-    only(has("flow"), flow),
-    commitment,
-    only(has("reads"), reads(lease)),
-  )
-  const step = withBatches(features)
-  const completed = has("backtracking") ? withConflicts(step) : step
-  return has("flow") ? withRoom(completed) : completed
+/** What the chapters' files export. */
+interface ChapterParts {
+  readonly backtracking: Part<never>
+  readonly withConflicts: (step: FullStep) => FullStep
+  readonly snapshots: Part<Compact | InstallSnapshot | InstallSnapshotResponse | HeartbeatTimeout>
+  readonly membership: Part<ChangeMembership>
+  readonly reads: (lease: number | null) => Part<Read | Confirm | ConfirmResponse | HeartbeatTimeout>
+  readonly prevote: Part<PreVote | PreVoteResponse | MinimumElectionTimeout | FromLeader | ToLeader>
+  readonly transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout>
+  readonly flow: Part<AppendEntriesResponse>
+  readonly withRoom: (step: FullStep) => FullStep
 }
 
-/** The events that the combined features handle. */
-type Single = Exclude<FullEvent, ProposeAll>
+type FromLeader = AppendEntries | InstallSnapshot | Confirm
+type ToLeader = AppendEntriesResponse | InstallSnapshotResponse | ConfirmResponse
+
+/** Given. Returns the `step` of projects 4 to 7, extended with the `wanted` chapters. */
+export function combine(parts: ChapterParts, wanted: readonly Chapter[], lease: number | null): FullStep {
+  const has = (...any: readonly Chapter[]): boolean => any.some((chapter) => wanted.includes(chapter))
+  // The order matters in two places. The guards of `membership` and `prevote` must run before project 7's, which react to every
+  // message's term. The voters must also be known before any rule counts votes.
+  const composed = (each: <I extends Typed>(feature: Part<I>) => Part<I>): SingleStep =>
+    compose<FullNode, FullEffect, Events>(
+      each(only(has("membership"), parts.membership)),
+      each(only(has("prevote"), parts.prevote)),
+      each(only(has("transfer"), parts.transfer)),
+      each(only(has("snapshots"), parts.snapshots)),
+      each(election),
+      each(only(has("backtracking"), parts.backtracking)),
+      each(only(has("membership", "reads"), ownEntry)),
+      each(replication),
+      each(only(has("flow"), parts.flow)),
+      each(commitment),
+      each(only(has("reads"), parts.reads(lease))),
+    )
+  const step = withBatches(
+    composed((feature) => feature),
+    composed((feature) => ({ ...feature, rules: {} })),
+  )
+  const completed = has("backtracking") ? parts.withConflicts(step) : step
+  return has("flow") ? parts.withRoom(completed) : completed
+}
+
+type SingleStep = Step<FullNode, Exclude<FullEvent, ProposeAll>, FullEffect>
 
 /**
- * Adds all commands to a leader's log before the rules run, so that they are sent in one message. Only the last command
- * is a real `propose`: its result shows whether the batch is accepted. Batching is invisible to the chapters.
+ * Turns `proposeAll` into one `propose` per command. The guards and handlers see each of them, but the rules run only after the
+ * last one, so that all the new entries are sent in one message.
  */
-function withBatches(step: Step<FullNode, Single, FullEffect>): FullStep {
+function withBatches(step: SingleStep, withoutRules: SingleStep): FullStep {
   return (node, event) => {
     if (event.type !== "proposeAll") return step(node, event)
-    const { commands } = event
-    const propose = { type: "propose", command: commands.at(-1) ?? null } as const
-    if (node.role === "leader") {
-      const before = commands.slice(0, -1).map((command) => ({ term: node.currentTerm, command }))
-      const log = { ...node.log, entries: [...node.log.entries, ...before] }
-      const stepped = step({ ...node, log }, propose)
-      const accepted = stepped.effects.find((effect) => effect.type === "accepted")
-      if (accepted) {
-        const first = accepted.index - before.length
-        const all = before.map((_, i): FullEffect => ({ ...accepted, index: first + i }))
-        return { ...stepped, effects: [...all, ...stepped.effects] }
-      }
+    let state = node
+    const effects: FullEffect[] = []
+    const because = new Set<string>()
+    for (const [i, command] of event.commands.entries()) {
+      const stepped = (i === event.commands.length - 1 ? step : withoutRules)(state, { type: "propose", command })
+      state = stepped.state
+      for (const effect of stepped.effects) effects.push(effect)
+      for (const name of stepped.because) because.add(name)
     }
-    const stepped = step(node, propose)
-    const refused = stepped.effects.filter(({ type }) => type === "refused")
-    return { ...stepped, effects: [...commands.slice(1).flatMap(() => refused), ...stepped.effects] }
+    return { state, effects, because: [...because] }
   }
 }
 
 /** The events handled by the features above, in the same order. */
 type Events = readonly [
-  EventOf<typeof membership>,
-  EventOf<typeof prevote>,
-  EventOf<typeof transfer>,
-  EventOf<typeof snapshots>,
+  EventOf<ChapterParts["membership"]>,
+  EventOf<ChapterParts["prevote"]>,
+  EventOf<ChapterParts["transfer"]>,
+  EventOf<ChapterParts["snapshots"]>,
   ElectionEvent,
-  EventOf<typeof backtracking>,
+  never,
   never,
   ReplicationEvent,
-  EventOf<typeof flow>,
+  AppendEntriesResponse,
   AppendEntries,
-  EventOf<ReturnType<typeof reads>>,
+  EventOf<ReturnType<ChapterParts["reads"]>>,
 ]
 
 type EventOf<F> = F extends Feature<FullNode, infer I, FullEffect> ? I : never

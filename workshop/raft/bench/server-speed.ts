@@ -14,7 +14,7 @@ export async function measureServers(): Promise<void> {
       const server = await bundleReference(project, undefined, join(folder, "program"))
       const cluster = await LocalCluster.open(after, server, join(folder, "data"))
       cluster.heal()
-      for (const clients of [1, 64]) {
+      for (const clients of [1, 16, 64]) {
         const port = cluster.port(await cluster.leader())
         const options = { p: port, c: clients, t: "set,get", n: 500 * clients, r: 1_000, d: 100 } // 1,000 keys, 100 bytes each
         const args = Object.entries(options).flatMap(([name, value]) => [`-${name}`, String(value)])

@@ -1,5 +1,6 @@
 import { createConnection } from "node:net"
 import * as z from "zod"
+import { repliesIn } from "../../lib/replies.ts"
 
 const status = z.object({
   role: z.string(),
@@ -43,7 +44,7 @@ export async function send(
   const socket = createConnection(port, "127.0.0.1")
     .setEncoding("latin1")
     .on("error", () => undefined)
-  socket.setTimeout(timeout, () => socket.destroy()).write(bytes)
+  socket.setTimeout(timeout, () => socket.destroy()).write(bytes, "latin1")
   let reply = ""
   socket.on("data", (text: string) => {
     reply += text
@@ -55,4 +56,14 @@ export async function send(
 
 export function encodeCommand(...words: readonly string[]): string {
   return [`*${words.length}`, ...words.flatMap((word) => [`$${word.length}`, word]), ""].join("\r\n")
+}
+
+/** Sends commands on a new connection without waiting for replies. @returns the replies that arrive, unparsed */
+export async function pipeline(
+  port: number,
+  commands: readonly (readonly string[])[],
+  timeout?: number,
+): Promise<readonly string[]> {
+  const bytes = commands.map((words) => encodeCommand(...words)).join("")
+  return repliesIn(await send(port, bytes, (text) => repliesIn(text).length === commands.length, timeout))
 }

@@ -1,10 +1,9 @@
-import { cpSync, mkdirSync, renameSync, rmSync } from "node:fs"
-import { join } from "node:path"
 import type { After } from "../../lib/clean-up.ts"
 import { createQueue } from "../../lib/concurrency.ts"
 import { freePorts, LocalCluster } from "../cluster/local-cluster.ts"
 import { encodeCommand, send } from "../cluster/status.ts"
-import { until, Violation } from "../cluster/violation.ts"
+import { Violation } from "../cluster/violation.ts"
+import { hideFiles, rejoin, setMembers } from "./recipes.ts"
 
 interface Context {
   readonly cluster: LocalCluster
@@ -99,15 +98,16 @@ const faultsOf11 = {
         hideFiles(cluster, id)
         await mustRefuse(id, context, `${id}'s files are lost`)
       }
-      await removeMembers(victims, cluster)
-      for (const id of victims) cluster.start(id, ["--join"])
-      await removeMembers([], cluster)
+      await rejoin(cluster, victims)
     }),
   members: ({ cluster, victims, lasting }) =>
     oneChange(async () => {
-      await removeMembers(victims, cluster)
+      await setMembers(
+        cluster,
+        cluster.ids.filter((id) => !victims.includes(id)),
+      )
       await lasting
-      await removeMembers([], cluster)
+      await setMembers(cluster, cluster.ids)
     }),
   transfer: async ({ cluster, victims }) => {
     const leader = await cluster.currentLeader()
@@ -154,43 +154,4 @@ async function mustRefuse(id: string, { cluster, after }: Context, why: string):
   const hasRefused = async (): Promise<boolean> => (await another.exited(id)) === 1
   if (!(await another.ready(id).then(() => false, hasRefused)))
     throw new Violation(`${why}, but another server with this id started`)
-}
-
-/** Moves a server's files out of the way. @returns a function that restores them */
-function hideFiles(cluster: LocalCluster, id: string): () => void {
-  const { folder } = cluster.options
-  const away = join(folder, `away-${id}`)
-  rmSync(away, { recursive: true, force: true })
-  mkdirSync(away)
-  const names = cluster.filesOf(id)
-  for (const name of names) renameSync(join(folder, name), join(away, name))
-  return () => {
-    for (const name of names) renameSync(join(away, name), join(folder, name))
-  }
-}
-
-/** Restores all servers from a copy of the leader's files, as described in docs/operating.md. */
-export async function restore(cluster: LocalCluster): Promise<void> {
-  const { folder } = cluster.options
-  const leader = await cluster.leader()
-  for (const id of cluster.ids) cluster.kill(id)
-  for (const id of cluster.ids.filter((each) => each !== leader)) {
-    hideFiles(cluster, id)
-    for (const name of cluster.filesOf(leader))
-      cpSync(join(folder, name), join(folder, name.replace(leader, id)), { recursive: true })
-  }
-  cluster.heal()
-}
-
-/** Removes the given servers from the cluster and adds all others. Does not retry while a change is in progress, which would restart it. */
-async function removeMembers(gone: readonly string[], cluster: LocalCluster): Promise<void> {
-  const wanted = cluster.ids.filter((id) => !gone.includes(id))
-  await until(`the members to be ${wanted.join(", ")}`, async () => {
-    const leader = await cluster.currentLeader()
-    if (leader === undefined) return undefined
-    const now = await cluster.console(leader, "members")
-    if (now === wanted.join(", ")) return true
-    if (now !== null && /^[n\d, ]+$/.test(now)) await cluster.console(leader, "members", ...wanted)
-    return undefined
-  })
 }

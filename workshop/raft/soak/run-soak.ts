@@ -8,7 +8,9 @@ import { clients, Load } from "../cluster/load.ts"
 import { LocalCluster, serverNames } from "../cluster/local-cluster.ts"
 import { Violation } from "../cluster/violation.ts"
 import { linkClient } from "../link/link.ts"
-import { allFaults, faults, restore } from "./faults.ts"
+import { allFaults, faults } from "./faults.ts"
+import { Pipelines } from "./pipelines.ts"
+import { backUp, restore } from "./recipes.ts"
 import { root } from "../../lib/stages.ts"
 import { bundleReference } from "../link/find-code.ts"
 
@@ -71,11 +73,17 @@ async function serverCommand({ project, seed, folder, bug }: Soak): Promise<read
   ]
 }
 
+interface Outcome {
+  readonly violation: Violation | null
+  readonly load: Load
+  readonly pipelines: Pipelines
+}
+
 /**
- * Runs servers under load, injects the given faults, and checks what clients observe. At the end, all servers are killed and
- * restored from a copy of the leader's files.
+ * Runs servers under load, injects the given faults, and checks what clients observe. At the end, all servers are started
+ * again: in project 10 from their journals, and in project 11 from a backup.
  */
-export function runSoak(soak: Soak, say: (line: string) => void): Promise<{ violation: Violation | null; load: Load }> {
+export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcome> {
   const { seed, folder } = soak
   return withCleanUp(async (after) => {
     const ids = serverNames(serversOf(seed))
@@ -86,6 +94,8 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<{ viol
     cluster.heal()
     const { connectCluster: connect } = await linkClient(reference)
     const load = new Load(after, { connect, addresses: cluster.addresses, pause: (1000 * clients) / rate, seed })
+    const pipelines = new Pipelines()
+    after(() => pipelines.stop())
     /** The servers currently affected by a fault. */
     const busy = new Set<string>()
 
@@ -113,16 +123,29 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<{ viol
     }
 
     try {
-      await load.checkDuring(injectAll(soak.faults))
       await cluster.leader()
-      await restore(cluster)
-      await cluster.leader()
+      const injected = injectAll(soak.faults).then(() => pipelines.stop())
+      const ports = ids.map((id) => cluster.port(id))
+      await load.checkDuring(Promise.all([injected, pipelines.run(ports, seed)]))
+      await startAgain(cluster, soak)
       await load.check()
-      return { violation: null, load }
+      return { violation: null, load, pipelines }
     } catch (violation) {
       if (!(violation instanceof Violation)) throw violation
       for (const id of ids) say(`Last output of ${id}:\n${cluster.linesOf(id).join("\n")}`)
-      return { violation, load }
+      return { violation, load, pipelines }
     }
   })
+}
+
+async function startAgain(cluster: LocalCluster, { project, folder }: Soak): Promise<void> {
+  const leader = await cluster.leader()
+  if (project === 11) {
+    await backUp(cluster, leader, join(folder, "backup"))
+    await restore(cluster, join(folder, "backup"))
+  } else {
+    for (const id of cluster.ids) cluster.kill(id)
+    cluster.heal()
+  }
+  await cluster.leader()
 }

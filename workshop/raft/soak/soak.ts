@@ -11,8 +11,8 @@ import { integer } from "../../lib/command-line.ts"
 
 const help = `
 Servers are killed, paused and isolated, their disks fail, their files are lost, members are removed and added, and more. Clients send
-GET, SET, CAS and INCR. Their operations must be linearizable, and no INCR may be lost or applied twice. On a violation,
-the exit code is 1, and the server files and the history are kept.`
+GET, SET, CAS and INCR. Their operations must be linearizable, and no INCR may be lost or applied twice. Commands that are sent
+on one connection without waiting must take effect in order. On a violation, the exit code is 1, and the server files and the history are kept.`
 
 const program = new Command("npm run soak --")
   .description("run the reference servers as local processes under load and inject faults")
@@ -31,12 +31,13 @@ const { project, minutes, seed } = program.parse().opts<{ project: number; minut
 const faults = planFaults(seed, project, minutes)
 const folder = makeTree("soak")
 print(bold(`Soak: ${serversOf(seed)} servers, project ${project}, ${faults.length} faults, seed ${seed}`))
-const { violation, load } = await runSoak({ project, seed, folder, faults }, (line) => print(dim(line)))
+const { violation, load, pipelines } = await runSoak({ project, seed, folder, faults }, (line) => print(dim(line)))
 print(`\n${load.answered} requests answered, ${load.unknown} with an unknown outcome`)
+print(`${pipelines.checked} more were sent in pipelines, without waiting for replies`)
 if (violation) {
   const kept = join(scratch, `soak-${process.pid}`)
   renameSync(folder, kept)
   writeFileSync(join(kept, "history.json"), JSON.stringify(violation.history, null, 1))
   print(`${red(violation.message)}\nThe servers' files and the history are in ${kept}`)
   process.exitCode = 1
-} else print(green("All operations are linearizable. No INCR was lost or applied twice."))
+} else print(green("All operations are linearizable. No INCR was lost or applied twice. Every pipeline was in order."))

@@ -1,0 +1,24 @@
+import { closeSync, fsyncSync, mkdirSync, openSync } from "node:fs"
+import { dirname, resolve } from "node:path"
+
+/**
+ * Given. Puts a folder's list of names on disk. Syncing a file saves only its contents: after a power failure, a new file
+ * may be gone unless its folder was synced too.
+ */
+export function syncFolder(path: string): void {
+  if (process.platform === "win32") return // Windows cannot sync a folder
+  const handle = openSync(path, "r")
+  try {
+    fsyncSync(handle)
+  } finally {
+    closeSync(handle)
+  }
+}
+
+/** Given. Creates a folder and any missing folders above it, so that they survive a power failure. */
+export function makeFolder(path: string): void {
+  const whole = resolve(path)
+  const first = mkdirSync(whole, { recursive: true })
+  if (first === undefined) return
+  for (let made = whole; made.length >= first.length; made = dirname(made)) syncFolder(dirname(made))
+}

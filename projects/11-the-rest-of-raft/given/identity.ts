@@ -1,0 +1,57 @@
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import * as z from "zod"
+import type { ServerId } from "../../03-planning/contract.ts"
+import { syncFolder } from "../../10-the-system/given/folders.ts"
+
+/** Given. Whose folder this is. It is stored next to the log, in a file that a `Folder` does not list. */
+export interface Identity {
+  readonly id: ServerId
+  /** A random name for this folder. A server that loses its folder comes back with another one. */
+  readonly folder: string
+  /** 0 for a cluster started with `--new`; a later number for one restored from a backup; null until a joining server knows. */
+  readonly cluster: number | null
+  /** The names of the other servers' folders. */
+  readonly peers: Readonly<Record<ServerId, string>>
+}
+
+const name = ".identity"
+
+export const isIdentity = (file: string): boolean => file.startsWith(name)
+
+const shape = z.object({
+  id: z.string(),
+  folder: z.string(),
+  cluster: z.int().nullable(),
+  peers: z.record(z.string(), z.string()),
+})
+
+/** @returns null if the folder has no identity  @throws Error if the file is damaged */
+export function readIdentity(where: string): Identity | null {
+  const file = join(where, name)
+  if (!existsSync(file)) return null
+  const text = readFileSync(file, "utf8")
+  try {
+    return shape.parse(JSON.parse(text))
+  } catch (cause) {
+    throw new Error(`${file} is damaged`, { cause })
+  }
+}
+
+/** Returns once the identity is on disk. A crash leaves the old one or the new one. */
+export function writeIdentity(where: string, identity: Identity): void {
+  const file = join(where, name)
+  writeSynced(`${file}.new`, `${JSON.stringify(identity)}\n`)
+  renameSync(`${file}.new`, file)
+  syncFolder(where)
+}
+
+export function writeSynced(file: string, text: string): void {
+  const handle = openSync(file, "w")
+  try {
+    writeFileSync(handle, text)
+    fsyncSync(handle)
+  } finally {
+    closeSync(handle)
+  }
+}

@@ -1,0 +1,39 @@
+import type { StateMachine } from "../../projects/06-consensus/contract.ts"
+import type { MachineState, Request, RespValue } from "../../projects/10-the-system/contract.ts"
+import type { Limits } from "../../projects/11-the-rest-of-raft/contract.ts"
+import { fullMachine, hasCommand, toEntry } from "../../projects/11-the-rest-of-raft/given/machine.ts"
+import { error } from "../../projects/11-the-rest-of-raft/given/replies.ts"
+import { keysIn, sizeOf } from "../../projects/11-the-rest-of-raft/given/sizes.ts"
+
+/**
+ * The machine, with limits. They are checked when an entry is applied, not when it is proposed: only then is it known what
+ * earlier commands have deleted, and whether this command is a repeated one that has already been executed.
+ */
+export function limited({ maxState, maxKeys }: Limits): StateMachine<MachineState, RespValue | null> {
+  const tooLarge = error("ERR the state is too large: delete some keys")
+  const tooMany = error(`ERR KEYS searches at most ${String(maxKeys)} keys, and the store has more than that`)
+  return {
+    initial: fullMachine.initial,
+    apply: (state, command) => {
+      const request = hasCommand(command) ? command : null
+      if (request?.command.name.toUpperCase() === "KEYS" && keysIn(state.store) > maxKeys)
+        return { state: { ...state, applied: state.applied + 1 }, result: tooMany }
+      const done = fullMachine.apply(state, command)
+      const size = sizeOf(done.state.store)
+      if (size <= maxState || size <= sizeOf(state.store)) return done
+      return { state: { ...withReply(done.state, request, tooLarge), store: state.store }, result: tooLarge }
+    },
+  }
+}
+
+/** Serves a read. The new state is discarded, because even `applied` must be the same on all servers. */
+export function look(limits: Limits, state: MachineState, request: Request): RespValue {
+  return limited(limits).apply(state, toEntry(request)).result ?? error("ERR this is not a read")
+}
+
+/** A client that repeats a refused command must get the same reply, even if there is room by then. */
+function withReply(state: MachineState, request: Request | null, reply: RespValue): MachineState {
+  if (request?.type !== "once") return state
+  const session = state.sessions[request.session]
+  return session ? { ...state, sessions: { ...state.sessions, [request.session]: { ...session, reply } } } : state
+}

@@ -1,0 +1,62 @@
+import { isQuorum } from "#03-planning"
+import type { ServerId } from "../../projects/03-planning/contract.ts"
+import type { RespValue } from "../../projects/10-the-system/contract.ts"
+import type { FullReplica, Order, PendingOrder, ReplicaOptions } from "../../projects/11-the-rest-of-raft/contract.ts"
+import { error } from "../../projects/11-the-rest-of-raft/given/replies.ts"
+import { isHeardSince } from "./followers.ts"
+
+/** How many heartbeats the servers that an order needs may take to respond. */
+const patience = 10
+
+/** The reply to an operator, and the event for Raft unless the order is refused. */
+interface Decision {
+  readonly reply: RespValue
+  readonly event?: Order
+}
+
+/**
+ * Decides on an operator's order. A configuration takes effect as soon as it is in the log, and only a majority of its servers
+ * can replace it. If there is no such majority, the cluster is lost. So the leader first waits to hear from the servers.
+ * @returns null if it is too early to decide
+ */
+export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pending: PendingOrder<C>): Decision | null {
+  const { node, beats } = replica
+  const { order, since } = pending
+  const why = whyNot(options, replica, order)
+  if (why !== undefined) return refuse(why)
+  // A message that arrives before the next heartbeat may have been sent long before the order.
+  const responds = (server: ServerId): boolean => server === node.id || isHeardSince(replica, server, since + 1)
+  // The leader sends nothing to a new server yet. That server gets no vote until it has caught up (rule 21).
+  const counts = (server: ServerId): boolean => responds(server) || !node.voters.includes(server)
+  const needed = order.type === "transferLeadership" ? [order.to] : order.voters
+  if (!isQuorum({ ...node, voters: needed, oldVoters: [] }, counts)) {
+    const silent = needed.filter((server) => !counts(server)).join(", ")
+    return beats - since < patience ? null : refuse(`this cannot succeed while there is no response from ${silent}`)
+  }
+  if (order.type === "transferLeadership") return start(order, "started; run `leader` to see the current leader")
+  const staying = order.voters.filter((server) => node.voters.includes(server))
+  if (staying.length === 0 || staying.includes(node.id)) return start(order, "started; run `members` to check progress")
+  // Without a successor, a removed leader's clients would wait forever (dissertation, 3.10 and 4.2.2).
+  const [to] = staying.filter(responds).toSorted((a, b) => (node.matchIndex[b] ?? 0) - (node.matchIndex[a] ?? 0))
+  if (to === undefined)
+    return beats - since < patience ? null : refuse(`no response from ${staying.join(", ")}, which would have to lead`)
+  const handOver = { type: "transferLeadership", to } as const
+  const whyNotHandOver = whyNot(options, replica, handOver)
+  if (whyNotHandOver !== undefined) return refuse(whyNotHandOver)
+  const advice = `wait for ${to} to take over, then send this command to ${to}`
+  return start(handOver, `${node.id} is the leader but is not on this list: ${advice}`)
+}
+
+/** `step` is pure, so the replica can try an order to see whether Raft would decline it. */
+function whyNot<C>({ step, cluster }: ReplicaOptions, { node }: FullReplica<C>, order: Order): string | undefined {
+  const named = order.type === "transferLeadership" ? [order.to] : order.voters
+  const stranger = named.find((server) => !Object.hasOwn(cluster, server))
+  if (stranger !== undefined)
+    return `${stranger} is not in the cluster file, which lists ${Object.keys(cluster).join(", ")}`
+  // A change that replaces an earlier one causes a `declined` for that one (rule 21), so leave it out.
+  const { effects } = step({ ...node, change: null }, order)
+  return effects.find((effect) => effect.type === "declined")?.why
+}
+
+const refuse = (why: string): Decision => ({ reply: error(`ERR ${why}`) })
+const start = (event: Order, text: string): Decision => ({ event, reply: { type: "bulk", value: text } })

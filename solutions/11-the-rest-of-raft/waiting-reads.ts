@@ -1,0 +1,27 @@
+import type { FullReplica, PendingRequest } from "../../projects/11-the-rest-of-raft/contract.ts"
+
+type Reads<C> = FullReplica<C>["reads"]
+
+/**
+ * Splits the waiting reads into those that `isWanted` selects, oldest first, and the rest.
+ * @param isWanted  gets a request and the number of its read
+ */
+export function takeReads<C>(
+  all: Reads<C>,
+  isWanted: (pending: PendingRequest<C>, read: number) => boolean,
+): { readonly taken: readonly PendingRequest<C>[]; readonly reads: Reads<C> } {
+  const taken: PendingRequest<C>[] = []
+  const reads: Record<number, PendingRequest<C>[]> = {}
+  for (const [name, requests] of Object.entries(all)) {
+    const read = Number(name)
+    for (const pending of requests) (isWanted(pending, read) ? taken : (reads[read] ??= [])).push(pending)
+  }
+  return { taken, reads }
+}
+
+/** The connections that the given requests arrived on. */
+export function connectionsOf<C>(requests: readonly PendingRequest<C>[]): Set<number | undefined> {
+  const connections = new Set(requests.map(({ connection }) => connection))
+  connections.delete(undefined) // such a request has a connection to itself
+  return connections
+}

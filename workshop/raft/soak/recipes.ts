@@ -1,0 +1,70 @@
+import { mkdirSync, renameSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import type { LocalCluster } from "../cluster/local-cluster.ts"
+import { until, Violation } from "../cluster/violation.ts"
+
+/** The recipes in docs/operating.md, for project 11 servers. A test checks that they run the commands that the page gives. */
+
+/** "A lost or damaged folder". The servers must be stopped. */
+export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Promise<void> {
+  await setMembers(
+    cluster,
+    cluster.ids.filter((id) => !ids.includes(id)),
+  )
+  for (const id of ids) {
+    hideFiles(cluster, id)
+    cluster.start(id, ["--join"])
+  }
+  await setMembers(cluster, cluster.ids)
+}
+
+/** "Backup and restore", the first part: stops a server and writes its state to `file`. */
+export async function backUp(cluster: LocalCluster, id: string, file: string): Promise<void> {
+  await stop(cluster, id)
+  cluster.start(id, ["--backup", file])
+  if ((await cluster.exited(id)) !== 0) throw new Violation(`the backup failed:\n${cluster.linesOf(id).join("\n")}`)
+}
+
+/** "Backup and restore", the second part. */
+export async function restore(cluster: LocalCluster, file: string): Promise<void> {
+  const [first = "", ...others] = cluster.ids
+  for (const id of cluster.ids) await stop(cluster, id)
+  for (const id of cluster.ids) hideFiles(cluster, id)
+  cluster.start(first, ["--restore", file])
+  await cluster.leader([first])
+  for (const id of others) cluster.start(id, ["--join"])
+  await setMembers(cluster, cluster.ids)
+}
+
+/** Stops a server as an operator would, and waits until it has exited. */
+export async function stop(cluster: LocalCluster, id: string): Promise<void> {
+  if (cluster.healthOf(id) !== "running") return
+  await cluster.ready(id)
+  cluster.stop(id)
+  await cluster.exited(id)
+}
+
+/** "Changing the members". Does not retry while a change is in progress, which would restart it. */
+export async function setMembers(cluster: LocalCluster, wanted: readonly string[]): Promise<void> {
+  await until(`the members to be ${wanted.join(", ")}`, async () => {
+    const leader = await cluster.currentLeader()
+    if (leader === undefined) return undefined
+    const now = await cluster.console(leader, "members")
+    if (now === wanted.join(", ")) return true
+    if (now !== null && /^[n\d, ]+$/.test(now)) await cluster.console(leader, "members", ...wanted)
+    return undefined
+  })
+}
+
+/** Moves a server's files out of the way. @returns a function that restores them */
+export function hideFiles(cluster: LocalCluster, id: string): () => void {
+  const { folder } = cluster.options
+  const away = join(folder, `away-${id}`)
+  rmSync(away, { recursive: true, force: true })
+  mkdirSync(away)
+  const names = cluster.filesOf(id)
+  for (const name of names) renameSync(join(folder, name), join(away, name))
+  return () => {
+    for (const name of names) renameSync(join(away, name), join(folder, name))
+  }
+}

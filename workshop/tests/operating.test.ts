@@ -1,0 +1,171 @@
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { adviceFor } from "../../projects/11-the-rest-of-raft/given/advice.ts"
+import type { LocalCluster } from "../raft/cluster/local-cluster.ts"
+import { until } from "../raft/cluster/violation.ts"
+import { backUp, hideFiles, rejoin, restore, setMembers, stop } from "../raft/soak/recipes.ts"
+import {
+  ask,
+  catchUp,
+  damage,
+  expectAllWrites,
+  followRecipe,
+  makeLeader,
+  refusal,
+  startCluster,
+  waitForLine,
+  write,
+} from "./operator.ts"
+
+/** Follows docs/operating.md with real servers, makes an operator's slips on the way, and counts the acknowledged writes. */
+
+const long = { timeout: 600_000 }
+
+const pathIn = ({ options }: LocalCluster, ...names: readonly string[]): string => join(options.folder, ...names)
+
+/** n2 leads. It and n1 have 20 acknowledged writes that n3, which is stopped, lacks. */
+async function withOneBehind(): Promise<LocalCluster> {
+  const cluster = await startCluster(11)
+  await makeLeader(cluster, "n2")
+  for (const id of cluster.ids) await catchUp(cluster, id)
+  await until("n3 to know n1's folder", () => identityOf(cluster, "n3").includes('"n1"') || null)
+  await stop(cluster, "n3")
+  await write(cluster)
+  return cluster
+}
+
+const identityOf = (cluster: LocalCluster, id: string): string => readFileSync(pathIn(cluster, id, ".identity"), "utf8")
+
+test(
+  "a lost or damaged folder: no way of starting the server loses a write, and the recipe brings it back",
+  long,
+  async () => {
+    const cluster = await withOneBehind()
+    // With the leader down, n1's vote would elect n3.
+    for (const id of ["n2", "n1"]) await stop(cluster, id)
+    cluster.start("n3")
+    const [folder, advice] = [pathIn(cluster, "n1"), adviceFor("n1")]
+    damage(join(folder, "wal"), "acknowledged") // the last write
+    expect(await refusal(cluster, "n1")).toMatch(/n1.wal is damaged at byte \d+/)
+    expect(await refusal(cluster, "n1", "--new")).toContain(advice)
+    writeFileSync(join(folder, ".identity"), "{")
+    expect(await refusal(cluster, "n1")).toContain(`${join(folder, ".identity")} is damaged. ${advice}`)
+    hideFiles(cluster, "n1")
+    mkdirSync(join(folder, "lost+found"), { recursive: true })
+    expect(await refusal(cluster, "n1")).toContain(advice)
+    expect(await refusal(cluster, "n1", "--new")).toContain(advice)
+    hideFiles(cluster, "n1")
+    cluster.start("n1", ["--join"])
+    expect(await waitForLine(cluster, "n1", "as a voter")).toContain(advice)
+    await stop(cluster, "n1")
+
+    cluster.start("n2")
+    const typo = await until("n2's own reply", async () => {
+      await makeLeader(cluster, "n2")
+      const reply = await cluster.console("n2", "members", "n1", "n2")
+      return reply?.includes("not the leader") === true ? null : reply
+    })
+    expect(typo).toBe("refused: this cannot succeed while there is no response from n1")
+    await followRecipe(cluster, "A lost or damaged folder", () => rejoin(cluster, ["n1"]))
+    await stop(cluster, "n2")
+    await expectAllWrites(cluster)
+  },
+)
+
+test("backup and restore: every write is there, and no session's name is given out again", long, async () => {
+  const cluster = await withOneBehind()
+  const file = pathIn(cluster, "store.backup")
+  const open = async (): Promise<string> => (await ask(cluster, ["SESSION", "OPEN"]))[0]?.split("\r\n")[1] ?? ""
+  expect(await refusal(cluster, "n2", "--backup", file)).toContain("is in use")
+  let old = ""
+  await followRecipe(cluster, "Backup and restore", async () => {
+    await backUp(cluster, "n2", file)
+    cluster.start("n2")
+    old = await open()
+    await restore(cluster, file)
+  })
+  await expectAllWrites(cluster)
+  await ask(cluster, ["SESSION", "ONCE", await open(), "1", "SET", "k", "new"])
+  expect(await ask(cluster, ["SESSION", "ONCE", old, "1", "SET", "k", "old"])).toEqual([
+    expect.stringMatching(/^-NOSESSION/),
+  ])
+
+  await stop(cluster, "n3")
+  rmSync(pathIn(cluster, "n3"), { recursive: true })
+  expect(await refusal(cluster, "n3", "--restore", file)).toContain("n1 is still running")
+  renameSync(pathIn(cluster, "away-n3", "n3"), pathIn(cluster, "n3"))
+  cluster.start("n3")
+  expect(await waitForLine(cluster, "n3", "restored from a backup")).toContain(adviceFor("n3"))
+
+  // Upgrading: all servers stop and start again.
+  for (const id of cluster.ids) await stop(cluster, id)
+  damage(file, "acknowledged")
+  expect(await refusal(cluster, "n1", "--restore", file)).toContain(`${file} is damaged`)
+  for (const id of ["n1", "n2"]) cluster.start(id)
+  await expectAllWrites(cluster)
+})
+
+test("a server that loses its folder while it is joining gets the log again", long, async () => {
+  const cluster = await startCluster(11, 1, 2)
+  await write(cluster)
+  cluster.start("n2", ["--join"])
+  expect(await cluster.console("n1", "transfer", "ghost")).toMatch(/^refused: ghost is not in the cluster file/)
+  expect(await cluster.console("n1", "members", "n1", "n2", "n3")).toMatch(/^started/)
+  await catchUp(cluster, "n2")
+  await stop(cluster, "n2")
+  hideFiles(cluster, "n2")
+  cluster.start("n2", ["--join"])
+  await catchUp(cluster, "n2")
+  cluster.start("n3", ["--join"])
+  await setMembers(cluster, cluster.ids)
+  await stop(cluster, "n1")
+  await expectAllWrites(cluster)
+})
+
+test.for([
+  [10, "n1.journal"],
+  [11, "n1/wal"],
+] as const)("project %i: a follower that comes back with less is repaired", long, async ([project, name]) => {
+  const cluster = await startCluster(project)
+  const leader = await cluster.leader()
+  const [id = "", other = ""] = cluster.ids.filter((each) => each !== leader)
+  const file = pathIn(cluster, name.replace("n1", id))
+  cpSync(file, pathIn(cluster, "old"))
+  await write(cluster)
+  await catchUp(cluster, id)
+  await stop(cluster, id)
+  cpSync(pathIn(cluster, "old"), file)
+  appendFileSync(file, "torn")
+  cluster.start(id)
+  expect(await waitForLine(cluster, id, "dropped the last")).toContain(file)
+  await catchUp(cluster, id)
+  await stop(cluster, other)
+  await expectAllWrites(cluster)
+})
+
+test("a server refuses a folder that is in use through a link, and a journal of project 10", long, async () => {
+  const cluster = await startCluster(11, 1, 2)
+  symlinkSync(pathIn(cluster, "n1"), pathIn(cluster, "n2"), "junction")
+  expect(await refusal(cluster, "n2", "--new")).toContain("is in use by another server")
+  writeFileSync(pathIn(cluster, "n3.journal"), "")
+  expect(await refusal(cluster, "n3")).toContain("n3.journal is a journal of project 10")
+})
+
+test("a full store accepts writes again as soon as keys are deleted", long, async () => {
+  const cluster = await startCluster(11, 1)
+  const value = "x".repeat(1_000_000)
+  const replies: string[] = []
+  for (let i = 1; i <= 25; i++) replies.push(...(await ask(cluster, ["SET", `k${i}`, value])))
+  expect(replies).toEqual([...Array<string>(24).fill("+OK\r\n"), "-ERR the state is too large: delete some keys\r\n"])
+  expect(await ask(cluster, ["DEL", "k1"], ["SET", "k25", value])).toEqual([":1\r\n", "+OK\r\n"])
+})
