@@ -6,11 +6,7 @@ import json
 import os
 import queue
 import random
-<<<<<<< HEAD
-=======
 import re
-import signal
->>>>>>> ae0a4eda (The replica decides on order, limits and an operator's orders; a server knows its own folder; snapshots travel only by chapter 3's code)
 import socket
 import time
 
@@ -210,12 +206,6 @@ if __name__ == "__main__":
     path = os.path.join(options.data, f"{options.id}.journal")
     if options.id not in cluster:
         parser.error(f"{options.id} is not in the cluster")
-<<<<<<< HEAD
-    if not options.new and not os.path.exists(path):
-        parser.error(f"{path} is missing, and this is not the first start of a new cluster")
-=======
     if not options.new and not (os.path.exists(path) and os.path.getsize(path) > 0):
         parser.error(f'{path} is missing or empty. Only a new cluster starts with --new: see "Project 10" in docs/operating.md')
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
->>>>>>> ae0a4eda (The replica decides on order, limits and an operator's orders; a server knows its own folder; snapshots travel only by chapter 3's code)
     Server(options.id, cluster, path).run()

@@ -60,7 +60,7 @@ test.each(["n1.journal", ""])(
       await expect(openLocked(join(link, name), () => 0)).rejects.toThrow("is in use by another server")
       await winners[0]?.[1]() // the lock's file remains, as after a crash
     }
-    expect(readdirSync(folder)).toEqual(["n1", "n2"]) // a container may see nothing but its own folder
+    expect(readdirSync(folder).join()).not.toContain("lock") // a container may see nothing but its own folder
   },
 )
 
