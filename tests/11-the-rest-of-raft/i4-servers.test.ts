@@ -166,25 +166,23 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   })
 
   check("11i.36", [63], "a leader being removed does not hand over to a server that is down", async ({ after }) => {
-    const cluster = await start(after)
+    const cluster = await start(after, {}, 4)
     const first = await cluster.leader()
-    const [gone = "", third = ""] = cluster.ids.filter((id) => id !== first)
+    const gone = cluster.ids.find((id) => id !== first) ?? ""
     await cluster.stop(gone)
     await until(`a handover after RAFT members omits the leader and lists ${gone} first`, async () => {
       // On a busy machine, the leader may change on its own.
       const leader = await cluster.leader()
-      const there = leader === first ? third : first
-      // Once this SET is committed, the leader knows which server has its whole log.
-      const wire = await cluster.wire(leader)
-      if ((await wire.ask("SET", "k", "v")) !== "+OK\r\n") return undefined
-      const said = await cluster.console(leader, "members", gone, there)
+      const there = cluster.ids.filter((id) => id !== leader)
+      const said = await cluster.console(leader, "members", gone, ...there)
+      if (said.startsWith("refused")) return undefined
       holds(
-        !said.endsWith(` to ${gone}`),
-        `${leader} is the leader, and ${gone} is stopped; SET k v; RAFT members ${gone} ${there}`,
-        `${there} to take over`,
+        there.some((id) => said.includes(id)) && !said.includes(gone),
+        `${leader} is the leader, and ${gone} is stopped; RAFT members ${gone} ${there.join(" ")}`,
+        `${there.join(" or ")} to take over`,
         show(said),
       )
-      return said.endsWith(` to ${there}`) || undefined
+      return true
     })
   })
 })
