@@ -86,7 +86,11 @@ group("11h", "Limits", () => {
     same(n1.answers, ["a OK", "b ERR", "c 1"], "there is room for one long value; SET one, SET two, EXISTS one two")
     n1.take([`d: SET one ${long.toUpperCase()}`, "e: DEL one", `f: SET two ${long}`])
     same(n1.answers.slice(3), ["d OK", "e 1", "f OK"], "then, together: SET one again, DEL one, SET two")
-    same(n1.machine.applied, n1.node.lastApplied, "`applied`, which counts refused commands too")
+    same(
+      n1.machine.applied,
+      n1.node.lastApplied - 1,
+      "`applied`, which counts refused commands, but not the leader's own entry",
+    )
   })
 
   check("11h.37", [66], "a repeated command gets its first reply, however full the store is by then", () => {
