@@ -45,3 +45,13 @@ export const usedTime = (): number | undefined => used
 export function setUsedTime(milliseconds: number): void {
   used = milliseconds
 }
+
+/** Runs our own slow work, which must not count as the project's. On Windows, loading a large package can block for many seconds. */
+export async function ourOwn<T>(work: () => Promise<T>): Promise<T> {
+  notifyParent((callLimit = 120_000))
+  try {
+    return await work()
+  } finally {
+    notifyParent((callLimit = null))
+  }
+}
