@@ -306,6 +306,15 @@ test("each branch except the main one is fetched as a student's submission", () 
   expect(students()).toHaveLength(2)
 })
 
+test("without a network, the branches that were fetched last are used, and the error is reported", ({
+  onTestFinished,
+}) => {
+  git("remote", "set-url", "origin", join(scratch, "nowhere"))
+  onTestFinished(() => void git("remote", "set-url", "origin", join(scratch, "origin.git")))
+  const { submissions, fetchError } = findSubmissions(clone)
+  expect([submissions.length, fetchError]).toEqual([2, expect.stringContaining("nowhere")])
+})
+
 test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
   const outcomes: Outcome[] = []
   const all = findSubmissions(clone).submissions
