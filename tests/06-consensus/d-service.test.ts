@@ -19,7 +19,7 @@ function needsProposal(effect: Effect, what: string): void {
   refuses(serve, "Error", ["proposal"], `serve receives an effect (${what}) but no proposal`)
 }
 
-group("6e", "The application", () => {
+group("6e", "The service", () => {
   check("6e.1", [12], "a service starts with the machine's initial state and no waiting proposals", () => {
     same(project.startService(machine), { machine: [], waiting: [] }, "startService")
   })
