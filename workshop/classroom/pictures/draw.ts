@@ -13,7 +13,7 @@ export interface Replayed {
   readonly hasBug: boolean
 }
 
-const [margin, rowHeight] = [16, 56]
+const margin = 16
 
 function stateAt({ states }: Replayed, at: number): ClusterState {
   const state = states[at]
@@ -58,6 +58,7 @@ function drawCluster(scene: Replayed, layout: Layout, picture: Picture, top: num
   )
   const parts: string[] = []
   const middles = new Map<string, number>()
+  const rowHeight = layout.pitch < widePitch && !shows(layout, "roles") ? 40 : 56
   let y = top
   const drawMessagesTo = (id: string, sign: number): void => {
     for (const message of messages) {

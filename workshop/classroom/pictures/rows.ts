@@ -42,7 +42,8 @@ function lines(x: number, y: number, [first = "", second]: readonly string[]): s
 }
 
 function box(layout: Layout, index: number, y: number, words: readonly string[], outline = "box"): string {
-  const shape = rect(left(layout, index), y - boxHeight / 2, layout.pitch - gap, boxHeight, outline)
+  const height = layout.pitch < widePitch ? 30 : boxHeight
+  const shape = rect(left(layout, index), y - height / 2, layout.pitch - gap, height, outline)
   return shape + lines(centre(layout, index), y, words)
 }
 

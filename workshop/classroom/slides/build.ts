@@ -47,7 +47,7 @@ const withoutNotes = (text: string): string =>
     .join("\n---\n")
 
 /** The room for a picture beside a slide's text, in pixels, and the most that it is enlarged. */
-const [roomWidth, roomHeight, largest] = [780, 545, 1.75]
+const [roomWidth, roomHeight, largest] = [780, 520, 1.75]
 
 /** Shows a paragraph of the course's pictures one after another, in the same place and at the same scale. */
 function stack(paragraph: string, isSheet: boolean): string {
@@ -56,12 +56,12 @@ function stack(paragraph: string, isSheet: boolean): string {
     return { alt, path, width: Number(width), height: Number(height) }
   })
   const fits = pictures.flatMap(({ width, height }) => [roomWidth / width, roomHeight / height])
-  const scale = isSheet ? 0.9 : Math.min(largest, ...fits)
+  const isFlat = pictures.every(({ width, height }) => height < width / 3) // leaves room for text below it
+  const scale = isSheet ? 0.8 : Math.min(isFlat ? 1.3 : largest, ...fits)
   const images = pictures.map(({ alt, path, width }, i) => {
     return `<img alt="${alt}" src="${path}" width="${Math.round(width * scale)}" ${stepAttributes(i, pictures.length)}>`
   })
-  const isFlat = isSheet || pictures.every(({ width, height }) => height < width / 3)
-  return `<div class="pictures ${isFlat ? "" : "beside"}">${images.join("")}</div>\n`
+  return `<div class="pictures ${isSheet || isFlat ? "" : "beside"}">${images.join("")}</div>\n`
 }
 
 /** Wraps the text in a reveal.js page, where the Markdown plugin renders it. */
