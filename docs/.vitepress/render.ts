@@ -38,7 +38,7 @@ export function markdownOptions(
   return {
     anchor: { slugify: anchorOf },
     attrs: false,
-    languageAlias: { tla: "txt", quint: "ts", qnt: "ts", logs: "txt", messages: "txt" }, // the highlighter does not support these languages
+    languageAlias: { tla: "txt", quint: "ts", qnt: "ts", boxes: "txt", messages: "txt" }, // the highlighter does not support these languages
     container: false,
     eagerFrontmatterInterpolation: false,
     emoji: false,
