@@ -1,5 +1,6 @@
 import { initialNode } from "#03-planning"
-import { handle, startReplica, type Input } from "#10-the-system"
+import { handle, startReplica } from "#10-the-system"
+import type { Input } from "../../projects/10-the-system/contract.ts"
 
 const address = { host: "127.0.0.1", port: 8001 }
 const cluster = { n1: { raft: address, client: address } }

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { documents, targetOf } from "../../docs/.vitepress/pages.ts"
 import { drawPicture } from "../classroom/pictures/draw.ts"
 import { currentPictures, replayOnReference } from "../classroom/pictures/pictures.ts"
 import { filesIn } from "../lib/files.ts"
@@ -16,7 +17,9 @@ test("every picture shows what its scene does on the reference (to update them: 
   expect(files.filter((path) => readFileSync(join(root, path), "utf8") !== current.get(path))).toEqual([])
 })
 
-test("every scene is in the lab's menu", () => {
+test("every picture is used, and every scene is in the lab's menu", () => {
+  const used = documents().flatMap(({ path, pictures }) => pictures.map(({ text }) => targetOf(path, text)?.path))
+  expect(files.filter((path) => !used.includes(path))).toEqual([])
   const listed = course.flatMap(([, scenes]) => scenes.map((name) => `docs/scenes/${name}.json`))
   expect(listed.toSorted()).toEqual(filesIn("docs/scenes"))
 })

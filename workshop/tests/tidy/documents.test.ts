@@ -3,7 +3,8 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { parseDocument } from "../../../docs/.vitepress/markdown.ts"
 import { documents } from "../../../docs/.vitepress/pages.ts"
-import { root } from "../../lib/stages.ts"
+import { readSpec } from "../../lib/spec.ts"
+import { root, stages } from "../../lib/stages.ts"
 import { commandProblems } from "../documents/commands.ts"
 import { linkProblems } from "../documents/links.ts"
 
@@ -11,6 +12,16 @@ const all = documents()
 
 test("every link and anchor exists", () => {
   expect(linkProblems(all)).toEqual([])
+})
+
+test("every project and chapter opens with its idea, a picture and a prediction; no page has more than 3,000 words", () => {
+  for (const { path, text, firstStep } of stages.flatMap((stage) => readSpec(stage).pages)) {
+    expect(text.split(/\s+/).length, path).toBeLessThanOrEqual(3_000)
+    if (firstStep !== "")
+      expect(text, path).toMatch(
+        /^# .*(\n(?!## ).*)*\n## The idea\n[^]*!\[[^]*\*\*Predict\.\*\*[^]*<details>[^]*## First step/,
+      )
+  }
 })
 
 test("every command is valid, including its options and arguments, in every shell", () => {
