@@ -49,8 +49,9 @@ async function serve(after: After, name: string | undefined, options: LabOptions
     return { address: await serveLab(after, own, options, on, programInScenes, program), title: scene.title }
   }
   if (options.cluster) {
-    const system = await bundleSystem(options)
-    return { address: await serveCluster(after, options, { ...system, count }), title: "The live cluster" }
+    const { filledIn = "", ...system } = await bundleSystem(options)
+    const address = await serveCluster(after, options, { ...system, count })
+    return { address, title: `The live cluster${filledIn}` }
   }
   if (name === "traffic-light")
     return { address: await serveCrossing(after, bug ?? subject ?? "projects", options), title: "The traffic light" }
@@ -63,7 +64,12 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   return { address: await serveLab(after, scene, options, on, bug ?? subject ?? defaultRaft), title: scene.title }
 }
 
-async function bundleSystem({ bug, subject = "projects", on, project }: LabOptions): Promise<System> {
+async function bundleSystem({
+  bug,
+  subject = "projects",
+  on,
+  project,
+}: LabOptions): Promise<System & { readonly filledIn?: string }> {
   const folder = makeTree("program")
   const servers = `project ${project} servers`
   if (bug !== undefined) {
@@ -74,7 +80,8 @@ async function bundleSystem({ bug, subject = "projects", on, project }: LabOptio
   const stage = parseStage(project)
   return await loadForPage(subject, servers, stage, on, async (source, what) => {
     const { server, filledIn } = await bundleServer(stage, source, folder)
-    return { server, what: what + describeFilledIn(filledIn) }
+    const ours = filledIn.length === 0 ? "" : ", and our code where yours is not written yet"
+    return { server, what: what + ours, filledIn: describeFilledIn(filledIn) }
   })
 }
 

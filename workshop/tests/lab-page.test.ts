@@ -73,7 +73,7 @@ async function choose(on: Page, raft: string): Promise<void> {
 }
 
 inBrowser("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
-  await says(/your Raft; not written yet, so taken from our solution/)
+  await says("You see 3 simulated servers. They run your Raft, and ours where yours is not written yet.")
   const situations = [
     "asks the others",
     "n2 has replied",

@@ -118,5 +118,7 @@ td[style] { background: light-dark(hsl(var(--hue) 65% 80%), hsl(var(--hue) 45% 2
 div.not-graded { padding: .2rem 1.2rem; font-weight: 400; }
 .wall { font-size: 1.8rem; }
 .wall td:not([style]) { text-align: left; }
+.sentences :is(th, td) { text-align: left; vertical-align: top; white-space: normal; overflow-wrap: anywhere; }
+.sentences th { width: 25%; }
 pre { white-space: pre-wrap; overflow-wrap: anywhere; font-size: .85rem; border-top: 1px solid; padding-top: 1rem; }
 `

@@ -67,8 +67,8 @@ export async function serveLab(
     if (/[./\\]/.test(name) && name !== raft) throw new Error(`to run ${name}, start the lab with --subject ${name}`)
     const loaded = rafts.get(name) ?? (name === programInScenes ? loadProgram(program) : loadRaft(name, on))
     rafts.set(name, loaded)
-    const { what, replay } = await loaded
-    return { ...replay(request), what }
+    const { replay, ...labels } = await loaded
+    return { ...replay(request), ...labels }
   }
   return await serveAndWatch(after, { place, files, handle }, raft, () => rafts.clear())
 }

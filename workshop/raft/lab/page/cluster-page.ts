@@ -101,7 +101,7 @@ function serverView(server: ServerData, now: number, x: (at: number) => number):
 function periodView({ health, isCut, role, term }: Period, from: number, to: number): Markup {
   const label = health === "running" ? role === "leader" && `term ${term}` : health
   const style = `left:${from}%;width:${to - from}%;${colour(term)}`
-  return html`<span class="${health} ${role} ${isCut && "cut-off"}" style="${style}">${label}</span>`
+  return html`<span class="${health} ${role} ${isCut && "cut-off"}" style="${style}"><span>${label}</span></span>`
 }
 
 onClick("command", (command) => void attempt(() => post(JSON.parse(command))))

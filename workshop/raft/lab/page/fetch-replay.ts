@@ -6,9 +6,11 @@ import { post } from "./common.ts"
 export interface FetchedReplay extends Replay, Pick<ReplayResponse, "next"> {
   /** The label shown on the page, which says whose Raft is running. */
   readonly what: string
+  /** Which of our functions stand in for unwritten ones, as a clause. */
+  readonly filledIn?: string
 }
 
-type NamedResponse = ReplayResponse & Pick<FetchedReplay, "what">
+type NamedResponse = ReplayResponse & Pick<FetchedReplay, "what" | "filledIn">
 
 /** Replays actions on a Raft, either on the lab server or (on the built site) in the browser. */
 export async function fetchReplay(raft: string, request: ReplayRequest, isSite: boolean): Promise<FetchedReplay> {

@@ -18,12 +18,15 @@ export function menuView(session: Session): Markup {
   const { bugs, scenes } = session.data
   const { raft, replay, running, isPredicting, showsFields } = session
   const { title, servers } = session.scene
+  const { what, filledIn = "" } = replay
   const known = ["projects", "solutions", "project-11", ...bugs.map(({ id }) => id)]
   const counts = Array.from({ length: sizes.max - sizes.min + 1 }, (_, i) => sizes.min + i)
   const sceneLink = (name: string): Markup =>
     link(`scene=${name}`, scenes[name]?.title ?? name, scenes[name]?.title === title)
   return html`<h1>${title}</h1>
-    <span class="soft">${replay.what !== "our Raft" && replay.what}</span>
+    <span class="soft"
+      >${what !== "" && `You see ${servers} simulated servers. They run ${what}${filledIn === "" ? "" : ", and ours where yours is not written yet"}.`}</span
+    >
     ${running?.isRandom && html`<button data-do="play">Stop</button>`}
     <button popovertarget="scenes">Scenes</button>
     <nav id="scenes" class="panel" popover aria-label="Scenes">
@@ -42,6 +45,7 @@ export function menuView(session: Session): Markup {
           <optgroup label="ours with a planted bug">${bugs.map(({ id, what }) => option(id, what, raft))}</optgroup>
         </select></label
       >
+      ${filledIn !== "" && html`<small>${what}${filledIn}</small>`}
       <p>Start again with ${counts.map((n) => [link(`servers=${n}`, String(n), n === servers), " "])} servers</p>
       ${button("play", "Play randomly", "until something interesting happens")}
       ${button("predict", isPredicting ? "Stop asking me" : "Ask me first", "predict each reply before you see it")}

@@ -1,0 +1,46 @@
+/** The results of `workshop together`, for a projector. */
+import { escapeHtml, formatPage } from "../grade/html-reports.ts"
+import type { Outcome } from "./together.ts"
+
+export interface Cluster extends Pick<Outcome, "verdict"> {
+  readonly title: string
+  /** Whose n1, n2 and so on are: a student's, or `null` for ours. */
+  readonly owners: readonly (string | null)[]
+}
+
+export const resultOf = ({ verdict }: Cluster): "pass" | "todo" | "fail" =>
+  verdict === null ? "pass" : verdict === "not started" ? "todo" : "fail"
+
+/** `n1 and n2 both led` becomes `ann's n1 and our n2 both led`. */
+function withOwners(text: string, { owners }: Cluster): string {
+  return text.replace(/\bn(\d)\b/g, (id, n: string) => {
+    const owner = owners[Number(n) - 1]
+    return owner === undefined ? id : `${owner === null ? "our" : `${owner}'s`} ${id}`
+  })
+}
+
+export function describeVerdict(cluster: Cluster): string {
+  const { verdict } = cluster
+  if (verdict === null) return "no violation"
+  return typeof verdict === "string" ? verdict : `${verdict.property}: ${withOwners(verdict.what, cluster)}`
+}
+
+/** Each result has a mark as well as a colour. The hues are those of the other pages. */
+const looks = { pass: ["✔", ' style="--hue:130"'], fail: ["✘", ' style="--hue:0"'], todo: ["·", ""] } as const
+
+export function formatTogetherPage(clusters: readonly Cluster[]): string {
+  const rows = clusters.map((cluster) => {
+    const [sign, colour] = looks[resultOf(cluster)]
+    return `<tr><th>${escapeHtml(cluster.title)}</th><td${colour}>${sign} ${escapeHtml(describeVerdict(cluster))}</td></tr>`
+  })
+  const stories = clusters.flatMap((cluster) => {
+    const { verdict, owners } = cluster
+    if (typeof verdict !== "object" || verdict === null) return []
+    const servers = withOwners(owners.map((_, i) => `n${i + 1}`).join(", "), cluster)
+    return [`<h2>${escapeHtml(servers)}</h2><pre>${escapeHtml(verdict.story)}</pre>`]
+  })
+  return formatPage(
+    "The class's cluster",
+    `<table class="wall sentences">${rows.join("\n")}</table>${stories.join("\n")}`,
+  )
+}
