@@ -1,6 +1,7 @@
 import * as z from "zod"
-import { show, subject } from "#suite"
+import { anything, classWith, objectWith, promiseOf, returns, show, subject } from "#suite"
 import type { Command, Decoded, Project, RespValue } from "../../projects/01-kv-server/contract.ts"
+import { byteArray, close, port } from "../raft/shapes.ts"
 
 export const value: z.ZodType<RespValue> = z.lazy(() =>
   z.discriminatedUnion("type", [
@@ -14,22 +15,20 @@ export const value: z.ZodType<RespValue> = z.lazy(() =>
 )
 
 export const project = subject<Project>({
-  exports: {
-    RespDecoder: "class",
-    encode: "function",
-    AsyncQueue: "class",
-    emptyState: "value",
-    apply: "function",
-    startServer: "function",
-    connect: "function",
-  },
-  returns: {
-    encode: z.instanceof(Uint8Array),
-    apply: z.object({ state: z.unknown(), result: value }),
-  },
+  RespDecoder: classWith({ push: returns(z.object({ values: z.array(value), error: z.string().nullable() })) }),
+  encode: returns(byteArray),
+  AsyncQueue: classWith({
+    size: z.number(),
+    push: returns(anything),
+    shift: returns(promiseOf(anything)),
+    close: returns(anything),
+    [Symbol.asyncIterator]: returns(objectWith("the iterator", { next: returns(anything) })),
+  }),
+  emptyState: anything,
+  apply: returns(z.object({ state: z.unknown(), result: value })),
+  startServer: returns(promiseOf(objectWith("server", { port, close }))),
+  connect: returns(promiseOf(objectWith("client", { command: returns(promiseOf(value)), close }))),
 })
-
-const decoded = z.object({ values: z.array(value), error: z.string().nullable() })
 
 /** Feeds chunks to a new decoder from the project under test and combines the results. */
 export function decode(
@@ -40,7 +39,7 @@ export function decode(
   const values: RespValue[] = []
   let error: string | null = null
   for (const chunk of chunks) {
-    const answer = decoded.parse(decoder.push(chunk))
+    const answer = decoder.push(chunk)
     values.push(...answer.values)
     error = answer.error
   }

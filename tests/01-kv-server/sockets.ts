@@ -7,7 +7,11 @@ import { awaiting, fail, type After } from "#suite"
 export async function openSocket(after: After, port: number): Promise<Socket> {
   const socket = createConnection({ port, host: "127.0.0.1", noDelay: true })
   after(() => socket.destroy())
-  const refused = (error: unknown) => fail("broken", `the server did not accept the connection: ${String(error)}`)
+  const refused = (error: unknown) =>
+    fail(
+      "broken",
+      `nothing accepts connections on 127.0.0.1, port ${port} (${String(error)}): is the server listening there by now?`,
+    )
   await awaiting("the server to accept a connection", once(socket, "connect").catch(refused))
   return socket.on("error", () => undefined)
 }

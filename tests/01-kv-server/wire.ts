@@ -1,5 +1,5 @@
 import type { Socket } from "node:net"
-import { awaiting, show, wrapInstance, type After } from "#suite"
+import { awaiting, show, type After } from "#suite"
 import type { Client, Server } from "../../projects/01-kv-server/contract.ts"
 import { replyEnd } from "../../workshop/lib/replies.ts"
 import { project } from "./project.ts"
@@ -7,14 +7,14 @@ import { listen, openSocket } from "./sockets.ts"
 
 /** Starts the server under test on a free port; it is closed when the check ends. */
 export async function startServer(after: After): Promise<Server> {
-  const server = wrapInstance("server", await project.startServer({ port: 0 }))
+  const server = await project.startServer({ port: 0 })
   after(() => server.close())
   return server
 }
 
 /** Connects the client under test; it is closed when the check ends. */
 export async function connect(port: number, after: After): Promise<Client> {
-  const client = wrapInstance("client", await project.connect({ port }))
+  const client = await project.connect({ port })
   after(() => client.close())
   return client
 }

@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { check, forAll, group, holds, same, show } from "#suite"
+import { check, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
 import type { Exploration, Progress } from "../../projects/02-traffic-light/contract.ts"
 import { brokenLight, counter, distances, graph, jugs, locks } from "./machines.ts"
 import { allEvents, project, sameData } from "./project.ts"
@@ -29,6 +29,20 @@ function distinct(...states: readonly unknown[]): number {
 
 /** The two jugs, with an invariant that fails when the large jug holds 4 litres. */
 const jugsWithInvariant = { ...jugs, invariants: { "never 4 litres": ({ large }: { large: number }) => large !== 4 } }
+
+/** Tells an explorer that is slow from one that hangs, without making the student wait for either. */
+function inTime<Event>(exploration: Exploration<number, Event>): Exploration<number, Event> {
+  const [start, limit] = [cpuTime(), 1.5 * settings().timeLimits.computing]
+  const step = (state: number, event: Event) => {
+    if (state % 100 === 0 && cpuTime() - start > limit && !settings().inspect)
+      fail(
+        "broken",
+        `\`explore\` is too slow: it reached only ${state} of 20,000 states in ${limit / 1000} s. Does it do more work for each state the more states it has seen, such as searching a list or copying a path?`,
+      )
+    return exploration.step(state, event)
+  }
+  return { ...exploration, step }
+}
 
 group("2c", "The explorer", () => {
   check("2c.1", [13], "`explore` counts the states of a counter", () => {
@@ -145,8 +159,8 @@ group("2c", "The explorer", () => {
   })
 
   check("2c.14", [13], "`explore` can handle a chain of 20,000 states", { timeFactor: 5 }, () => {
-    same(project.explore(counter(20_000)).states, 20_000, "a 20,000-state counter")
-    const { violation } = project.explore({ ...counter(20_000), invariants: { early: (n) => n < 19_999 } })
+    same(project.explore(inTime(counter(20_000))).states, 20_000, "a 20,000-state counter")
+    const { violation } = project.explore({ ...inTime(counter(20_000)), invariants: { early: (n) => n < 19_999 } })
     same(violation?.events.length, 19_999, "a 20,000-state counter: the number of events leading to its last state")
   })
 

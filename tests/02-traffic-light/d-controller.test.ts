@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from "node:dgram"
 import { once } from "node:events"
-import { awaiting, check, group, holds, rejects, same, turns, until, wrapInstance, type After } from "#suite"
+import { awaiting, check, group, holds, rejects, same, turns, until, type After } from "#suite"
 import type { Clock, Controller } from "../../projects/02-traffic-light/contract.ts"
 import { project } from "./project.ts"
 
@@ -82,8 +82,7 @@ async function startFixture(after: After): Promise<Fixture> {
   const clock = new FakeClock()
   const hardware = await Hardware.open(after)
   const target = { host: "127.0.0.1", port: hardware.socket.address().port }
-  const started = await project.startController({ clock, port: 0, hardware: target })
-  const controller = wrapInstance("controller", started)
+  const controller = await project.startController({ clock, port: 0, hardware: target })
   after(() => controller.close())
   await hardware.until("NS-R EW-G")
   return { clock, hardware, controller }

@@ -1,32 +1,27 @@
 import * as z from "zod"
-import { holds, same, show, subject } from "#suite"
+import { anything, holds, objectWith, promiseOf, returns, same, show, subject } from "#suite"
 import type { Colour, CrossingEvent, Direction, Project, SetLight } from "../../projects/02-traffic-light/contract.ts"
+import { close, port } from "../raft/shapes.ts"
 
 const direction = z.enum(["NS", "EW"])
 const colour = z.enum(["green", "yellow", "red"])
 const path = z.object({ events: z.array(z.unknown()), state: z.unknown() })
 
 export const project = subject<Project>({
-  exports: {
-    initial: "value",
-    lights: "function",
-    step: "function",
-    explore: "function",
-    startController: "function",
-  },
-  returns: {
-    lights: z.object({ NS: colour, EW: colour }),
-    step: z.object({
-      state: z.unknown(),
-      effects: z.array(z.object({ type: z.literal("set"), direction, colour })),
-    }),
-    explore: z.object({
+  initial: anything,
+  lights: returns(z.object({ NS: colour, EW: colour })),
+  step: returns(
+    z.object({ state: z.unknown(), effects: z.array(z.object({ type: z.literal("set"), direction, colour })) }),
+  ),
+  explore: returns(
+    z.object({
       states: z.number(),
       complete: z.boolean(),
       deadlocks: z.array(path),
       violation: path.extend({ invariant: z.string() }).nullable(),
     }),
-  },
+  ),
+  startController: returns(promiseOf(objectWith("controller", { port, close }))),
 })
 
 export const tick: CrossingEvent = { type: "tick" }

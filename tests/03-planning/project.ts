@@ -1,37 +1,28 @@
 import * as z from "zod"
-import { refuses as refusesWith, subject } from "#suite"
+import { anything, objectWith, promiseOf, refuses as refusesWith, returns, subject } from "#suite"
 import type { AppendEntries, Packet, Project, RaftNode } from "../../projects/03-planning/contract.ts"
 import { servers } from "../raft/build.ts"
-import { node } from "../raft/shapes.ts"
+import { byteArray, close, node } from "../raft/shapes.ts"
 
 const address = z.object({ host: z.string(), port: z.number() })
 
+const peer = z.object({ id: z.string(), address, connected: z.boolean(), queued: z.number(), dropped: z.number() })
+const net = objectWith("net", { send: returns(anything), peers: returns(z.array(peer), "sampled"), close })
+const command = z.object({ usage: z.string(), help: z.string(), run: z.function() })
+
 export const project = subject<Project>({
-  exports: {
-    compose: "function",
-    isMessage: "function",
-    initialNode: "function",
-    isQuorum: "function",
-    others: "function",
-    describe: "function",
-    parseCluster: "function",
-    encodeMessage: "function",
-    decodeMessage: "function",
-    startRaftNet: "function",
-    netCommands: "function",
-    runLine: "function",
-  },
-  returns: {
-    isMessage: z.boolean(),
-    initialNode: node,
-    isQuorum: z.boolean(),
-    others: z.array(z.string()),
-    describe: z.string(),
-    parseCluster: z.record(z.string(), z.object({ raft: address, client: address })),
-    encodeMessage: z.instanceof(Uint8Array),
-    decodeMessage: z.looseObject({ type: z.string() }),
-    netCommands: z.object({ commands: z.record(z.string(), z.unknown()), onPing: z.function() }),
-  },
+  compose: returns(z.function()),
+  isMessage: returns(z.boolean()),
+  initialNode: returns(node),
+  isQuorum: returns(z.boolean()),
+  others: returns(z.array(z.string())),
+  describe: returns(z.string()),
+  parseCluster: returns(z.record(z.string(), z.object({ raft: address, client: address }))),
+  encodeMessage: returns(byteArray),
+  decodeMessage: returns(z.looseObject({ type: z.string() }).describe("a packet")),
+  startRaftNet: returns(promiseOf(net)),
+  netCommands: returns(z.object({ commands: z.record(z.string(), command), onPing: z.function() })),
+  runLine: returns(promiseOf(z.string())),
 })
 
 /** A new server `n1` in a cluster of `n1`, `n2` and `n3`, created by the project under test. */

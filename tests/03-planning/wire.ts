@@ -1,5 +1,5 @@
 import type { Socket } from "node:net"
-import { show, until, wrapInstance, type After } from "#suite"
+import { show, until, type After } from "#suite"
 import type { Cluster, Codec, NetOptions, RaftNet, ServerId } from "../../projects/03-planning/contract.ts"
 import { freePort } from "../../workshop/lib/ports.ts"
 import { listen, openSocket, type Listener } from "../01-kv-server/sockets.ts"
@@ -68,7 +68,7 @@ export async function startNode(
 ): Promise<Node> {
   const got: string[] = []
   const log: string[] = []
-  const started = await project.startRaftNet<Letter>({
+  const net = await project.startRaftNet<Letter>({
     cluster,
     id,
     codec,
@@ -78,7 +78,6 @@ export async function startNode(
     silence: 3_600_000, // in most checks the other side never replies, and a busy machine may be slow
     ...options,
   })
-  const net = wrapInstance("net", started)
   after(() => net.close())
   return {
     net,

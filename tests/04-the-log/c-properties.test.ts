@@ -74,7 +74,8 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
 
 /** The same log and message, with each entry repeated `times` times. */
 function stretched({ log, prevIndex, prevTerm, sent }: Case, times: number): Case {
-  const longer = (some: readonly Entry[]) => some.flatMap((entry) => Array<Entry>(times).fill(entry))
+  const longer = (some: readonly Entry[]) =>
+    Array<Entry>().concat(...some.map((entry) => Array<Entry>(times).fill(entry)))
   const base = { ...log.base, index: log.base.index * times }
   return { log: { base, entries: longer(log.entries) }, prevIndex: prevIndex * times, prevTerm, sent: longer(sent) }
 }
@@ -127,7 +128,7 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.7", [6, 8, 12, 13, 14, 17], "messages are handled the same way when indexes and terms are large", () => {
     for (const [i, place] of places.entries())
-      for (const each of cases.filter((_, number) => number % 20 === i))
+      for (const each of cases.filter((_, number) => number % 53 === i))
         requireMerged(moved(stretched(each, i + 1), place))
   })
 

@@ -1,5 +1,5 @@
 import * as z from "zod"
-import { fail, holds, same, show, subject } from "#suite"
+import { fail, holds, muted, returns, same, show, subject } from "#suite"
 import type { AppendResult, Entry, Index, Log, Project, Term } from "../../projects/04-the-log/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
 import { entries } from "../raft/build.ts"
@@ -10,37 +10,25 @@ export { compacted, entries, logOf } from "../raft/build.ts"
 
 export const unnatural = [-1, 1.5, 1 + Number.EPSILON, Number.NaN, Number.POSITIVE_INFINITY]
 
-const exports = {
-  emptyLog: "value",
-  lastIndex: "function",
-  lastTerm: "function",
-  termAt: "function",
-  entriesFrom: "function",
-  appendNewCommand: "function",
-  appendEntries: "function",
-} as const
+const shapes = {
+  emptyLog: log,
+  lastIndex: returns(z.number()),
+  lastTerm: returns(z.number()),
+  termAt: returns(z.number().nullable()),
+  entriesFrom: returns(z.array(entry)),
+  appendNewCommand: returns(log),
+  appendEntries: returns(z.object({ success: z.boolean(), log })),
+}
 
-/** Like `project`, but does not validate the shape of results. Used by checks that make many thousands of calls. */
-export const quick = subject<Project>({ exports })
-
-const frozen = subject<Project>({
-  exports,
-  returns: {
-    lastIndex: z.number(),
-    lastTerm: z.number(),
-    termAt: z.number().nullable(),
-    entriesFrom: z.array(entry),
-    appendNewCommand: log,
-    appendEntries: z.object({ success: z.boolean(), log }),
-  },
-})
+/** For checks that make many thousands of calls. */
+export const quick = subject<Project>(shapes, "sampled")
 
 /** Calls each function again with unfrozen copies of its arguments and checks that the copies are not modified. */
-export const project: Project = intercept(frozen, (call, args, name) => {
+export const project: Project = intercept(subject<Project>(shapes), (call, args, name) => {
   const answer = call(...args)
   const copies = structuredClone(args)
   const unwrapped: unknown = Reflect.get(exported(), name)
-  if (typeof unwrapped === "function") unwrapped(...copies)
+  if (typeof unwrapped === "function") muted(() => void unwrapped(...copies))
   same(copies, args, `the arguments of ${name}, after the call`)
   return answer
 })

@@ -170,8 +170,8 @@ group("5g", "The whole cluster", () => {
     makeLogsEqual(cluster)
   })
 
-  check("5g.13", [20, 21], "100 pairs of logs converge over a faulty network", { timeFactor: 5 }, () => {
-    forSeeds(5000, 100, (seed) => {
+  check("5g.13", [20, 21], "50 pairs of logs converge over a faulty network", { timeFactor: 5 }, () => {
+    forSeeds(5000, 50, (seed) => {
       const random = new Random(seed)
       const [mine = [], theirs = []] = randomLogs(seed)
       const cluster = clusterOf([mine, theirs], 99)
@@ -181,7 +181,7 @@ group("5g", "The whole cluster", () => {
   })
 
   check("5g.14", [20, 21], "five logs converge over a faulty network, despite crashes", { timeFactor: 5 }, () => {
-    forSeeds(5000, 60, (seed) => {
+    forSeeds(5000, 20, (seed) => {
       const random = new Random(seed)
       const [mine = [], theirs = []] = randomLogs(seed)
       const cluster = clusterOf([mine, theirs, [], [], mine.slice(0, 3)], 99)

@@ -1,18 +1,18 @@
-import { subject } from "#suite"
+import { returns, subject } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Project } from "../../projects/05-log-replication/contract.ts"
-import { change, stepped } from "../raft/shapes.ts"
+import { change, feature, natural, stepped } from "../raft/shapes.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
 import { rowsOn } from "../raft/rows.ts"
 
-const exports = { maxEntries: "value", lead: "function", replication: "value", step: "function" } as const
+const shapes = { maxEntries: natural, lead: returns(change), replication: feature, step: returns(stepped) }
 
-export const project = subject<Project>({ exports, returns: { lead: change, step: stepped } })
+export const project = subject<Project>(shapes)
 
 export const rows = rowsOn(project)
 
-/** Like `project`, but does not validate the shape of results. Used by random schedules, which take many steps. */
-export const quick = subject<Project>({ exports })
+/** For random schedules, which take many steps. */
+export const quick = subject<Project>(shapes, "sampled")
 
 /** A cluster in which the suite has made n1 the leader. */
 export function led(nodes: readonly RaftNode[]): Cluster {

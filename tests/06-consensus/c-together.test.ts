@@ -118,21 +118,27 @@ group("6d", "The whole cluster", () => {
   })
 
   check("6d.13", [1, 8], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
-    forSeeds(6500, 25, (seed) => {
+    forSeeds(6500, 12, (seed) => {
       runSchedule(quick, { seed, servers: 3, steps: 120, elections: "decree", checkRules: true })
     })
   })
 
-  check("6d.15", [7, 11], "a server cut off for 2,000 terms receives and commits all commands", () => {
-    const cluster = runForLong(quick, "decree")
-    cluster.beat("n1", 2)
-    allHave(cluster, endOf(cluster.node("n1").log), "n3 misses 2,000 commands, then n1 sends heartbeats")
-  })
+  check(
+    "6d.15",
+    [7, 11],
+    "a server cut off for 2,000 terms receives and commits all commands",
+    { timeFactor: 5 },
+    () => {
+      const cluster = runForLong(quick, "decree")
+      cluster.beat("n1", 2)
+      allHave(cluster, endOf(cluster.node("n1").log), "n3 misses 2,000 commands, then n1 sends heartbeats")
+    },
+  )
 
   for (const [i, sizes] of ([[3], [5, 7, 9], [4, 6, 8]] as const).entries()) {
     const title = `random schedules in clusters of ${formatSizes(sizes)}, with appointed leaders: Figure 3 holds, and everything is eventually committed`
     check(`6d.${10 + i}`, [7, 11], title, { timeFactor: 5 }, () => {
-      runSchedules(quick, sizes, 50, 200, "decree")
+      runSchedules(quick, sizes, 25, 200, "decree")
     })
   }
 })

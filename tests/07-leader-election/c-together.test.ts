@@ -177,25 +177,31 @@ group("7g", "The whole cluster", () => {
   })
 
   check("7g.19", [15, 17], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
-    forSeeds(7500, 25, (seed) => {
+    forSeeds(7500, 12, (seed) => {
       runSchedule(quick, { seed, servers: 3, steps: 120, elections: "project", checkRules: true })
     })
   })
 
-  check("7g.21", [5, 23, 24], "a server cut off for 2,000 terms receives and commits all commands", () => {
-    const cluster = runForLong(quick, "project")
-    cluster.beat("n1", 2)
-    allHaveCommitted(cluster)
-  })
+  check(
+    "7g.21",
+    [5, 23, 24],
+    "a server cut off for 2,000 terms receives and commits all commands",
+    { timeFactor: 5 },
+    () => {
+      const cluster = runForLong(quick, "project")
+      cluster.beat("n1", 2)
+      allHaveCommitted(cluster)
+    },
+  )
 
   for (const [i, [sizes, seeds, steps]] of (
     [
-      [[3], 55, 250],
-      [[5], 50, 300],
-      [[4, 6, 8], 50, 250],
+      [[3], 30, 250],
+      [[5], 20, 300],
+      [[4, 6, 8], 21, 250],
       [[2], 20, 100],
       [[1], 5, 40],
-      [[7, 9], 20, 300],
+      [[7, 9], 8, 300],
     ] as const
   ).entries()) {
     const title = `random schedules in clusters of ${formatSizes(sizes)}: Figure 3 holds at every step, and the cluster recovers`

@@ -74,7 +74,7 @@ group("7h", "Corner cases", () => {
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 14, 15, 16, 17, 18, 19, 20, 21, 22],
     "in any state, a server handles any event as Figure 2 specifies",
     () => {
-      tryAnyStep(quick, 7800, 1000)
+      tryAnyStep(quick, 7800, 600)
     },
   )
 

@@ -1,21 +1,22 @@
-import { CheckFailure, holds, subject } from "#suite"
+import { CheckFailure, holds, returns, subject } from "#suite"
 import type { Effect, Envelope, Feature, RaftNode } from "../../projects/03-planning/contract.ts"
 import { compose } from "../../projects/03-planning/given/kernel.ts"
 import type { ElectionEvent, Project } from "../../projects/07-leader-election/contract.ts"
+import { toCheckFailure } from "../../workshop/suite/failure.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
 import type { Cluster } from "../raft/stepped-cluster.ts"
 import { rowOn, rowsOn } from "../raft/rows.ts"
-import { change, stepped } from "../raft/shapes.ts"
+import { change, feature, stepped } from "../raft/shapes.ts"
 
-const exports = { campaign: "function", election: "value", step: "function" } as const
+const shapes = { campaign: returns(change), election: feature, step: returns(stepped) }
 
-export const project = subject<Project>({ exports, returns: { campaign: change, step: stepped } })
+export const project = subject<Project>(shapes)
 
 export const rows = rowsOn(project)
 export const row = rowOn(project)
 
-/** Like `project`, but does not validate the shape of results. Used by random schedules, which take many steps. */
-export const quick = subject<Project>({ exports })
+/** For random schedules, which take many steps. */
+export const quick = subject<Project>(shapes, "sampled")
 
 /** Triggers a server's election timeout and delivers all messages, up to `tries` times. Fails if the server is still not the leader. */
 export function elect(cluster: Cluster, id: string, tries = 1): void {
@@ -44,6 +45,10 @@ export function handledWithElection(node: RaftNode, message: Envelope): boolean 
     return undefined
   }
   const other: Feature<RaftNode, Envelope, Effect> = { name: "other", handlers: { [message.type]: handle } }
-  compose<RaftNode, Effect, [ElectionEvent, Envelope]>(project.election, other)(node, message)
+  try {
+    compose<RaftNode, Effect, [ElectionEvent, Envelope]>(project.election, other)(node, message)
+  } catch (error) {
+    throw toCheckFailure(error, "election")
+  }
   return isHandled
 }

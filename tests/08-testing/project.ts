@@ -1,5 +1,5 @@
 import * as z from "zod"
-import { fail, subject, deepFreeze, settings } from "#suite"
+import { fail, returns, subject, deepFreeze, settings, show } from "#suite"
 import type { Action, Always, Moment, Project, Sometimes } from "../../projects/08-testing/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
 import { intercept } from "../raft/intercept.ts"
@@ -31,45 +31,30 @@ const schedule = z.object({ servers: natural, actions: z.array(action) })
 const violation = z.object({ property: z.string(), what: z.string() })
 const found = z.object({ schedule, violation })
 
+const property = z.discriminatedUnion("kind", [
+  z.object({ kind: z.literal("always"), name: z.string(), broken: z.function() }),
+  z.object({ kind: z.literal("sometimes"), name: z.string(), happens: z.function() }),
+])
+const never = z.array(z.string())
+
 const unwrapped = subject<Project>({
-  exports: {
-    emptyHistory: "value",
-    remember: "function",
-    properties: "value",
-    inspect: "function",
-    restart: "function",
-    begin: "function",
-    act: "function",
-    replay: "function",
-    search: "function",
-    shrink: "function",
-    explain: "function",
-    exhaust: "function",
-    checks: "value",
-  },
-  returns: {
-    remember: history,
-    inspect: violation.nullable(),
-    restart: node,
-    begin: world,
-    act: z.object({ world, moment: moment.nullable() }).nullable(),
-    replay: z.object({ world, violation: violation.nullable(), schedule }),
-    search: z.object({
-      schedules: natural,
-      actions: natural,
-      found: found.extend({ seed: natural }).nullable(),
-      never: z.array(z.string()),
-    }),
-    shrink: schedule,
-    explain: z.string(),
-    exhaust: z.object({
-      states: natural,
-      depth: natural,
-      complete: z.boolean(),
-      found: found.nullable(),
-      never: z.array(z.string()),
-    }),
-  },
+  emptyHistory: history,
+  remember: returns(history),
+  properties: z.array(property),
+  inspect: returns(violation.nullable()),
+  restart: returns(node),
+  begin: returns(world),
+  act: returns(z.object({ world, moment: moment.nullable() }).nullable()),
+  replay: returns(z.object({ world, violation: violation.nullable(), schedule })),
+  search: returns(
+    z.object({ schedules: natural, actions: natural, found: found.extend({ seed: natural }).nullable(), never }),
+  ),
+  shrink: returns(schedule),
+  explain: returns(z.string()),
+  exhaust: returns(
+    z.object({ states: natural, depth: natural, complete: z.boolean(), found: found.nullable(), never }),
+  ),
+  checks: z.array(z.object({ name: z.string(), run: z.function() })),
 })
 
 /** Returns a copy of `part` whose functions stop working when the check ends, so that a project cannot reuse them in the next check. */
@@ -109,7 +94,7 @@ export function sometimes(name: string): Sometimes {
 export function says(name: string, moment: Moment): string | null {
   const answer: unknown = always(name).broken(deepFreeze(moment))
   if (answer === null || (typeof answer === "string" && answer !== "")) return answer
-  return fail("shape", `\`broken\` of "${name}" returned ${JSON.stringify(answer)}; expected null or a sentence`)
+  return fail("shape", `\`broken\` of "${name}" returned ${show(answer)}, but it must return null or a sentence`)
 }
 
 /** Whether `text` contains `word` as a whole word or number, not just as part of a longer one. */

@@ -1,7 +1,7 @@
 import { check, group, holds, refuses, same, show } from "#suite"
 import type { Distribution, Random } from "../../projects/09-simulation/contract.ts"
 import { count, evenly, likely, many, uniform, refusesNaming } from "./chances.ts"
-import { project, randomOf } from "./project.ts"
+import { project } from "./project.ts"
 import { always, between, quantiles } from "./runs.ts"
 
 const firstOf = (random: Random, n = 4): readonly number[] => many(n, () => random.next())
@@ -12,7 +12,7 @@ function allOf(random: Random): readonly unknown[] {
 }
 
 function samplesOf(distribution: Distribution, n: number, seed = 5): readonly number[] {
-  const random = randomOf(seed)
+  const random = project.createRandom(seed)
   return many(n, () => project.sample(distribution, random))
 }
 
@@ -53,9 +53,9 @@ function expectSamples(
 group("9a", "Randomness", () => {
   check("9a.1", [1], "the same seed gives the same stream", () => {
     for (const seed of [0, 1, 42, 2 ** 31, 2 ** 32, 2 ** 53 - 1]) {
-      const [one, other] = [randomOf(seed), randomOf(seed)]
+      const [one, other] = [project.createRandom(seed), project.createRandom(seed)]
       same(allOf(one), allOf(other), `two streams with seed ${seed}, one after the other`)
-      const [a, b] = [randomOf(seed), randomOf(seed)]
+      const [a, b] = [project.createRandom(seed), project.createRandom(seed)]
       many(20, (i) => {
         same(a.next(), b.next(), `two streams with seed ${seed}, used alternately: number ${i + 1}`)
       })
@@ -67,7 +67,7 @@ group("9a", "Randomness", () => {
     const seeds = [...new Set([...many(300, (i) => i), ...large, 2 ** 32 + 5, 2 ** 52 + 2 ** 32 + 5])]
     const seen = new Map<string, number>()
     for (const seed of seeds.filter(Number.isSafeInteger)) {
-      const numbers = firstOf(randomOf(seed)).join(", ")
+      const numbers = firstOf(project.createRandom(seed)).join(", ")
       const other = seen.get(numbers)
       const scenario = `the first four numbers of seeds ${other} and ${seed}`
       holds(other === undefined, scenario, "different numbers", `the same: ${numbers}`)
@@ -82,7 +82,7 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.4", [2], "`next` returns uniformly distributed numbers that are at least 0 and below 1", () => {
-    const random = randomOf(2026)
+    const random = project.createRandom(2026)
     const numbers = many(20_000, () => random.next())
     const outside = numbers.find((number) => !(number >= 0 && number < 1))
     holds(outside === undefined, "20,000 numbers from seed 2026", "at least 0, below 1", String(outside))
@@ -96,17 +96,17 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.5", [2], "the first numbers of many streams are evenly distributed", () => {
-    const first = many(2_000, (seed) => randomOf(seed).next())
+    const first = many(2_000, (seed) => project.createRandom(seed).next())
     uniform(first, 0, 1, "`createRandom(seed).next()` for seeds 0 to 1999")
   })
 
   check("9a.6", [2], "`below(n)` returns each natural number below n with equal probability", () => {
     for (const n of [1, 2, 3, 6, 10]) {
-      const random = randomOf(n)
+      const random = project.createRandom(n)
       const drawn = many(6_000, () => random.below(n))
       evenly(drawn, n, `below(${n}), 6,000 times`)
     }
-    const random = randomOf(77)
+    const random = project.createRandom(77)
     const large = many(3_000, () => random.below(2 ** 40))
     const wrong = large.find((number) => !Number.isInteger(number) || number === 2 ** 40)
     holds(wrong === undefined, "below(2^40)", "natural numbers below 2^40", String(wrong))
@@ -114,7 +114,7 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.7", [2], "`pick` returns each item in the list with equal probability", () => {
-    const random = randomOf(8)
+    const random = project.createRandom(8)
     const list = ["a", "b", "c", "d", "e"]
     const picked = many(5_000, () => list.indexOf(random.pick(list)))
     evenly(picked, list.length, `pick(${show(list)}), 5,000 times`, (i) => list[i] ?? "")
@@ -123,7 +123,7 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.8", [2], "`chance(p)` is true with probability p: never for 0, always for 1", () => {
-    const random = randomOf(9)
+    const random = project.createRandom(9)
     for (const probability of [0, 1, 0.01, 0.3, 0.9]) {
       const drawn = many(6_000, () => random.chance(probability))
       likely(count(drawn, Boolean), 6_000, probability, `chance(${probability}) is true`)
@@ -131,7 +131,7 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.9", [3], "`below` accepts only 1, 2, 3, …; `pick` rejects an empty list", () => {
-    const random = randomOf(1)
+    const random = project.createRandom(1)
     for (const n of [0, -1, 1.5, 0.5, Number.NaN, Number.POSITIVE_INFINITY]) {
       refusesNaming(() => random.below(n), ["n"], `below(${n})`)
     }
@@ -139,23 +139,23 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.10", [4], "a fork does not depend on earlier draws or on other forks", () => {
-    const expected = firstOf(randomOf(3).fork("network"))
-    const drawn = randomOf(3)
+    const expected = firstOf(project.createRandom(3).fork("network"))
+    const drawn = project.createRandom(3)
     allOf(drawn)
     same(firstOf(drawn.fork("network")), expected, 'seed 3, fork("network") after 40 draws')
-    const others = randomOf(3)
+    const others = project.createRandom(3)
     firstOf(others.fork("disk"))
     others.fork("clients")
     same(firstOf(others.fork("network")), expected, 'seed 3, fork("network") after two other forks')
     same(firstOf(others.fork("network")), expected, 'seed 3, fork("network") for the second time')
-    const [parent, drawnFrom] = [randomOf(3).fork("network"), randomOf(3).fork("network")]
+    const [parent, drawnFrom] = [project.createRandom(3).fork("network"), project.createRandom(3).fork("network")]
     allOf(drawnFrom)
     const [nested, later] = [parent, drawnFrom].map((each) => firstOf(each.fork("n1>n2")))
     same(later, nested, 'seed 3, fork("network").fork("n1>n2"), after 40 draws from fork("network")')
   })
 
   check("9a.11", [4], "drawing from a fork does not affect other streams", () => {
-    const root = randomOf(4)
+    const root = project.createRandom(4)
     const before = firstOf(root)
     const [a, b] = [root.fork("a"), root.fork("b")]
     const twin = root.fork("a")
@@ -163,16 +163,16 @@ group("9a", "Randomness", () => {
       a.next()
       return b.next()
     })
-    same(ofB, firstOf(randomOf(4).fork("b"), 20), 'seed 4: fork("b"), while drawing from fork("a")')
-    const unused = firstOf(randomOf(4).fork("a"))
+    same(ofB, firstOf(project.createRandom(4).fork("b"), 20), 'seed 4: fork("b"), while drawing from fork("a")')
+    const unused = firstOf(project.createRandom(4).fork("a"))
     same(firstOf(twin), unused, 'seed 4: a second fork("a"), created before drawing from the first')
-    const alone = firstOf(randomOf(4), 8)
+    const alone = firstOf(project.createRandom(4), 8)
     same([...before, ...firstOf(root)], alone, "seed 4: its own numbers, with forks created and used in between")
   })
 
   check("9a.12", [4], "a fork depends on its parent's seed and name, and on its own name", () => {
-    const root = randomOf(5)
-    const streams: Record<string, Random> = { "seed 5": randomOf(5), "seed 6": randomOf(6) }
+    const root = project.createRandom(5)
+    const streams: Record<string, Random> = { "seed 5": project.createRandom(5), "seed 6": project.createRandom(6) }
     const long = "x".repeat(40)
     const names = ["", "a", "b", "ab", "ba", "aa", "n1>n2", "n2>n1", "n1>n3", "a\u0161", "aa\u0000"]
     for (const name of [...names, `${long}a`, `${long}b`, `a${long}`, `b${long}`]) {
@@ -181,13 +181,13 @@ group("9a", "Randomness", () => {
     for (const [one = "", two = ""] of ["ab", "ba", "aa", "xb"]) {
       streams[`seed 5, fork "${one}", fork "${two}"`] = root.fork(one).fork(two)
     }
-    for (const name of ["a", "n1>n2"]) streams[`seed 6, fork "${name}"`] = randomOf(6).fork(name)
-    streams[`seed ${2 ** 32 + 5}, fork "a"`] = randomOf(2 ** 32 + 5).fork("a")
+    for (const name of ["a", "n1>n2"]) streams[`seed 6, fork "${name}"`] = project.createRandom(6).fork(name)
+    streams[`seed ${2 ** 32 + 5}, fork "a"`] = project.createRandom(2 ** 32 + 5).fork("a")
     unrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
   })
 
   check("9a.20", [4], "a fork of a fork differs from a single fork with the two names joined", () => {
-    const root = randomOf(5)
+    const root = project.createRandom(5)
     const streams: Record<string, Random> = { 'fork "a", fork "b"': root.fork("a").fork("b") }
     for (const between of ["", "/", ".", ",", ":", ";", ">", "-", "_", "|", "#", " ", "\n", "\u0000"])
       for (const name of [`a${between}b`, `${between}a${between}b`])
@@ -196,10 +196,10 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.13", [4], "different streams are independent", () => {
-    const root = randomOf(6)
+    const root = project.createRandom(6)
     independent(root, root.fork("a"), 'seed 6, and its fork("a")')
     independent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
-    independent(randomOf(7), randomOf(8), "seeds 7 and 8")
+    independent(project.createRandom(7), project.createRandom(8), "seeds 7 and 8")
     const first = many(2_000, (i) => root.fork(`n${i}`).next())
     uniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
   })
@@ -283,7 +283,7 @@ group("9a", "Randomness", () => {
   )
 
   check("9a.19", [7], "an invalid distribution is rejected", () => {
-    const random = randomOf(1)
+    const random = project.createRandom(1)
     const [nan, infinite] = [Number.NaN, Number.POSITIVE_INFINITY]
     const refused = (distribution: Distribution, ...words: readonly string[]): void => {
       refusesNaming(() => project.sample(distribution, random), words, `sample(${show(distribution)})`)

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { check, forAll, group, holds, same, show } from "#suite"
 import { createClock } from "../raft/reference.ts"
-import { clockOf, project } from "./project.ts"
+import { project } from "./project.ts"
 import { NotingClock } from "./noting-clock.ts"
 
 /** The numbers from 0 to n - 1, always shuffled the same way. */
@@ -170,7 +170,7 @@ group("9b", "Time", () => {
       ["in random order", shuffled(n)],
       ["in reverse order", shuffled(n).map((_, i) => n - 1 - i)],
     ] as const) {
-      const clock = clockOf()
+      const clock = project.createClock()
       let [last, calls, wrong] = [-1, 0, 0]
       for (const time of order) {
         clock.at(time, () => {

@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { check, forAll, group, holds, same, show } from "#suite"
 import type { Link, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
 import { count, evenly, likely, many, requireFrequencies, uniform, refusesNaming } from "./chances.ts"
-import { networkOf, project, randomOf } from "./project.ts"
+import { project } from "./project.ts"
 import { always, between, quantiles } from "./runs.ts"
 import { network, NotingNetwork } from "./noting-network.ts"
 
@@ -256,7 +256,7 @@ group("9c", "The network", () => {
   })
 
   check("9c.18", [20], "invalid options are rejected when the network is created", () => {
-    const random = randomOf(1)
+    const random = project.createRandom(1)
     const fine = { latency: always(5), loss: 0, duplicate: 0, reorder: 0 }
     const wrong: Partial<Link>[] = [
       { latency: always(-1) },
@@ -279,7 +279,7 @@ group("9c", "The network", () => {
         `createNetwork with links ${show(links)}`,
       )
     }
-    const ones = networkOf(
+    const ones = project.createNetwork(
       { latency: always(5), loss: 1, duplicate: 1, reorder: 1, links: { "n1>n2": { loss: 0 } } },
       random,
     )

@@ -1,7 +1,7 @@
 import { check, group, holds, same, show } from "#suite"
 import type { Distribution, Fault, FaultPlan } from "../../projects/09-simulation/contract.ts"
 import { about, count, many, refusesNaming, uniform } from "./chances.ts"
-import { project, randomOf } from "./project.ts"
+import { project } from "./project.ts"
 import { always, between } from "./runs.ts"
 
 type Kind = Fault["kind"]
@@ -19,7 +19,7 @@ const busy: FaultPlan = { from: 10_000, until: 70_000, perMinute: each(10), last
 
 /** The faults that a plan produces with `seeds` different seeds, on five servers by default. */
 function faultsOf(plan: FaultPlan, seeds: number, servers: readonly string[] = five): readonly Fault[] {
-  return many(seeds, (seed) => project.scheduleFaults(plan, servers, randomOf(seed))).flat()
+  return many(seeds, (seed) => project.scheduleFaults(plan, servers, project.createRandom(seed))).flat()
 }
 
 function only<K extends Kind>(faults: readonly Fault[], kind: K): readonly Of<K>[] {
@@ -41,7 +41,7 @@ group("9d", "Faults", () => {
   check("9d.1", [21], "every fault falls within the plan's time span, and faults are sorted by start time", () => {
     for (const lasting of [always(3_000), between(0, 20_000), always(1e6)]) {
       for (let seed = 0; seed < 8; seed++) {
-        const faults = project.scheduleFaults({ ...busy, lasting }, five, randomOf(seed))
+        const faults = project.scheduleFaults({ ...busy, lasting }, five, project.createRandom(seed))
         const scenario = `faults from 10000 until 70000, lasting ${show(lasting)}, seed ${seed}`
         const wrong = faults.find(({ at, for: time }) => !(at >= 10_000 && time >= 0 && at + time <= 70_000 + 1e-6))
         holds(wrong === undefined, scenario, "every fault entirely between `from` and `until`", show(wrong))
@@ -146,7 +146,7 @@ group("9d", "Faults", () => {
 
   check("9d.9", [23], "`extra` is a distribution; `rate` is above 0 and not 1", () => {
     const faults = faultsOf(busy, 20)
-    const random = randomOf(1)
+    const random = project.createRandom(1)
     for (const { extra } of only(faults, "slowDisk")) {
       const ms = project.sample(extra, random)
       holds(Number.isFinite(ms) && ms >= 0, `a sample of extra, ${show(extra)}`, "a time", String(ms))
@@ -169,11 +169,11 @@ group("9d", "Faults", () => {
 
   check("9d.11", [25], "the same stream gives the same faults", () => {
     const plan = { ...busy, lasting: between(100, 5_000) }
-    const of = (seed: number) => project.scheduleFaults(plan, five, randomOf(seed))
+    const of = (seed: number) => project.scheduleFaults(plan, five, project.createRandom(seed))
     for (const seed of [1, 2, 3]) same(of(seed), of(seed), `faults from a stream with seed ${seed}, twice`)
     const all = new Set(many(10, (seed) => show(of(seed))))
     same(all.size, 10, "faults from ten different seeds: the number of distinct lists")
-    const fork = () => randomOf(1).fork("faults")
+    const fork = () => project.createRandom(1).fork("faults")
     same(
       project.scheduleFaults(plan, five, fork()),
       project.scheduleFaults(plan, five, fork()),
@@ -183,7 +183,7 @@ group("9d", "Faults", () => {
   })
 
   check("9d.12", [25], "an invalid plan is rejected", () => {
-    const random = randomOf(1)
+    const random = project.createRandom(1)
     const refused = (wrong: Partial<FaultPlan>, ...words: readonly string[]): void => {
       refusesNaming(
         () => project.scheduleFaults({ ...busy, ...wrong }, five, random),

@@ -1,6 +1,6 @@
 import { refuses, same } from "#suite"
 import type { Millis, VirtualClock } from "../../projects/09-simulation/contract.ts"
-import { clockOf } from "./project.ts"
+import { project } from "./project.ts"
 
 /** A callback's name, and the time at which it was called. */
 type Call = readonly [name: string, at: Millis]
@@ -15,7 +15,7 @@ export class NotingClock {
   #running: string | undefined
 
   /** @param clock  default: a new one from the project under test */
-  constructor(clock = clockOf()) {
+  constructor(clock = project.createClock()) {
     this.#clock = clock
     same(clock.now, 0, "a new clock: the current time")
   }

@@ -1,11 +1,14 @@
 import { same, show } from "#suite"
 import type { Millis, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
-import { networkOf, randomOf } from "./project.ts"
+import { project } from "./project.ts"
 import { always } from "./runs.ts"
 
 /** A network without faults, except for the given options. Messages take 5 ms. */
 export function network(options: Partial<NetworkOptions> = {}, seed = 1): Network {
-  return networkOf({ latency: always(5), loss: 0, duplicate: 0, reorder: 0, ...options }, randomOf(seed))
+  return project.createNetwork(
+    { latency: always(5), loss: 0, duplicate: 0, reorder: 0, ...options },
+    project.createRandom(seed),
+  )
 }
 
 /** A network that notes its cuts, so that a failure can tell the whole story. */

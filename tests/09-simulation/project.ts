@@ -1,24 +1,10 @@
 import * as z from "zod"
-import { subject, wrapInstance } from "#suite"
-import type { Network, NetworkOptions, Project, Random, VirtualClock } from "../../projects/09-simulation/contract.ts"
+import { anything, objectWith, returns, subject, type Shape } from "#suite"
+import type { Project } from "../../projects/09-simulation/contract.ts"
 import { natural } from "../raft/shapes.ts"
 
 const name = z.string()
 const millis = z.number().nonnegative()
-
-/** A schema for an object with the given methods. */
-function methods(...names: readonly string[]): z.ZodType {
-  return z.any().superRefine((value: unknown, context) => {
-    const missing = names.find((each) => typeof property(value, each) !== "function")
-    if (missing !== undefined) context.addIssue(`it has no method \`${missing}\``)
-  })
-}
-
-function property(value: unknown, name: string): unknown {
-  return (typeof value === "object" && value !== null) || typeof value === "function"
-    ? Reflect.get(value, name)
-    : undefined
-}
 
 const distribution = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("constant"), ms: millis }),
@@ -59,53 +45,35 @@ const statistics = z.object({
 })
 
 const simulated = z.object({
-  hash: z.string().regex(/^[0-9a-f]{64}$/, "not a SHA-256 in hex"),
+  hash: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .describe("a SHA-256 in hex"),
   statistics,
   history: z.array(operation),
   violation: z.object({ property: name, what: name, at: millis }).nullable(),
 })
 
-const randomMethods = methods("next", "below", "chance", "pick", "fork")
+const stream: Record<string, Shape> = {
+  next: returns(z.number(), "sampled"),
+  below: returns(z.number(), "sampled"),
+  chance: returns(z.boolean(), "sampled"),
+  pick: returns(anything),
+}
+const random = objectWith("random", stream)
+stream.fork = returns(random)
+
+const undo = returns(z.function(), "sampled")
 
 export const project = subject<Project>({
-  exports: {
-    createRandom: "function",
-    sample: "function",
-    createClock: "function",
-    createNetwork: "function",
-    scheduleFaults: "function",
-    simulate: "function",
-  },
-  returns: {
-    createRandom: randomMethods,
-    sample: z.number(),
-    createClock: methods("at", "run"),
-    createNetwork: methods("send", "cut", "isCut"),
-    scheduleFaults: z.array(fault),
-    simulate: simulated,
-  },
+  createRandom: returns(random),
+  sample: returns(z.number()),
+  createClock: returns(
+    objectWith("clock", { now: z.number(), at: undo, run: returns(anything) }, { keepsErrors: true }),
+  ),
+  createNetwork: returns(
+    objectWith("network", { send: returns(z.array(z.number()), "sampled"), cut: undo, isCut: returns(z.boolean()) }),
+  ),
+  scheduleFaults: returns(z.array(fault)),
+  simulate: returns(simulated),
 })
-
-/** Creates a stream with the student's `createRandom`. Errors from the stream and its forks include the method name. */
-export function randomOf(seed: number): Random {
-  return named("random", project.createRandom(seed))
-}
-
-function named(name: string, random: Random): Random {
-  const wrapped = wrapInstance(name, random)
-  return {
-    next: () => wrapped.next(),
-    below: (n) => wrapped.below(n),
-    chance: (probability) => wrapped.chance(probability),
-    pick: (list) => wrapped.pick(list),
-    fork: (own) => named(`${name}.fork(…)`, wrapped.fork(own)),
-  }
-}
-
-export function clockOf(): VirtualClock {
-  return wrapInstance("clock", project.createClock())
-}
-
-export function networkOf(options: NetworkOptions, random: Random): Network {
-  return wrapInstance("network", project.createNetwork(options, random))
-}

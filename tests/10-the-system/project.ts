@@ -1,8 +1,8 @@
 import * as z from "zod"
-import { same, show, subject } from "#suite"
+import { anything, classWith, objectWith, promiseOf, returns, same, subject } from "#suite"
 import { command, simple, value } from "../01-kv-server/project.ts"
 import { servers } from "../raft/build.ts"
-import { service } from "../raft/shapes.ts"
+import { close, service } from "../raft/shapes.ts"
 import type { Cluster, Json } from "../../projects/03-planning/contract.ts"
 import type { MachineState, Project, Request, RespValue } from "../../projects/10-the-system/contract.ts"
 
@@ -20,26 +20,37 @@ const output = z.discriminatedUnion("type", [
   z.object({ type: z.literal("resetElectionTimer") }),
 ])
 
+const machineState = z.object({
+  store: z.unknown(),
+  applied: z.number(),
+  opened: z.number(),
+  sessions: z.record(z.string(), z.object({ sequence: z.number(), reply: value.nullable(), used: z.number() })),
+})
+const replica = z.object({ node, service })
+const handled = z.object({ replica, outputs: z.array(output) })
+const commands = z.record(z.string(), z.object({ usage: z.string(), help: z.string(), run: z.function() }))
+const acts = returns(anything)
+
+/** What starts a server returns, here and in project 11. */
+export const startsServer = returns(promiseOf(objectWith("server", { commands, close, ended: promiseOf(anything) })))
+
 export const project = subject<Project>({
-  exports: {
-    machine: "value",
-    maxSessions: "value",
-    toRequest: "function",
-    startReplica: "function",
-    handle: "function",
-    handleAll: "function",
-    ServerEngine: "class",
-    openJournal: "function",
-    startServer: "function",
-    startWith: "function",
-    connectCluster: "function",
-    listen: "function",
-    consoleCommands: "function",
-  },
-  returns: {
-    startReplica: z.object({ node, service }),
-    handle: z.object({ replica: z.object({ node, service }), outputs: z.array(output) }),
-  },
+  machine: objectWith("machine", {
+    initial: machineState,
+    apply: returns(z.object({ state: machineState, result: value }), "sampled"),
+  }),
+  maxSessions: z.number(),
+  toRequest: returns(z.object({ type: z.enum(["plain", "open", "once", "error"]) })),
+  startReplica: returns(replica),
+  handle: returns(handled),
+  handleAll: returns(handled, "sampled"),
+  ServerEngine: classWith({ put: acts, request: acts, pause: acts, resume: acts, close: acts }),
+  openJournal: returns(objectWith("journal", { node, save: acts, close: acts })),
+  startServer: startsServer,
+  startWith: startsServer,
+  connectCluster: returns(objectWith("client", { command: returns(promiseOf(value)), close }, { keepsErrors: true })),
+  listen: returns(promiseOf(objectWith("listener", { close }))),
+  consoleCommands: returns(commands),
 })
 
 /** The addresses of up to five servers. */
@@ -61,34 +72,16 @@ export const once = (session: string, sequence: number, line: string): Request =
   return { type: "once", session, sequence, command: command(line) }
 }
 
-const machineState = z.object({
-  store: z.unknown(),
-  applied: z.number(),
-  opened: z.number(),
-  sessions: z.record(z.string(), z.object({ sequence: z.number(), reply: value.nullable(), used: z.number() })),
-})
-
 /** The machine under test and its state. */
 export class Machine {
-  #state: MachineState = project.machine.initial
-
-  /** The shape is checked only on access, because checking it after every request would dominate the run time. */
-  get state(): MachineState {
-    checkShape(machineState, this.#state, "state")
-    return this.#state
-  }
-
-  set state(state: MachineState) {
-    this.#state = state
-  }
+  state: MachineState = project.machine.initial
 
   /** Applies a request and returns the reply. */
   do(request: Json | Request): RespValue {
     // Copy the request as plain data, as if it had been read from a log.
     const json = JSON.parse(JSON.stringify(request)) as Json
-    const { state, result } = project.machine.apply(this.#state, json)
-    checkShape(value, result, "result")
-    this.#state = state
+    const { state, result } = project.machine.apply(this.state, json)
+    this.state = state
     return result
   }
 
@@ -96,12 +89,6 @@ export class Machine {
   answers(request: Json | Request, expected: RespValue, scenario: string): void {
     same(this.do(request), expected, scenario)
   }
-}
-
-function checkShape(shape: z.ZodType, given: unknown, name: string): void {
-  const [issue] = shape.safeParse(given).error?.issues ?? []
-  const path = [name, ...(issue?.path ?? [])].join(".")
-  if (issue) same(issue.message, "the contract's shape", `machine.apply, at ${path}: ${show(given)}`)
 }
 
 /** Whether `reply` is an error starting with `word`. */

@@ -21,7 +21,7 @@ export function claim(scene: Scene, [name, values]: Phrase): void {
     const state = cluster.node(id)
     const place = { ...scene, id, state, old: before.find((node) => node.id === id) ?? state }
     const [what, got, expected] = claimOn(place, phrase)
-    same(got, expected, `${cluster.story()}\n${id}: ${what}`)
+    same(got, expected, `${cluster.story()}\n${cluster.describeNow(id)}\n${id}: ${what}`)
   }
 }
 

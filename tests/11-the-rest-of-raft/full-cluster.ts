@@ -34,6 +34,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   readonly rounds = new Set<number>()
   /** The number of reads so far, which is also the id of the latest read. */
   reads = 0
+  readonly #acted = new Map<ServerId, readonly string[]>()
   readonly #step: FullStep
   readonly #snapshotLength: number
 
@@ -59,10 +60,10 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   handle(id: ServerId, event: FullEvent): readonly FullEffect[] {
     this.note(() => `${id} receives ${formatFullEvent(event)}`)
     const before = this.node(id)
-    let acted = ""
+    this.#acted.delete(id)
     try {
       const { state, effects, because } = this.#step(before, event)
-      acted = formatActed(because)
+      this.#acted.set(id, because)
       this.set(state)
       if (isOld(event)) requireAnswers(event, state, effects)
       this.history.step({ before, after: state, effects: effects.flatMap(toHistoryEffects) })
@@ -72,8 +73,13 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      return rethrow(failure, `${this.story()}${acted}`)
+      return rethrow(failure, this.story() + formatActed(this.#acted.get(id)))
     }
+  }
+
+  /** A server's state, and the parts of the code that acted in its last step. */
+  describeNow(id: ServerId): string {
+    return `now ${this.describe(this.node(id))}${formatActed(this.#acted.get(id)).replace("; ", "; in its last step, ")}`
   }
 
   protected override handleMessage(message: FullMessage): void {

@@ -1,7 +1,8 @@
-import { subject, wrapInstance } from "#suite"
+import { anything, objectWith, returns, subject } from "#suite"
 import * as z from "zod"
 import type { Chapter, FullStep, Limits, Project } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { id, log, natural } from "../raft/shapes.ts"
+import { startsServer } from "../10-the-system/project.ts"
+import { byteArray, id, log, natural } from "../raft/shapes.ts"
 
 const snapshot = z.object({
   lastIncludedIndex: natural,
@@ -11,26 +12,30 @@ const snapshot = z.object({
 })
 const saved = z.object({ currentTerm: natural, votedFor: id.nullable(), log, snapshot })
 
+const node = saved.extend({ id, voters: z.array(id), commitIndex: natural, lastApplied: natural })
+const typed = z.array(z.object({ type: z.string() }))
+const replica = z.object({ node })
+const acts = returns(anything)
+
 export const project = subject<Project>({
-  exports: {
-    startNode: "function",
-    firstSaved: "function",
-    stepWith: "function",
-    chapters: "value",
-    openStorage: "function",
-    openFolder: "function",
-    maxPart: "value",
-    leaseFor: "function",
-    maxInFlight: "value",
-    startFullReplica: "function",
-    handleAll: "function",
-    startFullServer: "function",
-  },
-  returns: {
-    startNode: saved.extend({ id, voters: z.array(id), commitIndex: natural, lastApplied: natural }),
-    firstSaved: saved,
-    leaseFor: z.number(),
-  },
+  startNode: returns(node),
+  firstSaved: returns(saved),
+  stepWith: returns(returns(z.object({ state: node, effects: typed }), "sampled")),
+  chapters: z.array(z.string()),
+  openStorage: returns(objectWith("storage", { saved, save: acts, close: acts })),
+  openFolder: returns(
+    objectWith(
+      "folder",
+      { list: returns(z.array(z.string())), read: returns(byteArray), close: acts },
+      { keepsErrors: true },
+    ),
+  ),
+  maxPart: z.number(),
+  leaseFor: returns(z.number()),
+  maxInFlight: z.number(),
+  startFullReplica: returns(replica, "sampled"),
+  handleAll: returns(z.object({ replica, outputs: typed }), "sampled"),
+  startFullServer: startsServer,
 })
 
 /** Limits that a check does not reach by accident. */
@@ -38,7 +43,5 @@ export const roomy: Limits = { maxState: 10_000_000, maxKeys: 10_000 }
 
 /** The step function from projects 4 to 7, with the given chapters (default: all). */
 export function stepWith(chapters: readonly Chapter[] = project.chapters, lease: number | null = null): FullStep {
-  return wrapInstance(`stepWith([${chapters.map((each) => `"${each}"`).join(", ")}])`, {
-    step: project.stepWith(chapters, lease),
-  }).step
+  return project.stepWith(chapters, lease)
 }

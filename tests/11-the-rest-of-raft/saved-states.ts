@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util"
-import { holds, show, wrapInstance } from "#suite"
+import { holds, show } from "#suite"
 import type { Entry, Index, Log, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import type { Folder, Saved, Snapshot, Storage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { entryOf, servers } from "../raft/build.ts"
@@ -15,7 +15,7 @@ export function openOn(disk: Disk, voters: readonly ServerId[] = servers(3)): St
 }
 
 export function openFrom(folder: Folder, voters: readonly ServerId[] = servers(3), place = where): Storage {
-  return wrapInstance("storage", project.openStorage({ folder, where: place, voters }))
+  return project.openStorage({ folder, where: place, voters })
 }
 
 const known = new Map<string, Entry>()

@@ -1,15 +1,16 @@
 import { CheckFailure, forSeeds, rethrow, settings, show } from "#suite"
 import type { Effect, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { pick, random } from "../../projects/08-testing/given/random.ts"
-import { formatNode, formatStep } from "./format.ts"
+import { formatActed, formatNode, formatStep } from "./format.ts"
 import { obeyLaws } from "./history.ts"
 import { moved, places } from "./places.ts"
 import { brokenRule, commitmentRules, electionRules, figure2, replicationRules, someSituation } from "./reference.ts"
 import type { Stepper } from "./stepped-cluster.ts"
 
+const upToCommitment = { ...replicationRules, ...commitmentRules }
+
 /** The Figure 2 rules that project 5, 6 or 7 implements. */
-const rulesIn = (stage: number) =>
-  stage === 5 ? replicationRules : stage === 6 ? { ...replicationRules, ...commitmentRules } : figure2
+const rulesIn = (stage: number) => (stage === 5 ? replicationRules : stage === 6 ? upToCommitment : figure2)
 
 /** Checks that a server has done what Figure 2 specifies and nothing else. */
 export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode, effects: readonly Effect[]): void {
@@ -32,13 +33,15 @@ const isImpossibleState = (server: RaftNode): boolean =>
 export function tryAnyStep(project: Stepper, first: number, count: number, only?: RaftEvent["type"]): void {
   const hasElections = settings().stage === 7
   const step = (before: RaftNode, event: RaftEvent): RaftNode => {
+    let acted: readonly string[] | undefined
     try {
-      const { state, effects } = project.step(before, event)
+      const { state, effects, because } = project.step(before, event)
+      acted = because
       obeyLaws({ before, after: state, effects })
       obeyFigure2(before, event, state, effects)
       return state
     } catch (failure) {
-      return rethrow(failure, formatStep(before, event))
+      return rethrow(failure, formatStep(before, event) + formatActed(acted))
     }
   }
   forSeeds(first, count, (seed) => {

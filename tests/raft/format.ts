@@ -77,6 +77,7 @@ export function formatStep(node: RaftNode, event: RaftEvent): string {
 }
 
 /** Lists the parts of the student's features that acted in a step, to help locate a bug or a missing rule. */
-export function formatActed(because: readonly string[] = []): string {
-  return because.length === 0 ? "" : `; these parts of your code acted: ${because.join(", ")}`
+export function formatActed(because: unknown): string {
+  if (!Array.isArray(because) || because.length === 0) return ""
+  return `; these parts of your code acted, in this order: ${because.slice(0, 12).join(", ")}${because.length > 12 ? ", …" : ""}`
 }

@@ -16,13 +16,20 @@ export const places: readonly [Place, ...Place[]] = [
 ]
 
 /** Adds the offsets to the indexes and terms in a log, server or event. Indexes and terms are recognized by their field names. */
-export function moved<T extends object>(data: T, { indexes, terms }: Place): T {
-  const text = JSON.stringify(data, (name, value: unknown) => {
-    if ((name === "nextIndex" || name === "matchIndex") && typeof value === "object")
-      return Object.fromEntries(Object.entries(value ?? {}).map(([peer, index]) => [peer, Number(index) + indexes]))
-    if (typeof value !== "number") return value
-    if (/^(term|\w+Term)$/.test(name)) return value + terms
-    return /^(index|\w+Index|lastApplied|leaderCommit)$/.test(name) ? value + indexes : value
-  })
-  return JSON.parse(text) as T
+export function moved<T extends object>(data: T, place: Place): T {
+  return move(data, "", place) as T
+}
+
+/** @param name  the field that holds `value` */
+function move(value: unknown, name: string, place: Place): unknown {
+  if (typeof value === "number") {
+    if (name === "term" || name.endsWith("Term")) return value + place.terms
+    return /^(index|\w+Index|lastApplied|leaderCommit)$/.test(name) ? value + place.indexes : value
+  }
+  if (typeof value !== "object" || value === null || name === "command") return value
+  if (Array.isArray(value)) return value.map((item) => move(item, "", place))
+  const isByPeer = name === "nextIndex" || name === "matchIndex"
+  const copy: Record<string, unknown> = {}
+  for (const [key, part] of Object.entries(value)) copy[key] = move(part, isByPeer ? name : key, place)
+  return copy
 }

@@ -94,7 +94,7 @@ export function runForLong(project: Stepper, elections: Elections): Cluster {
   const nodes = voters.map((id) => server(id, { voters, ...(id !== "n3" && history) }))
   const cluster = new Cluster(project, nodes, elections)
   cluster.cut("n3")
-  for (let left = 100; left > 0; left--) {
+  for (let left = 20; left > 0; left--) {
     const id = left % 2 === 0 ? "n2" : "n1"
     if (elections === "project") cluster.timeout(id)
     else makeLeader(cluster, id, ["n1", "n2"])

@@ -1,6 +1,18 @@
 import * as z from "zod"
+import { anything, promiseOf, returns } from "#suite"
 
-/** Schemas for the types in project 3's contract, used by the suites of projects 3 to 11. Additional fields are allowed. */
+/** The shapes that several suites use, most of them from project 3's contract. Additional fields are allowed. */
+
+export const byteArray = z.instanceof(Uint8Array).describe("a Uint8Array")
+
+/** `close(): Promise<void>` */
+export const close = returns(promiseOf(anything))
+
+/** The `port` of something that listens. */
+export const port = z
+  .int()
+  .min(1)
+  .describe("the port that it really listens on (asked for port 0, the system picks a free one: see `address()`)")
 
 export const natural = z.int().nonnegative()
 export const id = z.string()
@@ -57,8 +69,13 @@ export const node = z.object({
 /** The result of `step`. Only the kernel adds `because`, so a project without the kernel may omit it. */
 export const stepped = z.object({ state: node, effects: z.array(effect) })
 
+/** A feature, as `compose` takes it. */
+export const feature = z.object({ name: z.string(), handlers: z.record(z.string(), z.function()) })
+
 /** The result of `lead` and `campaign`. */
-export const change = z.object({ set: node.partial().optional(), effects: z.array(effect).optional() })
+export const change = z
+  .looseObject({ set: node.partial().optional(), effects: z.array(effect).optional() })
+  .refine((result) => "set" in result || "effects" in result)
 
 /** Project 6's service. */
 export const service = z.object({

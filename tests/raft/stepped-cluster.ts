@@ -7,12 +7,11 @@ import type {
   ServerId,
   Stepped,
 } from "../../projects/03-planning/contract.ts"
-import { CheckFailure, fail, rethrow, show } from "#suite"
+import { fail, rethrow, show } from "#suite"
 import { obeyFigure2 } from "./any-step.ts"
 import { accepted, endOf, restarted, sent, termIn } from "./build.ts"
 import { Network } from "./network.ts"
-import { stepped } from "./shapes.ts"
-import { differing, formatEvent, formatNode } from "./format.ts"
+import { differing, formatActed, formatEvent, formatNode } from "./format.ts"
 
 /** A project's `step`. TypeScript checks method parameters less strictly, so declaring it as a method lets it accept fewer kinds of events. */
 export interface Stepper {
@@ -40,10 +39,10 @@ export class Cluster extends Network<RaftNode, Message> {
   handle(id: ServerId, event: RaftEvent): readonly Effect[] {
     this.note(() => `${id} receives ${formatEvent(event)}`)
     const before = this.node(id)
-    let answer: Stepped<RaftNode, Effect> | undefined
+    let acted: readonly string[] | undefined
     try {
-      answer = this.#project.step(before, event)
-      const { state, effects } = answer
+      const { state, effects, because } = this.#project.step(before, event)
+      acted = because
       this.set(state)
       this.history.step({ before, after: state, effects })
       obeyFigure2(before, event, state, effects)
@@ -51,8 +50,7 @@ export class Cluster extends Network<RaftNode, Message> {
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      // Shapes are checked only after a failure, because checking every step would be too slow.
-      return rethrow(failure instanceof CheckFailure ? failure : (wrongShape(answer) ?? failure), this.story())
+      return rethrow(failure, this.story() + formatActed(acted))
     }
   }
 
@@ -121,14 +119,6 @@ export class Cluster extends Network<RaftNode, Message> {
     const ends = this.nodes.map(({ log }) => `${endOf(log)}/${termIn(log, endOf(log))}`)
     return new Set(ends).size === 1
   }
-}
-
-/** Returns a failure if a step's result has the wrong shape. */
-function wrongShape(answer: unknown): CheckFailure | undefined {
-  const issue = stepped.safeParse(answer).error?.issues[0]
-  if (!issue) return undefined
-  const summary = `\`step\` returned the wrong shape, at ${issue.path.join(".") || "the top"}: ${issue.message}`
-  return new CheckFailure({ kind: "shape", summary })
 }
 
 /** The server as a follower that has just learned of `term`. */

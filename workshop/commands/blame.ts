@@ -5,9 +5,10 @@ import { folder, parseStage, stages, type Stage, titleOf } from "../lib/stages.t
 import { print, progressLine } from "../lib/text/output.ts"
 import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
-import { failuresOf, type CheckOutcome, type Outcome, isWrong } from "../run/outcome.ts"
+import { doesNotLoad, failuresOf, type CheckOutcome, type Outcome, isWrong } from "../run/outcome.ts"
 import { Session } from "../run/test-session.ts"
-import { doesNotLoad, formatFirstFailure, formatSummary } from "./report.ts"
+import { formatSummary } from "./report.ts"
+import { formatFirstFailure } from "./results/failure.ts"
 
 /** `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with ours. True if the suite passes. */
 export async function blame(stageText: string): Promise<boolean> {
@@ -48,7 +49,7 @@ async function run(stage: Stage, on: EarlierProjects, what: string): Promise<Out
     progress.show(() => `  … ${count(++done, "check")} so far`)
   }
   const outcome = await withCleanUp((after) =>
-    new Session(after, stage, "projects", on).run({ onCheck }, { seed: null, only: null, isTrial: on === "reference" }),
+    new Session(after, stage, "projects", on).run({ onCheck }, { seed: null, only: [], isTrial: on === "reference" }),
   )
   progress.clear()
   const sign = failuresOf(outcome).length === 0 ? mark.pass : mark.fail

@@ -10,9 +10,9 @@ export function hint(stageText: string | undefined): string {
 }
 
 /** Returns a hint for the failing checks if possible, otherwise the next one in order. Once all have been shown, the last one repeats. */
-export function nextHint(stage: Stage): string {
+export function nextHint(stage: Stage, failing = savedResult(stage)?.next): string {
   const { hints } = readSpec(stage)
-  const group = savedResult(stage)?.next?.split(".")[0]
+  const group = failing?.split(".")[0]
   const last = hintsSeen(stage)
   const fitting = hints.findIndex((hint, i) => hint.group === group && i >= last) + 1
   const seen = fitting || Math.min(last + 1, hints.length)

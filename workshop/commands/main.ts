@@ -1,9 +1,19 @@
-import { notWritableCodes, diskFullCodes, hasCode, version } from "../lib/files.ts"
+import { join } from "node:path"
+import { notWritableCodes, diskFullCodes, hasCode, version, writeAtomically } from "../lib/files.ts"
 import { keepSkeletons } from "../lib/skeletons.ts"
 import { Command, CommanderError, Option } from "commander"
 import { routes } from "../lib/routes.ts"
+import { framesOf, withoutOurFrames } from "../lib/text/stack.ts"
 import { print } from "../lib/text/output.ts"
-import { allowHostOption, call, integer, listenOption, whose } from "../lib/command-line.ts"
+import {
+  allowHostOption,
+  call,
+  integer,
+  listenOption,
+  refuseRepeatedOptions,
+  several,
+  whose,
+} from "../lib/command-line.ts"
 import { addInstructorCommands } from "./instructor-commands.ts"
 import { scratch, UsageError } from "../lib/stages.ts"
 
@@ -30,13 +40,19 @@ const subjectHelp = "projects (yours), solutions (the reference), or a folder th
 program
   .command("test")
   .description("run a project's hidden suite")
-  .argument("[N]", currentHelp)
+  .argument("[N]", `${currentHelp}, or a check (4c.7) or group of checks (4c)`)
   .option("--subject <what>", subjectHelp, "projects")
   .addOption(whose("on", "which version of the earlier projects to use").default("mine"))
   .addOption(new Option("--watch", "rerun whenever a file changes; press h for a hint").conflicts(["json", "seed"]))
   .option("--json <file>", "write the result as JSON (- for standard output)")
   .option("--seed <seed>", "run the random schedules with only this seed, and print every step", integer(0))
-  .option("--check <id>", "run only this check (4c.7) or this group of checks (4c)")
+  .option("--check <id>", "run only this check (4c.7) or this group of checks (4c); may be repeated", several)
+  .addOption(
+    new Option(
+      "--inspect",
+      "run one check in a debugger, without time limits (default: the first one that fails)",
+    ).conflicts(["watch", "json"]),
+  )
   .option("--bug <id>", "in project 8: show which of your own checks detect this planted bug")
   .action(call(async () => (await import("./test.ts")).test))
 
@@ -221,6 +237,8 @@ program
   .option("--fresh", "delete the previous cluster's data", false)
   .action(call(async () => (await import("./cluster.ts")).cluster))
 
+for (const command of program.commands) refuseRepeatedOptions(command)
+
 program.addHelpText(
   "after",
   "\nExit code: 0 for success, 1 for failure, 2 for incorrect usage.\nEach command has its own --help.",
@@ -246,5 +264,14 @@ function describeError(error: unknown): string {
   if (error instanceof UsageError) return error.message
   if (hasCode(error, [...diskFullCodes, ...notWritableCodes]))
     return `${error.message}. This command keeps its files in ${scratch} and needs write access to it`
-  return error instanceof Error ? (error.stack ?? error.message) : String(error)
+  if (!(error instanceof Error) || error.stack === undefined) return String(error)
+  const theirs = withoutOurFrames(error.stack)
+  if (framesOf(theirs).length > 0) return theirs // it comes from the student's code
+  const file = join(scratch, "last-error.txt")
+  try {
+    writeAtomically(file, error.stack)
+    return `${theirs}\nThis may be a bug in the workshop. If you report it, please include ${file}`
+  } catch {
+    return error.stack // there is no other way to keep it
+  }
 }

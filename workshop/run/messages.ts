@@ -19,6 +19,8 @@ export type Report =
   | { readonly checks: readonly CheckInfo[] }
   | { readonly loaded: true }
   | { readonly printed: string }
+  /** The process waits for a debugger at this address. */
+  | { readonly inspector: string }
   /** A heartbeat, with the time limit of the call that is running, if it has one. */
   | { readonly callLimit: number | null }
   /** Our own code failed before any project was loaded. */
@@ -28,6 +30,8 @@ export type Report =
       readonly ran: string
       readonly failure: Failure | undefined
       readonly ms: number
+      /** How many calls of `console.log` and the like were not forwarded. */
+      readonly leftOut: number
       /** Whether everything that the check started in the process has finished. */
       readonly clean: boolean
       /** Whether any code in this process was interrupted, which may explain later failures. */

@@ -17,6 +17,10 @@ export interface Outcome {
 /** Whether a check failed even though the code it tests is written. */
 export const isWrong = ({ failure }: CheckOutcome): boolean => failure !== undefined && failure.kind !== "not-written"
 
+/** Whether no check could run. */
+export const doesNotLoad = ({ checks }: Outcome): boolean =>
+  checks.length > 0 && checks.every(({ failure }) => failure?.kind === "load")
+
 export function splitOutcome({ stage, checks }: Outcome): CoreAndFurther<CheckOutcome & { readonly passed: boolean }> {
   const results = checks.map((check) => ({ ...check, passed: !check.failure }))
   return splitCore(readSpec(stage), results)

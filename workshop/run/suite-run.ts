@@ -12,8 +12,15 @@ export interface RunOptions {
   readonly select?: (all: readonly CheckInfo[]) => readonly CheckInfo[]
   /** A seed for the order of the checks in each group. */
   readonly shuffle?: number
+  /** Called before each try. */
+  readonly onBegin?: (check: CheckInfo) => void
   readonly onCheck?: (check: CheckOutcome, milliseconds: number) => void
   readonly onOutput?: (text: string, check: string) => void
+  /** Called with the number of lines that a check printed beyond those that `onOutput` was given. */
+  readonly onLeftOut?: (lines: number, check: string) => void
+  readonly onInspector?: (url: string) => void
+  /** Ends the run at once. */
+  readonly signal?: AbortSignal
   readonly isEnough?: (check: CheckOutcome) => boolean
   /** Which checks to retry after a timeout. `first` stops retrying after any other failure, since that bug may cause the timeouts. */
   readonly retries?: "all" | "first"
@@ -60,7 +67,9 @@ export class SuiteRun {
 
   /** @returns the checks that ran, sorted by id */
   async all(checks: readonly CheckInfo[]): Promise<readonly CheckOutcome[]> {
-    const { width = 1, seconds, shuffle } = this.#options
+    const { width = 1, seconds, shuffle, signal } = this.#options
+    signal?.throwIfAborted()
+    signal?.addEventListener("abort", () => this.#end())
     this.#keepsTime = seconds !== undefined && (await canMeasureTime())
     // Without a way to measure the time used, the clock on the wall ends the run, and there is no telling whose fault that is.
     const giveUp = () =>
@@ -76,6 +85,7 @@ export class SuiteRun {
     } finally {
       clearTimeout(timer)
     }
+    signal?.throwIfAborted()
     return [...this.#results.values()].toSorted(byId)
   }
 
@@ -116,7 +126,7 @@ export class SuiteRun {
     if (this.#keepsTime) process.keepTime((milliseconds) => this.#charge(milliseconds))
     const isFirst = process.isFresh
     try {
-      await process.load({ ...this.#settings, timeLimits: this.#timeLimitsFor(check) })
+      await process.load({ ...this.#settings, timeLimits: this.#timeLimitsFor(check) }, this.#options.onInspector)
       return process
     } catch (error) {
       if (this.#isOver && error instanceof ProcessDied) return process
@@ -139,9 +149,12 @@ export class SuiteRun {
   async #try(process: SuiteProcess, check: CheckInfo): Promise<boolean> {
     const isFirst = process.isFresh
     const isSecondRun = this.#retried.has(check.id)
+    if (this.#isOver) return false
+    this.#options.onBegin?.(check)
     try {
       const ran = await process.run(check.id, (text) => this.#options.onOutput?.(text, check.id))
-      const { failure, ms } = ran
+      const { failure, ms, leftOut } = ran
+      if (leftOut > 0) this.#options.onLeftOut?.(leftOut, check.id)
       if (isSecondRun && failure) this.#confirmed.add(failure.kind)
       if (!isSecondRun && this.#mayBeTimeout(ran)) this.#retried.add(check.id)
       else this.#record({ ...check, failure }, ms)
@@ -183,7 +196,7 @@ function shuffled(batches: readonly (readonly CheckInfo[])[], seed: number): (re
 }
 
 /** Groups each check with those that must follow it in the same process. */
-function inBatches(checks: readonly CheckInfo[]): (readonly CheckInfo[])[] {
+export function inBatches(checks: readonly CheckInfo[]): (readonly CheckInfo[])[] {
   const batches: CheckInfo[][] = []
   for (const check of checks) {
     const last = batches.at(-1)

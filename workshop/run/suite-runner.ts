@@ -69,7 +69,12 @@ export class SuiteRunner {
     let unloadable: Failure | undefined
     try {
       const earlier = reuse && source.reference.includes(stage.n) ? await this.#earlier(stage) : undefined
-      builds = await bundleForChecks(stage, source, selected, place, { maps, earlier, isFenced: cage !== undefined })
+      builds = await bundleForChecks(stage, source, selected, place, {
+        maps,
+        hasSources: config?.inspect === true,
+        earlier,
+        isFenced: cage !== undefined,
+      })
     } catch (error) {
       unloadable = toLoadFailure(error)
     }

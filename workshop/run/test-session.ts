@@ -4,22 +4,27 @@ import { languageOf } from "../lib/files.ts"
 import { requireSuites } from "../lib/sealed/kit-info.ts"
 import { UsageError, type Stage } from "../lib/stages.ts"
 import type { CheckInfo, RunSettings } from "../suite/protocol.ts"
-import { saveResult } from "./saved-results.ts"
+import { savedResult, saveResult } from "./saved-results.ts"
 import { findSubject, codeSourceFor, type EarlierProjects, type CodeSource, type Subject } from "./code-source.ts"
-import { byId, type Outcome } from "./outcome.ts"
-import type { RunOptions } from "./suite-run.ts"
+import { byId, doesNotLoad, nextToFix, type Outcome } from "./outcome.ts"
+import { inBatches, type RunOptions } from "./suite-run.ts"
 import { SuiteRunner } from "./suite-runner.ts"
 import { checkTypes, type TypeProblem } from "./type-check.ts"
 
-/** The part of a suite to run: all of it if both fields are `null`. */
+/** The part of a suite to run: all of it if `seed` is `null` and `only` is empty. */
 export interface Part extends Pick<RunSettings, "seed"> {
-  /** A check or a group: `4c.7`, `4c`. */
-  readonly only: string | null
+  /** Checks and groups: `4c.7`, `4c`. */
+  readonly only: readonly string[]
+  /** Whether to wait for a debugger. */
+  readonly inspect?: boolean
   /** Whether to leave the student's saved progress unchanged. */
   readonly isTrial?: boolean
 }
 
-export interface Listener extends Pick<RunOptions, "onCheck" | "onOutput"> {
+export interface Listener extends Pick<
+  RunOptions,
+  "onBegin" | "onCheck" | "onOutput" | "onLeftOut" | "onInspector" | "signal"
+> {
   /** Called first, with the checks that will run, in display order. */
   readonly onStart?: (checks: readonly CheckInfo[]) => void
 }
@@ -43,6 +48,10 @@ export class Session {
   readonly on: EarlierProjects
   readonly #source: CodeSource
   readonly #runner = new SuiteRunner()
+  /** The checks that passed when they last ran; `undefined` if this is not the student's own work. */
+  #passed: ReadonlySet<string> | undefined
+  /** The failure that the last run showed. */
+  #next: string | undefined
 
   constructor(after: After, stage: Stage, subjectName: string, on: EarlierProjects) {
     requireSuites()
@@ -52,6 +61,14 @@ export class Session {
     void this.#runner.list(stage).catch(() => undefined) // starts the process while the subject is prepared
     this.subject = findSubject(subjectName, stage)
     this.#source = codeSourceFor(this.subject, stage, on)
+    if (this.subject.name !== "projects") return
+    const { checks = [], next } = savedResult(stage) ?? {}
+    this.#passed = new Set(checks.filter(({ passed }) => passed).map(({ id }) => id))
+    this.#next = next?.split(" ")[0]
+  }
+
+  get passed(): ReadonlySet<string> | undefined {
+    return this.#passed
   }
 
   /** Starts a process for the next run. */
@@ -64,18 +81,29 @@ export class Session {
     return groupsFor(this.stage, this.subject.tree)
   }
 
+  /** The checks that `only` selects, in display order. @throws UsageError if one of them is unknown */
+  async checksIn(only: Part["only"]): Promise<readonly CheckInfo[]> {
+    return this.#select(await this.#runner.list(this.stage), only)
+  }
+
+  #select(all: readonly CheckInfo[], only: Part["only"]): readonly CheckInfo[] {
+    const { stage, subject } = this
+    if (only.length === 0) return inReadingOrder(runnableChecks(stage, subject.tree, all))
+    const selects = (name: string, { id }: CheckInfo): boolean => id === name || id.startsWith(`${name}.`)
+    const unknown = only.find((name) => !all.some((check) => selects(name, check)))
+    if (unknown === undefined) return inReadingOrder(all.filter((check) => only.some((name) => selects(name, check))))
+    const expected = `expected a check such as ${stage.n}a.1, or a group such as ${stage.n}a`
+    throw new UsageError(`${unknown}: unknown check or group in project ${stage.n}; ${expected}`)
+  }
+
   /** Runs the suite. Results for the student's own projects are saved. */
-  async run({ onStart, ...listener }: Listener, { seed, only, isTrial }: Part): Promise<Outcome> {
+  async run({ onStart, ...listener }: Listener, { seed, only, inspect = false, isTrial }: Part): Promise<Outcome> {
     const { stage, subject, on } = this
     const isSlow = languageOf(stage, subject.tree) !== undefined
     const select = (all: readonly CheckInfo[]): readonly CheckInfo[] => {
-      const isAsked = ({ id }: CheckInfo): boolean => id === only || id.startsWith(`${only ?? ""}.`)
-      const some = inReadingOrder(only === null ? runnableChecks(stage, subject.tree, all) : all.filter(isAsked))
-      const expected = `expected a check such as ${stage.n}a.1, or a group such as ${stage.n}a`
-      if (some.length === 0)
-        throw new UsageError(`--check ${only}: unknown check or group in project ${stage.n}; ${expected}`)
+      const some = this.#select(all, only)
       onStart?.(some)
-      return some
+      return inRunningOrder(some, this.#passed, this.#next)
     }
     const checks = await this.#runner.test(stage, this.#source, {
       ...listener,
@@ -84,7 +112,8 @@ export class Session {
       retries: "first",
       config: {
         seed,
-        inFull: seed !== null || only?.includes(".") === true,
+        inspect,
+        inFull: seed !== null || (only.length === 1 && only.every((name) => name.includes("."))),
         options: on === "reference" ? " --on reference" : "",
         thoroughness: isSlow ? 0.5 : 1, // this still finds all planted bugs
       },
@@ -92,9 +121,19 @@ export class Session {
     })
     const outcome = { stage, subject: subject.name, checks }
     // With a single seed, checks are less thorough than usual, so the result is not saved.
-    if (subject.name === "projects" && seed === null && isTrial !== true)
-      saveResult(outcome, on, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
+    if (subject.name !== "projects" || seed !== null || isTrial === true) return outcome
+    saveResult(outcome, on, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
+    if (!doesNotLoad(outcome)) this.#remember(outcome) // a typo must not make all checks count as mended afterwards
     return outcome
+  }
+
+  #remember(outcome: Outcome): void {
+    const passed = new Set(this.#passed)
+    for (const { id, failure } of outcome.checks)
+      if (failure) passed.delete(id)
+      else passed.add(id)
+    this.#passed = passed
+    this.#next = nextToFix(outcome)?.id
   }
 
   typeProblems(): Promise<readonly TypeProblem[]> {
@@ -105,10 +144,24 @@ export class Session {
 /** The process count for a suite. In projects 3 and 10, checks spend most of their time waiting. Other languages are slower. */
 function processCountFor({ n }: Stage, isSlow: boolean): number {
   const more = n === 10 ? 2 : n === 3 ? 1 : 0
-  return more + (n >= 8 || isSlow ? Math.min(availableParallelism(), 4) : 1)
+  return more + Math.min(availableParallelism(), n >= 8 || isSlow ? 4 : n >= 5 ? 2 : 1)
 }
 
 /** Sorts by id, with slow checks last. */
 function inReadingOrder(checks: readonly CheckInfo[]): readonly CheckInfo[] {
   return checks.toSorted((a, b) => Number(a.expensive) - Number(b.expensive) || byId(a, b))
+}
+
+/** What the student is waiting for comes first: the failure that was shown, then the other failures. Long checks come last. */
+export function inRunningOrder(
+  checks: readonly CheckInfo[],
+  passed: ReadonlySet<string> | undefined,
+  shown: string | undefined,
+): readonly CheckInfo[] {
+  const rankOf = ({ id, expensive, timeFactor }: CheckInfo): number =>
+    id === shown ? -1 : (expensive ? 4 : timeFactor > 1 ? 2 : 0) + (passed?.has(id) ? 1 : 0)
+  const first = (batch: readonly CheckInfo[]): number => Math.min(...batch.map(rankOf))
+  return inBatches(checks)
+    .toSorted((a, b) => first(a) - first(b))
+    .flat()
 }

@@ -1,16 +1,21 @@
 import { format } from "node:util"
 import { same } from "../suite/assert.ts"
 import { interrupted } from "../suite/time-limit.ts"
+import { running } from "../suite/calls.ts"
+import { waitForDebugger } from "../suite/debugger.ts"
 import { checks } from "../suite/check.ts"
-import { CheckFailure } from "../suite/failure.ts"
+import { toCheckFailure } from "../suite/failure.ts"
 import { loadFor, loadProject } from "../suite/load-project.ts"
 import type { Failure } from "../suite/protocol.ts"
 import { keepAlive, watchFromOutside } from "../suite/watchdog.ts"
 import { lockDown } from "./cage/lockdown.ts"
 import { isCaged, listen, mustFail, report, type Report, type Task } from "./messages.ts"
 
-/** The maximum number of `console` calls forwarded per check. Printing is slow and could make a loop look infinite. */
-const maxPrinted = 10
+/** The maximum number of `console` calls forwarded per check, unless it is the only one. Printing is slow and could make a loop look infinite. */
+const maxPrinted = 100
+
+/** The `console` calls during the current task, and how many of them may be forwarded. */
+const printed = { count: 0, limit: maxPrinted }
 
 /** The main function of a suite's process. The parent decides what runs next, since this process may die. */
 export function serve(): void {
@@ -20,16 +25,15 @@ export function serve(): void {
   process.exit = (code) => {
     throw new Error(`process.exit unexpectedly called with "${code}"`) // the same message as Vitest's
   }
-  let printed = 0
   for (const method of ["log", "info", "debug", "warn", "error"] as const)
     console[method] = (...args: unknown[]) => {
-      if (printed++ < maxPrinted) report({ printed: format(...args) })
+      if (!running.isMuted && printed.count++ < printed.limit) report({ printed: format(...args) })
     }
   watchFromOutside((callLimit) => {
     report({ callLimit })
   })
   listen((request) => {
-    printed = 0
+    printed.count = 0
     void answer(request).then(report)
   })
   report({ checks: checks.map(({ info }) => info) })
@@ -42,6 +46,9 @@ async function answer(request: Task): Promise<Report> {
     } catch (error) {
       return { fault: `the cage cannot be locked on Node ${process.version}: ${String(error)}` }
     }
+    const { inFull, inspect } = request.load
+    printed.limit = inFull ? Infinity : maxPrinted
+    if (inspect) await waitForDebugger((inspector) => report({ inspector }))
     keepAlive() // our own setup must not count against the project's time limit
     await loadProject(request.load)
     return { loaded: true }
@@ -50,7 +57,8 @@ async function answer(request: Task): Promise<Report> {
   const failure = await run(request.run)
   const ms = performance.now() - start
   const clean = !process.getActiveResourcesInfo().includes("Timeout") && !interrupted.ever
-  return { ran: request.run, failure, ms, clean, interrupted: interrupted.ever }
+  const leftOut = Math.max(0, printed.count - printed.limit)
+  return { ran: request.run, failure, ms, leftOut, clean, interrupted: interrupted.ever }
 }
 
 async function run(id: string): Promise<Failure | undefined> {
@@ -62,11 +70,9 @@ async function run(id: string): Promise<Failure | undefined> {
     await checks.find(({ info }) => info.id === id)?.run(() => undefined)
     return undefined
   } catch (error) {
-    if (error instanceof CheckFailure) return { kind: "broken", summary: "", ...textsIn(error.failure) }
-    return {
-      kind: "harness",
-      summary: error instanceof Error ? (error.stack ?? error.message) : String(error),
-    }
+    const failure: Failure = { kind: "broken", summary: "", ...textsIn(toCheckFailure(error, undefined).failure) }
+    if (failure.kind !== "hung" || Math.min(printed.count, printed.limit) < 10 * maxPrinted) return failure
+    return { ...failure, summary: `${failure.summary} It printed ${printed.count} times, which also takes time.` }
   }
 }
 

@@ -1,23 +1,55 @@
 import { clip } from "../lib/text/style.ts"
+import type { Shape } from "./shapes.ts"
 import { show } from "./show.ts"
 
 /** A call to one of the student's functions. It is formatted only after a failure, since a suite makes a million calls. */
 export interface Call {
   readonly name: string
   readonly args: readonly unknown[]
+  /** The latest calls on the same object, including any that were made after this one. */
+  readonly among?: readonly Call[] | undefined
+  /** See `ObjectShape`. */
+  readonly keepsErrors?: boolean | undefined
 }
 
-/** The current check's id, its active calls (outermost first), and what it is waiting for. */
-export const running: { check: string; calls: readonly Call[]; awaited: Call | string | undefined } = {
-  check: "",
+interface Running {
+  /** A new object each time a check runs. */
+  check: { readonly id: string }
+  /** The active calls, outermost first. */
+  calls: readonly Call[]
+  /** The last call that returned, if the shape of its result was not examined: see `returns`. */
+  unexamined: { readonly call: Call; readonly answer: unknown; readonly shape: Shape } | undefined
+  /** Whether a call is being repeated, so that its output would only confuse. */
+  isMuted: boolean
+  /** What the check is waiting for, oldest first. */
+  awaited: Set<{ readonly what: Call | string }>
+}
+
+/** What the current check is doing. */
+export const running: Running = {
+  check: { id: "" },
   calls: [],
-  awaited: undefined,
+  unexamined: undefined,
+  isMuted: false,
+  awaited: new Set(),
 }
 
-/** The call that has not returned, or whose promise has not settled. */
-export function pendingCall(): Call | undefined {
-  const { calls, awaited } = running
-  return calls[0] ?? (typeof awaited === "object" ? awaited : undefined)
+/** Runs `body` without showing what the project prints. */
+export function muted(body: () => void): void {
+  running.isMuted = true
+  try {
+    body()
+  } finally {
+    running.isMuted = false
+  }
+}
+
+export const lastAwaited = (): Call | string | undefined => [...running.awaited].at(-1)?.what
+
+/** Describes the call that has not returned, or whose promise has not settled. */
+export function describePendingCall(): string | undefined {
+  const pending = running.calls[0] ?? lastAwaited()
+  return typeof pending === "object" ? (pending.among ?? [pending]).map(formatCall).join("; ") : undefined
 }
 
 /** In characters. */

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { running } from "./calls.ts"
-import { CheckFailure, rethrow, toCheckFailure, withCall } from "./failure.ts"
+import { rethrow, toCheckFailure, withCall } from "./failure.ts"
 import { settings } from "./settings.ts"
 import { keepAlive } from "./watchdog.ts"
 import { show } from "./show.ts"
@@ -18,8 +18,8 @@ export function forSeeds(first: number, count: number, body: (seed: number) => v
     try {
       body(seed)
     } catch (thrown) {
-      const failure = thrown instanceof CheckFailure ? withCall(thrown) : thrown
-      const again = `npx workshop test ${stage}${options} --check ${running.check} --seed ${seed}`
+      const failure = withCall(toCheckFailure(thrown, undefined))
+      const again = `npx workshop test ${stage}${options} --check ${running.check.id} --seed ${seed}`
       rethrow(failure, `random schedule, seed ${seed} (to see every step: ${again})`)
     }
   }

@@ -1,10 +1,11 @@
 import { inspect, types } from "node:util"
+import { withoutOurFrames } from "../lib/text/stack.ts"
 
 const options = { depth: 8, breakLength: 100, maxArrayLength: 40, maxStringLength: 200, sorted: true }
 
 /** Formats a value as source code, on one line if it fits. */
 export function show(value: unknown): string {
-  const text = inspect(withText(value, options.depth), options)
+  const text = withoutOurFrames(inspect(withText(value, options.depth), options))
   return text.length > 1200 ? text.slice(0, 1200) + " …" : text
 }
 

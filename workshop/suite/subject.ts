@@ -1,28 +1,27 @@
-import { types } from "node:util"
-import type * as z from "zod"
+/** The only way from a suite to the project under test. Arguments are frozen, results are examined, and errors name the function. */
 import { stages } from "../lib/stages.ts"
-import { running, type Call } from "./calls.ts"
+import { formatCall, running, type Call } from "./calls.ts"
 import { CheckFailure, fail, thrownBy } from "./failure.ts"
 import { deepFreeze } from "./freeze.ts"
 import { exported } from "./load-project.ts"
+import { shapeFailure, type Origin } from "./misfits.ts"
+import { isPlain } from "./plain-data.ts"
 import { settings } from "./settings.ts"
-import { show } from "./show.ts"
+import { anything, isData, objectWith, returns, type FunctionShape, type ObjectShape, type Shape } from "./shapes.ts"
 import { awaiting } from "./waiting.ts"
 
-type Kind = "function" | "class" | "value"
 type Callable = (...args: readonly unknown[]) => unknown
 type Constructable = new (...args: readonly unknown[]) => object
 
-/** The required exports. `returns` has schemas for results. */
-interface Shape<P> {
-  readonly exports: { readonly [K in keyof P]-?: Kind }
-  readonly returns?: { readonly [K in keyof P]?: z.ZodType }
-}
+/** The shape of every export in a contract's `Project`. */
+export type Shapes<P> = { readonly [K in keyof P]-?: Shape }
 
-/** The project under test, wrapped: arguments are frozen and results checked. A missing export fails only the checks that need it. */
-export function subject<P extends object>(shape: Shape<P>): P {
-  const returns: Readonly<Record<string, z.ZodType | undefined>> = shape.returns ?? {}
-  const kinds: Readonly<Record<string, Kind | undefined>> = shape.exports
+/**
+ * The project under test. A missing export fails only the checks that need it.
+ * @param how  `sampled` applies to all of its functions: see `returns`
+ */
+export function subject<P extends object>(shapes: Shapes<P>, how?: "sampled"): P {
+  const byName: Readonly<Record<string, Shape | undefined>> = shapes
   let wrapped = new Map<string, unknown>()
   let from: unknown
   return new Proxy({} as P, {
@@ -31,127 +30,117 @@ export function subject<P extends object>(shape: Shape<P>): P {
       if (from !== exported()) [from, wrapped] = [exported(), new Map()]
       const known = wrapped.get(name) // cached, since this runs a million times
       if (known !== undefined) return known
-      const kind = kinds[name]
-      if (kind === undefined) throw new Error(`the suite asked for ${name}, which is not in the contract`)
-      const made = wrap(name, kind, find(name, kind), returns[name])
-      wrapped.set(name, made)
-      return made
+      const shape = byName[name]
+      if (shape === undefined) throw new Error(`the suite asked for ${name}, which is not in the contract`)
+      const isSampled = how === "sampled" && !isData(shape) && shape.kind === "function"
+      const made = property(name, find(name), isSampled ? returns(shape.result, how) : shape)
+      wrapped.set(name, isData(shape) ? deepFreeze(Array.isArray(made) ? Array.from(made) : made) : made) // a subclass of `Array` could have its own `find`
+      return wrapped.get(name)
     },
   })
 }
 
-function find(name: string, kind: Kind): unknown {
+function find(name: string): unknown {
   const loaded = exported()
   if (loaded instanceof CheckFailure) throw loaded
-  const value = loaded[name]
-  const file = `projects/${stages[settings().stage - 1]?.name ?? ""}/index.ts`
-  if (value === undefined) return fail("missing", `${file} does not export \`${name}\``)
-  const isFunction = typeof value === "function"
-  if (kind === "value" ? isFunction : !isFunction) {
-    return fail("missing", `${file} exports \`${name}\`, but not as a ${kind}: it is ${describeKind(value)}`)
-  }
-  return value
+  if (loaded[name] !== undefined) return loaded[name]
+  return fail("missing", `projects/${stages[settings().stage - 1]?.name ?? ""}/index.ts does not export \`${name}\``)
 }
 
-function describeKind(value: unknown): string {
-  return value === null ? "null" : typeof value === "object" ? "an object" : `a ${typeof value}`
+/** Examines and wraps an export, or a member of `owner`. */
+function property(name: string, value: unknown, shape: Shape, owner?: Owner): unknown {
+  const failure = shapeFailure(name, "property", value, shape)
+  if (failure) throw new CheckFailure(failure)
+  return wrap(name, value, shape, owner)
 }
 
-function wrap(name: string, kind: Kind, value: unknown, returns: z.ZodType | undefined): unknown {
-  if (kind === "function") return (...args: readonly unknown[]) => call(name, value as Callable, args, returns)
-  if (kind === "class") {
-    return new Proxy(value as Constructable, {
-      construct: (target, args: readonly unknown[]) =>
-        wrapInstance(name, call(`new ${name}`, () => new target(...args), args, undefined) as object),
-    })
-  }
-  return deepFreeze(Array.isArray(value) ? Array.from(value) : value) // a subclass of `Array` could have its own `find`
+/** An object with methods. They run on the original object, since private fields require that. */
+interface Owner {
+  readonly instance: object
+  readonly keepsErrors: boolean
+  /** The latest calls of its methods. Kept only if one of them returns a promise, which later calls may have to settle. */
+  readonly calls: Call[] | undefined
 }
 
-/** Wraps an instance's methods. They run on the original object, since private fields require that. */
-export function wrapInstance<T extends object>(name: string, instance: T): T {
-  // If the target were a frozen instance, the proxy could not return wrapped methods.
-  return new Proxy({} as T, {
-    get: (_, key) => {
-      const value: unknown = Reflect.get(instance, key, instance)
-      if (typeof value !== "function") return value
-      const method = value as Callable
-      return (...args: readonly unknown[]) =>
-        call(`${name}.${String(key)}`, () => Reflect.apply(method, instance, args), args, undefined)
-    },
+/** @param value  known to have the shape */
+function wrap(name: string, value: unknown, shape: Shape, owner?: Owner): unknown {
+  if (isData(shape) || shape.kind === "promise") return value
+  if (shape.kind === "object") return wrapObject(value as object, shape)
+  if (shape.kind === "function") return wrapFunction(name, value as Callable, shape, owner)
+  const instance = returns(objectWith(name, shape.members))
+  return new Proxy(value as Constructable, {
+    construct: (target, args: readonly unknown[]) =>
+      wrapFunction(`new ${name}`, () => new target(...args), instance)(...args) as object,
   })
 }
 
-function call(name: string, fn: Callable, args: readonly unknown[], returns: z.ZodType | undefined): unknown {
+function wrapObject(instance: object, { name, members, keepsErrors }: ObjectShape): object {
+  const isAsync = (shape: Shape): boolean =>
+    !isData(shape) && shape.kind === "function" && !isData(shape.result) && shape.result.kind === "promise"
+  const owner = { instance, keepsErrors, calls: Object.values(members).some(isAsync) ? [] : undefined }
+  const methods = new Map<string | symbol, unknown>()
+  // If the target were a frozen instance, the proxy could not return wrapped methods.
+  return new Proxy(
+    {},
+    {
+      has: (_, key) => key in instance,
+      get: (_, key) => {
+        if (methods.has(key)) return methods.get(key)
+        const label = typeof key === "string" ? `${name}.${key}` : `${name}[${key.description ?? ""}]`
+        const value = attempt({ name: label, args: [] }, () => Reflect.get(instance, key, instance)) // it may be a getter
+        const usual = typeof value === "function" ? returns(anything) : anything
+        const wrapped = property(label, value, (Object.hasOwn(members, key) && members[key]) || usual, owner)
+        if (typeof value === "function") methods.set(key, wrapped)
+        return wrapped
+      },
+    },
+  )
+}
+
+function attempt(call: Call, body: () => unknown): unknown {
   const outer = running.calls
-  const made: Call = { name, args }
-  running.calls = [...outer, made]
-  for (const arg of args) deepFreeze(arg)
-  let answer: unknown
+  running.calls = [...outer, call]
   try {
-    answer = fn(...args)
+    return body()
   } catch (thrown) {
-    throw thrownBy(made, thrown)
+    throw thrownBy(call, thrown)
   } finally {
     running.calls = outer // not reached after a timeout, so that the message can mention the call
   }
-  if (answer instanceof Promise) {
-    if (returns) {
-      const summary = `\`${name}\` returned a Promise: it must not be async`
-      throw new CheckFailure({ kind: "shape", summary }, undefined, made)
-    }
-    return settle(made, answer)
+}
+
+const maxCallsKept = 8
+
+function wrapFunction(name: string, fn: Callable, { result, isSampled }: FunctionShape, owner?: Owner): Callable {
+  let examinedIn: object | undefined
+  return (...args) => {
+    const call: Call = { name, args, among: owner?.calls, keepsErrors: owner?.keepsErrors }
+    if (owner?.calls && owner.calls.push(call) > maxCallsKept) owner.calls.shift()
+    for (const arg of args) deepFreeze(arg)
+    const answer = attempt(call, () => Reflect.apply(fn, owner?.instance, args))
+    const isSkipped = isSampled && examinedIn === running.check
+    running.unexamined = isSkipped ? { call, answer, shape: result } : undefined
+    if (isSkipped) return answer
+    const taken = take(call, "result", answer, result, !isSampled)
+    examinedIn = running.check
+    return taken
   }
-  if (returns) checkShape(made, answer, returns)
-  return answer
 }
 
-function settle(call: Call, promise: Promise<unknown>): Promise<unknown> {
-  return awaiting(call, promise).catch((thrown: unknown) => {
-    throw thrownBy(call, thrown)
-  })
-}
-
-/** Frozen objects that were already checked. A state shares most of its parts with the previous one. */
-const plain = new WeakSet()
-
-/** Whether a value is plain data. Getters are rejected because they could return whatever the suite expects. */
-function isPlain(value: unknown, depth = 0): boolean {
-  if (typeof value !== "object" || value === null || plain.has(value)) return true
-  if (types.isProxy(value) || depth > 1_000) return false
-  if (types.isTypedArray(value)) return true
-  const type: unknown = Object.getPrototypeOf(value)
-  if (Array.isArray(value) ? type !== Array.prototype : hasGetters(type)) return false
-  for (const key of Reflect.ownKeys(value)) {
-    const found = Object.getOwnPropertyDescriptor(value, key)
-    if (!found || !("value" in found) || (!found.enumerable && key !== "length")) return false
-    if (Array.isArray(value) && key !== "length" && !/^\d+$/.test(String(key))) return false
-    if (!isPlain(found.value, depth + 1)) return false
-  }
-  if (Object.isFrozen(value)) plain.add(value)
-  return true
-}
-
-const ordinary: readonly unknown[] = [Object.prototype, Map.prototype, Set.prototype, null]
-
-/** Whether a student's class, or one that it extends, has getters. */
-function hasGetters(type: unknown): boolean {
-  if (ordinary.includes(type) || typeof type !== "object" || type === null) return false
-  const properties = Object.values(Object.getOwnPropertyDescriptors(type))
-  return properties.some(({ get }) => get) || hasGetters(Object.getPrototypeOf(type))
-}
-
-function checkShape(call: Call, answer: unknown, returns: z.ZodType): void {
-  const result = returns.safeParse(answer)
-  if (result.success) {
-    if (returns.def.type === "any" || isPlain(answer)) return // "any" is an object with methods, such as a clock
+/** Examines and wraps what a call has returned, or what its promise has resolved to. */
+function take(call: Call, origin: Origin, answer: unknown, shape: Shape, mustBePlain: boolean): unknown {
+  const failure = shapeFailure(call.name, origin, answer, shape)
+  if (failure) throw new CheckFailure(failure, undefined, call)
+  if (isData(shape)) {
+    if (!mustBePlain || shape === anything || isPlain(answer)) return answer
     const summary = `\`${call.name}\` must return plain data, without getters or hidden properties`
     throw new CheckFailure({ kind: "shape", summary }, undefined, call)
   }
-  const issue = result.error.issues[0]
-  const path = issue?.path.map(String).join(".") ?? ""
-  const complaint = `${path === "" ? "" : `at \`${path}\`: `}${issue?.message ?? "wrong"}`
-  const summary = `\`${call.name}\` returned the wrong shape, ${complaint}`
-  const failure = { expected: "the shape in contract.ts", got: show(answer) }
-  throw new CheckFailure({ kind: "shape", summary, ...failure }, undefined, call)
+  if (shape.kind !== "promise") return wrap(shape.kind === "function" ? `${formatCall(call)}(…)` : "", answer, shape)
+  return awaiting(call, answer as Promise<unknown>).then(
+    (value) => take(call, "resolved", value, shape.result, false),
+    (thrown: unknown) => {
+      throw thrownBy(call, thrown)
+    },
+  )
 }

@@ -27,6 +27,7 @@ export const interrupted = { ever: false }
 
 /** Runs `body` and fails the check if it does not return. After one infinite loop, the limit is shorter. */
 export function bounded<T>(body: () => T, timeFactor = 1): T {
+  if (settings().inspect) return body()
   const end = runWithin(body, timeFactor * Math.max(1, settings().thoroughness) * cpuLimit())
   if (end) return end.value
   countTimeout()

@@ -1,5 +1,5 @@
 import { countTimeout, timeouts } from "./time-limit.ts"
-import { running, type Call } from "./calls.ts"
+import { lastAwaited, running, type Call } from "./calls.ts"
 import { CheckFailure } from "./failure.ts"
 import { every, isIdle } from "./idle.ts"
 import { settings } from "./settings.ts"
@@ -7,12 +7,13 @@ import { usedTime } from "./watchdog.ts"
 
 /** Waits for `promise`. On a timeout, the failure message includes `what`. */
 export async function awaiting<T>(what: Call | string, promise: Promise<T>): Promise<T> {
-  const outer = running.awaited
-  running.awaited = what
+  const { awaited } = running
+  const entry = { what }
+  awaited.add(entry)
   try {
     return await promise
   } finally {
-    running.awaited = outer
+    awaited.delete(entry)
   }
 }
 
@@ -65,7 +66,9 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
   let timer: NodeJS.Timeout | undefined
   const { timeLimits: patience } = settings()
   const silence = silenceIn(patience.waiting)
-  const most = timeFactor * (timeouts().count > 0 ? Math.min(patience.waiting, 1000) : patience.waiting)
+  const most = settings().inspect
+    ? Infinity
+    : timeFactor * (timeouts().count > 0 ? Math.min(patience.waiting, 1000) : patience.waiting)
   const deadline = new Promise<never>((_, reject) => {
     let [waited, silent] = [0, 0]
     const start = usedTime() ?? 0
@@ -74,10 +77,14 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
       waited += tick
       silent = isIdle() ? silent + tick : 0
       if (!isLate() && silent < silence) return
-      const { awaited = "an event that never occurred" } = running
-      const what = typeof awaited === "string" ? awaited : `\`${awaited.name}\` to settle`
+      const awaited = lastAwaited() ?? "it"
+      const what = typeof awaited === "string" ? awaited : `the Promise that \`${awaited.name}\` returned`
       if (silent >= silence) {
-        reject(new CheckFailure({ kind: "stuck", summary: `gave up waiting for ${what}: no pending I/O` }))
+        const summary =
+          typeof awaited === "string"
+            ? `your code has stopped doing anything, but the check is still waiting for ${what}`
+            : `${what} never settles: nothing is left that would resolve or reject it`
+        reject(new CheckFailure({ kind: "stuck", summary }))
         return
       }
       countTimeout()

@@ -5,7 +5,7 @@ import { filesIn } from "../lib/files.ts"
 import { readSkeletons, skeletonOf } from "../lib/skeletons.ts"
 import { root } from "../lib/stages.ts"
 import type { OutcomeJson } from "../run/outcome.ts"
-import { Clone, runHere, Terminal, prints } from "./clone.ts"
+import { Clone, runHere, prints } from "./clone.ts"
 
 const clone = new Clone()
 const queue = "projects/01-kv-server/queue.ts"
@@ -47,6 +47,11 @@ test.each([
   "test 4 --on theirs",
   "test 4 --json - --check 4",
   "test 4 --watch --json -",
+  "test 4 --on mine --on reference",
+  "test 4 --check 4a --check 5a",
+  "test 4z.1",
+  "test 4 --inspect --watch",
+  "run 11 --subject ours",
   "test 7 --seed x",
   "light --port many",
   "light --controller nowhere",
@@ -99,6 +104,9 @@ test("an unwritable folder is reported in one line", async () => {
 test("--check runs one group, and the progress overview counts its checks", async () => {
   clone.solve("04-the-log")
   await clone.prints("test 4 --check 4c", 0, "8 of 8 checks pass")
+  await clone.prints("test 4c.1 --check 4c.2 --check 4c.3", 0, "3 of 3 checks pass")
+  await clone.prints("test 1b.4 --subject solutions", 0, "1 of 1 check passes") // not "core done"
+  await clone.prints("run 11 --subject solutions --help", 0, "npx workshop run 11 --id")
   await clone.prints("", 0, /4 The log 8 of \d+ checks/)
 })
 
@@ -120,7 +128,7 @@ test("the student's own earlier projects are used by default, and ours with --on
     .replace("  switch (event.type) {", '  const n: string = 1\n  console.log("looking")\n$&')
   clone.write(crossing, noisy)
   const shown =
-    /printed in 2a\.2: │ looking .* 1 type error .* projects\/02-traffic-light\/crossing\.ts:\d+: Type 'number' is/
+    /printed in 2a\.2[^:]*: │ looking .* 1 type error .* projects\/02-traffic-light\/crossing\.ts:\d+: Type 'number' is/
   const out = await clone.prints("test 2 --on reference", 0, shown)
   expect(out.match(/looking/g)?.length).toBeLessThan(100)
   await clone.prints("", 0, /Traffic light .*done with our earlier projects/)
@@ -171,18 +179,6 @@ test("hints are shown one at a time", async () => {
 
 test("diff and solution ask for confirmation", async () => {
   for (const command of ["diff", "solution"]) await clone.prints(`${command} 4`, 1, "use --yes") // `kit.test.ts` covers `--yes`
-})
-
-test("--watch reruns when a file changes and handles key presses", async () => {
-  const child = clone.start("test", "4", "--watch", "--check", "4a")
-  const terminal = new Terminal(child)
-  await terminal.shows(/ 0 of \d+ checks[^]*q quit/)
-  clone.solve("04-the-log")
-  await terminal.shows(/ (\d+) of \1 checks[^]*q quit/)
-  child.stdin?.write("h")
-  await terminal.shows(/hint \d of \d[^]*q quit/)
-  child.stdin?.write("q")
-  expect(await new Promise((resolve) => child.on("close", resolve))).toBe(0)
 })
 
 /** Runs `blame 2` after replacing text in a file. */

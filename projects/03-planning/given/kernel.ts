@@ -24,6 +24,7 @@ export function compose<S extends object, E>(...features: readonly AnyFeature<S,
     const because: string[] = []
     const act = (name: string, change: Change<S, E> | undefined): boolean => {
       if (change === undefined) return false
+      requireChange(name, change)
       because.push(name)
       if (change.set) state = { ...state, ...change.set }
       for (const effect of change.effects ?? []) effects.push(effect) // spreading could exceed the argument limit
@@ -71,6 +72,15 @@ function named<F extends { readonly name: string }, T>(
   return features.flatMap((feature) =>
     Object.entries(parts(feature) ?? {}).map(([name, part]): Named<T> => [`${feature.name}.${name}`, part]),
   )
+}
+
+/** Without this, a new state or a promise in place of a `Change` would simply have no effect. */
+function requireChange(name: string, change: unknown): void {
+  let wrong = change instanceof Promise ? "a Promise" : Array.isArray(change) ? "an array" : undefined
+  if (typeof change !== "object" || change === null) wrong = String(change)
+  else for (const key in change) if (key !== "set" && key !== "effects" && key !== "stop") wrong ??= `{ ${key}, … }`
+  if (wrong !== undefined)
+    throw new TypeError(`${name} returned ${wrong}, but it must return { set, effects } or undefined`)
 }
 
 /** The round limit. A rule may need many rounds, for example to apply a long log one entry at a time, but never this many. */

@@ -91,25 +91,25 @@ export const replicationRules: Rules = {
 
   "a leader sends AppendEntries to all other servers when elected and on every heartbeat (5: 2, 7)": (step) => {
     const { now, event, after, effects, messages, wins } = step
+    if (after.role !== "leader") return sent(messages, "AppendEntries").length === 0
+    if (!wins && event?.type !== "heartbeatTimeout") return true
     const told = receivers(messages, "AppendEntries")
-    if (after.role !== "leader") return told.length === 0
     if (wins) return same(told, others(now).toSorted())
     const needs = effects.flatMap((effect) => (effect.type === "needSnapshot" ? [effect.to] : []))
     const isTold = ([peer, next]: [ServerId, Index]) => (next > now.log.base.index ? told : needs).includes(peer)
-    return event?.type !== "heartbeatTimeout" || peersIn(now.nextIndex, now).every(isTold)
+    return peersIn(now.nextIndex, now).every(isTold)
   },
 
   "a message has at most 100 entries (5: 6)": ({ messages }) =>
     sent(messages, "AppendEntries").every(({ entries }) => entries.length <= 100),
 
   "matchIndex is the highest index that the follower has confirmed (5: 14, 15)": ({ now, after, reply }) => {
+    if (after.role !== "leader") return true
     const said = reply?.success ? reply : null
-    const known = peersIn(now.matchIndex, now).map(([peer, match]) =>
-      peer === said?.from ? [peer, Math.max(match, said.matchIndex)] : [peer, match],
-    )
-    return (
-      after.role !== "leader" || same(Object.fromEntries(peersIn(after.matchIndex, after)), Object.fromEntries(known))
-    )
+    const known = peersIn(now.matchIndex, now)
+    const isRight = ([peer, match]: [ServerId, Index]) =>
+      after.matchIndex[peer] === (peer === said?.from ? Math.max(match, said.matchIndex) : match)
+    return known.every(isRight) && peersIn(after.matchIndex, after).length === known.length
   },
 
   "nextIndex stays above matchIndex; a refusal moves it back (5: 16, 17)": ({ now, event, after, messages, reply }) =>
@@ -129,10 +129,11 @@ export const replicationRules: Rules = {
 export const commitmentRules: Rules = {
   "a leader commits up to the last entry of its own term that a majority has (6: 1 to 4)": ({ before, after }) => {
     const { id, role, log, currentTerm, matchIndex, commitIndex } = after
+    if (role !== "leader") return true
     const has = (n: Index) => isQuorum(after, (server) => server === id || (matchIndex[server] ?? 0) >= n)
     let n = lastIndex(log)
     while (n > before.commitIndex && !(termAt(log, n) === currentTerm && has(n))) n--
-    return role !== "leader" || commitIndex === n
+    return commitIndex === n
   },
 
   "a follower commits up to leaderCommit, but not past the message (6: 5 to 7)": ({
@@ -174,7 +175,9 @@ export const electionRules: Rules = {
   },
 
   "a candidate requests votes from all other servers (7: 11)": ({ after, messages, startsElection }) =>
-    same(receivers(messages, "RequestVote"), startsElection ? others(after).toSorted() : []),
+    startsElection
+      ? same(receivers(messages, "RequestVote"), others(after).toSorted())
+      : sent(messages, "RequestVote").length === 0,
 
   "the timer restarts after the leader's message, a granted vote or the start of an election (7: 21, 22)": (step) => {
     const granted = sent(step.messages, "RequestVoteResponse").some(({ voteGranted }) => voteGranted)
@@ -194,7 +197,8 @@ export function brokenRule(
   effects: readonly Effect[],
 ): string | null {
   const observed = observe(before, event, after, effects)
-  return Object.entries(rules).find(([, holds]) => !holds(observed))?.[0] ?? null
+  for (const name in rules) if (rules[name]?.(observed) === false) return name
+  return null
 }
 
 /** Wraps `step` so that it throws if a step breaks a law or one of the given rules. */
@@ -223,7 +227,7 @@ function observe(before: RaftNode, event: RaftEvent, after: RaftNode, effects: r
   const fromLeader = event.type === "AppendEntries" && !isOld && role !== "leader" ? event : null
   const vote = event.type === "RequestVoteResponse" && !isOld && event.voteGranted ? [event.from] : []
   const votes = startsElection ? [before.id] : role === "candidate" ? [...votesGranted, ...vote] : []
-  const wins = !fromLeader && isQuorum(before, (server) => votes.includes(server))
+  const wins = !fromLeader && votes.length > 0 && isQuorum(before, (server) => votes.includes(server))
   const forAll = (index: Index) => Object.fromEntries(others(before).map((peer) => [peer, index]))
   return {
     before,
@@ -231,7 +235,7 @@ function observe(before: RaftNode, event: RaftEvent, after: RaftNode, effects: r
     event: isOld ? null : event,
     after,
     effects,
-    messages: effects.flatMap((effect) => (effect.type === "send" ? [effect.message] : [])),
+    messages: effects.filter((effect) => effect.type === "send").map(({ message }) => message),
     startsElection,
     wins,
     fromLeader,

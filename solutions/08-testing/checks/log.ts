@@ -42,8 +42,8 @@ export function merge(log: Log, prevIndex: Index, prevTerm: Term, news: readonly
   }
   const before = at === 0 ? base : entries[at - 1]
   if (before?.term !== prevTerm) return null
-  const conflict = news.some(({ term }, i) => (entries[at + i]?.term ?? term) !== term)
-  return [...entries.slice(0, at), ...news, ...(conflict ? [] : entries.slice(at + news.length))]
+  const hasAll = news.every(({ term }, i) => entries[at + i]?.term === term)
+  return hasAll ? entries : entries.slice(0, at).concat(news)
 }
 
 const reading: Check = {

@@ -22,6 +22,7 @@ const copied = [
   ".gitignore",
   ".prettierignore",
   ".prettierrc.json",
+  ".vscode/launch.json",
   "LICENSE",
   "eslint.config.js",
   "eslint.types.config.js",

@@ -1,0 +1,66 @@
+/** One failure in full: rule, scenario, expected, got, and where to read more. */
+import { readSpec, type Rule } from "../../lib/spec.ts"
+import { folder, type Stage } from "../../lib/stages.ts"
+import { block, fit, hollowBlock, linesOf, type Block } from "../../lib/text/fit.ts"
+import { bold, columns, dim, green, mark, red, yellow } from "../../lib/text/style.ts"
+import { doesNotLoad, nextToFix, passes, type CheckOutcome, type Outcome } from "../../run/outcome.ts"
+import { detailsOf, type Failure } from "../../suite/protocol.ts"
+
+/** Formats the first failure in full, or the reason the files do not load. */
+export function formatFirstFailure(outcome: Outcome): string {
+  const first = passes(outcome) ? undefined : nextToFix(outcome) // optional parts may be left unwritten
+  return first ? fit(failureBlocks(first, outcome), Infinity).lines.join("\n") : ""
+}
+
+const indent = 12
+
+export function failureBlocks({ id, title, rules, failure }: CheckOutcome, outcome: Outcome): readonly Block[] {
+  if (!failure) return []
+  const isUnwritten = failure.kind === "not-written"
+  const heading = (text: string, colour: typeof red): readonly string[] =>
+    linesOf(text, columns() - 2).map(
+      (line, i) => `${i > 0 ? " " : isUnwritten ? mark.todo : mark.fail} ${colour(line)}`,
+    )
+  if (doesNotLoad(outcome)) {
+    const at = failure.at === undefined || failure.summary.includes(failure.at) ? "" : ` (at ${failure.at})`
+    return [block(heading(failure.summary + at, red), 4, 4), block([`  ${dim("No check could run.")}`])]
+  }
+  const colours: Record<string, typeof red> = { what: isUnwritten ? yellow : red, expected: green, got: red }
+  const details = detailsOf(failure).map(([label, text]) => {
+    const lines = labelled(label, text, colours[label])
+    return label === "scenario" ? hollowBlock(lines, indent, 3) : block(lines, label === "what" ? 3 : 2, 2)
+  })
+  const cited = citedRules(outcome.stage, rules, failure)
+  // These failures are about the contract, whichever rules the check was going to try.
+  const isContract = failure.kind === "shape" || failure.kind === "missing"
+  const read = [...(isContract ? [`${folder("projects", outcome.stage)}/contract.ts`] : []), ...placesOf(cited)]
+  return [
+    block(heading(`${id} ${title}`, bold), 1, 2),
+    ...(isContract ? [] : ruleBlocks(cited)),
+    ...details,
+    block(labelled("read", read.join(", ")), 1, 0.5),
+  ]
+}
+
+function labelled(label: string, text: string, colour: typeof red = String): readonly string[] {
+  return linesOf(text, columns() - indent).map(
+    (line, i) => (i === 0 ? `  ${dim(label.padEnd(indent - 2))}` : " ".repeat(indent)) + colour(line),
+  )
+}
+
+/** A check's rules. If an argument was changed, the rule that forbids this is what matters. */
+function citedRules(stage: Stage, numbers: readonly number[], { kind }: Failure): readonly Rule[] {
+  const { rules } = readSpec(stage)
+  const pure = rules.filter(({ text }) => kind === "mutated" && /^Pure/.test(text))
+  return pure.length > 0 ? pure : numbers.flatMap((n) => rules.filter(({ number }) => number === n))
+}
+
+/** Up to three rules are quoted. Of more, only the names are, since the failure is not about all of them. */
+function ruleBlocks(rules: readonly Rule[]): readonly Block[] {
+  if (rules.length <= 3) return rules.map(({ number, text }) => block(labelled("rule", `${number}. ${text}`), 1))
+  const names = rules.map(({ number, text }) => `${number}. ${text.split(/[.,:] /)[0] ?? ""}`)
+  return [block(labelled("rules", names.join("; ")), 1, 0.5)]
+}
+
+const placesOf = (rules: readonly Rule[]): readonly string[] =>
+  rules.slice(0, rules.length <= 3 ? 3 : 1).map(({ path, line }) => `${path}:${line}`)

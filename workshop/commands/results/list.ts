@@ -1,0 +1,59 @@
+/** The list of all checks, group by group. */
+import { furtherRules } from "../../lib/core.ts"
+import { readSpec } from "../../lib/spec.ts"
+import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
+import { isWrong, type CheckOutcome } from "../../run/outcome.ts"
+import type { CheckInfo, Failure } from "../../suite/protocol.ts"
+import type { RunRecord } from "./run-record.ts"
+
+/** Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more. */
+export function formatGroups({ checks, decided, session }: RunRecord, from = 0): readonly string[] {
+  const further = furtherRules(readSpec(session.stage))
+  const goesFurther = ({ rules }: CheckInfo): boolean => rules.some((rule) => further.has(rule))
+  const groups = inGroups(checks)
+  const listed = (group: readonly CheckInfo[]): readonly CheckOutcome[] =>
+    group.flatMap(({ id }) => decided.get(id) ?? []).filter(({ failure }) => failure?.kind !== "load") // the summary has that
+  const open = groups.findIndex((group) => listed(group).length < group.length)
+  const complete = groups.slice(0, open === -1 ? undefined : open).map(listed)
+  const wrong = complete.flat().filter(isWrong)
+  return complete.slice(from).map((group) => {
+    const isOptional = group.every(goesFurther)
+    const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (further)" : ""}`
+    if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
+      const what = isOptional ? "optional. Until you write this part, our code is used" : "not written yet"
+      return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
+    }
+    const lines = group.map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
+    return [heading, ...lines].join("\n")
+  })
+}
+
+function inGroups(checks: readonly CheckInfo[]): readonly (readonly CheckInfo[])[] {
+  const groups: CheckInfo[][] = []
+  for (const check of checks) {
+    const last = groups.at(-1)
+    if (last?.[0]?.group === check.group) last.push(check)
+    else groups.push([check])
+  }
+  return groups
+}
+
+/** @param wrong  the failed checks. Only the first one that fails for a reason shows it */
+function formatLine({ id, title, failure }: CheckOutcome, note: string, wrong: readonly CheckOutcome[]): string {
+  const line = (sign: string, more = ""): string => `  ${sign} ${id.padEnd(7)}${wrap(title + note + more, 11)}`
+  if (!failure) return line(mark.pass)
+  if (failure.kind === "not-written") return line(mark.todo)
+  const first = wrong.find((other) => other.failure && reasonOf(other.failure) === reasonOf(failure))
+  if (first && first.id !== id) return line(mark.fail, dim(` (same as ${first.id})`))
+  return `${line(mark.fail)}\n${dim(" ".repeat(11) + wrap(clip(formatOneLine(failure), 3 * columns() - 38), 11))}`
+}
+
+/** The end of the line may be cut off, so the summary comes first. */
+function formatOneLine({ scenario, summary }: Failure): string {
+  return scenario === undefined ? summary : `${summary} (${scenario.replaceAll("\n", "; ")})`
+}
+
+/** A key for grouping failures caused by one bug: the same error in any scenario, or the same wrong result in the same scenario. */
+function reasonOf(failure: Failure): string {
+  return failure.kind === "broken" ? formatOneLine(failure) : failure.summary
+}

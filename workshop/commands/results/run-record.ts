@@ -1,0 +1,92 @@
+import { withoutOurFrames } from "../../lib/text/stack.ts"
+import { byId, type CheckOutcome, type Outcome } from "../../run/outcome.ts"
+import type { Listener, Part, Session } from "../../run/test-session.ts"
+import type { TypeProblem } from "../../run/type-check.ts"
+import type { CheckInfo } from "../../suite/protocol.ts"
+
+/** What the student's code printed in one check. */
+export interface Printed {
+  readonly lines: string[]
+  /** How many more lines it printed after these. */
+  leftOut: number
+}
+
+/** The lines that are kept for a check, unless it is the only one. */
+const maxLines = 1_000
+
+/** Everything that is known so far about one run of a suite. The list and the summary are views of it. */
+export class RunRecord {
+  readonly session: Session
+  readonly part: Part
+  /** The checks that passed before this run; `undefined` if there is nothing to compare with. */
+  readonly passedBefore: ReadonlySet<string> | undefined
+  /** The checks of this run, in the order in which they are listed. */
+  checks: readonly CheckInfo[] = []
+  readonly decided = new Map<string, CheckOutcome>()
+  /** The checks that are running, with the times at which they began. */
+  readonly running = new Map<CheckInfo, number>()
+  readonly printed = new Map<string, Printed>()
+  typeProblems: readonly TypeProblem[] = []
+  isOver = false
+
+  constructor(session: Session, part: Part) {
+    this.session = session
+    this.part = part
+    this.passedBefore = session.passed
+  }
+
+  /** The results so far. */
+  get outcome(): Outcome {
+    const { stage, subject } = this.session
+    return { stage, subject: subject.name, checks: [...this.decided.values()].toSorted(byId) }
+  }
+
+  /** Runs the suite and the type checker. `listener` is told of each event after it has been recorded. */
+  async fill(listener: Listener = {}): Promise<void> {
+    let types: Promise<unknown> | undefined
+    const checkTypes = (): Promise<unknown> =>
+      (types ??= this.session.typeProblems().then((problems) => (this.typeProblems = problems)))
+    const recording: Listener = {
+      ...listener,
+      onStart: (checks) => {
+        this.checks = checks
+      },
+      onBegin: (check) => {
+        this.running.set(check, performance.now())
+        this.printed.delete(check.id) // it may be a second try
+      },
+      onOutput: (text, id) => {
+        const theirs = withoutOurFrames(text)
+        if (this.part.inspect && /^(Debugger |For help, see|Waiting for the debugger|Starting inspector)/.test(text))
+          return // from Node
+        this.#keep(theirs, id)
+        listener.onOutput?.(theirs, id)
+      },
+      onLeftOut: (lines, id) => {
+        this.#printedIn(id).leftOut += lines
+      },
+      onCheck: (check, milliseconds) => {
+        for (const each of this.running.keys()) if (each.id === check.id) this.running.delete(each)
+        this.decided.set(check.id, check)
+        listener.onCheck?.(check, milliseconds)
+        checkTypes().catch(() => undefined) // not earlier, since it would delay the first result; awaited below
+      },
+    }
+    await this.session.run(recording, this.part)
+    await checkTypes()
+    this.isOver = true
+  }
+
+  #keep(text: string, id: string): void {
+    const printed = this.#printedIn(id)
+    for (const line of text.replace(/\r?\n$/, "").split(/\r?\n/))
+      if (this.checks.length === 1 || printed.lines.length < maxLines) printed.lines.push(line)
+      else printed.leftOut++
+  }
+
+  #printedIn(id: string): Printed {
+    const printed = this.printed.get(id) ?? { lines: [], leftOut: 0 }
+    this.printed.set(id, printed)
+    return printed
+  }
+}

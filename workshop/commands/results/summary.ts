@@ -1,0 +1,109 @@
+/** What a run comes down to, for one screen: what has changed, the first failure, what it printed, progress and the next step. */
+import { passedOf } from "../../lib/core.ts"
+import { folder } from "../../lib/stages.ts"
+import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
+import { bold, clip, columns, count, cyan, dim, formatSome, green, mark, red, yellow } from "../../lib/text/style.ts"
+import { doesNotLoad, isWrong, nextToFix, passes, splitOutcome, type CheckOutcome } from "../../run/outcome.ts"
+import { formatShare, formatSummary } from "../report.ts"
+import { failureBlocks } from "./failure.ts"
+import type { Printed, RunRecord } from "./run-record.ts"
+
+/** The failure to show. Optional parts may be left unwritten, unless their checks were asked for. */
+export function firstFailure({ outcome, part }: RunRecord): CheckOutcome | undefined {
+  return part.only.length === 0 && passes(outcome) ? undefined : nextToFix(outcome)
+}
+
+/** The summary up to the progress bar. @param maxPrinted  the most lines of the student's output to show */
+export function summaryBlocks(record: RunRecord, maxPrinted: number): readonly Block[] {
+  const { outcome } = record
+  const first = firstFailure(record)
+  const loads = !doesNotLoad(outcome)
+  const sections = [
+    loads ? changeBlocks(record) : [],
+    [...(first ? failureBlocks(first, outcome) : []), ...printedBlocks(record, first, maxPrinted)],
+    loads ? typeBlocks(record) : [],
+  ]
+  const shown = sections.filter((blocks) => blocks.length > 0).flatMap((blocks) => [...blocks, gap])
+  return [...shown, ...(loads ? [block([record.isOver ? formatProgressBar(record) : formatRunning(record)])] : [])]
+}
+
+function changeBlocks({ outcome, passedBefore }: RunRecord): readonly Block[] {
+  if (!passedBefore) return []
+  const mended = outcome.checks.filter(({ id, failure }) => !failure && !passedBefore.has(id))
+  const broken = outcome.checks.filter(({ id, failure }) => failure && passedBefore.has(id))
+  const describe = (checks: readonly CheckOutcome[], one: string, many: string): string => {
+    const [{ id, title } = { id: "", title: "" }] = checks
+    const text = checks.length === 1 ? `${id} ${one}: ${title}` : `${formatSome(checks.map(({ id }) => id))} ${many}`
+    return clip(text, columns() - 2)
+  }
+  const lines = [
+    ...(mended.length > 0 ? [`${mark.pass} ${green(describe(mended, "passes now", "pass now"))}`] : []),
+    ...(broken.length > 0 ? [`${mark.fail} ${red(describe(broken, "no longer passes", "no longer pass"))}`] : []),
+  ]
+  return lines.length > 0 ? [block(lines)] : []
+}
+
+const sizeOf = ({ lines, leftOut }: Printed): number => lines.length + leftOut
+
+/** The output of the check that failed, or else of the first check that has any. */
+function printedBlocks(
+  { checks, printed }: RunRecord,
+  first: CheckOutcome | undefined,
+  most: number,
+): readonly Block[] {
+  const { id = "" } = [first, ...checks].find((check) => check && printed.has(check.id)) ?? {}
+  const own = printed.get(id)
+  if (!own || most === 0) return []
+  const elsewhere = [...printed.values()].reduce((sum, each) => sum + sizeOf(each), -sizeOf(own))
+  // The last lines are closest to the failure. If they were not kept, the first ones are the next best.
+  const end = own.leftOut === 0 ? "last" : "first"
+  const some = <T>(all: readonly T[], size: number): readonly T[] =>
+    end === "last" ? all.slice(Math.max(0, all.length - size)) : all.slice(0, size)
+  const rows = own.lines.flatMap((line, number) => linesOf(line, columns() - 4).map((text) => ({ text, number })))
+  const shortenedTo = (size: number): readonly string[] => {
+    const shown = some(rows, size - 1)
+    const lines = new Set(shown.map(({ number }) => number)).size
+    const notes = [
+      ...(lines < sizeOf(own) ? [`${end} ${lines} of ${count(sizeOf(own), "line")}`] : []),
+      ...(elsewhere > 0 ? [`${elsewhere.toLocaleString("en-US")} more elsewhere`] : []),
+    ]
+    const heading = `│ printed in ${id}${notes.length === 0 ? "" : ` (${notes.join("; ")})`}:`
+    return [dim(heading), ...shown.map(({ text }) => `${dim("│")}   ${text}`)]
+  }
+  return [{ size: 1 + Math.min(rows.length, most), least: 3, weight: 2, shortenedTo }]
+}
+
+function typeBlocks({ typeProblems, session }: RunRecord): readonly Block[] {
+  if (typeProblems.length === 0) return []
+  const types = `${folder("projects", session.stage)}/contract.ts`
+  const title = clip(`${count(typeProblems.length, "type error")} (the types are in ${types})`, columns() - 2)
+  const lines = typeProblems.slice(0, 5).flatMap(({ file, line, message }) => {
+    return linesOf(`${file}:${line}: ${message}`, columns() - 4).map((text, i) => (i === 0 ? "  " : "    ") + text)
+  })
+  return [block([`${yellow("!")} ${title}`, ...lines], 3)]
+}
+
+function formatBar(share: number, width: number): string {
+  const full = Math.floor(share * width)
+  return cyan("━".repeat(full)) + dim("─".repeat(width - full))
+}
+
+function formatProgressBar({ outcome, part }: RunRecord): string {
+  const all = outcome.checks.map((check) => ({ ...check, passed: !check.failure }))
+  const isWhole = part.only.length === 0
+  const counted = isWhole ? splitOutcome(outcome).core : all
+  const text = isWhole ? formatSummary(outcome) : formatShare(all)
+  const width = Math.max(0, Math.min(30, columns() - text.length - 1))
+  return `${formatBar(passedOf(counted) / Math.max(1, counted.length), width)} ${bold(text)}`
+}
+
+/** One line that shows that the run goes on, and which check takes its time. */
+export function formatRunning({ checks, decided, running }: RunRecord): string {
+  if (checks.length === 0) return dim("starting …")
+  const [[check, since] = []] = running
+  const seconds = Math.floor((performance.now() - (since ?? 0)) / 1000)
+  const which = check ? ` · running ${check.id}${seconds > 0 ? ` for ${seconds} s` : ""}: ${check.title}` : ""
+  const failed = [...decided.values()].filter(isWrong).length
+  const done = `${decided.size} of ${checks.length} run${failed > 0 ? `, ${failed} failed` : ""}`
+  return dim(clip(done + which, columns() - 1))
+}

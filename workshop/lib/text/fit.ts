@@ -1,0 +1,73 @@
+/** Fits several blocks of text on one screen by shortening the longest. */
+import { stripVTControlCharacters } from "node:util"
+import { columns, count, dim } from "./style.ts"
+
+export interface Block {
+  /** The number of lines when it is shown in full. */
+  readonly size: number
+  /** The number of lines below which it says too little. */
+  readonly least: number
+  /** A block with twice the weight keeps twice as many lines. */
+  readonly weight: number
+  /** Returns exactly `size` lines. */
+  shortenedTo(size: number): readonly string[]
+}
+
+/** A block that loses its last lines. By default, it loses none. */
+export function block(lines: readonly string[], least = lines.length, weight = 1): Block {
+  const shortenedTo = (size: number): readonly string[] =>
+    lines.slice(0, size).map((line, i) => (i === size - 1 && size < lines.length ? withEllipsis(line) : line))
+  return { size: lines.length, least, weight, shortenedTo }
+}
+
+/** A block that loses lines in the middle, such as a list of steps: the start and the last steps matter most. */
+export function hollowBlock(lines: readonly string[], indent: number, weight: number): Block {
+  const shortenedTo = (size: number): readonly string[] => {
+    if (size === lines.length) return lines
+    const first = Math.ceil((size - 1) / 3)
+    const gap = " ".repeat(indent) + dim(`… ${count(lines.length - size + 1, "line")} …`)
+    return [...lines.slice(0, first), gap, ...lines.slice(lines.length - (size - 1 - first))]
+  }
+  return { size: lines.length, least: 3, weight, shortenedTo }
+}
+
+/** An empty line. It goes when the other blocks are down to two or three lines. */
+export const gap: Block = block([""], 0, 0.7)
+
+function withEllipsis(line: string): string {
+  const plain = stripVTControlCharacters(line)
+  return plain.length + 2 <= columns() ? `${line} ${dim("…")}` : `${plain.slice(0, columns() - 2)} …`
+}
+
+/** @returns at most `height` lines, and whether any text was left out */
+export function fit(blocks: readonly Block[], height: number): { lines: readonly string[]; isShortened: boolean } {
+  const shown = blocks.map((block) => ({ block, size: Math.min(block.size, height) }))
+  const excess = (): number => shown.reduce((sum, { size }) => sum + size, -height)
+  while (excess() > 0) {
+    const [longest] = shown
+      .filter(({ block, size }) => size > block.least)
+      .toSorted((a, b) => b.size / b.block.weight - a.size / a.block.weight)
+    if (!longest) break
+    longest.size--
+  }
+  const lines = shown.flatMap(({ block, size }) => block.shortenedTo(size)).slice(0, height)
+  return { lines, isShortened: excess() > 0 || shown.some(({ block, size }) => block !== gap && size < block.size) }
+}
+
+/** Splits text without colours into lines of at most `width` characters: between words if possible. */
+export function linesOf(text: string, width: number): readonly string[] {
+  const harmless = stripVTControlCharacters(text)
+    .replaceAll("\t", "  ")
+    .replace(/[\0-\x09\x0b-\x1f\x7f]/g, "")
+  return harmless.split("\n").flatMap((paragraph) => {
+    const lines: string[] = []
+    let at = 0
+    while (paragraph.length - at > width) {
+      const space = paragraph.slice(at, at + width + 1).lastIndexOf(" ")
+      const length = space > width / 4 ? space : width
+      lines.push(paragraph.slice(at, at + length))
+      at += length + (length === space ? 1 : 0)
+    }
+    return [...lines, paragraph.slice(at)]
+  })
+}

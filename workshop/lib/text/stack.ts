@@ -1,0 +1,30 @@
+import { join, normalize, sep } from "node:path"
+import { fileURLToPath } from "node:url"
+import { root, scratch } from "../stages.ts"
+
+/** `at name (PLACE:12:5)` or `at PLACE:12:5`. The place is a URL or an absolute path, and may contain spaces and parentheses. */
+const frame = /^\s*at (?:.*? \(|async )??((?:file:|[A-Za-z]:|\\\\|\/).+):(\d+):\d+\)?(?: \{|,)?$/
+
+/** The frames of a stack trace that are in a file, innermost first. */
+export function framesOf(stack: string): readonly { readonly file: string; readonly line: number }[] {
+  return stack.split("\n").flatMap((text) => {
+    const [, place, line] = frame.exec(text) ?? []
+    if (place === undefined) return []
+    return [{ file: normalize(place.startsWith("file:") ? fileURLToPath(place) : place), line: Number(line) }]
+  })
+}
+
+const anyFrame = /^\s+at .*(:\d+:\d+\)?|\((<anonymous>|native|index \d+)\))( \{|,)?$/
+const ourFolders = [scratch, ...["workshop", "tests", "solutions", "node_modules"].map((name) => join(root, name))]
+
+/** Removes the lines of any stack traces in `text` that a student cannot act on: those in our code and in Node's. */
+export function withoutOurFrames(text: string): string {
+  if (!text.includes("  at ")) return text
+  const isTheirs = (line: string): boolean =>
+    framesOf(line).some(({ file }) => !ourFolders.some((folder) => file.startsWith(folder + sep)))
+  const kept = text.split("\n").flatMap((line) => {
+    if (!anyFrame.test(line) || isTheirs(line)) return [line]
+    return line.endsWith("{") ? ["{"] : [] // an error's own properties follow its last frame
+  })
+  return kept.join("\n")
+}

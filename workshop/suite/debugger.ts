@@ -1,0 +1,56 @@
+/** Lets a debugger attach to a suite's process, and stops it in the student's own code. */
+import { findSourceMap } from "node:module"
+import { dirname, join, sep } from "node:path"
+import { fileURLToPath } from "node:url"
+import type { Debugger, Session } from "node:inspector"
+import { stages } from "../lib/stages.ts"
+import { settings } from "./settings.ts"
+
+/** The port on which debuggers look for Node. */
+const usualPort = 9229
+
+/** Blocks until a debugger has attached, unless an editor has started this process with one. `announce` is given its address. */
+export async function waitForDebugger(announce: (url: string) => void): Promise<void> {
+  const inspector = await import("node:inspector")
+  if (inspector.url() !== undefined) return
+  for (const port of [usualPort, 0]) if (inspector.url() === undefined) inspector.open(port) // the first may be in use
+  announce(inspector.url() ?? "")
+  inspector.waitForDebugger()
+}
+
+/**
+ * Stops at the next line that runs in the files that the student writes. The export that a check calls may be ours, as
+ * `step = compose(…)` is, so every one of their lines gets a breakpoint. All of these go when the first is reached.
+ */
+export async function stopInOwnCode(): Promise<void> {
+  const session = new (await import("node:inspector")).Session()
+  const scripts: Debugger.ScriptParsedEventDataType[] = []
+  session.connect()
+  session.on("Debugger.scriptParsed", ({ params }) => scripts.push(params))
+  session.once("Debugger.paused", () => {
+    session.post("Debugger.disable") // the student's debugger has its own session, and stays paused
+  })
+  session.post("Debugger.enable") // a session in the same thread answers at once
+  const bundles = dirname(settings().module) + sep
+  for (const script of scripts)
+    if (script.url.startsWith("file:") && fileURLToPath(script.url).startsWith(bundles)) breakIn(session, script)
+}
+
+function breakIn(session: Session, { url, scriptId, endLine }: Debugger.ScriptParsedEventDataType): void {
+  const { tree, kind, stage } = settings()
+  const folder = join(tree, kind, stages[stage - 1]?.name ?? "") + sep
+  const map = findSourceMap(url)
+  const isOwn = (line: number): boolean => {
+    const entry = map?.findEntry(line, Number.MAX_SAFE_INTEGER)
+    if (!entry || !("originalSource" in entry) || entry.generatedLine !== line) return false
+    const file = entry.originalSource.startsWith("file:") ? fileURLToPath(entry.originalSource) : ""
+    return file.startsWith(folder) && !file.startsWith(`${folder}given${sep}`)
+  }
+  for (let lineNumber = 0; lineNumber <= endLine; lineNumber++)
+    if (isOwn(lineNumber))
+      session.post("Debugger.setBreakpoint", { location: { scriptId, lineNumber } }, (error, set) => {
+        // A breakpoint on a line without code moves on, perhaps to another file.
+        if (!error && !isOwn(set.actualLocation.lineNumber))
+          session.post("Debugger.removeBreakpoint", { breakpointId: set.breakpointId })
+      })
+}

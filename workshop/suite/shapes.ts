@@ -1,0 +1,138 @@
+/** A contract's types, in a form that can be checked at run time and put into words. Data is described by zod schemas. */
+import * as z from "zod"
+
+export type Shape = z.ZodType | FunctionShape | PromiseShape | ObjectShape | ClassShape
+
+export interface FunctionShape {
+  readonly kind: "function"
+  readonly result: Shape
+  readonly isSampled: boolean
+}
+
+interface PromiseShape {
+  readonly kind: "promise"
+  readonly result: Shape
+}
+
+export type Members = Readonly<Record<string | symbol, Shape>>
+
+export interface ObjectShape {
+  readonly kind: "object"
+  /** What messages call the object, as in `server.close`. */
+  readonly name: string
+  readonly members: Members
+  /** Whether its methods' errors reach the caller as they are, not as failures. Needed if the caller is not just a check. */
+  readonly keepsErrors: boolean
+}
+
+interface ClassShape {
+  readonly kind: "class"
+  readonly members: Members
+}
+
+/** For a result that the contract ignores, and for data whose form the student chooses. */
+export const anything = z.unknown()
+
+/**
+ * A function.
+ * @param how  `sampled` is for functions that are called a million times. Only the first result in each check is examined, and the
+ *   last one if the check fails
+ */
+export function returns(result: Shape, how?: "sampled"): FunctionShape {
+  return { kind: "function", result, isSampled: how === "sampled" }
+}
+
+export const promiseOf = (result: Shape): Shape => ({ kind: "promise", result })
+
+/** An object with methods. Each member is examined when a check uses it. */
+export function objectWith(name: string, members: Members, { keepsErrors = false } = {}): ObjectShape {
+  return { kind: "object", name, members, keepsErrors }
+}
+
+export const classWith = (members: Members): Shape => ({ kind: "class", members })
+
+export const isData = (shape: Shape): shape is z.ZodType => !("kind" in shape)
+
+/** `a number or null`, `{ success, log }`, `a Promise of an array` */
+export function describeShape(shape: Shape): string {
+  if (isData(shape)) return describeData(shape)
+  switch (shape.kind) {
+    case "function":
+      return "a function"
+    case "class":
+      return "a class"
+    case "promise":
+      return shape.result === anything ? "a Promise" : `a Promise of ${describeShape(shape.result)}`
+    case "object":
+      return `{ ${Object.keys(shape.members).join(", ")} }`
+  }
+}
+
+function describeData(schema: z.core.$ZodType): string {
+  const { description } = z.globalRegistry.get(schema) ?? {}
+  if (description !== undefined) return description
+  if (schema instanceof z.ZodNullable) return `${describeData(schema.unwrap())} or null`
+  if (schema instanceof z.ZodOptional || schema instanceof z.ZodLazy) return describeData(schema.unwrap())
+  if (schema instanceof z.ZodObject) return `{ ${Object.keys(schema.shape).join(", ")} }`
+  if (schema instanceof z.ZodDiscriminatedUnion) {
+    const { discriminator } = schema.def
+    const kinds = schema.options.flatMap((option) => fieldOf(option, discriminator) ?? []).map(describeData)
+    return `an object whose \`${discriminator}\` is ${kinds.join(" or ")}`
+  }
+  if (schema instanceof z.ZodLiteral) return [...schema.values].map((value) => JSON.stringify(value)).join(" or ")
+  if (schema instanceof z.ZodEnum) return schema.options.map((value) => JSON.stringify(value)).join(" or ")
+  if (schema instanceof z.ZodNumber) {
+    const { minValue } = schema
+    const least = minValue !== null && minValue >= 0 ? ` (${minValue} or more)` : ""
+    return `${schema.format === "safeint" ? "a whole number" : "a number"}${least}`
+  }
+  const { type } = schema._zod.def
+  return words[type] ?? `a ${type}`
+}
+
+const words: Readonly<Record<string, string>> = {
+  array: "an array",
+  tuple: "an array",
+  record: "an object",
+  boolean: "true or false",
+  union: "JSON data", // what `z.json()` consists of
+}
+
+const fieldOf = (schema: z.core.$ZodType, key: PropertyKey): z.core.$ZodType | undefined =>
+  schema instanceof z.ZodObject ? (schema.shape[String(key)] as z.core.$ZodType | undefined) : undefined
+
+/** The first part of some data that does not fit its schema. */
+export interface Misfit {
+  /** Such as `effects[0].message`. Empty for the data as a whole. */
+  readonly path: string
+  readonly value: unknown
+  readonly expected: string
+}
+
+export function findMisfit(data: unknown, whole: z.ZodType): Misfit | undefined {
+  const [issue] = whole.safeParse(data).error?.issues ?? []
+  if (!issue) return undefined
+  let [path, value, schema]: [string, unknown, z.core.$ZodType] = ["", data, whole]
+  for (const key of issue.path) {
+    const part = partOf(schema, value, key)
+    if (!part) break
+    path += typeof key === "number" ? `[${key}]` : `${path === "" ? "" : "."}${String(key)}`
+    value = Reflect.get(Object(value), key)
+    schema = part
+  }
+  return { path, value, expected: describeData(schema) }
+}
+
+/** The schema for `value[key]`. */
+function partOf(schema: z.core.$ZodType, value: unknown, key: PropertyKey): z.core.$ZodType | undefined {
+  if (schema instanceof z.ZodNullable || schema instanceof z.ZodOptional || schema instanceof z.ZodLazy)
+    return partOf(schema.unwrap(), value, key)
+  if (schema instanceof z.ZodArray) return schema.element
+  if (schema instanceof z.ZodRecord) return schema.valueType
+  if (!(schema instanceof z.ZodDiscriminatedUnion)) return fieldOf(schema, key)
+  const { discriminator } = schema.def
+  const isMeant = (option: z.core.$ZodType): boolean =>
+    z.safeParse(fieldOf(option, discriminator) ?? z.never(), Reflect.get(Object(value), discriminator)).success
+  const meant = schema.options.find(isMeant)
+  return meant && fieldOf(meant, key)
+}
