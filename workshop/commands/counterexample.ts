@@ -25,11 +25,12 @@ export async function counterexample(outcome: Outcome, on: EarlierProjects): Pro
 
 /** Searches for a Figure 3 violation and saves the shortest one as a scene. @returns instructions for viewing the scene, if any */
 export function searchForScene(testing: Testing, raft: Raft, choice: Choice): readonly string[] {
-  const search = (): readonly string[] => {
-    const { found } = testing.search({ raft, servers: choice.servers, seed: 1, schedules: 2_000 })
+  const search = (schedules: number): readonly string[] => {
+    const { found } = testing.search({ raft, servers: choice.servers, seed: 1, schedules })
     if (!found || found.violation.what.includes("is not written yet")) return []
     if (!isDeterministic(testing, raft, found.schedule)) return []
     return saveSchedule(testing, raft, testing.shrink(raft, found.schedule), choice)
   }
-  return runWithin(search, timeLimit)?.value ?? []
+  if (choice.program !== undefined) return search(50) // a program must not be interrupted in the middle of a call
+  return runWithin(() => search(2_000), timeLimit)?.value ?? []
 }

@@ -56,7 +56,7 @@ const pythonBugs: readonly (readonly [what: string, options: string, story: RegE
   [
     "votes twice",
     "--seed 13",
-    /Election Safety: broken.* receives Ballot from/,
+    /Seed 13 breaks a rule.*Election Safety: broken.* receives Ballot from/,
     inRaft("self.backed in (None, sender) and ", ""),
   ],
   ["counts a vote twice", "--servers 5 --seed 80", /Leader Completeness: broken.*add --ordered/, ...countsTwice],
@@ -191,10 +191,15 @@ describe("the adapter is blamed, and the call named, if it", () => {
     ["replies in the wrong shape", /wrong shape.* at commit .*"start"/, inAdapter("decided + 1", "decided")],
     ["misspells a field", /Unrecognized key: "voted"/, inAdapter('"vote":', '"voted":')],
     ["hides a first snapshot", /committed 1 entries, but shows 0/, inAdapter("decided + 1", "decided + 2")],
+    [
+      "appends later",
+      /appends a command from an earlier `propose` .*"heartbeat"/,
+      inAdapter('self.peer.on_pulse()\n        elif call["call"] == "propose":\n            self.peer.submit(call["command"])', '[self.peer.submit(c) for c in vars(self).pop("held", [])]\n        elif call["call"] == "propose":\n            self.held = [call["command"]]'),
+    ],
     ["sends to nobody", /sends to "2"/, inAdapter('{"to": to,', '{"to": to[1] if to == "n2" else to,')],
     [
       "changes commands",
-      /shows the command as .*"propose"/,
+      /a command that nobody proposed.*"propose"/,
       inAdapter('submit(call["command"])', 'submit("!" + call["command"])'),
     ],
     [
@@ -204,7 +209,7 @@ describe("the adapter is blamed, and the call named, if it", () => {
     ],
   ])("%s", async ([, message, edit], context) => {
     const blamed = new RegExp(`the adapter is at fault, not the Raft: it .*${message.source}`)
-    await withProgram(python(context, edit), "search --schedules 1", 2, blamed)
+    await withProgram(python(context, edit), "search --schedules 3", 2, blamed)
   })
 
   test("is missing", async () => {

@@ -1,6 +1,9 @@
 import { createHash } from "node:crypto"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import type { Raft } from "../../projects/08-testing/contract.ts"
+import { linkRaft, linkTesting } from "../raft/link/link.ts"
+import { reference } from "../run/code-source.ts"
 import { Clone, prints, runHere } from "./clone.ts"
 
 /** Options for simulations that are short but still long enough to be useful. */
@@ -31,6 +34,8 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
 test("the first step that breaks a rule is reported, even if no Figure 3 property is violated", async () => {
   const story = /Election Safety: broken.*First broken rule, at action \d: One vote per term .* n\d voted for/
   await prints("search --bug vote-twice", 1, story)
+  const early = /Seed 1 breaks a rule. An accepted command .* Found no harm in 3 schedules /
+  await prints("search --schedules 3 --bug rep-repeated-command", 1, early)
   for (const args of [
     "search --schedules 20",
     "exhaust --servers 2 --terms 1 --entries 2 --messages 2",
@@ -89,6 +94,20 @@ test("a step that mutates its input, is not deterministic, or returns no state i
   clone.write(path, correct + "\nexport const = 1")
   await clone.prints("search --on reference", 2, /^workshop: projects\/07.*syntax error\) $/)
   clone.write(path, correct)
+})
+
+test("an exception comes with its file and line, and a copied log is not told as a change", async () => {
+  clone.solve("07-leader-election")
+  const path = "projects/07-leader-election/index.ts"
+  const correct = clone.read(path)
+  const line = correct.slice(0, correct.indexOf("const free =")).split("\n").length
+  clone.write(path, correct.replace("const free =", "if (node.log.entries.length > 0) throw new RangeError(); const free ="))
+  await clone.prints("search --on reference", 1, `RangeError: (at ${path}:${line})`)
+  clone.write(path, correct)
+  const { initialNode, step } = await linkRaft(reference)
+  const copying: Raft = { initialNode, step: (node, event) => structuredClone(step(node, event)) }
+  const story = (await linkTesting(reference)).explain(copying, { servers: 3, actions: [{ type: "timeout", server: "n1" }] })
+  expect(story).toContain("It starts an election in term 1; sends RequestVote to n2, n3.")
 })
 
 test("a simulation prints a timeline and the SHA-256 of its trace, which is the same in another process", async () => {

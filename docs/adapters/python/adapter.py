@@ -19,6 +19,7 @@ class Server:
 
     def __init__(self, id, servers, disk, maxEntries):
         self.done = {"send": [], "save": {}, "apply": [], "reset": False}
+        self.shown = []  # the log, as far as the workshop knows
         self.peer = raft.Peer(id, servers, self, disk, batch=maxEntries)
 
     # What the Raft calls. Each method only notes what it was asked to do.
@@ -52,11 +53,15 @@ class Server:
 
     def describe(self):
         done, self.done = self.done, {"send": [], "save": {}, "apply": [], "reset": False}
+        log = [(term, command) for term, command in self.peer.history]
+        keep = len(self.shown) if log[: len(self.shown)] == self.shown else 0
+        self.shown = log
         return {
             "role": type(self.peer.role).__name__.lower(),
             "term": self.peer.epoch,
             "vote": self.peer.backed,
-            "log": self.peer.history,  # a list of [term, command]
+            "keep": keep,
+            "log": log[keep:],
             "commit": self.peer.decided + 1,  # this Raft counts from 0, and the workshop wants the number of entries
             **done,
         }

@@ -3,7 +3,8 @@
 import type { Effect, Entry, Json, Log, Message, RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import { clip } from "../../lib/text/style.ts"
-import { AdapterError, parseJson, type Reply } from "./protocol.ts"
+import type { Commands } from "./commands.ts"
+import { AdapterError, type Reply } from "./protocol.ts"
 
 /** A program's message. It has a type, a sender, a receiver and a term like ours, but none of the other fields. */
 export type OpaqueMessage = Pick<Message, "type" | "from" | "to" | "term"> & {
@@ -13,23 +14,6 @@ export type OpaqueMessage = Pick<Message, "type" | "from" | "to" | "term"> & {
   /** With `--ordered`: counts the messages from one server to another. */
   readonly serial?: number
 }
-
-/** A program sees each command as a string that is not empty, since many Rafts take an empty one for a blank entry. */
-export const encode = (command: Json): string =>
-  typeof command === "string" && /^\w/.test(command) ? command : `=${JSON.stringify(command)}`
-
-/** Equal commands are the same object, because the properties compare whole logs after every change. */
-const decoded = new Map<string, Json>()
-
-/** Only a simulated client's request has to become an object again. The tools merely compare other commands. */
-export function decode(text: string | null): Json {
-  if (!text?.startsWith("={")) return text
-  const command = decoded.get(text) ?? (parseJson(text.slice(1)) as Json | undefined) ?? text
-  decoded.set(text, command)
-  return command
-}
-
-export const forgetCommands = (): void => decoded.clear()
 
 export function blankNode(id: ServerId, voters: readonly ServerId[]): RaftNode {
   const log = { base: { index: 0, term: 0 }, entries: [] }
@@ -45,9 +29,9 @@ export interface Observed {
 }
 
 /** @param event  `null` for a start  @throws AdapterError */
-export function observe(before: RaftNode, event: RaftEvent | null, call: string, reply: Reply): Observed {
+export function observe(before: RaftNode, event: RaftEvent | null, call: string, reply: Reply, commands: Commands): Observed {
   const { role, term, commit } = reply
-  const { log, added } = nextLog(before.log, call, reply)
+  const { log, added } = nextLog(before.log, call, reply, commands)
   requireConsistent(before, event === null, call, reply, log)
   const commitIndex = Math.min(commit, log.entries.length) // some Rafts learn of a commit before they have the entry
   // The tools apply what is committed. This never goes down, even where a Raft lets its commit index do so.
@@ -62,17 +46,20 @@ export const isFromLeader = (event: RaftEvent | null, term: number): event is Me
   event?.type === "AppendEntries" && event.term === term
 
 /** Returns the same log if nothing has changed, which lets the tools skip most checks. */
-function nextLog(log: Log, call: string, reply: Reply): { readonly log: Log; readonly added: readonly Entry[] } {
+function nextLog(log: Log, call: string, reply: Reply, commands: Commands): { readonly log: Log; readonly added: readonly Entry[] } {
   const [keep, rest, old] = [reply.keep ?? 0, reply.log ?? [], log.entries]
   if (keep > old.length) {
     const what = `keeps ${keep} entries, but has shown only ${old.length} since the server started`
     throw new AdapterError(call, what, "After `start`, show the whole log.")
   }
-  const differs = rest.findIndex(
-    ([term, text], i) => old[keep + i]?.term !== term || old[keep + i]?.command !== decode(text),
-  )
+  const differs = rest.findIndex(([term, text], i) => old[keep + i]?.term !== term || old[keep + i]?.command !== commands.decode(text))
   const same = differs === -1 ? rest.length : differs
-  const added = rest.slice(same).map(([term, text]) => ({ term, command: decode(text) }))
+  const added = rest.slice(same).map(([term, text]) => {
+    const command = commands.decode(text)
+    if (command !== undefined) return { term, command }
+    const what = `shows a command that nobody proposed: ${clip(JSON.stringify(text), 200)}`
+    throw new AdapterError(call, what, "In `log`, show each command exactly as it was proposed, and anything else as null.")
+  })
   if (added.length === 0 && keep + same === old.length) return { log, added }
   return { log: { ...log, entries: old.slice(0, keep + same).concat(added) }, added }
 }
@@ -96,15 +83,14 @@ function requireConsistent({ voters }: RaftNode, isStart: boolean, call: string,
   }
 }
 
-/** What happened to the entries and to a client's command. */
-export function effectsOnLog(before: RaftNode, event: RaftEvent, { node, added }: Observed): readonly Effect[] {
+/** What happened to the entries and to a client's command, if one was proposed. */
+export function effectsOnLog(before: RaftNode, proposed: Json | undefined, { node, added }: Observed): readonly Effect[] {
   const { entries } = node.log
   const applied = entries
     .slice(before.lastApplied, node.lastApplied)
     .map((entry, i): Effect => ({ type: "apply", index: before.lastApplied + 1 + i, entry }))
-  if (event.type !== "propose") return applied
-  const wanted = decode(encode(event.command))
-  const at = added.findIndex(({ command }) => command === wanted)
+  if (proposed === undefined) return applied
+  const at = added.findIndex(({ command }) => command === proposed)
   if (at === -1) return [{ type: "refused", leader: null }, ...applied]
   return [{ type: "accepted", index: entries.length - added.length + at + 1, term: node.currentTerm }, ...applied]
 }

@@ -3,8 +3,8 @@
 import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import type { Adapter, Past } from "./adapter.ts"
-import { blankNode, decode, effectsOnLog, encode, forgetCommands, isFromLeader, messagesOf } from "./observe.ts"
-import { observe, type Observed, type OpaqueMessage } from "./observe.ts"
+import { Commands } from "./commands.ts"
+import { blankNode, effectsOnLog, isFromLeader, messagesOf, observe, type Observed, type OpaqueMessage } from "./observe.ts"
 import { AdapterError, RaftError, type Call, type Disk, type Reply } from "./protocol.ts"
 
 /** What a Raft may rely on. */
@@ -46,6 +46,7 @@ export class ProgramRaft implements Raft {
   readonly #adapter: Adapter
   readonly #assumptions: Assumptions
   readonly #lives = new WeakMap<RaftNode, Life>()
+  #commands = new Commands()
 
   constructor(adapter: Adapter, assumptions: Assumptions) {
     this.#adapter = adapter
@@ -53,7 +54,7 @@ export class ProgramRaft implements Raft {
   }
 
   readonly initialNode = (id: ServerId, voters: readonly ServerId[]): RaftNode => {
-    forgetCommands()
+    this.#commands = new Commands()
     try {
       return this.#start(blankNode(id, voters), { disk: {}, sent: {}, heard: {} })
     } catch (error) {
@@ -71,15 +72,16 @@ export class ProgramRaft implements Raft {
 
   readonly step = (before: RaftNode, event: RaftEvent): Stepped => {
     const life = this.#lifeOf(before)
-    const request = callFor(before, event, life)
+    const request = callFor(before, event, life, this.#commands)
     if (request === null) {
       const effects = event.type === "propose" ? [{ type: "refused", leader: before.leader } as const] : []
       return { state: before, effects, because: [] }
     }
     return this.#adapter.call(life.past, request, (reply, past) => {
-      const seen = observe(before, event, past.call, reply)
-      const effects = [...effectsOnLog(before, event, seen)]
-      const refused = checkAppends(before, event, seen, effects, life.refused, past.call)
+      const seen = observe(before, event, past.call, reply, this.#commands)
+      const proposed = request.call === "propose" ? this.#commands.decode(request.command) : undefined
+      const effects = [...effectsOnLog(before, proposed, seen)]
+      const refused = refusedAfter(life.refused, proposed, seen, past.call)
       if (reply.reset ?? resetsByFigure2(before, event, seen.node)) effects.push({ type: "resetElectionTimer" })
       const sent = { ...life.sent }
       for (const message of messagesOf(seen.node, reply)) {
@@ -95,7 +97,7 @@ export class ProgramRaft implements Raft {
         heard,
         refused,
         ...diskAfter(life.disk, reply),
-        ...applying(life.applied, seen.node, reply),
+        ...applying(life.applied, seen.node, reply, this.#commands),
       }
       return { state: this.#with(seen.node, next), effects, because: [] }
     })
@@ -108,14 +110,14 @@ export class ProgramRaft implements Raft {
 
   #start(blank: RaftNode, { disk, sent, heard }: Pick<Life, "disk" | "sent" | "heard">): RaftNode {
     return this.#adapter.call(null, startCall(blank.id, blank.voters, disk), (reply, past) => {
-      const { node } = observe(blank, null, past.call, reply)
+      const { node } = observe(blank, null, past.call, reply, this.#commands)
       return this.#with(node, {
         past,
         sent,
         heard,
         refused: [],
         ...diskAfter(disk, reply),
-        ...applying(0, node, reply),
+        ...applying(0, node, reply, this.#commands),
       })
     })
   }
@@ -151,14 +153,14 @@ function startCall(id: ServerId, servers: readonly ServerId[], disk: Disk): Call
  * Returns `null` if the server is not to see the event. In many designs, a follower has no heartbeat timer and a leader no
  * election timer, and a follower may pass a command on to the leader, which clients here would take for a refusal.
  */
-function callFor({ id, role }: RaftNode, event: RaftEvent, { heard }: Life): Call | null {
+function callFor({ id, role }: RaftNode, event: RaftEvent, { heard }: Life, commands: Commands): Call | null {
   switch (event.type) {
     case "electionTimeout":
       return role === "leader" ? null : { call: "timeout", id }
     case "heartbeatTimeout":
       return role === "leader" ? { call: "heartbeat", id } : null
     case "propose":
-      return role === "leader" ? { call: "propose", id, command: encode(event.command) } : null
+      return role === "leader" ? { call: "propose", id, command: commands.encode(event.command) } : null
     default:
       if ("serial" in event && Number(event.serial) <= (heard[event.from] ?? 0)) return null
       return { call: "receive", id, from: event.from, body: "body" in event ? event.body : null }
@@ -177,12 +179,13 @@ function resetsByFigure2(before: RaftNode, event: RaftEvent, { role, currentTerm
 }
 
 /** Compares the commands that the Raft has applied with the committed commands that come next in its log. */
-function applying(applied: number, node: RaftNode, { apply }: Reply): Pick<Life, "applied" | "misapplied"> {
+function applying(applied: number, node: RaftNode, { apply }: Reply, commands: Commands): Pick<Life, "applied" | "misapplied"> {
   const { id, log, commitIndex } = node
   for (const text of apply ?? []) {
+    if (text === null) continue
     while (log.entries[applied]?.command === null) applied++
     const next = applied < commitIndex ? log.entries[applied] : undefined
-    if (next?.command !== decode(text)) {
+    if (!next || next.command !== commands.decode(text)) {
       const due = next
         ? `the next command is ${JSON.stringify(next.command)}, in entry ${applied + 1}`
         : `it has no committed command left to apply: its commit index is ${commitIndex}`
@@ -194,25 +197,12 @@ function applying(applied: number, node: RaftNode, { apply }: Reply): Pick<Life,
 }
 
 /**
- * A client is told that its command was refused unless it appears in the log at once and unchanged. If it appeared later, the
+ * A client is told that its command was refused unless it appears in the log at once. If it appeared later, the
  * Raft would be blamed for running a refused command. @returns the commands refused so far
  */
-function checkAppends(
-  before: RaftNode,
-  event: RaftEvent,
-  { node, added }: Observed,
-  effects: readonly Effect[],
-  refused: readonly Json[],
-  call: string,
-): readonly Json[] {
-  if (node.role !== "leader" || before.role !== "leader") return []
-  if (event.type !== "propose") {
-    if (!added.some(({ command }) => refused.includes(command))) return refused
-    throw new AdapterError(call, "appends a command from an earlier `propose`", "Let a leader append before you reply.")
-  }
-  if (effects[0]?.type === "accepted") return refused
-  const other = added.find(({ command }) => command !== null)
-  if (!other) return [...refused, decode(encode(event.command))]
-  const what = `shows the command as ${JSON.stringify(other.command)}`
-  throw new AdapterError(call, what, "In `log`, show each command exactly as it was proposed.")
+function refusedAfter(refused: readonly Json[], proposed: Json | undefined, { node, added }: Observed, call: string): readonly Json[] {
+  if (node.role !== "leader") return []
+  if (proposed !== undefined) return added.some(({ command }) => command === proposed) ? refused : [...refused, proposed]
+  if (!added.some(({ command }) => refused.includes(command))) return refused
+  throw new AdapterError(call, "appends a command from an earlier `propose`", "Let a leader append before you reply.")
 }

@@ -32,7 +32,7 @@ const reply = z.strictObject({
   keep: natural.nullish(),
   log: z.array(z.tuple([z.int(), z.string().nullable()], "Expected [term, command]")).nullable(),
   commit: natural,
-  apply: z.array(z.string()).nullish(),
+  apply: z.array(z.string().nullable()).nullish(),
   save: z.record(z.string(), z.unknown()).nullish(),
   send: z.array(message).nullish(),
   reset: z.boolean().nullish(),
@@ -75,7 +75,7 @@ export function parseReply(call: string, line: string): Reply {
   return data
 }
 
-export function parseJson(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {

@@ -1,0 +1,18 @@
+import type { Json } from "../../../projects/03-planning/contract.ts"
+
+/** The commands proposed to one cluster, and the strings that stand for them in an adapter. */
+export class Commands {
+  readonly #byText = new Map<string, Json>()
+
+  /** The string is never empty, since many Rafts take an empty command for a blank entry. */
+  encode(command: Json): string {
+    const text = typeof command === "string" && /^\w/.test(command) ? command : `=${JSON.stringify(command)}`
+    if (!this.#byText.has(text)) this.#byText.set(text, command ?? text) // in a log, `null` is a blank entry
+    return text
+  }
+
+  /** Returns `undefined` for a string that was never proposed. Equal commands are the same object, so logs compare quickly. */
+  decode(text: string | null): Json | undefined {
+    return text === null ? null : this.#byText.get(text)
+  }
+}
