@@ -9,6 +9,7 @@ import { writeFiles } from "../lib/files.ts"
 import { browserPath } from "../raft/lab/browser-path.ts"
 import { staticLabFiles } from "../raft/lab/page-files.ts"
 import { Clone, patience } from "./clone.ts"
+import { isInstalled } from "./fixtures.ts"
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
 
@@ -222,6 +223,21 @@ inBrowser("the live cluster: clients detect the data loss when buggy servers are
   await other.close()
   cluster.kill("SIGINT")
   await once(cluster, "exit")
+})
+
+inBrowser("a Raft of another design is shown with its own messages", async ({ skip }) => {
+  skip(!isInstalled("python3", "--version"), "needs Python")
+  const own = clone.start("lab", "--program", "python3 docs/adapters/python/adapter.py", "--no-open")
+  const other = await open(await addressOf(own))
+  for (const action of ["t1", "V12", "v21", "p1"]) await other.locator(`#do-${action}`).click()
+  await says(/n1: Sync/, other)
+  await says(/the program python3/, other)
+  expect(await other.locator("#lane-n1 .log").innerText()).toContain("x=1")
+  expect(await other.locator("body").innerText()).not.toMatch(/undefined|NaN/)
+  if (process.env.SHOT) await other.screenshot({ path: process.env.SHOT })
+  await other.close()
+  own.kill("SIGINT")
+  await once(own, "exit")
 })
 
 inBrowser("the page is accessible, and requests from other sites are rejected", async () => {

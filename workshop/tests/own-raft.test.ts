@@ -194,7 +194,10 @@ describe("the adapter is blamed, and the call named, if it", () => {
     [
       "appends later",
       /appends a command from an earlier `propose` .*"heartbeat"/,
-      inAdapter('self.peer.on_pulse()\n        elif call["call"] == "propose":\n            self.peer.submit(call["command"])', '[self.peer.submit(c) for c in vars(self).pop("held", [])]\n        elif call["call"] == "propose":\n            self.held = [call["command"]]'),
+      inAdapter(
+        'self.peer.on_pulse()\n        elif call["call"] == "propose":\n            self.peer.submit(call["command"])',
+        '[self.peer.submit(c) for c in vars(self).pop("held", [])]\n        elif call["call"] == "propose":\n            self.held = [call["command"]]',
+      ),
     ],
     ["sends to nobody", /sends to "2"/, inAdapter('{"to": to,', '{"to": to[1] if to == "n2" else to,')],
     [

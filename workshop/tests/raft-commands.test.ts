@@ -101,12 +101,18 @@ test("an exception comes with its file and line, and a copied log is not told as
   const path = "projects/07-leader-election/index.ts"
   const correct = clone.read(path)
   const line = correct.slice(0, correct.indexOf("const free =")).split("\n").length
-  clone.write(path, correct.replace("const free =", "if (node.log.entries.length > 0) throw new RangeError(); const free ="))
+  clone.write(
+    path,
+    correct.replace("const free =", "if (node.log.entries.length > 0) throw new RangeError(); const free ="),
+  )
   await clone.prints("search --on reference", 1, `RangeError: (at ${path}:${line})`)
   clone.write(path, correct)
   const { initialNode, step } = await linkRaft(reference)
   const copying: Raft = { initialNode, step: (node, event) => structuredClone(step(node, event)) }
-  const story = (await linkTesting(reference)).explain(copying, { servers: 3, actions: [{ type: "timeout", server: "n1" }] })
+  const story = (await linkTesting(reference)).explain(copying, {
+    servers: 3,
+    actions: [{ type: "timeout", server: "n1" }],
+  })
   expect(story).toContain("It starts an election in term 1; sends RequestVote to n2, n3.")
 })
 

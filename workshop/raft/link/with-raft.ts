@@ -36,7 +36,9 @@ export async function withRaft<T, Tools extends object>(
   } catch (error) {
     if (!(error instanceof Error) || error.name !== "NotImplemented") throw error
     // Without --on mine, the function is filled in, unless it is in another language.
-    throw new UsageError(`${error.message}. To use ours, ${options.on === "mine" ? "omit --on mine" : "use --subject solutions"}`)
+    throw new UsageError(
+      `${error.message}. To use ours, ${options.on === "mine" ? "omit --on mine" : "use --subject solutions"}`,
+    )
   } finally {
     chosen.program?.close()
   }

@@ -3,7 +3,7 @@
 import { join } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
-import { Links } from "../../languages/pipe/link.ts"
+import { Links, type Command } from "../../languages/pipe/link.ts"
 import { describeFault, Pipe, type Fault, type Limits } from "../../languages/pipe/pipe.ts"
 import { root } from "../../lib/stages.ts"
 import { clip } from "../../lib/text/style.ts"
@@ -25,7 +25,7 @@ const longestKept = 4_000
 const longestRepeated = 1_000
 
 const advice: Readonly<Record<Fault["kind"], string>> = {
-  missing: "Check the command.",
+  missing: "Check the command. On Windows, a script such as npx needs `cmd /c` before it.",
   exited: "Its own output, above, may say why. It should catch the Raft's exceptions, and reply with `error`.",
   stuck:
     "Does it end each reply with a line break, and flush its output? If so, send it this call in a debugger: something loops or waits.",
@@ -42,7 +42,7 @@ export class Adapter {
   #fault: AdapterError | undefined
 
   constructor(command: string, limits: Limits = { start: 60, reply: 5 }) {
-    this.#pipe = new Pipe(this.#links.open(command, process.cwd()))
+    this.#pipe = new Pipe(this.#links.open(parseCommand(command), process.cwd()))
     this.#limits = limits
   }
 
@@ -109,6 +109,14 @@ export class Adapter {
       if (reply !== null && reply !== line) requireSame(call, i, outcomeOf(call, reply), outcomeOf(call, line))
     }
   }
+}
+
+/** Plain words and quotes need no shell. Without one in between, Windows can end the program when the workshop ends. */
+function parseCommand(line: string): Command {
+  const words = line.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []
+  const bare = line.replace(/"[^"$%]*"|'[^']*'/g, "")
+  const needsShell = /^\s*\w+=|[&|<>;$%*?()`"']|\s~|^~|\\\s/.test(bare)
+  return needsShell ? line : words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2"))
 }
 
 function beginningOf(past: Past): Past {

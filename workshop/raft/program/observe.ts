@@ -29,7 +29,13 @@ export interface Observed {
 }
 
 /** @param event  `null` for a start  @throws AdapterError */
-export function observe(before: RaftNode, event: RaftEvent | null, call: string, reply: Reply, commands: Commands): Observed {
+export function observe(
+  before: RaftNode,
+  event: RaftEvent | null,
+  call: string,
+  reply: Reply,
+  commands: Commands,
+): Observed {
   const { role, term, commit } = reply
   const { log, added } = nextLog(before.log, call, reply, commands)
   requireConsistent(before, event === null, call, reply, log)
@@ -46,19 +52,30 @@ export const isFromLeader = (event: RaftEvent | null, term: number): event is Me
   event?.type === "AppendEntries" && event.term === term
 
 /** Returns the same log if nothing has changed, which lets the tools skip most checks. */
-function nextLog(log: Log, call: string, reply: Reply, commands: Commands): { readonly log: Log; readonly added: readonly Entry[] } {
+function nextLog(
+  log: Log,
+  call: string,
+  reply: Reply,
+  commands: Commands,
+): { readonly log: Log; readonly added: readonly Entry[] } {
   const [keep, rest, old] = [reply.keep ?? 0, reply.log ?? [], log.entries]
   if (keep > old.length) {
     const what = `keeps ${keep} entries, but has shown only ${old.length} since the server started`
     throw new AdapterError(call, what, "After `start`, show the whole log.")
   }
-  const differs = rest.findIndex(([term, text], i) => old[keep + i]?.term !== term || old[keep + i]?.command !== commands.decode(text))
+  const differs = rest.findIndex(
+    ([term, text], i) => old[keep + i]?.term !== term || old[keep + i]?.command !== commands.decode(text),
+  )
   const same = differs === -1 ? rest.length : differs
   const added = rest.slice(same).map(([term, text]) => {
     const command = commands.decode(text)
     if (command !== undefined) return { term, command }
     const what = `shows a command that nobody proposed: ${clip(JSON.stringify(text), 200)}`
-    throw new AdapterError(call, what, "In `log`, show each command exactly as it was proposed, and anything else as null.")
+    throw new AdapterError(
+      call,
+      what,
+      "In `log`, show each command exactly as it was proposed, and anything else as null.",
+    )
   })
   if (added.length === 0 && keep + same === old.length) return { log, added }
   return { log: { ...log, entries: old.slice(0, keep + same).concat(added) }, added }
@@ -84,7 +101,11 @@ function requireConsistent({ voters }: RaftNode, isStart: boolean, call: string,
 }
 
 /** What happened to the entries and to a client's command, if one was proposed. */
-export function effectsOnLog(before: RaftNode, proposed: Json | undefined, { node, added }: Observed): readonly Effect[] {
+export function effectsOnLog(
+  before: RaftNode,
+  proposed: Json | undefined,
+  { node, added }: Observed,
+): readonly Effect[] {
   const { entries } = node.log
   const applied = entries
     .slice(before.lastApplied, node.lastApplied)

@@ -4,7 +4,15 @@ import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../..
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import type { Adapter, Past } from "./adapter.ts"
 import { Commands } from "./commands.ts"
-import { blankNode, effectsOnLog, isFromLeader, messagesOf, observe, type Observed, type OpaqueMessage } from "./observe.ts"
+import {
+  blankNode,
+  effectsOnLog,
+  isFromLeader,
+  messagesOf,
+  observe,
+  type Observed,
+  type OpaqueMessage,
+} from "./observe.ts"
 import { AdapterError, RaftError, type Call, type Disk, type Reply } from "./protocol.ts"
 
 /** What a Raft may rely on. */
@@ -179,7 +187,12 @@ function resetsByFigure2(before: RaftNode, event: RaftEvent, { role, currentTerm
 }
 
 /** Compares the commands that the Raft has applied with the committed commands that come next in its log. */
-function applying(applied: number, node: RaftNode, { apply }: Reply, commands: Commands): Pick<Life, "applied" | "misapplied"> {
+function applying(
+  applied: number,
+  node: RaftNode,
+  { apply }: Reply,
+  commands: Commands,
+): Pick<Life, "applied" | "misapplied"> {
   const { id, log, commitIndex } = node
   for (const text of apply ?? []) {
     if (text === null) continue
@@ -200,9 +213,15 @@ function applying(applied: number, node: RaftNode, { apply }: Reply, commands: C
  * A client is told that its command was refused unless it appears in the log at once. If it appeared later, the
  * Raft would be blamed for running a refused command. @returns the commands refused so far
  */
-function refusedAfter(refused: readonly Json[], proposed: Json | undefined, { node, added }: Observed, call: string): readonly Json[] {
+function refusedAfter(
+  refused: readonly Json[],
+  proposed: Json | undefined,
+  { node, added }: Observed,
+  call: string,
+): readonly Json[] {
   if (node.role !== "leader") return []
-  if (proposed !== undefined) return added.some(({ command }) => command === proposed) ? refused : [...refused, proposed]
+  if (proposed !== undefined)
+    return added.some(({ command }) => command === proposed) ? refused : [...refused, proposed]
   if (!added.some(({ command }) => refused.includes(command))) return refused
   throw new AdapterError(call, "appends a command from an earlier `propose`", "Let a leader append before you reply.")
 }
