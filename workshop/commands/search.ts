@@ -64,8 +64,10 @@ export async function search(options: RandomOptions): Promise<boolean> {
     }
     refuseUnwritten(found.violation)
     const isLaw = testing.laws.some(({ name }) => name === found.violation.property)
-    const where = isLaw ? `no harm in ${summary}, but the rule is broken` : `in ${summary}`
-    print(wrapForTerminal(`${bold(red("Found"))} ${where}, with seed ${found.seed}.`))
+    const where = isLaw
+      ? `the broken rule with seed ${found.seed}, but no harm from it in ${summary}`
+      : `in ${summary}, with seed ${found.seed}`
+    print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
     printFound(chosen, testing, found, options)
     print(`${dim("To reproduce:")} ${cyan(command(`--seed ${found.seed}${isLaw ? " --schedules 1" : ""}`))}`)
     return false

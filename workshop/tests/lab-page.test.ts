@@ -234,7 +234,6 @@ inBrowser("a Raft of another design is shown with its own messages", async ({ sk
   await says(/the program python3/, other)
   expect(await other.locator("#lane-n1 .log").innerText()).toContain("x=1")
   expect(await other.locator("body").innerText()).not.toMatch(/undefined|NaN/)
-  if (process.env.SHOT) await other.screenshot({ path: process.env.SHOT })
   await other.close()
   own.kill("SIGINT")
   await once(own, "exit")

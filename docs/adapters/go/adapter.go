@@ -114,7 +114,7 @@ func start(c call) *server {
 	s.node = must(raft.NewRawNode(&raft.Config{
 		ID: must(strconv.ParseUint(c.ID[1:], 10, 64)), Storage: s.storage,
 		ElectionTick: 1 << 30, HeartbeatTick: 1, // so the library's own random election timer never fires
-		MaxSizePerMsg:            (c.MaxEntries - 1) * 25, // in bytes; 0 means one entry
+		MaxSizePerMsg:            (c.MaxEntries - 1) * 1000, // in bytes; 0 means one entry
 		MaxCommittedSizePerReady: 1 << 20, MaxInflightMsgs: 256,
 	}))
 	return s
