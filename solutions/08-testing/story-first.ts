@@ -7,6 +7,8 @@ export interface Laws {
   readonly laws: readonly Law[]
   /** How many steps are checked against the laws. Checking is slow, and broken laws tend to show up early anyway. */
   readonly watchedSteps: number
+  /** Checked along with project 8's own. */
+  readonly moreProperties?: readonly Property[]
 }
 
 /** Looks for the given properties (by default, project 8's). `found` is `null` when it finds nothing. */
@@ -19,6 +21,7 @@ type Search<Result> = (raft: Raft, wanted: { readonly properties?: readonly Prop
  */
 function storyFirst<Result extends { readonly found: unknown }>(
   { laws, watchedSteps }: Laws,
+  first: Parameters<Search<Result>>[1],
   raft: Restartable,
   search: Search<Result>,
   onBroken?: (violation: Violation) => void,
@@ -46,39 +49,48 @@ function storyFirst<Result extends { readonly found: unknown }>(
       },
     }),
   }
-  const result = search(watched, {})
+  const result = search(watched, first)
   return result.found !== null || broken === null ? result : search(raft, { properties: laws })
 }
 
 /** Wraps any project 8 implementation so that it also looks for broken laws, unless the caller specifies the properties. */
 export function withLaws(tools: Project, chosen: Laws = { laws: courseLaws, watchedSteps: 50_000 }) {
-  const { laws } = chosen
+  const { laws, moreProperties } = chosen
+  const usual = moreProperties ? [...tools.properties, ...moreProperties] : tools.properties
+  const first = moreProperties ? { properties: usual } : {}
   const brokenBy = (raft: Raft, schedule: Schedule): readonly Property[] =>
-    tools.replay(raft, schedule).violation ? tools.properties : laws
+    tools.replay(raft, schedule, usual).violation ? usual : laws
   const lawful: Project = {
     ...tools,
+    properties: usual,
     search: (options) =>
       options.properties
         ? tools.search(options)
-        : storyFirst(chosen, options.raft, (raft, wanted) => tools.search({ ...options, raft, ...wanted })),
+        : storyFirst(chosen, first, options.raft, (raft, wanted) => tools.search({ ...options, raft, ...wanted })),
     exhaust: (options) =>
       options.properties
         ? tools.exhaust(options)
-        : storyFirst(chosen, options.raft, (raft, wanted) => tools.exhaust({ ...options, raft, ...wanted })),
+        : storyFirst(chosen, first, options.raft, (raft, wanted) => tools.exhaust({ ...options, raft, ...wanted })),
     replay: (raft, schedule, properties = brokenBy(raft, schedule)) => tools.replay(raft, schedule, properties),
     shrink: (raft, schedule, properties = brokenBy(raft, schedule)) => tools.shrink(raft, schedule, properties),
     explain: (raft, schedule, properties = brokenBy(raft, schedule)) =>
-      `${tools.explain(raft, schedule, properties)}${firstBroken(tools, laws, raft, schedule)}`,
+      `${tools.explain(raft, schedule, properties)}${firstBroken(tools, usual, laws, raft, schedule)}`,
   }
-  return { ...lawful, laws, storyFirst: storyFirst.bind(null, chosen) }
+  return { ...lawful, laws, storyFirst: storyFirst.bind(null, chosen, first) }
 }
 
 /** Describes the first step that breaks a law. That step often comes long before there are two leaders or an entry is lost. */
-function firstBroken({ replay }: Project, laws: readonly Law[], raft: Raft, schedule: Schedule): string {
+function firstBroken(
+  { replay }: Project,
+  usual: readonly Property[],
+  laws: readonly Law[],
+  raft: Raft,
+  schedule: Schedule,
+): string {
   const { violation, schedule: taken } = replay(raft, schedule, laws)
   if (!violation || !laws.some(({ name }) => name === violation.property)) return "" // a step threw an error
   const { property, what } = violation
-  if (!replay(raft, schedule).violation)
+  if (!replay(raft, schedule, usual).violation)
     return "\nThis breaks a rule of Raft, although the properties of Figure 3 still hold.\n"
   return `\nFirst broken rule, at action ${String(taken.actions.length)}: ${property}: ${what}.\n`
 }

@@ -37,7 +37,10 @@ export function formatAction(action: Action): string {
 
 /** A short description of a message, without its receiver. */
 export function formatMessage(message: Message): string {
-  return `${nameOf(message)} from ${message.from} (term ${String(message.term)}, ${details(message)})`
+  const term = `term ${String(message.term)}`
+  // A program's message need not carry a term: we only know its sender's.
+  const about = "text" in message ? `sent in ${term}; ${String(message.text)}` : `${term}, ${details(message)}`
+  return `${nameOf(message)} from ${message.from} (${about})`
 }
 
 /** A Raft behind `--program` has its own names for its messages, and describes them itself. */
@@ -46,7 +49,6 @@ function nameOf(message: Message): string {
 }
 
 function details(message: Message): string {
-  if ("text" in message) return String(message.text)
   switch (message.type) {
     case "AppendEntries": {
       const { prevLogIndex, prevLogTerm, entries } = message

@@ -35,8 +35,9 @@ export function printStoppedEarly(command: string): void {
 }
 
 /** Reports a broken law while the search for its consequences goes on. */
-export function printBrokenLaw({ property, what }: Violation, seed: number): void {
+export function printBrokenLaw({ property, what }: Violation, seed: number, program: Program | undefined): void {
   printWarning(`Seed ${seed} breaks a rule. ${property}: ${what}.`)
+  program?.adviceFor(property, []).forEach(printWarning)
 }
 
 /** For a program in which nothing was found: says what that does and does not mean. */

@@ -39,7 +39,8 @@ export async function search(options: RandomOptions): Promise<boolean> {
     const { found, never } = testing.storyFirst(
       chosen.raft,
       (raft, { properties }) => {
-        if (properties) return testing.search({ raft, servers, seed: lawSeed, schedules: 1, properties })
+        if (properties === testing.laws)
+          return testing.search({ raft, servers, seed: lawSeed, schedules: 1, properties })
         const onProgress: SearchOptions["onProgress"] = (progress) => {
           current = seed + progress.schedules
           line.show(() => `… ${formatProgress(progress, performance.now() - started)}`)
@@ -50,8 +51,8 @@ export async function search(options: RandomOptions): Promise<boolean> {
       },
       (violation) => {
         line.clear()
-        printBrokenLaw(violation, (lawSeed = current))
-        print(`  ${dim("Looking for the harm that this can do…")}`)
+        printBrokenLaw(violation, (lawSeed = current), chosen.program)
+        print(`  ${dim("The search goes on, to see whether that does harm…")}`)
       },
     )
     line.clear()
@@ -159,7 +160,7 @@ function printFound(
   const took = ((performance.now() - started) / 1000).toFixed(2)
   print(`Shrunk from ${count(found.schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
   print(wrapForTerminal(testing.explain(raft, smallest)))
-  program?.adviceFor(smallest).forEach(printWarning)
+  program?.adviceFor(property, smallest.actions).forEach(printWarning)
   saveSchedule(testing, raft, smallest, options).forEach(print)
 }
 

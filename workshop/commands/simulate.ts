@@ -60,11 +60,13 @@ export async function simulate(options: SimulateOptions): Promise<boolean> {
       chosen.raft,
       (raft, wanted) => {
         const run = runner(simulation, raft, options, wanted, onTime)
-        return untilFailure && !wanted.properties ? trySeeds(run, seed, effort, notLive === null) : tryOne(run(lawSeed))
+        return untilFailure && wanted.properties !== testing.laws
+          ? trySeeds(run, seed, effort, notLive === null)
+          : tryOne(run(lawSeed))
       },
       (violation) => {
         line.clear()
-        printBrokenLaw(violation, (lawSeed = current))
+        printBrokenLaw(violation, (lawSeed = current), chosen.program)
       },
     )
     line.clear()
@@ -83,8 +85,10 @@ export async function simulate(options: SimulateOptions): Promise<boolean> {
     if (untilFailure) print(`${red(bold("Found"))} with seed ${last.seed}, after ${formatEffort(tried, started)}.\n`)
     show(last, trace, again, notLive)
     if (found === null) printCoverage(chosen.program)
+    if (found === null && chosen.program)
+      printWarning("This was a single run. `search` finds many bugs that it misses.")
     const scene = found?.simulated.violation ? searchForScene(testing, chosen.raft, options) : []
-    if (scene.length > 0) print("A search also finds a violation.")
+    if (scene.length > 0) print("A search also finds a violation, which may have another cause.")
     scene.forEach(print)
     return found === null
   })

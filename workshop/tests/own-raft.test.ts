@@ -74,6 +74,12 @@ const pythonBugs: readonly (readonly [what: string, options: string, story: RegE
     inAdapter("batch=maxEntries", "batch=1000"),
   ],
   [
+    "commits alone",
+    "",
+    /A committed entry is on a majority .*: broken.* only on n\d/,
+    inRaft("[-self.majority]", "[-1]"),
+  ],
+  [
     "applies a command twice",
     "--schedules 3",
     /applied in order, each once .*: broken.* applied "/,
@@ -100,7 +106,12 @@ describe("the Python adapter", () => {
   test("raises no alarm, and the verdict says what was tested", async (context) => {
     const program = python(context)
     await withProgram(program, "search --schedules 10", 0, /Tested: .*forgotten votes.*Not tested: - your own timers/)
-    await withProgram(program, "simulate --servers 3 --seconds 2", 0, /Safe and linearizable.*Not tested/)
+    await withProgram(
+      program,
+      "simulate --servers 3 --seconds 2",
+      0,
+      /Safe and linearizable.*Not tested: - a change of leader.* no server crashed/,
+    )
   })
 
   test.for(pythonBugs)(
@@ -120,7 +131,7 @@ describe("the Python adapter", () => {
   test("what a Raft relies on can be granted, and is then listed as not tested", async (context) => {
     const program = python(context, ...countsTwice, savesNothing)
     const words = "search --schedules 1 --seed 80 --servers 5 --ordered --no-restarts"
-    await withProgram(program, words, 0, /Not tested: .*\(--ordered\) - restarts \(--no-restarts\)/)
+    await withProgram(program, words, 0, /Not tested: .*\(--no-restarts\) - .*\(--ordered\)/)
   })
 
   test("a Raft is spared the events that its design may rule out", async (context) => {
@@ -208,7 +219,7 @@ describe("the adapter is blamed, and the call named, if it", () => {
     [
       "is not deterministic",
       /is not deterministic.* send: .* send: .*"call":"(timeout|receive)"/,
-      inAdapter('"name": name,', '"name": name, "text": str(__import__("random").random()),'),
+      inAdapter('"text": text,', '"text": str(__import__("random").random()),'),
     ],
   ])("%s", async ([, message, edit], context) => {
     const blamed = new RegExp(`the adapter is at fault, not the Raft: it .*${message.source}`)

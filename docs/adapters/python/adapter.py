@@ -2,10 +2,12 @@
 
 import dataclasses
 import json
+import os
 import sys
 import traceback
 
-replies, sys.stdout = sys.stdout, sys.stderr  # anything that the Raft prints must stay out of the replies
+# What the Raft prints must stay out of the replies. To see it, use sys.stderr instead of the null device.
+replies, sys.stdout = sys.stdout, open(os.devnull, "w")
 sys.dont_write_bytecode = True
 
 import raft
@@ -27,7 +29,8 @@ class Server:
     def send(self, to, message):
         name = type(message).__name__
         fields = dataclasses.asdict(message)  # a copy, since the Raft may change its lists later
-        self.done["send"].append({"to": to, "type": TYPES[name], "name": name, "body": {"class": name, **fields}})
+        text = ", ".join(f"{key} {value}" for key, value in fields.items())
+        self.done["send"].append({"to": to, "type": TYPES[name], "name": name, "text": text, "body": [name, fields]})
 
     def store(self, key, value):
         self.done["save"][key] = value
@@ -48,8 +51,8 @@ class Server:
         elif call["call"] == "propose":
             self.peer.submit(call["command"])
         elif call["call"] == "receive":
-            kind = getattr(raft, call["body"].pop("class"))
-            self.peer.on_message(call["from"], kind(**call["body"]))
+            name, fields = call["body"]
+            self.peer.on_message(call["from"], getattr(raft, name)(**fields))
 
     def describe(self):
         done, self.done = self.done, {"send": [], "save": {}, "apply": [], "reset": False}

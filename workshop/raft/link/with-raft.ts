@@ -30,7 +30,8 @@ export async function withRaft<T, Tools extends object>(
     const tools = await link(source, chosen)
     const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n) // the rest are listed on the Raft line
     const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) => wrap(fact, 2))
-    process.stdout.write(`${bold(title)}\n${dim(facts.join("\n"))}\n\n`)
+    const shown = chosen.program ? facts.slice(0, 1) : facts // its author may know nothing of our projects
+    process.stdout.write(`${bold(title)}\n${dim(shown.join("\n"))}\n\n`)
     const again = options.tools === undefined ? "" : ` --tools ${options.tools}`
     return await work({ ...chosen, again: chosen.again + again }, tools)
   } catch (error) {

@@ -1,6 +1,14 @@
 /** `--program`: presents an adapter's servers, whatever their design, as a Raft with a pure `step`. */
 
-import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type {
+  Effect,
+  Entry,
+  Json,
+  Message,
+  RaftEvent,
+  RaftNode,
+  ServerId,
+} from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import type { Adapter, Past } from "./adapter.ts"
 import { Commands } from "./commands.ts"
@@ -24,7 +32,7 @@ export interface Assumptions {
 }
 
 /** What has occurred so far. A check that depends on one of these has not been made without it. */
-export type Occurrence = "vote" | "save" | "apply" | "reset" | "commit" | "old entries"
+export type Occurrence = "vote" | "save" | "apply" | "reset" | "commit" | "restart" | "succession" | "old entries"
 
 /** What we know about a server besides its `RaftNode`. */
 interface Life {
@@ -74,8 +82,9 @@ export class ProgramRaft implements Raft {
 
   readonly restart = (node: RaftNode): RaftNode => {
     const life = this.#lifeOf(node)
-    if (this.#assumptions.restarts) return this.#start(blankNode(node.id, node.voters), life)
-    return this.#with({ ...node, lastApplied: 0 }, life) // the simulator's own state machine starts again
+    if (!this.#assumptions.restarts) return this.#with({ ...node, lastApplied: 0 }, life) // only our state machine starts again
+    this.occurred.add("restart")
+    return this.#start(blankNode(node.id, node.voters), life)
   }
 
   readonly step = (before: RaftNode, event: RaftEvent): Stepped => {
@@ -148,6 +157,9 @@ export class ProgramRaft implements Raft {
     if (apply?.length) occurred.add("apply")
     if (typeof reset === "boolean") occurred.add("reset")
     if ((node.log.entries[node.commitIndex - 1]?.command ?? null) !== null) occurred.add("commit")
+    const isOld = ({ term, command }: Entry): boolean => command !== null && term < node.currentTerm
+    if (node.role === "leader" && event.type === "RequestVoteResponse" && node.log.entries.some(isOld))
+      occurred.add("succession")
     if (isFromLeader(event, node.currentTerm) && (added.at(-1)?.term ?? Infinity) < event.term)
       occurred.add("old entries")
   }

@@ -69,7 +69,8 @@ export function parseReply(call: string, line: string): Reply {
     throw new AdapterError(call, what, "Correct these fields.")
   }
   const { data } = parsed
-  if ("error" in data) throw new RaftError(data.where ? `${data.error} (at ${data.where})` : data.error)
+  if ("error" in data)
+    throw new RaftError(`${data.error}${data.where ? ` (at ${data.where})` : ""}, in ${clip(call, 120)}`)
   // The order of messages to different servers means nothing, and often comes from a hash table.
   data.send?.sort((a, b) => Number(a.to > b.to) - Number(a.to < b.to))
   return data

@@ -16,9 +16,11 @@ export interface FilledIn extends Promised {
 }
 
 /** Whether our version may stand in for an export, if the student's is unfinished or missing. */
-export function mayFillIn({ fillIn, asItStands = [] }: CodeSource, stage: Stage, promised: Promised): boolean {
+export function mayFillIn({ fillIn, asItStands = [], tree }: CodeSource, stage: Stage, promised: Promised): boolean {
   if (fillIn === undefined || !hasReference(stage)) return false
   if (fillIn === "all") return true
+  // In another language, project 10 is only the server. The suite needs a client to talk to it.
+  if (stage.n === 10 && promised.file === "client.ts" && languageOf(stage, tree) !== undefined) return true
   if (fillIn === stage.n) return promised.isOptional && !asItStands.includes(promised.file)
   // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
   if (fillIn === 8 && (stage.n > 4 || promised.name === "appendEntries")) return false
