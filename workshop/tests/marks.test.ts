@@ -3,13 +3,14 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { grade } from "../classroom/grade/grading.ts"
 import { markOf, readScheme } from "../classroom/grade/marks.ts"
+import { ourSubmission } from "../classroom/grade/our-submission.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
 import { allRecords, isGraded } from "../classroom/grade/record.ts"
 import { readSubmission } from "../classroom/grade/read-submission.ts"
 import { furtherRules } from "../lib/core.ts"
 import { readSpec } from "../lib/spec.ts"
 import { parseStage, parseStages, root } from "../lib/stages.ts"
-import { judgeOptions, makeFolder, makeJudge } from "./fixtures.ts"
+import { judgeOptions, makeFolder, makeJudge, only } from "./fixtures.ts"
 
 /** Tests for grading a class, including the instructor's private folder. */
 
@@ -61,6 +62,11 @@ test.each(["1", "5"])("in the cage, our project %s passes a check from each grou
   const { files } = readSubmission({ student: "x", folder: join(root, "solutions"), submitted: null }, [stage])
   const checks = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
   expect(checks.filter(({ failure }) => failure)).toEqual([])
+})
+
+test("a suite that links Rafts works in the cage", async () => {
+  const checks = await makeJudge().judge(parseStage("8"), ourSubmission(undefined), only("8g.1"))
+  expect(checks).toMatchObject([{ id: "8g.1", failure: undefined }])
 })
 
 test("in the cage, our solutions get full marks and skeletons get none; earlier results are kept", async () => {

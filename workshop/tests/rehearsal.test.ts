@@ -114,7 +114,7 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
 test("every command in the notes is run by a test", () => {
   const elsewhere = [
     "npx quint run docs/tla/TrafficLight", // tla.test.ts
-    "npx tsx -C reference-02 workshop/raft/tla/crossing.ts", // docs.test.ts, on the TLA+ page
+    "npx workshop run --subject solutions workshop/raft/tla/crossing.ts", // docs.test.ts, on the TLA+ page
     "npx workshop together ", // submissions.test.ts
     "npx workshop lab --cluster ", // lab-page.test.ts
     "npx workshop test 6 --subject solutions", // verify, with the planted bug commit-old-term

@@ -9,12 +9,12 @@ import { findDifference, type SpecStep } from "./find-difference.ts"
 import { messageOf } from "../../lib/text/style.ts"
 
 /**
- * Compares your crossing (or ours, with `-C reference-02`) with its specification. Quint generates random runs of
+ * Compares your crossing (or ours, with `--subject solutions`) with its specification. Quint generates random runs of
  * `docs/tla/TrafficLight.qnt`. Given the same events, the crossing must show the same lights.
- * `npx tsx workshop/raft/tla/crossing.ts`
+ * `npx workshop run workshop/raft/tla/crossing.ts`
  */
 
-const quint = join(root, "node_modules/.bin/quint")
+const quint = join(root, "node_modules/@informalsystems/quint/dist/src/cli.js")
 
 const direction = z.enum(["NS", "EW"])
 const colour = z.enum(["green", "yellow", "red"])
@@ -46,7 +46,7 @@ function randomRuns(): readonly (readonly SpecStep[])[] {
     const size = ["--n-traces=50", "--max-samples=50", "--max-steps=150", "--seed=1"]
     const output = ["--mbt", `--out-itf=${join(folder, "{seq}.json")}`, "--verbosity=0"]
     const args = ["run", "docs/tla/TrafficLight.qnt", "--backend=typescript", ...size, ...output]
-    execFileSync(quint, args, { cwd: root, stdio: "inherit", shell: process.platform === "win32" })
+    execFileSync(process.execPath, [quint, ...args], { cwd: root, stdio: "inherit" })
     return readdirSync(folder).map((file) => readRun(join(folder, file)))
   } finally {
     rmSync(folder, { recursive: true })

@@ -15,14 +15,14 @@ export interface ProcessInfo {
   readonly isAsleep: boolean
 }
 
-const hasProc = process.platform === "linux" && existsSync(`/proc/${process.pid}/task/${process.pid}/children`)
+const isLinux = process.platform === "linux"
 
 /** How often `processesFrom` may be called, in milliseconds. Starting `ps` costs much more than reading `/proc`. */
-export const samplingInterval = hasProc ? 50 : 200
+export const samplingInterval = isLinux ? 50 : 200
 
 /** Lists a process and its descendants. Returns `undefined` on a system that has neither `/proc` nor `ps`, such as Windows. */
 export async function processesFrom(pid: number): Promise<readonly ProcessInfo[] | undefined> {
-  if (hasProc) return fromProc(pid)
+  if (isLinux && existsSync(`/proc/${process.pid}/task/${process.pid}/children`)) return fromProc(pid)
   if (process.platform === "win32") return undefined
   const columns = ["pid", "ppid", "state", "time", "rss", "comm"].flatMap((name) => ["-o", `${name}=`])
   const options = { env: { ...process.env, LC_ALL: "C" }, maxBuffer: 2 ** 26 }
