@@ -10,6 +10,7 @@ import type { Failure } from "../suite/protocol.ts"
 import { keepAlive, watchFromOutside } from "../suite/watchdog.ts"
 import { lockDown } from "./cage/lockdown.ts"
 import { isCaged, listen, mustFail, report, type Report, type Task } from "./messages.ts"
+import { publishCpuTime } from "./time/windows.ts"
 
 /** The maximum number of `console` calls forwarded per check, unless it is the only one. Printing is slow and could make a loop look infinite. */
 const maxPrinted = 100
@@ -29,6 +30,7 @@ export function serve(): void {
     console[method] = (...args: unknown[]) => {
       if (!running.isMuted && printed.count++ < printed.limit) report({ printed: format(...args) })
     }
+  if (process.platform === "win32") publishCpuTime()
   watchFromOutside((callLimit) => {
     report({ callLimit })
   })

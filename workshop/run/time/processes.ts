@@ -2,6 +2,7 @@
 import { execFile } from "node:child_process"
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { promisify } from "node:util"
+import { publishedCpuTime, publishingInterval } from "./windows.ts"
 
 export interface ProcessInfo {
   readonly name: string
@@ -20,14 +21,22 @@ const isLinux = process.platform === "linux"
 /** How often `processesFrom` may be called, in milliseconds. Starting `ps` costs much more than reading `/proc`. */
 export const samplingInterval = isLinux ? 50 : 200
 
-/** Lists a process and its descendants. Returns `undefined` on a system that has neither `/proc` nor `ps`, such as Windows. */
+/** Lists a process and its descendants. Returns `undefined` if the system cannot tell. */
 export async function processesFrom(pid: number): Promise<readonly ProcessInfo[] | undefined> {
   if (isLinux && existsSync(`/proc/${process.pid}/task/${process.pid}/children`)) return fromProc(pid)
-  if (process.platform === "win32") return undefined
+  if (process.platform === "win32") return fromWindows(pid)
   const columns = ["pid", "ppid", "state", "time", "rss", "comm"].flatMap((name) => ["-o", `${name}=`])
   const options = { env: { ...process.env, LC_ALL: "C" }, maxBuffer: 2 ** 26 }
   const listed = await promisify(execFile)("ps", ["-A", ...columns], options).catch(() => undefined)
   return listed && parsePs(listed.stdout, pid)
+}
+
+/** Only the CPU time is known, so waiting for a core counts as sleeping. Limits on sleeping are ten times as long. */
+function fromWindows(pid: number): readonly ProcessInfo[] | undefined {
+  const cpu = publishedCpuTime(pid)
+  return cpu === undefined
+    ? undefined
+    : [{ name: "node", cpu, precision: publishingInterval, memory: 0, isAsleep: true }]
 }
 
 /** Sleeping, idle, or already exited. */
