@@ -46,6 +46,9 @@ async function countTries(after: After, asked: () => number): Promise<number> {
   return asked()
 }
 
+/** On Windows, the shortest pause is 16 ms, so `countTries` takes five seconds. */
+const countsTries = { timeFactor: 4 }
+
 /** Fails unless a client that never gets a result pauses between attempts. */
 async function requirePauses(
   after: After,
@@ -137,23 +140,35 @@ group("10e", "The client", () => {
     }
   })
 
-  check("10e.6", [34], "on a timeout, a command that was not executed rejects with NotDone", async ({ after }) => {
-    const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
-    await requirePauses(after, server.address, () => server.asked.length, "repeated CLUSTERDOWN")
-    const impatient = client(after, { addresses: [server.address], once: false, patience: 200 })
-    await requireNotDone(impatient, "repeated CLUSTERDOWN, with a `patience` of 200 ms")
-    const dead = await freePort()
-    const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 100 })
-    await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening; `patience` is 100 ms")
-  })
+  check(
+    "10e.6",
+    [34],
+    "on a timeout, a command that was not executed rejects with NotDone",
+    countsTries,
+    async ({ after }) => {
+      const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
+      await requirePauses(after, server.address, () => server.asked.length, "repeated CLUSTERDOWN")
+      const impatient = client(after, { addresses: [server.address], once: false, patience: 200 })
+      await requireNotDone(impatient, "repeated CLUSTERDOWN, with a `patience` of 200 ms")
+      const dead = await freePort()
+      const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 100 })
+      await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening; `patience` is 100 ms")
+    },
+  )
 
-  check("10e.7", [34], "the client pauses between attempts if servers redirect to each other", async ({ after }) => {
-    const one = await ScriptedServer.start(after, () => "silence")
-    const other = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${one.address.port}\r\n`)
-    one.script = () => `-MOVED 0 127.0.0.1:${other.address.port}\r\n`
-    const asked = () => one.asked.length + other.asked.length
-    await requirePauses(after, one.address, asked, "two servers keep redirecting to each other")
-  })
+  check(
+    "10e.7",
+    [34],
+    "the client pauses between attempts if servers redirect to each other",
+    countsTries,
+    async ({ after }) => {
+      const one = await ScriptedServer.start(after, () => "silence")
+      const other = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${one.address.port}\r\n`)
+      one.script = () => `-MOVED 0 127.0.0.1:${other.address.port}\r\n`
+      const asked = () => one.asked.length + other.asked.length
+      await requirePauses(after, one.address, asked, "two servers keep redirecting to each other")
+    },
+  )
 
   check("10e.8", [35], "in a session, the client retries a lost command with the same number", async ({ after }) => {
     const server = await startLeader(after, inTurn("hang up", "-UNKNOWN not in time\r\n", ":1\r\n", ":2\r\n"))
@@ -245,7 +260,7 @@ group("10e", "The client", () => {
     const test = await TestCluster.start(after)
     const { addresses } = test
     const clients = [0, 1, 2].map((i) =>
-      client(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)] }),
+      client(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)], patience: 60_000 }),
     )
     let ending = false
     const counted = clients.map(async (each) => {
