@@ -43,7 +43,7 @@ export function writeFiles(below: string, files: FileList): void {
 }
 
 /** Replaces a file atomically, so that an interrupted command leaves either the old contents or the new. */
-export function writeAtomically(path: string, text: string): void {
+export function writeAtomically(path: string, text: string | Uint8Array): void {
   const temporary = `${path}.${process.pid}`
   writeFiles("", [[temporary, text]])
   renameSync(temporary, path)

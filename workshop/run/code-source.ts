@@ -27,6 +27,10 @@ export interface CodeSource {
 
 export const reference: CodeSource = { tree: root, reference: stages.map(({ n }) => n) }
 
+/** Whether a source has nothing of a student's. It may have edits. */
+export const isAllOurs = (source: CodeSource): boolean =>
+  source.tree === root && source.reference.length === stages.length
+
 export type Edits = Readonly<Record<string, readonly Edit[]>>
 
 /** Sorts a diff's edits by path. @param folderOf  the folder that a file's name is relative to */

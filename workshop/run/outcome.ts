@@ -29,7 +29,7 @@ export function splitOutcome({ stage, checks }: Outcome): CoreAndFurther<CheckOu
 /** Whether every core check that ran has passed and no optional part is implemented incorrectly. */
 export const passes = (outcome: Outcome): boolean => failuresOf(outcome).length === 0
 
-/** The failures that make a run fail. Optional parts may be unwritten, except in our own solution. */
+/** The failures that make a run fail. Optional parts may be unwritten, and a student's core function may break its optional rules. */
 export function failuresOf(outcome: Outcome): readonly CheckOutcome[] {
   const { core, further } = splitOutcome(outcome)
   const inCore = readSpec(outcome.stage).rules.filter(({ isInCore }) => isInCore && outcome.subject !== "solutions")

@@ -23,7 +23,7 @@ const remembered = z.object({
   checks: z.array(z.object({ id: z.string(), rules: z.array(z.number()), passed: z.boolean() })),
   on: z.enum(["mine", "reference"]),
   next: z.string().optional(),
-  /** A hash of the files that the last complete run depended on; empty if there has been no such run. */
+  /** A hash of the files that all these results depend on; empty if they come from different versions, or some are missing. */
   fingerprint: z.string(),
 })
 const schema = z.object({
@@ -51,22 +51,34 @@ function save(memory: Memory): void {
   }
 }
 
+/** The code that a run tests. Take it before the run, since the student may save a file meanwhile. */
+export interface Tested {
+  readonly on: EarlierProjects
+  readonly fingerprint: string
+}
+
+export const aboutToTest = (stage: Stage, on: EarlierProjects): Tested => ({ on, fingerprint: fingerprint(stage, on) })
+
 /** @param all  all checks in the suite. Those that did not run keep their last result */
-export function saveResult(outcome: Outcome, on: EarlierProjects, all: readonly CheckInfo[]): void {
+export function saveResult(outcome: Outcome, tested: Tested, all: readonly CheckInfo[]): void {
   const { stage, checks } = outcome
   const memory = load()
   const isWhole = checks.length === all.length
   const before = isWhole ? undefined : memory.results[stage.n]
-  const next = nextToFix(outcome)
+  // Results from different code together prove nothing, so the board asks for a whole run.
+  const isOneVersion = isWhole || (before?.on === tested.on && before.fingerprint === tested.fingerprint)
+  const first = nextToFix(outcome)
+  const stillNext = checks.some(({ id }) => before?.next?.startsWith(`${id} `)) ? undefined : before?.next
+  const next = first ? `${first.id} ${first.title}` : stillNext
   memory.results[stage.n] = {
     checks: all.map(({ id, rules }) => {
       const ran = checks.find((check) => check.id === id)
       const passed = ran ? !ran.failure : before?.checks.some((old) => old.id === id && old.passed)
       return { id, rules: [...rules], passed: passed === true }
     }),
-    on: before?.on ?? on,
-    ...(next && { next: `${next.id} ${next.title}` }),
-    fingerprint: isWhole ? fingerprint(stage, on) : (before?.fingerprint ?? ""),
+    on: before?.on ?? tested.on,
+    ...(next !== undefined && { next }),
+    fingerprint: isOneVersion ? tested.fingerprint : "",
   }
   save(memory)
 }

@@ -1,5 +1,12 @@
 import { Random } from "../lib/random.ts"
-import type { CheckInfo, Failure, FailureKind, TimeLimits, RunSettings } from "../suite/protocol.ts"
+import {
+  cutShort,
+  type CheckInfo,
+  type Failure,
+  type FailureKind,
+  type TimeLimits,
+  type RunSettings,
+} from "../suite/protocol.ts"
 import type { Cage } from "./cage/cage.ts"
 import { byId, isWrong, type CheckOutcome } from "./outcome.ts"
 import type { CheckReport } from "./messages.ts"
@@ -49,6 +56,8 @@ export class SuiteRun {
   readonly #retried = new Set<string>()
   /** Kinds of timeout that recurred on a retry. Other checks with the same kind of timeout are not retried. */
   readonly #confirmed = new Set<FailureKind>()
+  /** Processes with shorter limits than usual. */
+  readonly #hurried = new WeakSet<SuiteProcess>()
   readonly #settings: RunSettings
   #unloadable: Failure | undefined
   #hasDied = false
@@ -125,8 +134,10 @@ export class SuiteRun {
     this.#open.add(process)
     if (this.#keepsTime) process.keepTime((milliseconds) => this.#charge(milliseconds))
     const isFirst = process.isFresh
+    const timeLimits = this.#timeLimitsFor(check)
+    if (timeLimits.computing < this.#settings.timeLimits.computing) this.#hurried.add(process)
     try {
-      await process.load({ ...this.#settings, timeLimits: this.#timeLimitsFor(check) }, this.#options.onInspector)
+      await process.load({ ...this.#settings, timeLimits }, this.#options.onInspector)
       return process
     } catch (error) {
       if (this.#isOver && error instanceof ProcessDied) return process
@@ -149,6 +160,12 @@ export class SuiteRun {
   async #try(process: SuiteProcess, check: CheckInfo): Promise<boolean> {
     const isFirst = process.isFresh
     const isSecondRun = this.#retried.has(check.id)
+    const explained = (failure: Failure | undefined): Failure | undefined => {
+      const isCut = this.#hurried.has(process) && (failure?.kind === "hung" || failure?.kind === "late")
+      return isCut && !failure.summary.endsWith(cutShort)
+        ? { ...failure, summary: failure.summary + cutShort }
+        : failure
+    }
     if (this.#isOver) return false
     this.#options.onBegin?.(check)
     try {
@@ -157,13 +174,13 @@ export class SuiteRun {
       if (leftOut > 0) this.#options.onLeftOut?.(leftOut, check.id)
       if (isSecondRun && failure) this.#confirmed.add(failure.kind)
       if (!isSecondRun && this.#mayBeTimeout(ran)) this.#retried.add(check.id)
-      else this.#record({ ...check, failure }, ms)
+      else this.#record({ ...check, failure: explained(failure) }, ms)
       return !this.#retried.has(check.id)
     } catch (error) {
       if (!(error instanceof ProcessDied)) throw error
       this.#hasDied = true
       // An earlier check may have caused this, so only the first check in a process is blamed. The others are rerun.
-      if (isFirst && !this.#isOver) this.#record({ ...check, failure: error.failure }, 0)
+      if (isFirst && !this.#isOver) this.#record({ ...check, failure: explained(error.failure) }, 0)
       return false
     }
   }

@@ -4,7 +4,7 @@ import { languageOf } from "../lib/files.ts"
 import { requireSuites } from "../lib/sealed/kit-info.ts"
 import { UsageError, type Stage } from "../lib/stages.ts"
 import type { CheckInfo, RunSettings } from "../suite/protocol.ts"
-import { savedResult, saveResult } from "./saved-results.ts"
+import { aboutToTest, savedResult, saveResult } from "./saved-results.ts"
 import { findSubject, codeSourceFor, type EarlierProjects, type CodeSource, type Subject } from "./code-source.ts"
 import { byId, doesNotLoad, nextToFix, type Outcome } from "./outcome.ts"
 import { inBatches, type RunOptions } from "./suite-run.ts"
@@ -99,6 +99,7 @@ export class Session {
   /** Runs the suite. Results for the student's own projects are saved. */
   async run({ onStart, ...listener }: Listener, { seed, only, inspect = false, isTrial }: Part): Promise<Outcome> {
     const { stage, subject, on } = this
+    const tested = aboutToTest(stage, on)
     const isSlow = languageOf(stage, subject.tree) !== undefined
     const select = (all: readonly CheckInfo[]): readonly CheckInfo[] => {
       const some = this.#select(all, only)
@@ -122,7 +123,7 @@ export class Session {
     const outcome = { stage, subject: subject.name, checks }
     // With a single seed, checks are less thorough than usual, so the result is not saved.
     if (subject.name !== "projects" || seed !== null || isTrial === true) return outcome
-    saveResult(outcome, on, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
+    saveResult(outcome, tested, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
     if (!doesNotLoad(outcome)) this.#remember(outcome) // a typo must not make all checks count as mended afterwards
     return outcome
   }

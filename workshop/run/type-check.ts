@@ -31,8 +31,11 @@ export async function checkTypes(stage: Stage, { tree, reference }: CodeSource):
   writeFileSync(config, JSON.stringify(settings))
   const text = await new Promise<string>((resolve) => {
     const [program = "", ...before] = compiler
-    execFile(program, [...before, "-p", config, "--pretty", "false"], { cwd: tree }, (_, stdout) => {
-      resolve(stdout)
+    execFile(program, [...before, "-p", config, "--pretty", "false"], { cwd: tree }, (error, stdout) => {
+      // With type errors, it also exits with an error, but it prints them.
+      resolve(
+        error && stdout === "" ? `${own}/index.ts(1,1): error none: the type checker did not run; try npm ci` : stdout,
+      )
     })
   })
   removeTree(temporary)

@@ -69,7 +69,9 @@ async function run(id: string): Promise<Failure | undefined> {
       await loadFor(id)
       same([{ is: ["what"] }], [{ is: ["something else"] }], "a check that must fail")
     }
-    await checks.find(({ info }) => info.id === id)?.run(() => undefined)
+    const check = checks.find(({ info }) => info.id === id)
+    if (!check && id !== mustFail.id) throw new Error(`there is no check ${id}`)
+    await check?.run(() => undefined)
     return undefined
   } catch (error) {
     const failure: Failure = { kind: "broken", summary: "", ...textsIn(toCheckFailure(error, undefined).failure) }

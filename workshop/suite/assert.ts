@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util"
 import { clip } from "../lib/text/style.ts"
 import { CheckFailure, fail } from "./failure.ts"
 import { show } from "./show.ts"
@@ -9,6 +10,8 @@ function matches(got: unknown, expected: unknown): boolean {
   if (typeof got !== "object" || typeof expected !== "object" || got === null || expected === null) return false
   if (Array.isArray(got) !== Array.isArray(expected)) return false
   if (Array.isArray(got) && Array.isArray(expected) && got.length !== expected.length) return false
+  if (expected instanceof Map || expected instanceof Set) return isDeepStrictEqual(got, expected) // they have no keys
+  if (expected instanceof Uint8Array && Reflect.get(got, "length") !== expected.length) return false
   return Object.keys(expected).every((key) => matches(Reflect.get(got, key), Reflect.get(expected, key)))
 }
 

@@ -14,7 +14,7 @@ export function forSeeds(first: number, count: number, body: (seed: number) => v
   const seeds =
     asked === null ? Array.from({ length: Math.ceil(count * thoroughness) }, (_, i) => first + seedShift + i) : [asked]
   for (const seed of seeds) {
-    keepAlive() // the time limit applies to each seed separately
+    keepAlive() // tells the parent that this is no endless loop
     try {
       body(seed)
     } catch (thrown) {

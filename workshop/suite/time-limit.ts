@@ -2,6 +2,7 @@ import { types } from "node:util"
 import { createContext, Script, type RunningScriptOptions } from "node:vm"
 import { running } from "./calls.ts"
 import { fail } from "./failure.ts"
+import { cutShort } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
 import { cpuTime, guarded, usedTime } from "./watchdog.ts"
 
@@ -14,27 +15,42 @@ const context = createContext({
   },
 })
 
-/** The number of calls and waits that were interrupted. */
-export const timeouts = perProject(() => ({ count: 0 }))
+/**
+ * What has timed out so far. One endless loop may be reached by forty checks, so later limits are shorter, and a failure says so.
+ * Grading never shortens a limit.
+ */
+export const timeouts = perProject(() => ({ waits: 0, loops: 0, looping: new Set<string>() }))
 
-/** Later limits are shorter after a timeout, except during grading: slow but correct code must not fail because of another check. */
-export function countTimeout(): void {
-  if (usedTime() === undefined) timeouts().count++
+export function countLateWait(): void {
+  if (usedTime() === undefined) timeouts().waits++
 }
 
 /** Whether correct code may have been interrupted in this process. If so, the surrounding code may be in an invalid state. */
 export const interrupted = { ever: false }
 
-/** Runs `body` and fails the check if it does not return. After one infinite loop, the limit is shorter. */
+/** Runs `body` and fails the check if it does not return. A function that has looped before gets less time. */
 export function bounded<T>(body: () => T, timeFactor = 1): T {
   if (settings().inspect) return body()
-  const end = runWithin(body, timeFactor * Math.max(1, settings().thoroughness) * cpuLimit())
+  const { computing } = settings().timeLimits
+  const { loops, looping } = timeouts()
+  const scale = timeFactor * Math.max(1, settings().thoroughness)
+  const culprit = (): string => running.calls[0]?.name ?? "the check"
+  const short = loops === 0 ? computing : Math.min(computing, loops < 3 ? 300 : 100)
+  let end = runWithin(body, scale * short)
+  const wasCut = short < computing && looping.has(culprit())
+  if (!end && short < computing && !wasCut) {
+    interrupted.ever = true
+    end = runWithin(body, scale * computing) // this function has done nothing wrong so far
+  }
   if (end) return end.value
-  countTimeout()
+  if (usedTime() === undefined) {
+    timeouts().loops++
+    looping.add(culprit())
+  }
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the check"
   const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
-  return fail("hung", `${name} did not return${where}: an infinite loop, or too slow?`)
+  return fail("hung", `${name} did not return${where}: an infinite loop, or too slow?${wasCut ? cutShort : ""}`)
 }
 
 /** The maximum timeout, no matter how busy the machine is, as a multiple of the usual limit. */
@@ -67,13 +83,6 @@ function runUntil<T>(stop: RunningScriptOptions, limit: number, toRun: () => T):
     if (!isTimeout(error)) throw error
     return null
   }
-}
-
-/** The limit in milliseconds. It is lowered after an infinite loop, since more are likely and checks take only a few milliseconds. */
-function cpuLimit(): number {
-  const { computing } = settings().timeLimits
-  const { count } = timeouts()
-  return count === 0 ? computing : Math.min(computing, count < 3 ? 300 : 100)
 }
 
 /** The error comes from the script's context, which has its own `Error`. */

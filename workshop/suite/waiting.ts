@@ -1,7 +1,8 @@
-import { countTimeout, timeouts } from "./time-limit.ts"
+import { countLateWait, timeouts } from "./time-limit.ts"
 import { lastAwaited, running, type Call } from "./calls.ts"
 import { CheckFailure } from "./failure.ts"
 import { every, isIdle } from "./idle.ts"
+import { cutShort } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { usedTime } from "./watchdog.ts"
 
@@ -68,7 +69,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
   const silence = silenceIn(patience.waiting)
   const most = settings().inspect
     ? Infinity
-    : timeFactor * (timeouts().count > 0 ? Math.min(patience.waiting, 1000) : patience.waiting)
+    : timeFactor * (timeouts().waits > 0 ? Math.min(patience.waiting, 1000) : patience.waiting)
   const deadline = new Promise<never>((_, reject) => {
     let [waited, silent] = [0, 0]
     const start = usedTime() ?? 0
@@ -87,8 +88,9 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
         reject(new CheckFailure({ kind: "stuck", summary }))
         return
       }
-      countTimeout()
-      reject(new CheckFailure({ kind: "late", summary: `waited ${most / 1000} s for ${what}` }))
+      countLateWait()
+      const note = most < timeFactor * patience.waiting ? cutShort : ""
+      reject(new CheckFailure({ kind: "late", summary: `waited ${most / 1000} s for ${what}${note}` }))
     })
   })
   try {

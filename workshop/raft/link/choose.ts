@@ -3,7 +3,7 @@ import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.
 import { wasDone } from "../../run/progress.ts"
 import { type EarlierProjects, type CodeSource, reference } from "../../run/code-source.ts"
 import { parseStage, root, UsageError, type Stage } from "../../lib/stages.ts"
-import { describeFilledIn } from "../../run/compile/fill-in.ts"
+import { describeFilledIn, type FilledIn } from "../../run/compile/fill-in.ts"
 import { withFrozenInput, withPlaces, mixRafts } from "./wrap-raft.ts"
 import { filledInFor, linkRaft, linkMutant } from "./link.ts"
 import { findBug } from "../../run/load-mutants.ts"
@@ -54,12 +54,14 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
   const unknown = [...named.keys()].find((id) => Number(id.slice(1)) > servers)
   if (unknown !== undefined)
     throw new UsageError(`--subject ${subject}: unknown server ${unknown}; the cluster has ${servers} servers`)
-  const different = new Map<string, Awaited<ReturnType<typeof chooseOne>>>()
+  const different = new Map<string, One>()
   for (const name of new Set(named.values())) different.set(name, await chooseOne(name, on))
   const unnamed = different.get("projects") ?? [...different.values()][0]
   if (!unnamed) throw new UsageError(`--subject ${subject}: expected SERVER=SUBJECT, as in n1=projects,n2=solutions`)
   const mixed = mixRafts((id) => (different.get(named.get(id) ?? "") ?? unnamed).raft)
-  const what = [...named].map(([id, name]) => `${id}: ${name}`).join(", ")
+  const rest = named.size < servers ? [`the others: ${unnamed.name}`] : []
+  const filledIn = describeFilledIn([...different.values()].flatMap((each) => each.filledIn))
+  const what = [...[...named].map(([id, name]) => `${id}: ${name}`), ...rest].join(", ") + filledIn
   return { raft: { ...mixed, consensus: unnamed.raft.consensus }, what, again }
 }
 
@@ -71,17 +73,28 @@ function adviceFor({ id, unsafe }: Bug): string {
 
 function parsePair(text: string): readonly [id: string, subject: string] {
   const [id = "", name = "", ...rest] = text.split("=")
-  if (/^n\d+$/.test(id) && name !== "" && rest.length === 0) return [id, name]
+  if (/^n[1-9]\d*$/.test(id) && name !== "" && rest.length === 0) return [id, name]
   throw new UsageError(`--subject ${text}: expected SERVER=SUBJECT, as in n1=projects,n2=solutions`)
 }
 
-async function chooseOne(name: string, on: EarlierProjects | undefined): Promise<Omit<Chosen, "again">> {
+interface One extends Pick<Chosen, "raft" | "what"> {
+  readonly name: string
+  readonly filledIn: readonly FilledIn[]
+}
+
+async function chooseOne(name: string, on: EarlierProjects | undefined): Promise<One> {
   const yours = on === "reference" ? "your project 7" : "your projects 3 to 7"
   const what = { solutions: "the reference solution", projects: yours }[name] ?? name
   const onOurs = on === "reference" && name !== "solutions" ? ", with our earlier projects" : ""
   const raft = await linkRaft(findCode(name, parseStage("7"), on))
   const consensus = { ...raft.consensus, serve: withPlaces(raft.consensus.serve) }
-  return { raft: { ...withFrozenInput(raft), consensus }, what: what + onOurs + describeFilledIn(filledInFor(raft)) }
+  const filledIn = filledInFor(raft)
+  return {
+    name,
+    raft: { ...withFrozenInput(raft), consensus },
+    what: what + onOurs + describeFilledIn(filledIn),
+    filledIn,
+  }
 }
 
 /** Selects the project 8 or 9 tools. Default: the student's own once the core passes its checks, and ours until then. */

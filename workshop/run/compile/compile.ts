@@ -5,6 +5,7 @@ import type { CodeSource } from "../code-source.ts"
 import { orRestart, withinLimits } from "./bundler-process.ts"
 import type { FilledIn } from "./fill-in.ts"
 import { Imports } from "./imports.ts"
+import { saveOutlines } from "./outline-cache.ts"
 import { readFiles, type FormatPath } from "./read-files.ts"
 
 export const bundleDefaults = {
@@ -54,6 +55,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       write: false,
     })
     const built = await (hasLimits ? withinLimits(building) : orRestart(building))
+    saveOutlines()
     return { ...built, filledIn: imports.filledIn(built.metafile) }
   })
 }

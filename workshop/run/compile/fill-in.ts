@@ -42,7 +42,7 @@ export function describeFilledIn(filledIn: readonly FilledIn[]): string {
   const own = filledIn.filter(({ language, isUntouched }) => language === undefined || isUntouched)
   const projects = [...new Set(own.map(({ project }) => project))].toSorted((a, b) => a - b)
   const parts = projects.map((project) => {
-    const names = own.filter((each) => each.project === project).map(({ name }) => name)
+    const names = [...new Set(own.filter((each) => each.project === project).map(({ name }) => name))]
     return `${names.length > 2 ? `${names.length} functions` : names.join(" and ")} in project ${project}`
   })
   const foreign = filledIn

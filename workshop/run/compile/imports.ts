@@ -8,12 +8,15 @@
 import { dirname, join, relative, resolve, sep } from "node:path"
 import type { Metafile, OnResolveArgs, OnResolveResult, Plugin } from "esbuild"
 import { languageOf } from "../../lib/files.ts"
+import { memoize } from "../../lib/memoize.ts"
+import { kit } from "../../lib/sealed/kit-info.ts"
 import { solutionFile } from "../../lib/sealed/solutions.ts"
 import { isShipped } from "../../lib/skeletons.ts"
 import { folder, root, stages, type Stage } from "../../lib/stages.ts"
-import type { CodeSource } from "../code-source.ts"
+import { isAllOurs, type CodeSource } from "../code-source.ts"
 import { mayFillIn, toReplace, type FilledIn } from "./fill-in.ts"
-import { namesFrom, outlineOf } from "./outline.ts"
+import { outlineOf } from "./outline-cache.ts"
+import { namesFrom } from "./outline.ts"
 import { skeletonText } from "./promises.ts"
 import { StudentFiles, type Attempt } from "./student-files.ts"
 
@@ -62,7 +65,8 @@ export class Imports {
       builder.onResolve({ filter: /^#\d/ }, (args) =>
         this.#external.includes(args.path) ? undefined : this.#project(args),
       )
-      builder.onResolve({ filter: /^\./ }, (args) => this.#relative(args))
+      // Our own code needs no help with its files, and `verify` builds it a thousand times.
+      if (kit || !isAllOurs(this.#source)) builder.onResolve({ filter: /^\./ }, (args) => this.#relative(args))
       builder.onLoad({ filter: /.*/, namespace: "facade" }, ({ path }) => {
         const lines = this.#facades.get(path)?.map(({ what }, i) => `export ${what} from "${i}"`)
         return { contents: lines?.join("\n") ?? "" }
@@ -160,9 +164,9 @@ export class Imports {
     return this.#facade(`${names.join()} of ${stage.name}/${file}`, await Promise.all(lines))
   }
 
-  async #replaced(stage: Stage): Promise<readonly Attempt[]> {
-    return toReplace(this.#source, stage, await this.#files.attempts(stage))
-  }
+  readonly #replaced = memoize(async (stage: Stage) =>
+    toReplace(this.#source, stage, await this.#files.attempts(stage)),
+  )
 
   async #namesImported(importer: string, path: string): Promise<readonly string[]> {
     const at = projectFileAt(importer, root, "solutions")

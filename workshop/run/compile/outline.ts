@@ -1,6 +1,5 @@
 /** Parses one file into an outline: what it imports, declares and exports. This is the only module that reads a student's code. */
 import type { AnyNode, Program } from "acorn"
-import { memoize } from "../../lib/memoize.ts"
 
 export interface Outline {
   /** The local name behind each exported name. */
@@ -34,8 +33,8 @@ export interface Stub {
   readonly where: string
 }
 
-/** @returns `undefined` if the text does not parse. The bundler reports why */
-export const outlineOf = memoize(async (text: string): Promise<Outline | undefined> => {
+/** @returns `undefined` if the text does not parse */
+export async function parseOutline(text: string): Promise<Outline | undefined> {
   const [{ transform }, { parse }] = await Promise.all([import("esbuild"), import("acorn")])
   try {
     // This removes types and unused imports, turns all exports into one list, and renames locals that hide a top-level name.
@@ -44,7 +43,7 @@ export const outlineOf = memoize(async (text: string): Promise<Outline | undefin
   } catch {
     return undefined
   }
-})
+}
 
 /** The names that a file imports from `path`. */
 export function namesFrom(file: Outline | undefined, path: string): readonly string[] {
@@ -130,9 +129,13 @@ function read(top: AnyNode, imports: Map<string, Import>): Declaration {
 /** The nodes directly below a node, except the names of properties. */
 function childrenOf(node: AnyNode): readonly AnyNode[] {
   const isNamed = "computed" in node && !node.computed
-  return Object.entries(node).flatMap(([key, value]: [string, unknown]) =>
-    isNamed && (key === "key" || key === "property") ? [] : [value].flat().filter(isNode),
-  )
+  const children: AnyNode[] = []
+  for (const key in node) {
+    const value: unknown = Reflect.get(node, key)
+    if (Array.isArray(value)) for (const each of value.filter(isNode)) children.push(each)
+    else if (isNode(value) && !(isNamed && (key === "key" || key === "property"))) children.push(value)
+  }
+  return children
 }
 
 const isNode = (value: unknown): value is AnyNode => typeof value === "object" && value !== null && "type" in value

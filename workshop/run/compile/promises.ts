@@ -3,7 +3,8 @@ import { memoize } from "../../lib/memoize.ts"
 import { skeletonFiles, skeletonOf } from "../../lib/skeletons.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { folder, type Stage } from "../../lib/stages.ts"
-import { outlineOf, type Outline, type Stub } from "./outline.ts"
+import { outlineOf } from "./outline-cache.ts"
+import type { Outline, Stub } from "./outline.ts"
 
 /** An export that a skeleton declares. Our solution has an export with the same name in the same file. */
 export interface Promised {

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs"
 import { basename, dirname, relative } from "node:path"
 import type { Plugin } from "esbuild"
+import { kit } from "../../lib/sealed/kit-info.ts"
 import { solutionFile } from "../../lib/sealed/solutions.ts"
 import { root } from "../../lib/stages.ts"
 import { applyEdits } from "../../suite/mutants.ts"
@@ -26,6 +27,7 @@ export function readFiles({ tree, edits = {} }: CodeSource, formatPath: FormatPa
           return { errors: [{ text: advice, location: { file, line: 1 } }] }
         }
         const contents = await withImportMeta(applyEdits(text, edits[file] ?? [], path), path, formatPath)
+        if (contents === text && !(ours && kit)) return undefined // the bundler reads it faster than we can send it
         return { contents, loader: "ts", resolveDir: ours ? root : dirname(path) }
       })
     },

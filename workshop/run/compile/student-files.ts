@@ -5,7 +5,8 @@ import { memoize } from "../../lib/memoize.ts"
 import { folder, type Stage } from "../../lib/stages.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import type { Edits } from "../code-source.ts"
-import { outlineOf, type Outline } from "./outline.ts"
+import { outlineOf } from "./outline-cache.ts"
+import type { Outline } from "./outline.ts"
 import { promisedBy, type Promised } from "./promises.ts"
 
 /** An export of a file. */

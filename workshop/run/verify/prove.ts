@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os"
 import type { After } from "../../lib/clean-up.ts"
 import { convincing, defaultConfig, type CheckInfo, type TimeLimits } from "../../suite/protocol.ts"
+import { reference, type CodeSource } from "../code-source.ts"
 import type { CheckOutcome } from "../outcome.ts"
 import { SuiteRunner, type ProjectOptions } from "../suite-runner.ts"
 import { checksOfCore } from "./cores.ts"
@@ -22,7 +23,9 @@ export async function prove(after: After, jobs: readonly Job[], full: boolean, o
     const runner = new SuiteRunner({ reuse: true })
     after(() => runner.close())
     await inParallel(queue, width, async (job) => {
-      const checks = await runner.test(job.stage, await sourceOf(job, skeletons), optionsFor(job, full, costs))
+      const [source, options] = [await sourceOf(job, skeletons), optionsFor(job, full, costs)]
+      const run = (code: CodeSource, more?: ProjectOptions) => runner.test(job.stage, code, { ...options, ...more })
+      const checks = job.kind === "bug" ? await hunt(run, source, options) : await run(source)
       if (job.kind === "variants" && job.variants.length > 1 && checks.some(({ failure }) => failure))
         queue.unshift(...job.variants.map((variant) => ({ ...job, variants: [variant] }))) // find out which one fails
       else onResult(job, checks)
@@ -38,6 +41,23 @@ export async function prove(after: After, jobs: readonly Job[], full: boolean, o
 
 /** The limits are generous, since correct code always returns, even if a variant is slow or the machine is busy. */
 const generousLimits: TimeLimits = { computing: 10_000, waiting: 20_000 }
+
+/**
+ * Runs a planted bug with its short limits. On a busy machine, correct code also times out, so a timeout counts only if the
+ * reference then passes the same check with the same limits. Otherwise the bug is run again, with generous ones.
+ */
+export async function hunt(
+  run: (source: CodeSource, more?: ProjectOptions) => Promise<readonly CheckOutcome[]>,
+  bug: CodeSource,
+  { config }: ProjectOptions,
+): Promise<readonly CheckOutcome[]> {
+  const checks = await run(bug)
+  const late = checks.filter(({ failure }) => failure?.kind === "late").map(({ id }) => id)
+  if (late.length === 0) return checks
+  const control = await run(reference, { select: (all) => all.filter(({ id }) => late.includes(id)) })
+  if (control.every(({ failure }) => !failure)) return checks
+  return await run(bug, { config: { ...config, timeLimits: generousLimits } })
+}
 
 function optionsFor(job: Job, full: boolean, costs: Map<string, number>): ProjectOptions {
   if (job.kind === "bug") {

@@ -1,0 +1,48 @@
+/** Keeps outlines between commands. A run needs about forty, and parsing them again would take as long as a small suite. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { deserialize, serialize } from "node:v8"
+import { hashFiles, writeAtomically } from "../../lib/files.ts"
+import { memoize } from "../../lib/memoize.ts"
+import { root, scratch } from "../../lib/stages.ts"
+import { parseOutline, type Outline } from "./outline.ts"
+
+const file = join(scratch, "outlines.bin")
+
+/** About five times the number of files in all projects. */
+const maxKept = 500
+
+/** By a hash of the text and of the code that outlines it, most recently used last. */
+let kept: Map<string, Outline> | undefined
+let parser: Buffer | undefined
+let hasNew = false
+
+/** @returns `undefined` if the text does not parse. The bundler reports why */
+export const outlineOf = memoize(async (text: string): Promise<Outline | undefined> => {
+  kept ??= load()
+  parser ??= readFileSync(join(root, "workshop/run/compile/outline.ts"))
+  const key = hashFiles([[text, parser]])
+  hasNew ||= !kept.has(key)
+  const outline = kept.get(key) ?? (await parseOutline(text))
+  kept.delete(key)
+  if (outline) kept.set(key, outline)
+  return outline
+})
+
+export function saveOutlines(): void {
+  if (!hasNew) return
+  hasNew = false
+  try {
+    writeAtomically(file, serialize(new Map([...(kept ?? [])].slice(-maxKept))))
+  } catch {
+    // the folder is read-only, or another command is writing the file
+  }
+}
+
+function load(): Map<string, Outline> {
+  try {
+    return deserialize(readFileSync(file)) as Map<string, Outline>
+  } catch {
+    return new Map() // missing, or written by a newer Node.js
+  }
+}
