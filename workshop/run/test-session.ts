@@ -41,6 +41,9 @@ export function runnableChecks(stage: Stage, tree: string, all: readonly CheckIn
   return groups ? all.filter(({ id }) => groups.some((group) => id.startsWith(group))) : all
 }
 
+/** Other languages are slower, so they get half as many seeds. That still finds all planted bugs. */
+export const thoroughnessFor = (stage: Stage, tree: string): number => (languageOf(stage, tree) === undefined ? 1 : 0.5)
+
 /** Runs one stage's suite, once or repeatedly, for a student who is working on the project. */
 export class Session {
   readonly stage: Stage
@@ -116,7 +119,7 @@ export class Session {
         inspect,
         inFull: seed !== null || (only.length === 1 && only.every((name) => name.includes("."))),
         options: on === "reference" ? " --on reference" : "",
-        thoroughness: isSlow ? 0.5 : 1, // this still finds all planted bugs
+        thoroughness: thoroughnessFor(stage, subject.tree),
       },
       width: processCountFor(stage, isSlow),
     })

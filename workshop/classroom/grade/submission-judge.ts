@@ -12,7 +12,7 @@ import { mustFail } from "../../run/messages.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import type { RunOptions } from "../../run/suite-run.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
-import { runnableChecks } from "../../run/test-session.ts"
+import { runnableChecks, thoroughnessFor } from "../../run/test-session.ts"
 import { NotGraded } from "../../run/time/watchdog.ts"
 import { ruleProblems } from "../../run/verify/judge.ts"
 import type { CheckInfo, Failure, FailureKind, TestConfig } from "../../suite/protocol.ts"
@@ -157,9 +157,10 @@ export class SubmissionJudge {
   #test(stage: Stage, subject: Subject, all: readonly CheckInfo[]): Promise<readonly CheckOutcome[]> {
     const { on, seconds, memory, config, trust, private: own } = this.#options
     const readable = own.folder === "" ? [] : [own.folder]
+    const untrusted = !trust && stage.n < 10 // projects 10 and 11 are too large to reload for every check
     return withCleanUp(async (after) => {
       const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
-        config: { untrusted: !trust && stage.n < 10, ...config }, // projects 10 and 11 are too large to reload for every check
+        config: { untrusted, thoroughness: thoroughnessFor(stage, subject.tree), ...config },
         select: () => [...all, mustFail],
         shuffle: config?.seedShift ?? 0, // so that a submission cannot return prepared answers in the right order
         maps: true,
