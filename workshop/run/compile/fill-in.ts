@@ -1,6 +1,6 @@
 /** Decides which of a student's exports are replaced with ours. `docs/student.md` has the rule, and ADR 27 has the reasons. */
 import { languageOf } from "../../lib/files.ts"
-import { hasReference } from "../../lib/sealed/kit-info.ts"
+import { solutionFile } from "../../lib/sealed/solutions.ts"
 import type { Stage } from "../../lib/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { Promised } from "./promises.ts"
@@ -17,7 +17,7 @@ export interface FilledIn extends Promised {
 
 /** Whether our version may stand in for an export, if the student's is unfinished or missing. */
 export function mayFillIn({ fillIn, asItStands = [], tree }: CodeSource, stage: Stage, promised: Promised): boolean {
-  if (fillIn === undefined || !hasReference(stage)) return false
+  if (fillIn === undefined || solutionFile(stage, promised.file) === undefined) return false
   if (fillIn === "all") return true
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
   if (stage.n === 10 && promised.file === "client.ts" && languageOf(stage, tree) !== undefined) return true
