@@ -53,7 +53,7 @@ modules.emit(folder)
 modules.once(folder, () => links?.close())
 
 function start(): Pipe {
-  if (noStart !== undefined) throw toError(noStart)
+  if (noStart !== undefined) throw toError(noStart, "DoesNotLoad")
   links ??= new Links(join(folder, "pipe"))
   return new Pipe(links.open((command ??= commandIn(folder)), folder))
 }
@@ -102,7 +102,7 @@ function errorFor(fault: Fault, name: string, busy: string): Error {
   const advice =
     fault.kind === "missing" ? `Is ${command?.[0] ?? ""} installed?` : "Look for a compile error in its output"
   noStart = `your program does not start: it ${describeFault(fault)}. ${advice}`
-  return toError(noStart)
+  return toError(noStart, "DoesNotLoad")
 }
 
 function resultsOf({ results = [], error }: Line): Args {

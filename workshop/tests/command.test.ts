@@ -165,7 +165,7 @@ test("start adds a skeleton in another language, and reset restores it; both sav
   clone.write(file, "# mine\n")
   expect((await clone.workshop("start", "4", "--language", "python")).out).not.toContain("kept")
   expect(clone.read(file)).toBe("# mine\n")
-  await clone.prints("start 5", 0, "projects/python/log_replication.py")
+  await clone.prints("start 5", 0, /Open projects\/python\/log_replication.py and start with lead.* Return the node /)
   await clone.prints("reset 4 --yes", 0, /cp \S+ projects\/python\/the_log.py /)
   expect(clone.read(file)).toBe(skeleton)
   await clone.workshop("start", "4", "--language", "typescript")

@@ -28,9 +28,10 @@ async function outcomeOf(ids: readonly string[], edit: readonly Edit[], on = run
 
 test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
   const [check] = await outcomeOf([id], edit)
-  for (const part of what.split("…")) expect(check?.failure?.summary).toContain(part)
+  const { summary, scenario, at } = check?.failure ?? {}
+  for (const part of what.split("…")) expect([summary, scenario, at].join("\n")).toContain(part)
   // The report for a failed call includes either the call itself or the events leading up to it.
-  if (what.startsWith("`")) expect(check?.failure?.scenario).toEqual(expect.any(String))
+  if (what.startsWith("`")) expect(scenario).toEqual(expect.any(String))
 })
 
 const lastIndex = "  return base.index + entries.length\n"

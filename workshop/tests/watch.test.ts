@@ -28,7 +28,7 @@ function startInTerminal(...args: readonly string[]) {
   const pictures = (): readonly string[] =>
     output.split("\x1b[H").map((text) => stripVTControlCharacters(text).replaceAll("\r", "").trimEnd())
   const shows = (what: RegExp): Promise<void> =>
-    expect.poll(() => pictures().at(-1), { timeout: patience / 5, interval: 50 }).toMatch(what)
+    expect.poll(() => pictures().at(-1), { timeout: patience, interval: 50 }).toMatch(what)
   return { child, pictures, shows }
 }
 

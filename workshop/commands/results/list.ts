@@ -2,17 +2,17 @@
 import { furtherRules } from "../../lib/core.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
-import { isWrong, type CheckOutcome } from "../../run/outcome.ts"
+import { doesNotLoad, isWrong, type CheckOutcome } from "../../run/outcome.ts"
 import type { CheckInfo, Failure } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
 
 /** Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more. */
-export function formatGroups({ checks, decided, session }: RunRecord, from = 0): readonly string[] {
+export function formatGroups({ checks, decided, session, outcome }: RunRecord, from = 0): readonly string[] {
+  if (doesNotLoad(outcome)) return [] // the summary says why
   const further = furtherRules(readSpec(session.stage))
   const goesFurther = ({ rules }: CheckInfo): boolean => rules.some((rule) => further.has(rule))
   const groups = inGroups(checks)
-  const listed = (group: readonly CheckInfo[]): readonly CheckOutcome[] =>
-    group.flatMap(({ id }) => decided.get(id) ?? []).filter(({ failure }) => failure?.kind !== "load") // the summary has that
+  const listed = (group: readonly CheckInfo[]): readonly CheckOutcome[] => group.flatMap(({ id }) => decided.get(id) ?? [])
   const open = groups.findIndex((group) => listed(group).length < group.length)
   const complete = groups.slice(0, open === -1 ? undefined : open).map(listed)
   const wrong = complete.flat().filter(isWrong)

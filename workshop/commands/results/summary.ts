@@ -47,16 +47,17 @@ const sizeOf = ({ lines, leftOut }: Printed): number => lines.length + leftOut
 
 /** The output of the check that failed, or else of the first check that has any. */
 function printedBlocks(
-  { checks, printed }: RunRecord,
+  { checks, printed, outcome }: RunRecord,
   first: CheckOutcome | undefined,
   most: number,
 ): readonly Block[] {
   const { id = "" } = [first, ...checks].find((check) => check && printed.has(check.id)) ?? {}
   const own = printed.get(id)
   if (!own || most === 0) return []
-  const elsewhere = [...printed.values()].reduce((sum, each) => sum + sizeOf(each), -sizeOf(own))
-  // The last lines are closest to the failure. If they were not kept, the first ones are the next best.
-  const end = own.leftOut === 0 ? "last" : "first"
+  const others = doesNotLoad(outcome) ? [] : [...printed.values()].filter((each) => each !== own) // the same compile errors
+  const elsewhere = others.reduce((sum, each) => sum + sizeOf(each), 0)
+  // The last lines are closest to the failure. If they were not kept, or come from a compiler, the first ones are best.
+  const end = own.leftOut === 0 && !doesNotLoad(outcome) ? "last" : "first"
   const some = <T>(all: readonly T[], size: number): readonly T[] =>
     end === "last" ? all.slice(Math.max(0, all.length - size)) : all.slice(0, size)
   const rows = own.lines.flatMap((line, number) => linesOf(line, columns() - 4).map((text) => ({ text, number })))

@@ -90,9 +90,42 @@ func run(id int64, function reflect.Value, args []JSON) (results []any, problem 
 	running.Store(id)
 	defer running.Store(0)
 	for _, result := range function.Call(values) {
-		results = append(results, result.Interface())
+		results = append(results, withoutNil(result).Interface())
 	}
 	return results, nil
+}
+
+// withoutNil returns a copy in which nil slices and maps are empty ones. JSON would turn them into null.
+func withoutNil(value reflect.Value) reflect.Value {
+	kind, shape := value.Kind(), value.Type()
+	switch {
+	case kind == reflect.Interface && !value.IsNil():
+		return withoutNil(value.Elem())
+	case kind == reflect.Struct:
+		copied := reflect.New(shape).Elem()
+		copied.Set(value)
+		for i := 0; i < shape.NumField(); i++ {
+			if field := copied.Field(i); field.CanSet() {
+				field.Set(withoutNil(field))
+			}
+		}
+		return copied
+	case kind == reflect.Map:
+		copied := reflect.MakeMap(shape)
+		for each := value.MapRange(); each.Next(); {
+			copied.SetMapIndex(each.Key(), withoutNil(each.Value()))
+		}
+		return copied
+	case shape == reflect.TypeOf(JSON{}), shape == reflect.TypeOf([]Entry{}) && !value.IsNil():
+		return value // there is nothing to replace in these, and they can be long
+	case kind == reflect.Slice:
+		copied := reflect.MakeSlice(shape, value.Len(), value.Len())
+		for i := 0; i < value.Len(); i++ {
+			copied.Index(i).Set(withoutNil(value.Index(i)))
+		}
+		return copied
+	}
+	return value
 }
 
 func (machine Machine) apply(state, command JSON) (JSON, JSON) {

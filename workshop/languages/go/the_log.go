@@ -6,7 +6,7 @@ package main
 func lastIndex(log Log) int { panic(NotImplemented("lastIndex: 4, rule 1")) }
 func lastTerm(log Log) int  { panic(NotImplemented("lastTerm: 4, rule 1")) }
 
-// termAt returns nil where the spec says null. entriesFrom receives nil if there is no max, and returns []Entry{} for no entries.
+// termAt returns nil where the spec says null. entriesFrom receives nil if there is no max.
 func termAt(log Log, index int) *int { panic(NotImplemented("termAt: 4, rule 2")) }
 func entriesFrom(log Log, index int, max *int) []Entry {
 	panic(NotImplemented("entriesFrom: 4, rule 3"))
