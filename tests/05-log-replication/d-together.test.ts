@@ -101,7 +101,7 @@ group("5g", "The whole cluster", () => {
 
   check("5g.18", [14], "entries that do not fit in one message are sent in the next one", () => {
     const [voters, log] = [servers(2), logOf(...Array.from({ length: 1_500 }, () => 1))]
-    const cluster = new Cluster(project, [
+    const cluster = new Cluster(quick, [
       leader("n1", { voters, log, nextIndex: { n2: 1 }, matchIndex: { n2: 0 } }),
       server("n2", { voters, currentTerm: 1 }),
     ])

@@ -38,6 +38,7 @@ export async function test(what: string | undefined, options: TestOptions): Prom
   if (options.json !== undefined && options.json !== "-") requireWritable("--json", options.json)
   return await withCleanUp(async (after) => {
     const session = new Session(after, stage, options.subject, options.on)
+    if (only.length > 0) await session.checksIn(only) // an unknown one is reported before anything else
     const seed = options.seed ?? null
     const part = options.inspect ? { seed, only: [await checkToInspect(session, only)], inspect: true } : { seed, only }
     if (options.watch) return await watch(session, part)

@@ -106,7 +106,7 @@ test("--check runs one group, and the progress overview counts its checks", asyn
   await clone.prints("test 4 --check 4c", 0, "8 of 8 checks pass")
   await clone.prints("test 4c.1 --check 4c.2 --check 4c.3", 0, "3 of 3 checks pass")
   await clone.prints("test 1b.4 --subject solutions", 0, "1 of 1 check passes") // not "core done"
-  await clone.prints("run 11 --subject solutions --help", 0, "npx workshop run 11 --id")
+  await clone.prints("run 11 --subject solutions", 2, "npx workshop run 11 --id")
   await clone.prints("", 0, /4 The log 8 of \d+ checks/)
 })
 
@@ -166,7 +166,7 @@ test("start adds a skeleton in another language, and reset restores it; both sav
   expect((await clone.workshop("start", "4", "--language", "python")).out).not.toContain("kept")
   expect(clone.read(file)).toBe("# mine\n")
   await clone.prints("start 5", 0, /Open projects\/python\/log_replication.py and start with lead.* Return the node /)
-  await clone.prints("reset 4 --yes", 0, /cp \S+ projects\/python\/the_log.py /)
+  await clone.prints("reset 4 --yes", 0, /reset 4 --restore \S+ projects\/python\/the_log.py /)
   expect(clone.read(file)).toBe(skeleton)
   await clone.workshop("start", "4", "--language", "typescript")
   expect(clone.read(index)).toBe(readSkeletons("projects/04-the-log")[index])

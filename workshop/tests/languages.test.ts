@@ -82,7 +82,8 @@ test.skipIf(!hasPython)("our Python solutions pass and buggy versions fail", asy
 test.skipIf(!hasGo)("our Go solutions pass and buggy versions fail", async () => {
   const nilIfEmpty = "return append([]Entry(nil), log.Entries[first:last]...)"
   const right = solved("go", ["the_log.go", "return log.Entries[first:last]", nilIfEmpty])
-  for (const id of ["4d.3", "4a.8", "5d.6", "5a.3", "6g.6", "7b.2"]) expect(await run(right, id)).toEqual({ [id]: true })
+  for (const id of ["4d.3", "4a.8", "5d.6", "5a.3", "6g.6", "7b.2"])
+    expect(await run(right, id)).toEqual({ [id]: true })
   const bad = solved(
     "go",
     ["the_log.go", " || log.Entries[start+i].Term != entry.Term", " || entry.Term > 0"],

@@ -12,7 +12,8 @@ export function formatGroups({ checks, decided, session, outcome }: RunRecord, f
   const further = furtherRules(readSpec(session.stage))
   const goesFurther = ({ rules }: CheckInfo): boolean => rules.some((rule) => further.has(rule))
   const groups = inGroups(checks)
-  const listed = (group: readonly CheckInfo[]): readonly CheckOutcome[] => group.flatMap(({ id }) => decided.get(id) ?? [])
+  const listed = (group: readonly CheckInfo[]): readonly CheckOutcome[] =>
+    group.flatMap(({ id }) => decided.get(id) ?? [])
   const open = groups.findIndex((group) => listed(group).length < group.length)
   const complete = groups.slice(0, open === -1 ? undefined : open).map(listed)
   const wrong = complete.flat().filter(isWrong)
