@@ -2,7 +2,7 @@ import { execFile } from "node:child_process"
 import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { sourcesIn } from "../lib/files.ts"
-import { folder, root, scratch, type Stage } from "../lib/stages.ts"
+import { folder, root, scratch, stagesOf, type Stage } from "../lib/stages.ts"
 import { makeTree, removeTree } from "../lib/trees.ts"
 import type { CodeSource } from "./code-source.ts"
 
@@ -19,12 +19,16 @@ const compiler = existsSync(native) ? [native] : [process.execPath, join(root, "
 /** Returns the type errors in a project's own files. They do not stop the checks from running, but often explain a failure. */
 export async function checkTypes(stage: Stage, { tree, reference }: CodeSource): Promise<readonly TypeProblem[]> {
   const own = folder(reference.includes(stage.n) ? "solutions" : "projects", stage)
+  const ours = stagesOf(reference).filter((each) => existsSync(join(root, folder("solutions", each)))) // a kit may have none
   const temporary = makeTree("types")
   const config = join(temporary, "types.json")
   const settings = {
     extends: join(root, "tsconfig.json"),
-    // Reuses results for unchanged files, which halves the time.
-    compilerOptions: tree === root && { incremental: true, tsBuildInfoFile: join(scratch, `types/${own}.tsbuildinfo`) },
+    compilerOptions: {
+      customConditions: ours.map(({ name }) => `reference-${name.slice(0, 2)}`), // see `imports` in package.json
+      // Reuses results for unchanged files, which halves the time.
+      ...(tree === root && { incremental: true, tsBuildInfoFile: join(scratch, `types/${own}.tsbuildinfo`) }),
+    },
     include: [],
     files: sourcesIn(own, tree).map((file) => join(tree, file)),
   }
