@@ -1,4 +1,5 @@
 import { compose } from "#03-planning"
+import { lastIndex } from "#04-the-log"
 import { replication, type ReplicationEvent } from "#05-log-replication"
 import { commitment } from "#06-consensus"
 import { election, type ElectionEvent } from "#07-leader-election"
@@ -9,6 +10,8 @@ import type {
   ElectionTimeout,
   Feature,
   HeartbeatTimeout,
+  Json,
+  Propose,
   Step,
   Typed,
 } from "../../03-planning/contract.ts"
@@ -65,47 +68,56 @@ export function combine(parts: ChapterParts, wanted: readonly Chapter[], lease: 
   const has = (...any: readonly Chapter[]): boolean => any.some((chapter) => wanted.includes(chapter))
   // The order matters in two places. The guards of `membership` and `prevote` must run before project 7's, which react to every
   // message's term. The voters must also be known before any rule counts votes.
-  const composed = (each: <I extends Typed>(feature: Part<I>) => Part<I>): SingleStep =>
-    compose<FullNode, FullEffect, Events>(
-      each(only(has("membership"), parts.membership)),
-      each(only(has("prevote"), parts.prevote)),
-      each(only(has("transfer"), parts.transfer)),
-      each(only(has("snapshots"), parts.snapshots)),
-      each(election),
-      each(only(has("backtracking"), parts.backtracking)),
-      each(only(has("membership", "reads"), ownEntry)),
-      each(replication),
-      each(only(has("flow"), parts.flow)),
-      each(commitment),
-      each(only(has("reads"), parts.reads(lease))),
-    )
-  const step = withBatches(
-    composed((feature) => feature),
-    composed((feature) => ({ ...feature, rules: {} })),
+  const features = compose<FullNode, FullEffect, Events>(
+    only(has("membership"), parts.membership),
+    only(has("prevote"), parts.prevote),
+    only(has("transfer"), parts.transfer),
+    only(has("snapshots"), parts.snapshots),
+    election,
+    only(has("backtracking"), parts.backtracking),
+    only(has("membership", "reads"), ownEntry),
+    replication,
+    batches,
+    only(has("flow"), parts.flow),
+    commitment,
+    only(has("reads"), parts.reads(lease)),
   )
+  const step = withBatches(features)
   const completed = has("backtracking") ? parts.withConflicts(step) : step
   return has("flow") ? parts.withRoom(completed) : completed
 }
 
-type SingleStep = Step<FullNode, Exclude<FullEvent, ProposeAll>, FullEffect>
+/** A `propose` that brings further commands with it. The chapters see only the first, and their decision holds for all. */
+interface ProposeMore extends Propose {
+  readonly more?: readonly Json[]
+}
 
 /**
- * Turns `proposeAll` into one `propose` per command. The guards and handlers see each of them, but the rules run only after the
- * last one, so that all the new entries are sent in one message.
+ * Follows project 5's handler, which has appended or refused the first command. The others are appended together, because each
+ * append copies the log. The rules run afterwards, so all the new entries are sent in one message.
  */
-function withBatches(step: SingleStep, withoutRules: SingleStep): FullStep {
+const batches: Part<ProposeMore> = {
+  name: "batches",
+  handlers: {
+    propose: ({ role, currentTerm: term, log }, { more = [] }) => {
+      if (role !== "leader" || more.length === 0) return undefined
+      const first = lastIndex(log) + 1
+      return {
+        set: { log: { ...log, entries: log.entries.concat(more.map((command) => ({ term, command }))) } },
+        effects: more.map((_, i) => ({ type: "accepted", index: first + i, term })),
+      }
+    },
+  },
+}
+
+/** Turns `proposeAll` into a `ProposeMore`, and a refusal into one for each command. */
+function withBatches(step: Step<FullNode, Exclude<FullEvent, ProposeAll> | ProposeMore, FullEffect>): FullStep {
   return (node, event) => {
     if (event.type !== "proposeAll") return step(node, event)
-    let state = node
-    const effects: FullEffect[] = []
-    const because = new Set<string>()
-    for (const [i, command] of event.commands.entries()) {
-      const stepped = (i === event.commands.length - 1 ? step : withoutRules)(state, { type: "propose", command })
-      state = stepped.state
-      for (const effect of stepped.effects) effects.push(effect)
-      for (const name of stepped.because) because.add(name)
-    }
-    return { state, effects, because: [...because] }
+    const [command = null, ...more] = event.commands
+    const stepped = step(node, { type: "propose", command, more })
+    const refused = stepped.effects.filter(({ type }) => type === "refused")
+    return { ...stepped, effects: [...more.flatMap(() => refused), ...stepped.effects] }
   }
 }
 
@@ -119,6 +131,7 @@ type Events = readonly [
   never,
   never,
   ReplicationEvent,
+  ProposeMore,
   AppendEntriesResponse,
   AppendEntries,
   EventOf<ReturnType<ChapterParts["reads"]>>,

@@ -32,7 +32,7 @@ export interface PlannedFault {
 /** The approximate number of client requests per second. It is low because project 10's log is never compacted. */
 const rate = 100
 
-/** Plans faults for the given number of minutes. The same seed always gives the same list. */
+/** Plans more faults than fit into the given number of minutes. The same seed always gives the same list. */
 export function planFaults(seed: number, project: number, minutes: number): readonly PlannedFault[] {
   const all = [...Array(serversOf(seed)).keys()]
   const fault = fc.record({
@@ -41,7 +41,7 @@ export function planFaults(seed: number, project: number, minutes: number): read
     after: fc.integer({ min: 10, max: 200 }),
     lasts: fc.integer({ min: 200, max: 3_000 }),
   })
-  const list = fc.sample(fault, { seed, numRuns: Math.round((minutes * 60 * rate) / 105) })
+  const list = fc.sample(fault, { seed, numRuns: Math.round((minutes * 60 * rate) / 100) })
   return list.map((each) => (each.kind === "all at once" ? { ...each, on: all } : each))
 }
 
@@ -53,6 +53,8 @@ interface Soak {
   readonly seed: number
   readonly folder: string
   readonly faults: readonly PlannedFault[]
+  /** No fault starts after this many minutes, so that a busy machine injects fewer faults instead of taking longer. */
+  readonly minutes?: number
   /** A planted bug, used to verify that the soak test finds bugs. */
   readonly bug?: string | undefined
 }
@@ -115,9 +117,10 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcom
       log("ends")
     }
 
+    const end = performance.now() + 60_000 * (soak.minutes ?? Number.POSITIVE_INFINITY)
     /** Injects each fault once enough requests have been answered since the previous one, and waits until all faults are over. */
     const injectAll = async ([next, ...later]: readonly PlannedFault[]): Promise<void> => {
-      if (!next) return
+      if (!next || performance.now() > end) return
       await load.progress(next.after)
       await Promise.all([inject(next), injectAll(later)])
     }

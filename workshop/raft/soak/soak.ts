@@ -17,7 +17,7 @@ on one connection without waiting must take effect in order. On a violation, the
 const program = new Command("npm run soak --")
   .description("run the reference servers as local processes under load and inject faults")
   .option("--project <n>", "which project's servers: 10 or 11", integer(10, 11), 10)
-  .option("--minutes <n>", "roughly how long to run; it takes longer on a busy machine", integer(1, 10_000), 5)
+  .option("--minutes <n>", "how long to inject faults", integer(1, 10_000), 5)
   .option(
     "--seed <n>",
     "determines the faults, the requests, and whether there are 3 or 5 servers",
@@ -30,8 +30,10 @@ const program = new Command("npm run soak --")
 const { project, minutes, seed } = program.parse().opts<{ project: number; minutes: number; seed: number }>()
 const faults = planFaults(seed, project, minutes)
 const folder = makeTree("soak")
-print(bold(`Soak: ${serversOf(seed)} servers, project ${project}, ${faults.length} faults, seed ${seed}`))
-const { violation, load, pipelines } = await runSoak({ project, seed, folder, faults }, (line) => print(dim(line)))
+print(bold(`Soak: ${serversOf(seed)} servers, project ${project}, ${minutes} minutes, seed ${seed}`))
+const { violation, load, pipelines } = await runSoak({ project, seed, folder, faults, minutes }, (line) =>
+  print(dim(line)),
+)
 print(`\n${load.answered} requests answered, ${load.unknown} with an unknown outcome`)
 print(`${pipelines.checked} more were sent in pipelines, without waiting for replies`)
 if (violation) {
