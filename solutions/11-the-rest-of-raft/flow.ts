@@ -48,6 +48,8 @@ export const flow: Part<AppendEntriesResponse> = {
 export function withRoom(step: FullStep): FullStep {
   return (node, event) => {
     const stepped = step(node, event)
+    if (!stepped.effects.some((effect) => effect.type === "send" && effect.message.type === "AppendEntries"))
+      return stepped
     const { nextIndex } = stepped.state
     const reached: Record<ServerId, Index> = {}
     const effects = stepped.effects.flatMap((effect): readonly FullEffect[] => {

@@ -5,19 +5,21 @@ import { fullMachine, hasCommand, toEntry } from "../../projects/11-the-rest-of-
 import { error } from "../../projects/11-the-rest-of-raft/given/replies.ts"
 import { keysIn, sizeOf } from "../../projects/11-the-rest-of-raft/given/sizes.ts"
 
+const tooLarge = error("ERR the state is too large: delete some keys")
+const tooMany = (most: number): RespValue =>
+  error(`ERR KEYS searches at most ${String(most)} keys, and the store has more than that`)
+
 /**
  * The machine, with limits. They are checked when an entry is applied, not when it is proposed: only then is it known what
  * earlier commands have deleted, and whether this command is a repeated one that has already been executed.
  */
 export function limited({ maxState, maxKeys }: Limits): StateMachine<MachineState, RespValue | null> {
-  const tooLarge = error("ERR the state is too large: delete some keys")
-  const tooMany = error(`ERR KEYS searches at most ${String(maxKeys)} keys, and the store has more than that`)
   return {
     initial: fullMachine.initial,
     apply: (state, command) => {
       const request = hasCommand(command) ? command : null
       if (request?.command.name.toUpperCase() === "KEYS" && keysIn(state.store) > maxKeys)
-        return { state: { ...state, applied: state.applied + 1 }, result: tooMany }
+        return { state: { ...state, applied: state.applied + 1 }, result: tooMany(maxKeys) }
       const done = fullMachine.apply(state, command)
       const size = sizeOf(done.state.store)
       if (size <= maxState || size <= sizeOf(state.store)) return done

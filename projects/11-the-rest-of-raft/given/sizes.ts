@@ -1,6 +1,7 @@
 /**
  * Given. Measures a store, whatever its structure. A state never changes, and a new state shares most of its parts with the
- * one before. So the result for each part is remembered, and measuring after a write costs about as much as the write.
+ * one before. So each function here looks only at what differs from the value that it measured last, and measuring after a
+ * write costs less than the write.
  */
 
 /** Returns the length of a value as JSON, in characters. */
@@ -20,7 +21,7 @@ export function keysIn(store: unknown): number {
 }
 
 /**
- * Returns a function that adds up a number for each part of a JSON value. The names in an object count as strings.
+ * Returns a function that adds up a number for each part of a JSON value.
  * @param ofPlain      the number for a string, a number, a boolean or null
  * @param ofContainer  what an array or an object with that many parts adds
  */
@@ -28,16 +29,26 @@ function measure(
   ofPlain: (value: unknown) => number,
   ofContainer: (parts: number) => number,
 ): (value: unknown) => number {
-  const known = new WeakMap<object, number>()
-  const total = (value: unknown): number => {
-    if (typeof value !== "object" || value === null) return ofPlain(value)
-    const before = known.get(value)
-    if (before !== undefined) return before
-    const parts: readonly unknown[] = Array.isArray(value) ? value : Object.entries(value).flat()
-    let sum = ofContainer(parts.length)
-    for (const part of parts) sum += total(part)
-    known.set(value, sum)
+  const own = (value: unknown, parts: readonly unknown[] | null): number =>
+    parts ? ofContainer(parts.length) : value === undefined ? 0 : ofPlain(value)
+  const growth = (before: unknown, after: unknown): number => {
+    const [old, parts] = [partsOf(before), partsOf(after)]
+    let sum = own(after, parts) - own(before, old)
+    const count = Math.max(old?.length ?? 0, parts?.length ?? 0)
+    for (let i = 0; i < count; i++) if (old?.[i] !== parts?.[i]) sum += growth(old?.[i], parts?.[i])
     return sum
   }
-  return total
+  let last: unknown
+  let total = 0
+  return (value) => {
+    if (value !== last) total += growth(last, value)
+    last = value
+    return total
+  }
+}
+
+/** Returns the items of an array, or the names and values of an object; null for any other value. */
+function partsOf(value: unknown): readonly unknown[] | null {
+  if (typeof value !== "object" || value === null) return null
+  return Array.isArray(value) ? value : Object.entries(value).flat()
 }
