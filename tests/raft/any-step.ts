@@ -1,11 +1,15 @@
 import { CheckFailure, forSeeds, rethrow, settings, show } from "#suite"
-import type { Effect, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
+import type { Effect, RaftEvent, RaftNode, Stepped } from "../../projects/03-planning/contract.ts"
 import { pick, random } from "../../projects/08-testing/given/random.ts"
 import { formatActed, formatNode, formatStep } from "./format.ts"
 import { obeyLaws } from "./history.ts"
 import { moved, places } from "./places.ts"
 import { brokenRule, commitmentRules, electionRules, figure2, replicationRules, someSituation } from "./reference.ts"
-import type { Stepper } from "./stepped-cluster.ts"
+
+/** A project's `step`. TypeScript checks method parameters less strictly, so declaring it as a method lets it accept fewer kinds of events. */
+export interface Stepper {
+  step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
+}
 
 const upToCommitment = { ...replicationRules, ...commitmentRules }
 

@@ -1,22 +1,11 @@
-import type {
-  Effect,
-  Json,
-  Message,
-  RaftEvent,
-  RaftNode,
-  ServerId,
-  Stepped,
-} from "../../projects/03-planning/contract.ts"
+import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { fail, rethrow, show } from "#suite"
-import { obeyFigure2 } from "./any-step.ts"
+import { obeyFigure2, type Stepper } from "./any-step.ts"
 import { accepted, endOf, restarted, sent, termIn } from "./build.ts"
 import { Network } from "./network.ts"
 import { differing, formatActed, formatEvent, formatNode } from "./format.ts"
 
-/** A project's `step`. TypeScript checks method parameters less strictly, so declaring it as a method lets it accept fewer kinds of events. */
-export interface Stepper {
-  step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
-}
+export type { Stepper }
 
 /** A cluster for projects 5 to 7. `History` checks its properties after every step. */
 export class Cluster extends Network<RaftNode, Message> {

@@ -237,7 +237,7 @@ program
   .option("--fresh", "delete the previous cluster's data", false)
   .action(call(async () => (await import("./cluster.ts")).cluster))
 
-for (const command of program.commands) refuseRepeatedOptions(command)
+program.hook("preAction", refuseRepeatedOptions)
 
 program.addHelpText(
   "after",

@@ -26,15 +26,15 @@ export const several = (text: string, before: readonly string[] | undefined): re
 ]
 
 /** Commander keeps the last value of an option that is given twice, and says nothing. */
-export function refuseRepeatedOptions(command: Command): void {
-  const seen = new Set<Option>()
-  for (const option of command.options.filter((each) => each.required && !each.variadic && each.parseArg !== several))
-    command.on(`option:${option.name()}`, () => {
-      if (!seen.has(option)) return void seen.add(option)
-      seen.clear()
-      command.error(`error: --${option.name()} is given twice; expected one value`)
-    })
-  command.hook("preAction", () => seen.clear())
+export function refuseRepeatedOptions(program: Command, command: Command): void {
+  for (const { required, variadic, parseArg, long, short } of command.options) {
+    if (!required || variadic || parseArg === several) continue
+    const countIn = (words: readonly string[]): number =>
+      words.filter((word) => word === short || word.split("=")[0] === long).length
+    // A command's own `args` are not its options, as in `cli SET x -p`.
+    if (countIn(program.args) - countIn(command.args) > 1)
+      command.error(`error: ${long ?? ""} is given twice; expected one value`)
+  }
 }
 
 /** An option that chooses between the student's projects and ours. */
