@@ -73,7 +73,7 @@ test(
     const typo = await until("n2's own reply", async () => {
       await makeLeader(cluster, "n2")
       const reply = await cluster.console("n2", "members", "n1", "n2")
-      return reply?.includes("not the leader") === true ? null : reply
+      return /not the leader|committed yet|another order/.test(reply ?? "") ? null : reply // right after an election
     })
     expect(typo).toBe("refused: this cannot succeed while there is no response from n1")
     await followRecipe(cluster, "A lost or damaged folder", () => rejoin(cluster, ["n1"]))
@@ -119,8 +119,8 @@ test("a server that loses its folder while it is joining gets the log again", lo
   const cluster = await startCluster(11, 1, 2)
   await write(cluster)
   cluster.start("n2", ["--join"])
-  expect(await cluster.console("n1", "transfer", "ghost")).toMatch(/^refused: ghost is not in the cluster file/)
-  expect(await cluster.console("n1", "members", "n1", "n2", "n3")).toMatch(/^started/)
+  expect((await ask(cluster, ["RAFT", "transfer", "ghost"]))[0]).toContain("refused: ghost is not in the cluster file")
+  expect((await ask(cluster, ["RAFT", "members", "n1", "n2", "n3"]))[0]).toContain("started")
   await catchUp(cluster, "n2")
   await stop(cluster, "n2")
   hideFiles(cluster, "n2")
