@@ -50,9 +50,9 @@ export function markdownOptions(
         const from = documentOf(state.env)
         if (from === undefined) return
         linkToPages(state, from, documents, sources)
-        linkPicturesToLab(state, from)
         linkToSlides(state, from)
         if (from === "README.md") makeFrontPage(state, repository)
+        linkPicturesToLab(state, from)
       })
     },
   }
@@ -124,7 +124,7 @@ function linkToSlides(state: State, from: string): void {
 
 /** Turns the README into the front page: replaces its picture with a live figure and adds `git clone` if the repository URL is known. */
 function makeFrontPage(state: State, repository: string | undefined): void {
-  const picture = state.tokens.findIndex(({ children }) => children?.[0]?.attrGet("src")?.endsWith("docs/lab.png"))
+  const picture = state.tokens.findIndex(({ children }) => children?.[0]?.attrGet("src")?.endsWith("docs/pictures/figure-8.svg"))
   if (picture === -1) return // a kit has a different README
   state.tokens.splice(picture - 1, 3, htmlBlock(state, "<FigureEight />\n"))
   const commands = state.tokens.find(({ type }) => type === "fence")

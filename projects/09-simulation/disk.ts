@@ -16,7 +16,7 @@ export class Disk {
 
   /** Returns how long it takes to save what a step changed. */
   timeToSave(before: RaftNode, after: RaftNode): Millis {
-    // Which fields must be on disk before a server sends a reply? Figure 2 lists them.
+    // Which fields must be on disk before a server sends a reply? Rule 32 lists them.
     return notImplemented("simulate (disk)", "9, rule 32")
   }
 }

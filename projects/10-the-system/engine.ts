@@ -11,11 +11,11 @@ export class ServerEngine<R extends { readonly node: object }, I extends { reado
 
   /** The replica, excluding unsaved changes. */
   get replica(): R {
-    return notImplemented("startServer (ServerEngine.replica)", "10, rule 29")
+    return notImplemented("startServer (ServerEngine.replica)", "10, rule 43")
   }
 
   get node(): R["node"] {
-    return notImplemented("startServer (ServerEngine.node)", "10, rule 29")
+    return notImplemented("startServer (ServerEngine.node)", "10, rule 43")
   }
 
   /** Queues an input and returns immediately. Which inputs have priority? What if this is called while an output is being executed? */
