@@ -99,7 +99,7 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
     await clone.prints(typed[n]?.replace("npx workshop ", "").replace("8001", port) ?? "", 0, reply)
   }
   await ask(0, "OK")
-  await ask(1, "(integer) 1")
+  await ask(1, '"1"')
   await ask(2, "(integer) 3")
   cluster.type("kill leader")
   const killed = await cluster.shows(/(n\d) +port \d+ +killed/)
