@@ -40,6 +40,7 @@ const copied = [
   "docs/paper.md",
   "docs/glossary.md",
   "docs/links.md",
+  "docs/operating.md",
   "docs/examples/",
   "docs/tla/",
   "docs/scenes/",
