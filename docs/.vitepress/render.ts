@@ -124,7 +124,9 @@ function linkToSlides(state: State, from: string): void {
 
 /** Turns the README into the front page: replaces its picture with a live figure and adds `git clone` if the repository URL is known. */
 function makeFrontPage(state: State, repository: string | undefined): void {
-  const picture = state.tokens.findIndex(({ children }) => children?.[0]?.attrGet("src")?.endsWith("docs/pictures/figure-8.svg"))
+  const picture = state.tokens.findIndex(({ children }) =>
+    children?.[0]?.attrGet("src")?.endsWith("docs/pictures/figure-8.svg"),
+  )
   if (picture === -1) return // a kit has a different README
   state.tokens.splice(picture - 1, 3, htmlBlock(state, "<FigureEight />\n"))
   const commands = state.tokens.find(({ type }) => type === "fence")

@@ -41,8 +41,9 @@ export function runnableChecks(stage: Stage, tree: string, all: readonly CheckIn
   return groups ? all.filter(({ id }) => groups.some((group) => id.startsWith(group))) : all
 }
 
-/** Other languages are slower, so they get half as many seeds. That still finds all planted bugs. */
-export const thoroughnessFor = (stage: Stage, tree: string): number => (languageOf(stage, tree) === undefined ? 1 : 0.5)
+/** Other languages are slower, so they get half as many seeds, except in projects 5 to 7, whose suites have none to spare. */
+export const thoroughnessFor = (stage: Stage, tree: string): number =>
+  languageOf(stage, tree) === undefined || [5, 6, 7].includes(stage.n) ? 1 : 0.5
 
 /** Runs one stage's suite, once or repeatedly, for a student who is working on the project. */
 export class Session {
