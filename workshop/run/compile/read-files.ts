@@ -28,7 +28,7 @@ export function readFiles({ tree, edits = {} }: CodeSource, formatPath: FormatPa
         }
         const contents = await withImportMeta(applyEdits(text, edits[file] ?? [], path), path, formatPath)
         if (contents === text && !(ours && kit)) return undefined // the bundler reads it faster than we can send it
-        return { contents, loader: "ts", resolveDir: ours ? root : dirname(path) }
+        return { contents, loader: "ts", resolveDir: ours && kit ? root : dirname(path) } // a kit may lack the folder
       })
     },
   }
