@@ -132,9 +132,10 @@ const leftOut =
  * the top of a test file. It is removed after the last test.
  */
 export class Clone extends Repository {
-  constructor() {
+  /** @param name  by default, a little of everything that causes trouble in a path */
+  constructor(name = "C# (raft) 100%") {
     keepSkeletons()
-    const path = mkdtempSync(join(realpathSync(tmpdir()), "C# (raft) 100%-")) // a path with a little of everything that causes trouble
+    const path = mkdtempSync(join(realpathSync(tmpdir()), `${name}-`))
     const filter = (from: string): boolean => !leftOut.test(relative(root, from).replaceAll("\\", "/"))
     cpSync(root, path, { recursive: true, preserveTimestamps: true, filter })
     for (const [file, text] of Object.entries(readSkeletons())) {

@@ -23,7 +23,10 @@ test("the board offers the introduction and the other route, and follows the rou
   await clone.prints("start --route whole", 0, "Project 1 · Key-value server")
 })
 
+const forVitest = new Clone("my raft") // Vite cannot load files below a folder with # in its name
+
 test("in plain Vitest, as run by an editor, checks for unwritten functions are skipped; a failure shows the rule to read", async () => {
+  const clone = forVitest
   const index = "projects/04-the-log/index.ts"
   const skeleton = clone.read(index)
   const begun = skeleton
@@ -112,10 +115,10 @@ test("--check runs one group, and the progress overview counts its checks", asyn
 
 test("projects in another folder can be tested, regardless of that folder's package.json", async () => {
   const other = join(clone.path, "other")
-  cpSync(join(root, "projects"), join(other, "projects"), { recursive: true })
+  cpSync(join(clone.path, "projects"), join(other, "projects"), { recursive: true })
   cpSync(join(root, "solutions/04-the-log"), join(other, "projects/04-the-log"), { recursive: true })
   writeFileSync(join(other, "package.json"), "{ not json")
-  await clone.prints(`test 4 --subject ${other} --check 4c.3`, 0, "1 of 1 check passes")
+  await clone.prints(`test 4 --subject other --check 4c.3`, 0, "1 of 1 check passes")
 })
 
 test("the student's own earlier projects are used by default, and ours with --on reference; results show printed output and type errors", async () => {

@@ -118,7 +118,12 @@ describe("the Python adapter", () => {
     "finds a Raft that %s, and the lab shows the same",
     async ([, options, story, ...edits], context) => {
       const program = python(context, ...edits)
-      const out = await withProgram(program, `search --schedules 1 ${options}`, 1, story)
+      const out = await withProgram(
+        program,
+        `search ${options.includes("--schedules") ? "" : "--schedules 1"} ${options}`,
+        1,
+        story,
+      )
       const scene = findScene(/workshop lab (\S+) --program/.exec(out)?.[1] ?? "")
       expect(JSON.stringify(scene)).not.toContain("adapter.py")
       const opened = openProgram({ program })
