@@ -9,6 +9,8 @@ export const suites = (name: string, kind: "projects" | "solutions") => ({
     setupFiles: ["workshop/run/vitest-setup.ts"],
     provide: { kind },
     pool: "forks" as const,
+    // Our solutions leave nothing behind in a process, so sharing one saves a second for each file.
+    isolate: kind === "projects",
     // Stack traces show the line in the suite, not the helper functions that checks use.
     onStackTrace: (_: unknown, { file }: { readonly file: string }) => file.includes("/tests/"),
   },

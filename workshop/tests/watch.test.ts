@@ -65,7 +65,7 @@ test("a single check shows everything that it prints, but none of our frames", a
   writeLastIndex("for (let i = 1; i <= 1500; i++) console.log('line', i); console.log(new Error('here')); return 0")
   const out = await clone.prints(
     "test 4a.1",
-    1,
+    0,
     /│ line 1 .*│ line 1500 │ Error: here │ at lastIndex \(.*index\.ts:\d+:\d+\) /,
   )
   expect(out).not.toMatch(/suite-04|node:/)
