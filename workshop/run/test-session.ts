@@ -141,15 +141,16 @@ export class Session {
     this.#next = nextToFix(outcome)?.id
   }
 
-  typeProblems(): Promise<readonly TypeProblem[]> {
-    return checkTypes(this.stage, this.#source)
+  /** Our own solutions have none: `npm run check` sees to that. */
+  async typeProblems(): Promise<readonly TypeProblem[]> {
+    return this.subject.name === "solutions" ? [] : await checkTypes(this.stage, this.#source)
   }
 }
 
 /** The process count for a suite. In projects 3 and 10, checks spend most of their time waiting. Other languages are slower. */
 function processCountFor({ n }: Stage, isSlow: boolean): number {
   const more = n === 10 ? 2 : n === 3 ? 1 : 0
-  return more + Math.min(availableParallelism(), n >= 8 || isSlow ? 4 : n >= 5 ? 2 : 1)
+  return more + Math.min(availableParallelism(), n >= 8 || isSlow ? 4 : n >= 4 ? 2 : 1)
 }
 
 /** Sorts by id, with slow checks last. */
