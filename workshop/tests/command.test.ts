@@ -5,7 +5,7 @@ import { filesIn } from "../lib/files.ts"
 import { readSkeletons, skeletonOf } from "../lib/skeletons.ts"
 import { root } from "../lib/stages.ts"
 import type { OutcomeJson } from "../run/outcome.ts"
-import { Clone, runHere, prints } from "./clone.ts"
+import { Clone, runHere } from "./clone.ts"
 
 const clone = new Clone()
 const queue = "projects/01-kv-server/queue.ts"
@@ -70,13 +70,15 @@ test.each([
   expect([code, out, err]).toEqual([2, "", expect.stringMatching(/^workshop: .*\n(.*\n)?$/)])
 })
 
+const untouched = new Clone()
+
 test.each(["cluster", "search", "simulate"])("if no project has been started, %s runs nothing", async (command) => {
-  await prints(command, 1, /^workshop: .*only our code would run.*--subject solutions.*start \d+ $/)
+  await untouched.prints(command, 1, /^workshop: .*only our code would run.*--subject solutions.*start \d+ $/)
 })
 
 test("start lists the earlier projects that are needed", async () => {
-  expect((await runHere("start", "7")).out).toMatch(/This project uses your projects 3, 4, 5 and 6[^]*--on reference/)
-  expect((await runHere("start", "8")).out).not.toContain("This project uses")
+  expect((await untouched.workshop("start", "7")).out).toMatch(/This project uses your projects 3, 4, 5 and 6[^]*--on reference/)
+  expect((await untouched.workshop("start", "8")).out).not.toContain("This project uses")
 })
 
 test("the reference solution passes and the skeleton fails; the JSON output is as documented", async () => {

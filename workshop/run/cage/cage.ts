@@ -52,13 +52,16 @@ export function unlinkRepository(cage: Cage): void {
   rmSync(repositoryLink(cage), { force: true })
 }
 
+/** Newer versions of Node reserve this many MiB for compiled code when they start. The limit counts them, although they are not used. */
+const reservedForCode = parseInt(process.versions.node) >= 24 ? 512 : 0
+
 /**
  * The command that runs Node under its permission model (https://nodejs.org/api/permissions.html): no processes, threads or add-ons, and
  * only the files listed here. Memory and CPU time are limited.
  */
 export function cagedCommand(cage: Cage, args: readonly string[]): readonly [string, readonly string[]] {
   const { folder, readable, memory, seconds } = cage
-  const limits = `ulimit -c 0; ulimit -f 200000; ulimit -t ${seconds}; ulimit -d ${memory * 1024}; exec "$@"`
+  const limits = `ulimit -c 0; ulimit -f 200000; ulimit -t ${seconds}; ulimit -d ${(memory + reservedForCode) * 1024}; exec "$@"`
   const files = [folder, repositoryLink(cage), join(root, "node_modules"), ...readable]
   const flags = [
     known.has("--permission") ? "--permission" : "--experimental-permission",
