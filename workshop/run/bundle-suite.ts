@@ -41,6 +41,8 @@ async function bundleProgram(entry: string, more: readonly string[], sealed: boo
   const built = compile(reference, {
     ...(sealed ? minified : { minifyWhitespace: true }), // every new process parses the suite
     stdin: { contents: entry, resolveDir: join(root, "workshop/run"), loader: "ts" },
+    // With an error, Node prints its line. After a very long line, the error itself may be cut off.
+    ...(more.length > 0 && { lineLimit: 500 }),
     formatPath: belowRoot,
     plugins: more.length === 0 ? [] : [fromElsewhere(more)],
     inject: [join(root, "workshop/run/cage/process.ts")],
