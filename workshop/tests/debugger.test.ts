@@ -24,7 +24,7 @@ test("--inspect stops in the student's file, waits there for ten seconds, and st
 
   const debug = new Terminal(spawn(process.execPath, ["inspect", address])) // Node's own debugger
   const place = async (): Promise<string> => {
-    await debug.shows(/break in [^]*debug> /)
+    await debug.shows(/(break|step) in [^]*debug> /) // the word depends on the version of Node
     debug.type(
       "exec new Error().stack.split('\\n').find((line) => line.includes('.ts:')).replaceAll('\\\\', '/').slice(-60)",
     )
