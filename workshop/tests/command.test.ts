@@ -77,7 +77,9 @@ test.each(["cluster", "search", "simulate"])("if no project has been started, %s
 })
 
 test("start lists the earlier projects that are needed", async () => {
-  expect((await untouched.workshop("start", "7")).out).toMatch(/This project uses your projects 3, 4, 5 and 6[^]*--on reference/)
+  expect((await untouched.workshop("start", "7")).out).toMatch(
+    /This project uses your projects 3, 4, 5 and 6[^]*--on reference/,
+  )
   expect((await untouched.workshop("start", "8")).out).not.toContain("This project uses")
 })
 
