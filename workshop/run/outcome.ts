@@ -72,7 +72,10 @@ export function toJson(outcome: Outcome) {
   }
 }
 
+/** `localeCompare` with options would make a new one for every comparison. */
+const idOrder = new Intl.Collator("en", { numeric: true })
+
 /** `4a.2` before `4a.10`, `4a` before `4b`. */
 export function byId(a: { readonly id: string }, b: { readonly id: string }): number {
-  return a.id.localeCompare(b.id, "en", { numeric: true })
+  return idOrder.compare(a.id, b.id)
 }
