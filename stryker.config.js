@@ -4,16 +4,17 @@
  */
 
 /**
- * The minimum score, in percent, for each project that is part of Raft. Most surviving mutants are choices that the spec
- * leaves open. In December 2026, the scores were
- * 99, 85, 98, 93 and 89.
+ * The minimum score, in percent, for each project. Most surviving mutants are choices that the spec leaves open, such as the
+ * words of an error message. The comments give the scores in December 2026.
  */
 const lowest = {
-  "04-the-log": 98,
-  "05-log-replication": 83,
-  "06-consensus": 95,
-  "07-leader-election": 90,
-  "11-the-rest-of-raft": 86,
+  "01-kv-server": 60, // not measured yet
+  "04-the-log": 98, // 99
+  "05-log-replication": 83, // 85
+  "06-consensus": 95, // 98
+  "07-leader-election": 90, // 93
+  "10-the-system": 60, // not measured yet
+  "11-the-rest-of-raft": 86, // 89
 }
 
 const { PROJECT: project = "04-the-log" } = process.env

@@ -3,12 +3,17 @@ import { suites } from "./vitest.config.ts"
 
 const { test } = suites("reference", "solutions")
 
+/** The files of a suite that StrykerJS runs, if not all of them. */
+const someFiles: Readonly<Record<string, string>> = {
+  "10-the-system": "[a-e]*.test.ts", // 10f starts other processes, in which no mutant is active
+  "11-the-rest-of-raft": "[b-g]*.test.ts", // the disk and server code is not mutated
+}
+
 /** For StrykerJS (`stryker.config.js`), which cannot select a single project from `vitest.config.ts`. */
 export default defineConfig({
   test: {
     ...test,
-    // Relative to the folder set in stryker.config.js. For project 11, the disk and server code is skipped, as are its checks.
-    include: [process.env["PROJECT"] === "11-the-rest-of-raft" ? "[b-g]*.test.ts" : "*.test.ts"],
+    include: [someFiles[process.env["PROJECT"] ?? ""] ?? "*.test.ts"], // relative to the folder set in stryker.config.js
     sequence: { setupFiles: "list" }, // StrykerJS activates a mutant in its own setup file, before ours loads the solution
   },
 })

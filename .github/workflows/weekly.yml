@@ -31,7 +31,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        project: [04-the-log, 05-log-replication, 06-consensus, 07-leader-election, 11-the-rest-of-raft]
+        project:
+          - 01-kv-server
+          - 04-the-log
+          - 05-log-replication
+          - 06-consensus
+          - 07-leader-election
+          - 10-the-system
+          - 11-the-rest-of-raft
     steps:
       - uses: actions/checkout@v7
         with:
