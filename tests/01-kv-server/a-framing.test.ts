@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { check, forAll, group, holds, refuses, same, show } from "#suite"
+import { check, forAll, group, holds, matches, refuses, same, show } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { array, bulk, bytes, decode, integer, latin1, nothing, project, simple, format } from "./project.ts"
 
@@ -99,29 +99,33 @@ group("1a", "Framing", () => {
   })
 
   check("1a.6", [5], "the decoder reads every kind of message", () => {
-    for (const [value, wire] of encodings) same(decode([bytes(wire)]), { values: [value], error: null }, show(wire))
-    same(decode([bytes("*-1\r\n")]).values, [nothing], "“*-1\\r\\n”, the null array")
+    for (const [value, wire] of encodings) matches(decode([bytes(wire)]), { values: [value], error: null }, show(wire))
+    matches(decode([bytes("*-1\r\n")]).values, [nothing], "“*-1\\r\\n”, the null array")
     const integers = bytes(":+5\r\n:-0\r\n:00000000000000000000007\r\n")
-    same(decode([integers]).values, [integer(5), integer(0), integer(7)], ":+5 :-0 :007")
+    matches(decode([integers]).values, [integer(5), integer(0), integer(7)], ":+5 :-0 :007")
   })
 
   check("1a.7", [6], "half a message produces no value until the other half arrives", () => {
     const [first, second] = [bytes("*2\r\n$4\r\nEC"), bytes("HO\r\n$2\r\nhi\r\n")]
-    same(decode([first]), { values: [], error: null }, `only the chunk ${format(first)}`)
-    same(decode([first, second]).values, [array(bulk("ECHO"), bulk("hi"))], `${format(first)}, then ${format(second)}`)
+    matches(decode([first]), { values: [], error: null }, `only the chunk ${format(first)}`)
+    matches(
+      decode([first, second]).values,
+      [array(bulk("ECHO"), bulk("hi"))],
+      `${format(first)}, then ${format(second)}`,
+    )
   })
 
   check("1a.8", [6], "a chunk may contain several messages and end in the middle of another", () => {
     const wire = bytes("+a\r\n+b\r\n$1\r\nc\r\n:4\r\n+e")
     const values = [simple("a"), simple("b"), bulk("c"), integer(4)]
-    same(decode([wire]).values, values, format(wire))
-    same(decode([wire, bytes("\r\n")]).values, [...values, simple("e")], `${format(wire)}, then "\\r\\n"`)
+    matches(decode([wire]).values, values, format(wire))
+    matches(decode([wire, bytes("\r\n")]).values, [...values, simple("e")], `${format(wire)}, then "\\r\\n"`)
   })
 
   check("1a.9", [6], "a stream that arrives byte by byte produces the same messages", () => {
     for (const [value, wire] of encodings) {
       const chunks = wire.split("").map(bytes)
-      same(decode(chunks), { values: [value], error: null }, `${show(wire)}, one byte at a time`)
+      matches(decode(chunks), { values: [value], error: null }, `${show(wire)}, one byte at a time`)
     }
   })
 
@@ -132,7 +136,7 @@ group("1a", "Framing", () => {
     })
     const roundTrip = ({ values, at }: { values: readonly RespValue[]; at: readonly number[] }) => {
       const chunks = cut(bytes(values.map(wireOf).join("")), at)
-      same(decode(chunks), { values, error: null }, chunks.map(format).join(", then "))
+      matches(decode(chunks), { values, error: null }, chunks.map(format).join(", then "))
     }
     forAll(example, roundTrip, () => "messages in chunks", 300)
   })
@@ -140,32 +144,40 @@ group("1a", "Framing", () => {
   check("1a.11", [7], "a bulk string may contain line breaks and whole messages", () => {
     const inner = "a\r\nb\r\n$3\r\nfoo\r\n"
     const wire = `$${inner.length}\r\n${inner}\r\n+next\r\n`
-    same(decode([bytes(wire)]).values, [bulk(inner), simple("next")], show(wire))
+    matches(decode([bytes(wire)]).values, [bulk(inner), simple("next")], show(wire))
     const halves = [bytes("$2\r\n\r"), bytes("\n\r\n")]
-    same(decode(halves).values, [bulk("\r\n")], "a bulk string containing only a line break, split between \\r and \\n")
+    matches(
+      decode(halves).values,
+      [bulk("\r\n")],
+      "a bulk string containing only a line break, split between \\r and \\n",
+    )
   })
 
   check("1a.12", [2], "a bulk string is made of bytes: a chunk may end in the middle of a UTF-8 character", () => {
     const euro = [...Buffer.from("$3\r\n€\r\n", "utf8")].map((byte) => Uint8Array.of(byte))
-    same(decode(euro).values, [bulk("\u00e2\u0082\u00ac")], "“$3\\r\\n€\\r\\n” in UTF-8, byte by byte")
-    same(decode([bytes("$2\r\n\u00ff\u00fe\r\n")]).values, [bulk("\u00ff\u00fe")], "bytes ff fe, which are not UTF-8")
+    matches(decode(euro).values, [bulk("\u00e2\u0082\u00ac")], "“$3\\r\\n€\\r\\n” in UTF-8, byte by byte")
+    matches(
+      decode([bytes("$2\r\n\u00ff\u00fe\r\n")]).values,
+      [bulk("\u00ff\u00fe")],
+      "bytes ff fe, which are not UTF-8",
+    )
   })
 
   check("1a.13", [8], "an inline command is split into words at spaces and tabs", () => {
     const set = array(bulk("SET"), bulk("k"), bulk("v"))
-    same(decode([bytes("SET k v\r\n")]).values, [set], "“SET k v\\r\\n”")
+    matches(decode([bytes("SET k v\r\n")]).values, [set], "“SET k v\\r\\n”")
     const grave = array(bulk("SET"), bulk("k"), bulk("\u00c3\u00a0"))
-    same(decode([bytes("SET k \u00c3\u00a0\r\n")]).values, [grave], "“SET k à” in UTF-8, whose second byte is A0")
+    matches(decode([bytes("SET k \u00c3\u00a0\r\n")]).values, [grave], "“SET k à” in UTF-8, whose second byte is A0")
     const quoted = array(bulk("ECHO"), bulk('"a'), bulk('b"'))
-    same(decode([bytes('ECHO "a b"\r\n')]).values, [quoted], 'ECHO "a b": quotes have no special meaning')
-    same(decode([bytes("  SET  k\tv \r\nPING\r\n")]).values, [set, array(bulk("PING"))], "several spaces and a tab")
+    matches(decode([bytes('ECHO "a b"\r\n')]).values, [quoted], 'ECHO "a b": quotes have no special meaning')
+    matches(decode([bytes("  SET  k\tv \r\nPING\r\n")]).values, [set, array(bulk("PING"))], "several spaces and a tab")
     const pieces = [bytes("PI"), bytes("NG\r"), bytes("\n")]
-    same(decode(pieces).values, [array(bulk("PING"))], "“PING\\r\\n” in three chunks")
+    matches(decode(pieces).values, [array(bulk("PING"))], "“PING\\r\\n” in three chunks")
   })
 
   check("1a.14", [8], "an inline command may end with LF alone; an empty line produces no message", () => {
-    same(decode([bytes("PING\nPING\n")]).values, [array(bulk("PING")), array(bulk("PING"))], "“PING\\nPING\\n”")
-    same(decode([bytes("\r\n\n  \r\nPING\r\n")]).values, [array(bulk("PING"))], "empty lines, then “PING”")
+    matches(decode([bytes("PING\nPING\n")]).values, [array(bulk("PING")), array(bulk("PING"))], "“PING\\nPING\\n”")
+    matches(decode([bytes("\r\n\n  \r\nPING\r\n")]).values, [array(bulk("PING"))], "empty lines, then “PING”")
   })
 
   const malformed = [
@@ -200,14 +212,14 @@ group("1a", "Framing", () => {
 
   check("1a.16", [9], "messages before the garbage are still returned", () => {
     const { values, error } = decode([bytes("+a\r\n:1\r\n$oops\r\n+b\r\n")])
-    same(values, [simple("a"), integer(1)], "“+a\\r\\n:1\\r\\n$oops\\r\\n+b\\r\\n”: the values")
+    matches(values, [simple("a"), integer(1)], "“+a\\r\\n:1\\r\\n$oops\\r\\n+b\\r\\n”: the values")
     holds(error !== null, "“+a\\r\\n:1\\r\\n$oops\\r\\n+b\\r\\n”", "an error", "null")
   })
 
   check("1a.17", [9], "after an error, `push` returns the same error again and no more values", () => {
     const decoder = new project.RespDecoder()
     const { error } = decoder.push(bytes("$oops\r\n"))
-    same(decoder.push(bytes("+OK\r\n")), { values: [], error }, "“$oops\\r\\n”, then “+OK\\r\\n”")
+    matches(decoder.push(bytes("+OK\r\n")), { values: [], error }, "“$oops\\r\\n”, then “+OK\\r\\n”")
   })
 
   check("1a.18", [10], "a message that exceeds a limit is rejected before the rest arrives", () => {
@@ -246,6 +258,6 @@ group("1a", "Framing", () => {
     decoder.push(chunk)
     chunk.fill("x")
     const { values } = decoder.push(bytes("def\r\n"))
-    same(values, [bulk("abcdef")], "“$6\\r\\nabc” (then overwritten with x), “def\\r\\n”")
+    matches(values, [bulk("abcdef")], "“$6\\r\\nabc” (then overwritten with x), “def\\r\\n”")
   })
 })

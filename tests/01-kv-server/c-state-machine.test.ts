@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { check, forAll, group, holds, same, show } from "#suite"
+import { check, forAll, group, holds, matches, same, show } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { machineRow, machineRows } from "./machine-rows.ts"
 import { array, bulk, command, integer, nothing, project, run } from "./project.ts"
@@ -68,11 +68,11 @@ group("1c", "The state machine", () => {
 
   check("1c.17", [18, 21], "the empty string is a valid value", () => {
     const { state } = project.apply(project.emptyState, { name: "SET", args: ["k", ""] })
-    same(project.apply(state, command("GET k")).result, bulk(""), 'SET k ""; GET k')
-    same(project.apply(state, command("EXISTS k")).result, integer(1), 'SET k ""; EXISTS k')
-    same(project.apply(state, command("DEL k")).result, integer(1), 'SET k ""; DEL k')
-    same(project.apply(state, { name: "CAS", args: ["k", "", "x"] }).result, integer(1), 'SET k ""; CAS k "" x')
-    same(project.apply(state, { name: "PING", args: [""] }).result, bulk(""), 'PING ""')
+    matches(project.apply(state, command("GET k")).result, bulk(""), 'SET k ""; GET k')
+    matches(project.apply(state, command("EXISTS k")).result, integer(1), 'SET k ""; EXISTS k')
+    matches(project.apply(state, command("DEL k")).result, integer(1), 'SET k ""; DEL k')
+    matches(project.apply(state, { name: "CAS", args: ["k", "", "x"] }).result, integer(1), 'SET k ""; CAS k "" x')
+    matches(project.apply(state, { name: "PING", args: [""] }).result, bulk(""), 'PING ""')
   })
 
   rows(`
@@ -93,7 +93,7 @@ group("1c", "The state machine", () => {
     row("SET a+ x | SET aa x | KEYS a+ = [a+]")
     row("SET a x | SET a? x | KEYS a? = [a?]")
     for (const key of ["a(b", "^a", "a$", "{a}", "a)"]) row(`SET ${key} x | SET a x | KEYS ${key} = [${key}]`)
-    same(run("SET a|b x", "SET a x", "KEYS a|b"), array(bulk("a|b")), "SET a|b x; SET a x; KEYS a|b")
+    matches(run("SET a|b x", "SET a x", "KEYS a|b"), array(bulk("a|b")), "SET a|b x; SET a x; KEYS a|b")
     row(`SET ${"a".repeat(60)} x | KEYS *a*a*a*a*a*a*a*a*a*ab = []`)
     row("SET mississippi x | KEYS *iss*ip* = [mississippi] | KEYS m*ss?p = []")
     row("SET a\\b x | KEYS a\\* = [a\\b]")
@@ -101,7 +101,7 @@ group("1c", "The state machine", () => {
     const { state } = project.apply(project.emptyState, { name: "SET", args: ["two\nlines", "x"] })
     const { result } = project.apply(state, command("KEYS two*"))
     same(project.apply(state, command("KEYS two?lines")).result, result, "a key with a line break; KEYS two?lines")
-    same(result, array(bulk("two\nlines")), "a key with a line break; KEYS two*")
+    matches(result, array(bulk("two\nlines")), "a key with a line break; KEYS two*")
   })
 
   check("1c.10", [23], "an unknown command or the wrong argument count returns an error instead of throwing", () => {
@@ -124,9 +124,9 @@ group("1c", "The state machine", () => {
     const first = project.apply(project.emptyState, command("SET k old")).state
     const second = project.apply(first, command("SET k new")).state
     project.apply(second, command("DEL k"))
-    same(project.apply(first, command("GET k")).result, bulk("old"), "GET on the state before the second SET")
-    same(project.apply(second, command("GET k")).result, bulk("new"), "GET on the state before the DEL")
-    same(project.apply(project.emptyState, command("GET k")).result, nothing, "GET on the empty state")
+    matches(project.apply(first, command("GET k")).result, bulk("old"), "GET on the state before the second SET")
+    matches(project.apply(second, command("GET k")).result, bulk("new"), "GET on the state before the DEL")
+    matches(project.apply(project.emptyState, command("GET k")).result, nothing, "GET on the empty state")
   })
 
   check("1c.14", [25], "the same commands always give the same state and results", () => {
@@ -163,13 +163,13 @@ group("1c", "The state machine", () => {
   check("1c.16", [27], "any byte string can be a key, even `__proto__`, `constructor` or the empty string", () => {
     for (const key of ["__proto__", "constructor", "toString", "", "\u0000\u00ff", "\r\n"]) {
       const get = { name: "GET", args: [key] }
-      same(project.apply(project.emptyState, get).result, nothing, `GET ${show(key)} on the empty state`)
+      matches(project.apply(project.emptyState, get).result, nothing, `GET ${show(key)} on the empty state`)
       const { state } = project.apply(project.emptyState, { name: "SET", args: [key, "v"] })
-      same(project.apply(state, get).result, bulk("v"), `SET ${show(key)} v; GET ${show(key)}`)
-      same(project.apply(state, command("KEYS *")).result, array(bulk(key)), `SET ${show(key)} v; KEYS *`)
+      matches(project.apply(state, get).result, bulk("v"), `SET ${show(key)} v; GET ${show(key)}`)
+      matches(project.apply(state, command("KEYS *")).result, array(bulk(key)), `SET ${show(key)} v; KEYS *`)
       const gone = project.apply(state, { name: "DEL", args: [key] })
-      same(gone.result, integer(1), `SET ${show(key)} v; DEL ${show(key)}`)
-      same(project.apply(gone.state, get).result, nothing, `SET, DEL, GET ${show(key)}`)
+      matches(gone.result, integer(1), `SET ${show(key)} v; DEL ${show(key)}`)
+      matches(project.apply(gone.state, get).result, nothing, `SET, DEL, GET ${show(key)}`)
     }
   })
 
@@ -181,11 +181,11 @@ group("1c", "The state machine", () => {
     ])
       state = project.apply(state, { name: "SET", args }).state
     state = JSON.parse(JSON.stringify(project.apply(state, command("DEL x")).state))
-    same(
+    matches(
       project.apply(state, command("GET __proto__")).result,
       bulk("v"),
       "SET __proto__ v; SET x; DEL x; JSON round trip; GET __proto__",
     )
-    same(project.apply(state, command("GET constructor")).result, nothing, "the same state; GET constructor")
+    matches(project.apply(state, command("GET constructor")).result, nothing, "the same state; GET constructor")
   })
 })

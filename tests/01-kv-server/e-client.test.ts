@@ -1,4 +1,4 @@
-import { awaiting, check, group, rejects, same, turn, turns } from "#suite"
+import { awaiting, check, group, matches, rejects, same, turn, turns } from "#suite"
 import { bulk, integer, nothing, project, simple } from "./project.ts"
 import { connect, fakeServer, request, startServer } from "./wire.ts"
 
@@ -8,16 +8,16 @@ group("1e", "The client", () => {
   check("1e.1", [35], "a command resolves to its reply", async ({ after }) => {
     const server = await fakeServer(after, (socket) => socket.write("+PONG\r\n"))
     const client = await connect(server.port, after)
-    same(await client.command("PING"), simple("PONG"), "a PING command sent to the suite's own server")
+    matches(await client.command("PING"), simple("PONG"), "a PING command sent to the suite's own server")
     same(server.received(), request("PING"), "what the server received")
   })
 
   check("1e.2", [35], "your client handles every kind of reply from your server, even errors", async ({ after }) => {
     const client = await connect((await startServer(after)).port, after)
-    same(await client.command("SET", "k", "a\r\nb\u00ff"), ok, "SET k")
-    same(await client.command("GET", "k"), bulk("a\r\nb\u00ff"), "GET k")
-    same(await client.command("GET", "none"), nothing, "GET none")
-    same(await client.command("INCR", "n"), integer(1), "INCR n")
+    matches(await client.command("SET", "k", "a\r\nb\u00ff"), ok, "SET k")
+    matches(await client.command("GET", "k"), bulk("a\r\nb\u00ff"), "GET k")
+    matches(await client.command("GET", "none"), nothing, "GET none")
+    matches(await client.command("INCR", "n"), integer(1), "INCR n")
     const error = await client.command("NOPE")
     same(error.type, "error", "the type of the reply to NOPE")
   })
@@ -35,7 +35,7 @@ group("1e", "The client", () => {
       "50 replies from a server that replies only after it has received all 50 commands",
       all,
     )
-    same(replies, numbers.map(bulk), "GET 0 to GET 49, without waiting in between")
+    matches(replies, numbers.map(bulk), "GET 0 to GET 49, without waiting in between")
   })
 
   check("1e.4", [36], "replies that arrive in pieces are matched to the right commands", async ({ after }) => {
@@ -46,7 +46,7 @@ group("1e", "The client", () => {
     })
     const client = await connect(server.port, after)
     const replies = await Promise.all([client.command("A"), client.command("B")])
-    same(replies, [bulk("fir"), bulk("sec")], "A and B; the replies arrive in two pieces")
+    matches(replies, [bulk("fir"), bulk("sec")], "A and B; the replies arrive in two pieces")
   })
 
   check("1e.5", [37], "all pending commands reject when the connection is lost", async ({ after }) => {
@@ -69,14 +69,14 @@ group("1e", "The client", () => {
     const scenario = "INCR n; the server disconnects without replying"
     await rejects(client.command("INCR", "n"), "ConnectionLost", [], scenario)
     answers = true
-    same(await client.command("PING"), ok, `${scenario}; then PING`)
+    matches(await client.command("PING"), ok, `${scenario}; then PING`)
     same(server.received(), request("INCR", "n") + request("PING"), `${scenario}; then PING: what the server received`)
   })
 
   check("1e.7", [38], "commands sent after a lost connection share one new connection", async ({ after }) => {
     const first = await fakeServer(after, (socket) => socket.write("+one\r\n"))
     const client = await connect(first.port, after)
-    same(await client.command("A"), simple("one"), "A, to the first server")
+    matches(await client.command("A"), simple("one"), "A, to the first server")
     await first.close()
     const second = await fakeServer(
       after,
@@ -87,7 +87,7 @@ group("1e", "The client", () => {
     )
     await turns() // wait until the client detects that the connection is lost
     const replies = await Promise.all([client.command("B"), client.command("C"), client.command("D")])
-    same(replies, [integer(1), integer(2), integer(3)], "B, C, D concurrently, after the server was restarted")
+    matches(replies, [integer(1), integer(2), integer(3)], "B, C, D concurrently, after the server was restarted")
     same(second.connections(), 1, "B, C, D concurrently, after the server was restarted: new connections")
   })
 
@@ -100,7 +100,7 @@ group("1e", "The client", () => {
     await rejects(client.command("B"), "NotConnected", [], "A; the server stops; B")
     await rejects(client.command("C"), "NotConnected", [], "A; the server stops; B; C")
     await fakeServer(after, (socket) => socket.write("+back\r\n"), server.port)
-    same(await client.command("D"), simple("back"), "A; the server stops; B; C; the server is restarted; D")
+    matches(await client.command("D"), simple("back"), "A; the server stops; B; C; the server is restarted; D")
   })
 
   check("1e.9", [39], "`connect` rejects with NotConnected when no server is listening", async ({ after }) => {
@@ -129,9 +129,9 @@ group("1e", "The client", () => {
   check("1e.12", [35], "an empty command rejects immediately, and the client keeps working", async ({ after }) => {
     const client = await connect((await startServer(after)).port, after)
     await rejects(client.command(), undefined, [], "command() with no arguments")
-    same(await client.command("PING"), simple("PONG"), "command() with no arguments; then PING")
+    matches(await client.command("PING"), simple("PONG"), "command() with no arguments; then PING")
     await rejects(client.command("ECHO", "€"), undefined, [], "an argument that contains “€”")
-    same(await client.command("PING"), simple("PONG"), "an argument that contains “€”; then PING")
+    matches(await client.command("PING"), simple("PONG"), "an argument that contains “€”; then PING")
   })
 
   check("1e.13", [38], "a partial reply is discarded when the connection is lost", async ({ after }) => {
@@ -142,7 +142,11 @@ group("1e", "The client", () => {
     const client = await connect(server.port, after)
     await rejects(client.command("A"), "ConnectionLost", [], "A; half a reply, then the connection ends")
     await turns() // wait until the client detects that the connection is lost
-    same(await client.command("B"), simple("whole"), "A; half a reply, then the connection ends; B on a new connection")
+    matches(
+      await client.command("B"),
+      simple("whole"),
+      "A; half a reply, then the connection ends; B on a new connection",
+    )
   })
 
   check("1e.14", [37], "replies that precede garbage are still delivered", async ({ after }) => {
@@ -152,7 +156,7 @@ group("1e", "The client", () => {
     const client = await connect(server.port, after)
     const replies = await Promise.allSettled([client.command("A"), client.command("B")])
     const expected = [{ status: "fulfilled", value: simple("one") }, { status: "rejected" }]
-    same(replies, expected, "A, B; the server sends +one and garbage: the results")
+    matches(replies, expected, "A, B; the server sends +one and garbage: the results")
   })
 })
 
@@ -162,10 +166,10 @@ group("1f", "Concurrent increments", () => {
     const [one, two] = [await connect(port, after), await connect(port, after)]
     await one.command("SET", "n", "0")
     const [a, b] = [await one.command("GET", "n"), await two.command("GET", "n")]
-    same([a, b], [bulk("0"), bulk("0")], "both clients GET n")
+    matches([a, b], [bulk("0"), bulk("0")], "both clients GET n")
     await one.command("SET", "n", "1")
     await two.command("SET", "n", "1")
-    same(await one.command("GET", "n"), bulk("1"), "both clients add 1 to what they read and SET the result: GET n")
+    matches(await one.command("GET", "n"), bulk("1"), "both clients add 1 to what they read and SET the result: GET n")
   })
 
   check("1f.2", [40], "when two clients increment a counter with INCR, no update is lost", async ({ after }) => {
@@ -173,6 +177,10 @@ group("1f", "Concurrent increments", () => {
     const clients = [await connect(port, after), await connect(port, after)]
     const all = clients.flatMap((client) => Array.from({ length: 200 }, () => client.command("INCR", "n")))
     await Promise.all(all)
-    same(await clients[0]?.command("GET", "n"), bulk("400"), "GET n after two clients each send 200 concurrent INCRs")
+    matches(
+      await clients[0]?.command("GET", "n"),
+      bulk("400"),
+      "GET n after two clients each send 200 concurrent INCRs",
+    )
   })
 })

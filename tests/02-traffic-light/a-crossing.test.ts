@@ -1,4 +1,4 @@
-import { check, fail, group, holds, same } from "#suite"
+import { check, fail, group, holds, matches, same } from "#suite"
 import { countStates, modelLights, shows, tooMany, walk } from "./model.ts"
 import {
   agree,
@@ -74,7 +74,7 @@ group("2a", "The basic cycle", () => {
     const before = play(ticks(12)).state
     const once = project.step(before, tick)
     same(once, project.step(before, tick), "12 ticks; then one more tick, computed twice")
-    same(project.lights(before), ewGreen, "the lights in the old state (12 ticks) after one more tick")
+    matches(project.lights(before), ewGreen, "the lights in the old state (12 ticks) after one more tick")
   })
 })
 

@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { check, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
+import { check, cpuTime, fail, forAll, group, holds, matches, same, settings, show } from "#suite"
 import type { Exploration, Progress } from "../../projects/02-traffic-light/contract.ts"
 import { brokenLight, counter, distances, graph, jugs, locks } from "./machines.ts"
 import { allEvents, project, sameData } from "./project.ts"
@@ -48,7 +48,7 @@ group("2c", "The explorer", () => {
   check("2c.1", [13], "`explore` counts the states of a counter", () => {
     for (const n of [1, 2, 7, 100]) {
       const expected = { states: n, complete: true, violation: null }
-      same(project.explore(counter(n)), expected, `a counter from 0 to ${n - 1}`)
+      matches(project.explore(counter(n)), expected, `a counter from 0 to ${n - 1}`)
     }
   })
 
@@ -109,7 +109,7 @@ group("2c", "The explorer", () => {
   check("2c.8", [17], "each deadlock is reported with the events that lead to it", () => {
     const explored = project.explore(locks)
     const { deadlocks } = explored
-    same(explored, { states: 6, violation: null }, "two processes take two locks in opposite orders")
+    matches(explored, { states: 6, violation: null }, "two processes take two locks in opposite orders")
     same(deadlocks.length, 1, "two processes take two locks in opposite orders: deadlocks")
     sameData(deadlocks[0]?.state, { x: "a", y: "b", a: 1, b: 1 }, "the deadlock: each holds the lock the other needs")
     same(deadlocks[0]?.events.length, 2, "the deadlock: events that lead to it")
@@ -129,12 +129,12 @@ group("2c", "The explorer", () => {
 
   check("2c.10", [14], "maxStates stops the search, leaving `complete` false", () => {
     const cut = { states: 10, complete: false, violation: null }
-    same(project.explore({ ...counter(1000), maxStates: 10 }), cut, "a 1000-state counter, maxStates 10")
+    matches(project.explore({ ...counter(1000), maxStates: 10 }), cut, "a 1000-state counter, maxStates 10")
     same(project.explore({ ...counter(1000), maxStates: 1 }).states, 1, "a 1000-state counter, maxStates 1")
     const last = project.explore({ ...counter(1000), maxStates: 10, invariants: { "not 9": (n) => n !== 9 } })
     same(last.violation?.state, 9, "a 1000-state counter, maxStates 10, invariant: not 9 (the tenth state)")
     const exact = { states: 10, complete: true }
-    same(project.explore({ ...counter(10), maxStates: 10 }), exact, "a 10-state counter, maxStates 10")
+    matches(project.explore({ ...counter(10), maxStates: 10 }), exact, "a 10-state counter, maxStates 10")
   })
 
   check("2c.11", [14], "maxStates stops the search of a machine with infinitely many states", () => {
@@ -155,7 +155,7 @@ group("2c", "The explorer", () => {
     const reported: Progress[] = []
     project.explore({ ...graph([[1, 2], [3], [3], []]), onProgress: (progress) => reported.push({ ...progress }) })
     const expected = [3, 4, 4].map((states, depth) => ({ states, depth }))
-    same(reported, expected, "a diamond 0→1, 0→2, 1→3, 2→3")
+    matches(reported, expected, "a diamond 0→1, 0→2, 1→3, 2→3")
   })
 
   check("2c.14", [13], "`explore` can handle a chain of 20,000 states", { timeFactor: 5 }, () => {
@@ -171,7 +171,7 @@ group("2c", "The explorer", () => {
         const reachable = distances(edges)
         const explored = project.explore(graph(edges))
         const { deadlocks } = explored
-        same(explored, { states: reachable.size, complete: true }, "the reachable states")
+        matches(explored, { states: reachable.size, complete: true }, "the reachable states")
         const stuck = [...reachable.keys()].filter((n) => (edges[n] ?? []).every((next) => next === n))
         const found = deadlocks.map(({ state }) => state)
         same(found.toSorted(), stuck.toSorted(), "the deadlocks")
@@ -207,7 +207,7 @@ group("2c", "The explorer", () => {
         },
       },
     })
-    same(explored, { violation: null, deadlocks: [], complete: true }, "all states of your crossing")
+    matches(explored, { violation: null, deadlocks: [], complete: true }, "all states of your crossing")
     const enough = "at least one state for each second of the 100-second cycle"
     holds(explored.states >= 100, "all states of your crossing", enough, show(explored.states))
   })

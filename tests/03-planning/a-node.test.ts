@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { check, forAll, group, holds, same, show } from "#suite"
+import { check, forAll, group, holds, matches, same, show } from "#suite"
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { servers } from "../raft/build.ts"
 import { fresh, project, refuses } from "./project.ts"
@@ -32,7 +32,7 @@ group("3a", "One server", () => {
       leader: null,
       votesGranted: [],
     }
-    same(node, expected, 'initialNode("n2", ["n1", "n2", "n3"])')
+    matches(node, expected, 'initialNode("n2", ["n1", "n2", "n3"])')
     same(node.voters.toSorted(), ["n1", "n2", "n3"], "a new server's voters, sorted")
   })
 

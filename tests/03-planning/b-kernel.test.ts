@@ -1,4 +1,4 @@
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, same, show } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
 import { fresh, project, refuses } from "./project.ts"
 
@@ -90,7 +90,7 @@ group("3b", "The kernel", () => {
     const step = project.compose<RaftNode, string, [Go, Go, Go]>(strict, reporting("a"), climb("climb", 1))
     const reported = { effects: ["refused", "climb 1"], because: ["strict.stop", "climb.climb"] }
     const stopped = { state: { commitIndex: 1, lastApplied: 0, currentTerm: 9 }, ...reported }
-    same(step(node, go), stopped, "the first feature's guard stops the event")
+    matches(step(node, go), stopped, "the first feature's guard stops the event")
     const late = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), strict)
     const seen = ["a guard 1 in term 0", "a guard 2 in term 1", "refused"]
     same(late(node, go).effects, seen, "the second feature's guard stops the event: no handler sees it")
@@ -126,7 +126,7 @@ group("3b", "The kernel", () => {
       effects: ["climb 1", "apply 1", "climb 2", "apply 2"],
       because: ["climb.climb", "apply.next", "climb.climb", "apply.next"],
     }
-    same(step(node, stay), expected, "a rule that triggers another rule twice")
+    matches(step(node, stay), expected, "a rule that triggers another rule twice")
   })
 
   check("3b.6", [10], "after a step, the rules have settled, so an ignored event changes nothing", () => {
@@ -135,7 +135,7 @@ group("3b", "The kernel", () => {
     const { state } = step(node, stay)
     const again = step(state, stay)
     holds(again.state === state, "the same step again", "the same state object", show(again.state))
-    same(again, { effects: [], because: [] }, "the same step again")
+    matches(again, { effects: [], because: [] }, "the same step again")
   })
 
   check("3b.7", [11], "rules that never stop firing cause an error that lists them", () => {

@@ -1,4 +1,4 @@
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, same, show } from "#suite"
 import { project, refuses } from "./project.ts"
 
 /** A server as it appears in a cluster file: n1 has ports 7001 and 8001, and so on. */
@@ -41,7 +41,7 @@ group("3c", "The cluster's configuration", () => {
       n2: { raft: { host: "127.0.0.1", port: 7002 }, client: { host: "127.0.0.1", port: 8002 } },
     }
     const cluster = project.parseCluster([server(1), server(2)])
-    same(cluster, expected, "parseCluster with n1 and n2")
+    matches(cluster, expected, "parseCluster with n1 and n2")
     same(Object.keys(cluster).toSorted(), ["n1", "n2"], "parseCluster with n1 and n2: the ids")
     same(Object.keys(project.parseCluster([server(1)])), ["n1"], "a single-server cluster")
   })
@@ -57,7 +57,7 @@ group("3c", "The cluster's configuration", () => {
     for (const [text, host, port] of addresses) {
       for (const key of ["raft", "client"] as const) {
         const { n1 } = project.parseCluster([server(1, { [key]: text })])
-        same(n1?.[key], { host, port }, `the ${key} address ${show(text)}`)
+        matches(n1?.[key], { host, port }, `the ${key} address ${show(text)}`)
       }
     }
   })

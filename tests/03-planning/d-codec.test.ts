@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { check, forAll, group, same, show } from "#suite"
+import { check, forAll, group, matches, same, show } from "#suite"
 import type { Entry, Json, Packet } from "../../projects/03-planning/contract.ts"
 import { append, bytes, packets, project, refusal, refuses, success, wireOf } from "./project.ts"
 
@@ -106,7 +106,7 @@ group("3d", "Packets as bytes", () => {
   })
 
   check("3d.4", [20], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', () => {
-    for (const packet of packets) same(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
+    for (const packet of packets) matches(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
     const spaced = bytes(JSON.stringify({ ...packets[2], v: 1 }, null, 2))
     same(project.decodeMessage(spaced), packets[2], "a RequestVote with whitespace, and with “v” at the end")
   })

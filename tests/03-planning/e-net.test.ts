@@ -5,6 +5,7 @@ import {
   countConnections,
   group,
   holds,
+  matches,
   rejects,
   same,
   show,
@@ -270,22 +271,22 @@ group("3e", "The network between servers", () => {
     const one = await startNode(after, cluster, "n1", { maxQueue: 3 })
     for (const text of numbered(5)) one.send("n2", text)
     const scenario = "maxQueue 3; five messages to n2, which is down"
-    same(status(one, "n2"), { connected: false, queued: 3, dropped: 2 }, `${scenario}: peers()`)
-    same(status(one, "n3"), { queued: 0, dropped: 0 }, `${scenario}: peers() for n3`)
+    matches(status(one, "n2"), { connected: false, queued: 3, dropped: 2 }, `${scenario}: peers()`)
+    matches(status(one, "n3"), { queued: 0, dropped: 0 }, `${scenario}: peers() for n3`)
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
     await receiver.receives(3)
     same(receiver.payloads, ["n1>n2:2", "n1>n2:3", "n1>n2:4"], `${scenario}; then n2 starts`)
     one.send("n2", "5")
     await receiver.receives(4)
     same(receiver.payloads.at(-1), "n1>n2:5", `${scenario}; then n2 starts, and n1 sends another message`)
-    same(status(one, "n2"), { queued: 0, dropped: 2 }, `${scenario}; then n2 starts: peers()`)
+    matches(status(one, "n2"), { queued: 0, dropped: 2 }, `${scenario}; then n2 starts: peers()`)
   })
 
   check("3e.16", [31], "by default, up to 1,000 messages are queued", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     for (const text of numbered(1003)) one.send("n2", text)
-    same(status(one, "n2"), { queued: 1000, dropped: 3 }, "1,003 messages to a peer that is down: peers()")
+    matches(status(one, "n2"), { queued: 1000, dropped: 3 }, "1,003 messages to a peer that is down: peers()")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
     await receiver.receives(1000)
     same(
@@ -408,7 +409,7 @@ group("3e", "The network between servers", () => {
     const three = await startNode(after, cluster, "n3")
     const idle = { connected: false, queued: 0, dropped: 0 }
     const expected = ["n1", "n10", "n2"].map((id) => ({ id, address: cluster[id]?.raft, ...idle }))
-    same(three.net.peers(), expected, "peers() on n3, in a cluster of n3, n10, n1 and n2, where only n3 is running")
+    matches(three.net.peers(), expected, "peers() on n3, in a cluster of n3, n10, n1 and n2, where only n3 is running")
   })
 
   check("3e.25", [35], "an error in onMessage is logged, and the connection stays open", async ({ after }) => {

@@ -1,4 +1,4 @@
-import { awaiting, check, group, holds, same, show, turns, type After } from "#suite"
+import { awaiting, check, group, holds, matches, same, show, turns, type After } from "#suite"
 import type {
   Cluster,
   ConsoleCommands,
@@ -104,7 +104,7 @@ group("3f", "The console", () => {
     const console = fakeConsole()
     const answer = console.ask("ping n2")
     const ping = await lastPing(console, 1, "“ping n2” typed at n1")
-    same(ping, { type: "Ping", from: "n1", to: "n2" }, "what “ping n2” sends")
+    matches(ping, { type: "Ping", from: "n1", to: "n2" }, "what “ping n2” sends")
     console.onPing(pong(ping))
     requireAlive(await answer, "n2", "“ping n2”, then n2's Pong")
   })
@@ -191,7 +191,7 @@ group("3f", "The console", () => {
     const console = fakeConsole()
     console.onPing({ type: "Ping", from: "n3", to: "n1", nonce: 4711 })
     await turns()
-    same(
+    matches(
       console.sent,
       [{ type: "Pong", from: "n1", to: "n3", nonce: 4711 }],
       "what is sent when a Ping from n3 arrives",

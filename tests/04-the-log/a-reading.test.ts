@@ -1,4 +1,4 @@
-import { check, group, refuses, same } from "#suite"
+import { check, group, matches, refuses, same } from "#suite"
 import { compacted, entries, logOf, project, formatLog, unnatural } from "./logs.ts"
 
 const emptyLog = logOf()
@@ -7,7 +7,7 @@ group("4a", "Reading a log", () => {
   check("4a.1", [1], "the empty log ends at index 0, term 0", () => {
     same(project.lastIndex(emptyLog), 0, "lastIndex of the empty log")
     same(project.lastTerm(emptyLog), 0, "lastTerm of the empty log")
-    same(project.emptyLog, emptyLog, "emptyLog")
+    matches(project.emptyLog, emptyLog, "emptyLog")
   })
 
   check("4a.2", [1], "lastIndex and lastTerm describe the last entry; indexes start at 1", () => {
@@ -48,17 +48,17 @@ group("4a", "Reading a log", () => {
 
   check("4a.7", [3], "entriesFrom returns the entries from an index to the end", () => {
     const log = logOf(1, 1, 2)
-    same(project.entriesFrom(log, 1), entries(1, [1, 1, 2]), "entriesFrom index 1 of a log with terms 1 1 2")
-    same(project.entriesFrom(log, 3), entries(3, [2]), "entriesFrom index 3 of a log with terms 1 1 2")
+    matches(project.entriesFrom(log, 1), entries(1, [1, 1, 2]), "entriesFrom index 1 of a log with terms 1 1 2")
+    matches(project.entriesFrom(log, 3), entries(3, [2]), "entriesFrom index 3 of a log with terms 1 1 2")
     same(project.entriesFrom(log, 4), [], "entriesFrom index 4, just after the end of a log with three entries")
-    same(project.entriesFrom(compacted(3, 2, 2, 4), 5), entries(5, [4]), "entriesFrom index 5, base (3, 2)")
-    same(project.entriesFrom(compacted(3, 2, 2, 4), 4), entries(4, [2, 4]), "entriesFrom index 4, base (3, 2)")
+    matches(project.entriesFrom(compacted(3, 2, 2, 4), 5), entries(5, [4]), "entriesFrom index 5, base (3, 2)")
+    matches(project.entriesFrom(compacted(3, 2, 2, 4), 4), entries(4, [2, 4]), "entriesFrom index 4, base (3, 2)")
   })
 
   check("4a.8", [3], "entriesFrom returns at most `max` entries, starting at the index", () => {
     const log = logOf(1, 1, 2, 3)
-    same(project.entriesFrom(log, 2, 2), entries(2, [1, 2]), "entriesFrom index 2, max 2, terms 1 1 2 3")
-    same(project.entriesFrom(log, 2, 99), entries(2, [1, 2, 3]), "entriesFrom index 2, max 99, terms 1 1 2 3")
+    matches(project.entriesFrom(log, 2, 2), entries(2, [1, 2]), "entriesFrom index 2, max 2, terms 1 1 2 3")
+    matches(project.entriesFrom(log, 2, 99), entries(2, [1, 2, 3]), "entriesFrom index 2, max 99, terms 1 1 2 3")
     same(project.entriesFrom(log, 2, 0), [], "entriesFrom index 2, max 0, terms 1 1 2 3")
   })
 
@@ -93,15 +93,15 @@ group("4a", "Reading a log", () => {
 group("4b", "A leader appends a command", () => {
   check("4b.1", [4], "the first command becomes the entry at index 1", () => {
     const after = project.appendNewCommand(emptyLog, 1, { put: "x" })
-    same(after.entries, [{ term: 1, command: { put: "x" } }], "appendNewCommand on the empty log")
-    same(after.base, { index: 0, term: 0 }, "the base after appendNewCommand on the empty log")
+    matches(after.entries, [{ term: 1, command: { put: "x" } }], "appendNewCommand on the empty log")
+    matches(after.base, { index: 0, term: 0 }, "the base after appendNewCommand on the empty log")
   })
 
   check("4b.2", [4], "each command becomes one new entry at the end; the other entries are kept", () => {
     const before = compacted(3, 2, 2, 4)
     const after = project.appendNewCommand(before, 6, "go")
-    same(after.base, before.base, "the base after appendNewCommand")
-    same(
+    matches(after.base, before.base, "the base after appendNewCommand")
+    matches(
       after.entries,
       [...before.entries, { term: 6, command: "go" }],
       `appendNewCommand with term 6 on a log with ${formatLog(before)}`,
@@ -113,7 +113,7 @@ group("4b", "A leader appends a command", () => {
   check("4b.3", [4], "a command may be any JSON value, even null or false", () => {
     for (const command of [null, false, 0, "", [], { a: [1, null] }]) {
       const { entries: after } = project.appendNewCommand(logOf(1), 1, command)
-      same(after.at(-1), { term: 1, command }, "appendNewCommand")
+      matches(after.at(-1), { term: 1, command }, "appendNewCommand")
     }
     const first = project.appendNewCommand(emptyLog, 0, "x")
     same(project.termAt(first, 1), 0, "appendNewCommand with term 0 on the empty log, then termAt index 1")

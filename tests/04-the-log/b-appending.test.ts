@@ -1,4 +1,4 @@
-import { check, group, refuses, same } from "#suite"
+import { check, group, matches, refuses, same } from "#suite"
 import {
   accepts,
   append,
@@ -150,7 +150,7 @@ group("4d", "A follower accepts messages that match its log", () => {
     }
     for (const command of ["x", { put: ["x"] }]) {
       const result = project.appendEntries(mine, 0, 0, [{ term: 2, command }])
-      same(result.log.entries, [{ term: 2, command }], "a log with terms 1 1 receives a term 2 entry for index 1")
+      matches(result.log.entries, [{ term: 2, command }], "a log with terms 1 1 receives a term 2 entry for index 1")
     }
   })
 

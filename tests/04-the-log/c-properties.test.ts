@@ -1,4 +1,4 @@
-import { check, group, refuses, same, settings } from "#suite"
+import { check, group, matches, refuses, same, settings } from "#suite"
 import type { Entry } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { moved, places } from "../raft/places.ts"
@@ -147,10 +147,10 @@ group("4g", "Properties of every log and every message", () => {
           if (index <= base.index) continue
           for (const max of [0, 1, 3, 2 ** 31, 2 ** 32]) {
             const some = entries.slice(index - base.index - 1, index - base.index - 1 + max)
-            same(quick.entriesFrom(log, index, max), some, `${scenario}: entriesFrom ${index}, max ${max}`)
+            matches(quick.entriesFrom(log, index, max), some, `${scenario}: entriesFrom ${index}, max ${max}`)
           }
         }
-        same(
+        matches(
           quick.appendNewCommand(log, last + 1, "x"),
           { base, entries: [...entries, { term: last + 1, command: "x" }] },
           `${scenario}: appendNewCommand, term ${last + 1}`,

@@ -1,21 +1,22 @@
-import { check, group, holds } from "#suite"
-import { accepted, leader, logOf, sentOf } from "../raft/build.ts"
+import { check, group, holds, same } from "#suite"
+import { accepted, leader, logOf, rejected, sentOf, servers } from "../raft/build.ts"
+import { formatStep } from "../raft/format.ts"
 import { project, rows } from "./project.ts"
 
 group("5e", "What a leader learns from replies", () => {
   rows(`
     5e.1 [14] a successful reply sets the follower's matchIndex to the value in the reply
-      leader, log 1 1 2 5 5                                  | success 5 | matchIndex n2=5, nextIndex above matchIndex
-      leader, log 1 1 2 5 5, nextIndex n2=4                  | success 3 | matchIndex n2=3, nextIndex above matchIndex
-      leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=2 | success 5 | matchIndex n2=5, nextIndex above matchIndex
-      leader, log 1 1 2 5 5, matchIndex n2=3                 | success 4 | matchIndex n2=4, nextIndex above matchIndex
+      leader, log 1 1 2 5 5                                  | success 5 | matchIndex n2=5 n3=0, nextIndex above matchIndex
+      leader, log 1 1 2 5 5, nextIndex n2=4                  | success 3 | matchIndex n2=3 n3=0, nextIndex above matchIndex
+      leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=2 | success 5 | matchIndex n2=5 n3=0, nextIndex above matchIndex
+      leader, log 1 1 2 5 5, matchIndex n2=3                 | success 4 | matchIndex n2=4 n3=0, nextIndex above matchIndex
 
     5e.2 [14] matchIndex comes from the reply, not from the leader's log
-      leader, log 1 1 2 5 5                 | success 2 | matchIndex n2=2
-      leader, log 1 1 2 5 5, nextIndex n2=3 | success 2 | matchIndex n2=2
+      leader, log 1 1 2 5 5                 | success 2 | matchIndex n2=2 n3=0
+      leader, log 1 1 2 5 5, nextIndex n2=3 | success 2 | matchIndex n2=2 n3=0
 
     5e.3 [15] a successful reply that arrives late does not decrease matchIndex
-      leader, log 1 1 2 5 5, matchIndex n2=4 | success 0 or success 2 or success 4 | matchIndex n2=4, nextIndex above matchIndex
+      leader, log 1 1 2 5 5, matchIndex n2=4 | success 0 or success 2 or success 4 | matchIndex n2=4 n3=0, nextIndex above matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=4 | success 0 or success 2 | unchanged, effects none
 
     5e.4 [16] a refusal moves nextIndex back
@@ -24,8 +25,8 @@ group("5e", "What a leader learns from replies", () => {
       leader, log 1 1 2 5 5, matchIndex n2=4                 | success false then answered heartbeat | entry 5 to n2
 
     5e.5 [16] a refusal never changes matchIndex
-      leader, log 1 1 2 5 5, matchIndex n2=2 | success false 5 | matchIndex n2=2
-      leader, log 1 1 2 5 5, matchIndex n2=5 | success false   | matchIndex n2=5
+      leader, log 1 1 2 5 5, matchIndex n2=2 | success false 5 | matchIndex n2=2 n3=0
+      leader, log 1 1 2 5 5, matchIndex n2=5 | success false   | matchIndex n2=5 n3=0
 
     5e.6 [17] nextIndex never drops below matchIndex + 1
       leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=3 | success false                       | nextIndex above matchIndex
@@ -36,11 +37,18 @@ group("5e", "What a leader learns from replies", () => {
       leader                                | success false                                  | nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=1 | success false                                  | nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=3 | success false then again then again then again | nextIndex above matchIndex
+  `)
 
-    5e.8 [14 16] a reply changes nextIndex and matchIndex only for its sender
-      leader, servers 4, log 1 2 3, nextIndex n2=3 | success 2     | nextIndex n3=4 n4=4, matchIndex n3=0 n4=0
-      leader, servers 4, log 1 2 3, nextIndex n2=3 | success false | nextIndex n3=4 n4=4, matchIndex n3=0 n4=0
+  check("5e.8", [14, 16], "a reply changes nextIndex and matchIndex only for its sender", () => {
+    const node = leader("n1", { voters: servers(4), currentTerm: 5, log: logOf(1, 2, 3), nextIndex: { n2: 3 } })
+    for (const reply of [accepted("n2", "n1", 5, 2), rejected("n2", "n1", 5)]) {
+      const { nextIndex, matchIndex } = project.step(node, reply).state
+      same([nextIndex["n3"], nextIndex["n4"]], [4, 4], `${formatStep(node, reply)}\nnextIndex of n3 and n4`)
+      same([matchIndex["n3"], matchIndex["n4"]], [0, 0], `${formatStep(node, reply)}\nmatchIndex of n3 and n4`)
+    }
+  })
 
+  rows(`
     5e.9 [8] after a successful reply, the leader sends the next entries
       leader, log 1 1 2 5 5, nextIndex n2=3 | success 3 then answered heartbeat | entry 4 to n2
   `)
@@ -62,7 +70,7 @@ group("5e", "What a leader learns from replies", () => {
 
     5e.12 [7 8] every server with a nextIndex receives the log, even a non-voting one
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | heartbeatTimeout              | AppendEntries to n2 n3 n9
-      leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | success 2, from n9            | matchIndex n9=2
+      leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | success 2, from n9            | matchIndex n2=2 n3=2 n9=2
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=2 | propose then answered heartbeat | entry 3 to n9
 
     5e.13 [16] repeated refusals move nextIndex back to the start of the log

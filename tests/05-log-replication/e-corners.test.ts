@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util"
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { accepted, leader, logOf, sentOf, server } from "../raft/build.ts"
@@ -29,15 +29,15 @@ group("5h", "Corner cases", () => {
       const afterHeartbeat = project.step(proposed.state, { type: "heartbeatTimeout" })
       const answered = project.step(afterHeartbeat.state, accepted("n2", "n1", 2, 1)) // the heartbeat may have carried no entries
       const entry = { term: 2, command }
-      same(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
+      matches(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
       const answers = proposed.effects.filter(({ type }) => type === "accepted")
-      same(answers, [{ type: "accepted", index: 2, term: 2 }], `${formatStep(node, event)}\nthe reply`)
+      matches(answers, [{ type: "accepted", index: 2, term: 2 }], `${formatStep(node, event)}\nthe reply`)
       const sentEntries = sentOf(
         [proposed, afterHeartbeat, answered].flatMap(({ effects }) => effects),
         "AppendEntries",
         "n2",
       ).flatMap(({ entries }) => entries)
-      same(sentEntries[0], entry, `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry n2 receives`)
+      matches(sentEntries[0], entry, `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry n2 receives`)
     }
   })
 
@@ -48,9 +48,9 @@ group("5h", "Corner cases", () => {
       candidate                     | propose | unchanged, refused null
 
     5h.5 [15 20] on a leader, an event changes only the fields that the rules mention
-      ${activeLeader}, matchIndex n2=1 | propose                           | unchanged but log nextIndex matchIndex, matchIndex n2=1
+      ${activeLeader}, matchIndex n2=1 | propose                           | unchanged but log nextIndex matchIndex, matchIndex n2=1 n3=0
       ${activeLeader}, matchIndex n2=1 | heartbeatTimeout or success false | unchanged but nextIndex
-      ${activeLeader}, matchIndex n3=3 | success 2                         | unchanged but nextIndex matchIndex, matchIndex n3=3
+      ${activeLeader}, matchIndex n3=3 | success 2                         | unchanged but nextIndex matchIndex, matchIndex n2=2 n3=3
 
     5h.6 [7] a former leader sends no AppendEntries
       ${formerLeader}                            | AppendEntries, prevLog 3/2    | AppendEntries to none
@@ -96,7 +96,7 @@ group("5h", "Corner cases", () => {
     const { state, effects } = project.step(node, { type: "propose", command: "one more" })
     const answers = effects.filter(({ type }) => type === "accepted" || type === "refused")
     const scenario = "the leader receives a command while no follower has any of its 10,000 entries"
-    same(answers, [{ type: "accepted", index: 10_001, term: 5 }], `${scenario}: the reply`)
+    matches(answers, [{ type: "accepted", index: 10_001, term: 5 }], `${scenario}: the reply`)
     same(state.log.entries.length, 10_001, `${scenario}: the number of entries`)
   })
 

@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { check, forAll, group, refuses, same } from "#suite"
+import { check, exactly, forAll, group, matches, refuses, same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
 import type { Service, StateMachine } from "../../projects/06-consensus/contract.ts"
 import { project } from "./project.ts"
@@ -21,7 +21,7 @@ function needsProposal(effect: Effect, what: string): void {
 
 group("6e", "The service", () => {
   check("6e.1", [12], "a service starts with the machine's initial state and no waiting proposals", () => {
-    same(project.startService(machine), { machine: [], waiting: [] }, "startService")
+    matches(project.startService(machine), { machine: [], waiting: [] }, "startService")
   })
 
   serving(`
@@ -42,13 +42,13 @@ group("6e", "The service", () => {
   check("6e.6", [14], "the machine receives every command, in order, even if no proposal is waiting", () => {
     const served = project.serve(machine, waitingFor("none"), [apply(1, "A"), apply(2, "B"), apply(3, "C")])
     const expected = { service: { machine: ["A", "B", "C"] }, answers: [] }
-    same(served, expected, "three entries are applied, and no proposal is waiting")
+    matches(served, expected, "three entries are applied, and no proposal is waiting")
   })
 
   check("6e.7", [14], "a null command is not passed to the machine", () => {
     const served = project.serve(machine, waitingFor("p 2/3"), [apply(1, null, 3), apply(2, "A", 3)])
     const expected = { service: { machine: ["A"] }, answers: [{ type: "applied", proposal: "p", result: 1 }] }
-    same(served, expected, "entries with the commands null and “A” are applied")
+    matches(served, expected, "entries with the commands null and “A” are applied")
   })
 
   serving(`
@@ -99,7 +99,11 @@ group("6e", "The service", () => {
   check("6e.15", [13], "a proposal may be any value, even 0, null or an empty string", () => {
     for (const proposal of [0, null, "", false]) {
       const expected = [{ type: "applied", proposal, result: 1 }]
-      same(served(machine, proposal, "A").answers, expected, `the proposal is ${JSON.stringify(proposal)}: the answers`)
+      matches(
+        served(machine, proposal, "A").answers,
+        expected,
+        `the proposal is ${JSON.stringify(proposal)}: the answers`,
+      )
     }
   })
 })
@@ -132,19 +136,19 @@ group("6g", "Corner cases in the service", () => {
     const got = answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted()
     const expected = ["overwritten a", "overwritten b", "overwritten c"]
     same(got, expected, "three term 1 proposals are waiting; a term 2 null entry is applied at index 2: the answers")
-    same(service, { machine: [], waiting: [] }, "the service afterwards")
+    matches(service, { machine: [], waiting: [] }, "the service afterwards")
   })
 
   check("6g.6", [13, 14], "commands, states and results may have any value; only a null command is special", () => {
     const echo: StateMachine<Json, Json> = { initial: 7, apply: (_, command) => ({ state: command, result: command }) }
     for (const command of [0, "", false, { set: [1] }, ["a"]]) {
-      const answers = [{ type: "applied", proposal: "p", result: command }]
-      const expected = { answers, service: { machine: command } }
-      same(served(echo, "p", command), expected, `a machine whose result is ${JSON.stringify(command)}`)
+      const answers = [{ type: "applied", proposal: "p", result: exactly(command) }]
+      const expected = { answers, service: { machine: exactly(command) } }
+      matches(served(echo, "p", command), expected, `a machine whose result is ${JSON.stringify(command)}`)
     }
     const empty = served({ initial: 1, apply: () => ({ state: null, result: undefined }) }, "p", "x")
     const expected = { answers: [{ type: "applied" }], service: { machine: null } }
-    same(empty, expected, "a machine whose state becomes null, and whose result is undefined")
+    matches(empty, expected, "a machine whose state becomes null, and whose result is undefined")
   })
 
   serving(`

@@ -1,4 +1,4 @@
-import { check, group, same } from "#suite"
+import { check, group, matches, same } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Stepper } from "../raft/stepped-cluster.ts"
 import { logOf, server } from "../raft/build.ts"
@@ -44,7 +44,7 @@ group("6f", "Corner cases in commitment", () => {
     const entries = [null, 0, "", false, { set: ["x", 1] }].map((command) => ({ term: 5, command }))
     const node = { ...serverOf("follower"), log: { base: { index: 0, term: 0 }, entries } }
     const message = eventOf("AppendEntries, prevLog 5/5, leaderCommit 5", node)
-    same(
+    matches(
       stepper.step(node, message).effects.filter(({ type }) => type === "apply"),
       entries.map((entry, i) => ({ type: "apply", index: i + 1, entry })),
       `${formatStep(node, message)}\nthe apply effects`,

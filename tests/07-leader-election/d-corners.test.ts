@@ -1,4 +1,4 @@
-import { check, group, same } from "#suite"
+import { check, group, matches, same } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
 import { rejected } from "../raft/build.ts"
@@ -84,7 +84,7 @@ group("7h", "Corner cases", () => {
       const unknown = { type, from: "n3", to: "n1", term: 4 }
       const scenario = `${formatNode(node)}\nit receives a message of type ${type} and term 4`
       const { state, effects } = project.step(node, unknown as unknown as Message)
-      same([state, effects], [node, []], `${scenario}\nthe state and the effects`)
+      matches([state, effects], [node, []], `${scenario}\nthe state and the effects`)
       const handled = handledWithElection(node, unknown)
       same(handled, false, `${scenario}; another feature has a handler for it\nwhether that handler is called`)
     }
@@ -94,7 +94,7 @@ group("7h", "Corner cases", () => {
     row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
     const node = serverOf(follower)
     const unknown = { ...rejected("n2", "n1", 8), type: "InstallSnapshot" } as const
-    same(
+    matches(
       project.step(node, unknown as unknown as Message).state,
       { currentTerm: 8, role: "follower", votedFor: null, leader: null },
       `${formatNode(node)}\nit receives an InstallSnapshot from term 8\nthe state afterwards`,

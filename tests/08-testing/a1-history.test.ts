@@ -1,4 +1,4 @@
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { History } from "../../projects/08-testing/contract.ts"
 import { candidate, compacted, entries, leader, logOf, server } from "../raft/build.ts"
@@ -16,7 +16,7 @@ function remembered(before: Partial<History>, node: RaftNode) {
 function expectRemembers(before: Partial<History>, node: RaftNode, changes: Partial<History>): void {
   const { history, got, scenario } = remembered(before, node)
   const expected = { ...history, ...changes }
-  same([got, Object.keys(got.leaders)], [expected, Object.keys(expected.leaders)], scenario)
+  matches(got, expected, scenario)
 }
 
 function expectSameHistory(before: Partial<History>, node: RaftNode): void {
@@ -27,7 +27,7 @@ function expectSameHistory(before: Partial<History>, node: RaftNode): void {
 
 group("8a", "Properties", () => {
   check("8a.1", [1], "`remember` records which server leads a term", () => {
-    same(project.emptyHistory, emptyHistory, "`emptyHistory`")
+    matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
     const history = { leaders: { 3: "n1", 7: "n2" } }
     expectRemembers({}, leader("n2", { currentTerm: 7 }), { leaders: { 7: "n2" } })
     expectRemembers(history, leader("n1", { currentTerm: 9 }), { leaders: { 3: "n1", 7: "n2", 9: "n1" } })
@@ -36,7 +36,7 @@ group("8a", "Properties", () => {
   })
 
   check("8a.2", [1], "`remember` records committed entries, in order, with `by` set to the server's term", () => {
-    same(project.emptyHistory, emptyHistory, "`emptyHistory`")
+    matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
     expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 3 }), {
       committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }),
     })
@@ -81,7 +81,7 @@ group("8a", "Properties", () => {
   })
 
   check("8a.5", [1], "`remember` records only entries that are in the log", () => {
-    same(project.emptyHistory, emptyHistory, "`emptyHistory`")
+    matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
     expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 5, lastApplied: 5 }), {
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
       applied: entries(1, [1, 4]),

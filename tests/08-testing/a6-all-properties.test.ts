@@ -1,4 +1,4 @@
-import { check, forSeeds, group, holds, same, settings } from "#suite"
+import { check, forSeeds, group, holds, matches, same, settings } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { candidate, entries, leader, logOf, server } from "../raft/build.ts"
@@ -186,7 +186,7 @@ group("8a", "Properties", () => {
     const moment = momentOf({ after: { id: "n2", currentTerm: 7 } })
     const asks = (properties: readonly Property[], expected: unknown) => {
       const names = properties.map(({ name }) => name).join(", ")
-      same(project.inspect(properties, moment), expected, `inspect: ${names}\n${formatMoment(moment)}`)
+      matches(project.inspect(properties, moment), expected, `inspect: ${names}\n${formatMoment(moment)}`)
     }
     asks([fine, rare, late, wrong], { property: "late", what: "late: n2" })
     asks([wrong, late], { property: "wrong", what: "all wrong" })
@@ -203,7 +203,7 @@ group("8a", "Properties", () => {
       history: { leaders: { 7: "n1" } },
     })
     const what = says("Election Safety", second)
-    same(
+    matches(
       project.inspect(project.properties, second),
       { property: "Election Safety", what },
       `inspect, all of \`properties\`\n${formatMoment(second)}`,

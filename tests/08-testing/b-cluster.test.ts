@@ -1,4 +1,4 @@
-import { check, deepFreeze, forSeeds, group, holds, refuses, same, show } from "#suite"
+import { check, deepFreeze, forSeeds, group, holds, matches, refuses, same, show } from "#suite"
 import type { Action, Raft, World } from "../../projects/08-testing/contract.ts"
 import { candidate, leader, logOf, requestVote, server, servers, vote } from "../raft/build.ts"
 import { formatNode } from "../raft/format.ts"
@@ -24,7 +24,7 @@ group("8b", "The cluster", () => {
   check("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
     for (const n of [1, 2, 3, 5]) {
       const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
-      same(project.begin(correct, n), worldOf([], nodes), `begin, ${n} servers`)
+      matches(project.begin(correct, n), worldOf([], nodes), `begin, ${n} servers`)
     }
     const late = toy(() => undefined, { currentTerm: 17 })
     const terms = project.begin(late, 2).nodes.map(({ currentTerm }) => currentTerm)
@@ -44,7 +44,7 @@ group("8b", "The cluster", () => {
     for (const node of [before, candidate("n1", persistent), server("n1", { ...persistent, leader: "n2" })]) {
       const scenario = `${formatNode(node)}\nrestart`
       const after = project.restart(correct, node)
-      same(after, server("n1", persistent), scenario)
+      matches(after, server("n1", persistent), scenario)
       same(textOf(after.nextIndex) + textOf(after.matchIndex), "{}{}", `${scenario}: nextIndex and matchIndex`)
     }
     const voted = server("n1", { ...persistent, votedFor: "n4", leader: "n4" })
@@ -52,7 +52,7 @@ group("8b", "The cluster", () => {
     const fresh = { commitIndex: 5, leader: "n9", votesGranted: ["n1"] }
     const other = toy(() => undefined, { ...fresh, currentTerm: 3 })
     const label = "another protocol, whose initialNode returns commitIndex 5, leader n9, term 3 and n1's vote"
-    same(project.restart(other, before), { ...fresh, currentTerm: 7 }, `${label}: restart in term 7`)
+    matches(project.restart(other, before), { ...fresh, currentTerm: 7 }, `${label}: restart in term 7`)
   })
 
   check("8b.4", [13, 14], "`restart` also resets any extra fields that an implementation adds", () => {
@@ -66,7 +66,7 @@ group("8b", "The cluster", () => {
     }
     const node = { ...counting.initialNode("n1", servers(3)), ...{ mine: 8 } }
     const scenario = "a Raft with an extra field that is 0 in `initialNode` and is now 8; restart"
-    same(project.restart(counting, node), { ...server("n1"), mine: 0 }, scenario)
+    matches(project.restart(counting, node), { ...server("n1"), mine: 0 }, scenario)
   })
 
   check("8b.5", [14], "`timeout`, `heartbeat` and `propose` pass an event to the server", () => {
@@ -112,9 +112,9 @@ group("8b", "The cluster", () => {
     const { world: after, moment } = acts(correct, world, { type: "crash", server: "n2" })
     const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
     const scenario = `${formatWorld(world)}\ncrash n2`
-    same(after.nodes, [server("n1"), restarted, server("n3")], `${scenario}: the servers`)
+    matches(after.nodes, [server("n1"), restarted, server("n3")], `${scenario}: the servers`)
     same(after.inFlight, world.inFlight, `${scenario}: what is in flight`)
-    same(moment, { before, after: restarted, effects: [] }, `${scenario}: the moment`)
+    matches(moment, { before, after: restarted, effects: [] }, `${scenario}: the moment`)
   })
 
   check("8b.8", [15], "`deliver` removes the message and passes it to its recipient", () => {
@@ -205,9 +205,9 @@ group("8b", "The cluster", () => {
     const { world: after, moment } = acts(correct, world, action)
     const scenario = `${formatWorld(world)}\n${formatAction(action)}`
     const expected = act(correct, world, action)
-    same(moment, expected?.moment, `${scenario}: the moment`)
-    same(moment?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the moment's history`)
-    same(after, expected?.world, `${scenario}: the world`)
+    matches(moment, expected?.moment, `${scenario}: the moment`)
+    matches(moment?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the moment's history`)
+    matches(after, expected?.world, `${scenario}: the world`)
     const effects = acts(correct, worldOf([]), { type: "timeout", server: "n2" }).moment?.effects ?? []
     const label = "n2 times out in a new cluster: the moment's effects"
     const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
@@ -271,7 +271,7 @@ group("8b", "The cluster", () => {
     same(commands, [["a", "d"], ["c"]], `${scenario}: the commands in the logs`)
     same(violation, null, `${scenario}: violation`)
     const possible = scheduleOf(2, [propose("n1", "a"), propose("n2", "c"), propose("n1", "d"), crash("n2")])
-    same(taken, possible, `${scenario}: the returned schedule, which has only the possible actions`)
+    matches(taken, possible, `${scenario}: the returned schedule, which has only the possible actions`)
     const nothing = project.replay(commandLoggers, { servers: 3, actions: [] }, [])
     same(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the world")
   })
@@ -289,7 +289,7 @@ group("8b", "The cluster", () => {
     const scenario = `servers that count heartbeats\n${formatSchedule(schedule)}\nreplay`
     const stopped = project.replay(counters(9), schedule, [more, many])
     const violation = { property: "not too many", what: "n1 is in a forbidden state" }
-    same(stopped.violation, violation, `${scenario}; with a limit of 1: the violation and its description`)
+    matches(stopped.violation, violation, `${scenario}; with a limit of 1: the violation and its description`)
     same(stopped.schedule.actions.length, 3, `${scenario}; with a limit of 1: how many actions were taken`)
     const counts = stopped.world.nodes.map(({ commitIndex }) => commitIndex)
     same(counts, [2, 1], `${scenario}; with a limit of 1: the servers' counts at the end`)
@@ -346,25 +346,25 @@ group("8b", "The cluster", () => {
       end = expected.world
       const { world, moment } = acts(raft, before, action)
       const scenario = `${formatWorld(before)}\n${formatAction(action)}`
-      same(world.nodes, expected.world.nodes, `${scenario}: the servers`)
+      matches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
       const [got, wanted] = [world, expected.world].map(({ inFlight }) => inFlight.map(textOf).toSorted())
       same(got, wanted, `${scenario}: what is in flight`)
-      same(world.history, expected.world.history, `${scenario}: the history`)
-      same(moment, expected.moment, `${scenario}: the moment`)
+      matches(world.history, expected.world.history, `${scenario}: the history`)
+      matches(moment, expected.moment, `${scenario}: the moment`)
     }
     const withImpossible = actions.flatMap((action, i) => [...(i % 7 === 0 ? [crash("n9")] : []), action])
     const { schedule, world } = project.replay(raft, { servers, actions: withImpossible })
     const scenario = "a random schedule with impossible actions added, replayed"
-    same(schedule.actions, actions, scenario)
+    matches(schedule.actions, actions, scenario)
     const partsOf = ({ nodes, inFlight, history }: World) => ({
       nodes,
       inFlight: inFlight.map(textOf).toSorted(),
       history,
     })
-    same(partsOf(world), partsOf(end), `${scenario}: the world at the end`)
+    matches(partsOf(world), partsOf(end), `${scenario}: the world at the end`)
     const limit = noServer("a low term", ({ currentTerm }) => currentTerm > seed % 4)
     const [got, ours] = [project.replay, replay].map((each) => each(raft, { servers, actions }, [limit]))
-    same(
+    matches(
       [got?.violation, got?.schedule],
       [ours?.violation, ours?.schedule],
       `a random schedule, replayed until a term exceeds ${seed % 4}`,

@@ -1,4 +1,4 @@
-import { check, fail, group, holds, same, show } from "#suite"
+import { check, fail, group, holds, matches, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type {
   Action,
@@ -95,7 +95,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     const first = searches.map(({ what, options }) => ({ what, options, searched: project.search(options) }))
     await reloadProject() // so that the project cannot reuse its earlier results
     for (const { what, options, searched } of first.reverse())
-      same(project.search(options), searched, `${what}\n${formatOptions(options)}, repeated after other searches`)
+      matches(project.search(options), searched, `${what}\n${formatOptions(options)}, repeated after other searches`)
   })
 
   check("8c.2", [20, 22], "different seeds give different schedules", () => {
@@ -130,10 +130,10 @@ group("8c", "Search", { timeFactor: 6 }, () => {
           await reloadProject()
           const again = (more: Partial<SearchOptions>) => project.search({ ...options, ...more }).found
           const first = again({ seed: found.seed, schedules: 1 })
-          same(first, found, `${scenario}\none schedule, with found.seed`)
+          matches(first, found, `${scenario}\none schedule, with found.seed`)
           if (schedules === 1) continue
           same(again({ schedules: schedules - 1 }), null, `${scenario}\nthe first search, with one schedule fewer`)
-          same(again({ seed: seed + 1 }), found, `${scenario}\na search starting one seed later`)
+          matches(again({ seed: seed + 1 }), found, `${scenario}\na search starting one seed later`)
         }
       }
     },
@@ -142,7 +142,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   const requireReplayable = (raft: Raft, { schedule, violation }: Found, what: string): void => {
     const again = project.replay(raft, schedule, figure3)
     const got = { schedule: again.schedule, violation: again.violation }
-    same(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
+    matches(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
   }
 
   check("8c.4", [21], "a failing schedule can be replayed and ends with the violation", () => {
@@ -190,7 +190,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
         if (missing.length === 0) continue // for most projects, 40 schedules are enough
         const { found, never, schedules } = project.search({ raft: correct, servers: n, seed: 1, schedules: most })
         const scenario = `a search of ${most} schedules on ${n} servers with a correct Raft`
-        same({ found, schedules }, { found: null, schedules: most }, scenario)
+        matches({ found, schedules }, { found: null, schedules: most }, scenario)
         missing = sometimesNames.filter((name) => never.includes(name))
       }
       same(missing, [], `a search of 300 schedules on ${n} servers with a correct Raft: \`never\``)
@@ -232,7 +232,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       const { schedules, actions, found } = searched
       const scenario = `${what}\n${formatOptions(search)}`
       const counts = Array.from({ length: schedules }, (_, i) => ({ schedules: i + 1 }))
-      same(progress, counts, `${scenario}: \`schedules\` in the calls to onProgress`)
+      matches(progress, counts, `${scenario}: \`schedules\` in the calls to onProgress`)
       same(progress.at(-1)?.actions, actions, `${scenario}: \`actions\` in the last call, and in the result`)
       if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }

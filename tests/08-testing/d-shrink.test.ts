@@ -1,4 +1,4 @@
-import { check, forSeeds, group, holds, refuses, same } from "#suite"
+import { check, forSeeds, group, holds, matches, refuses, same } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
 import type { Action, Always, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
 import { requestVote } from "../raft/build.ts"
@@ -57,7 +57,7 @@ function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[]
 function shrinksTo(left: readonly Action[], raft: Raft, schedule: Schedule, properties: readonly Property[]): void {
   const what = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
   const { actions } = shrinks(raft, schedule, properties, what)
-  same(actions, left, `${what}\n${formatSchedule(schedule)}\nthe remaining actions`)
+  matches(actions, left, `${what}\n${formatSchedule(schedule)}\nthe remaining actions`)
 }
 
 /**

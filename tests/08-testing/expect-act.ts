@@ -1,4 +1,4 @@
-import { holds, same } from "#suite"
+import { holds, matches, same } from "#suite"
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Acted, Action, Raft, World } from "../../projects/08-testing/contract.ts"
 import { server, servers } from "../raft/build.ts"
@@ -52,7 +52,7 @@ export function expectAct({ inFlight, action, answers = [], receives, after, inA
   const scenario = `${formatWorld(world)}\n${formatAction(action)}`
   const { world: reached, moment } = acts(raft, world, action)
   const [id = "nobody"] = receives ?? []
-  same(got, receives ? [receives] : [], `${scenario}: which server received what`)
+  matches(got, receives ? [receives] : [], `${scenario}: which server received what`)
   same(moment?.after.id ?? "nobody", id, `${scenario}: the moment's server`)
   const nodes = world.nodes.map((node) => (node.id === id ? { ...node, commitIndex: 1 } : node))
   same(reached.nodes, nodes, `${scenario}; each server counts its events: the servers afterwards`)

@@ -1,4 +1,4 @@
-import { holds, same } from "#suite"
+import { holds, matches, same } from "#suite"
 import type { Exhausted, ExhaustOptions } from "../../projects/08-testing/contract.ts"
 import { replay } from "../raft/reference.ts"
 import { project } from "./project.ts"
@@ -35,7 +35,7 @@ export function expectNoViolation({ what, raft }: Protocol, search: Search, expe
     ...expected,
     ...(expected.never && { never: expected.never.toSorted() }),
   }
-  same({ ...got, never: got.never.toSorted() }, wanted, `${what}\n${formatSearch(options)}`)
+  matches({ ...got, never: got.never.toSorted() }, wanted, `${what}\n${formatSearch(options)}`)
 }
 
 /** The search must find a possible schedule that ends with a violation. @param actions  its length, if that is fixed */

@@ -1,4 +1,4 @@
-import { check, forSeeds, group, same } from "#suite"
+import { check, forSeeds, group, matches, same } from "#suite"
 import type { ExhaustProgress } from "../../projects/08-testing/contract.ts"
 import { exhaust } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation, formatSearch } from "./expect-exhaust.ts"
@@ -99,7 +99,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       }
       const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [laws.stepsBack] }
       const { states, depth, never } = exhaust(options)
-      same(project.exhaust(options), { states, depth, never }, `${what}\n${formatSearch(options)}`)
+      matches(project.exhaust(options), { states, depth, never }, `${what}\n${formatSearch(options)}`)
     })
   })
 
@@ -118,7 +118,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       const { depth } = project.exhaust({ ...options, onProgress })
       const expected = levels.map((states, i) => ({ states, depth: i }))
       const scenario = `${what}\n${formatSearch(options)}`
-      same(progress, expected, `${scenario}\nthe calls to onProgress`)
+      matches(progress, expected, `${scenario}\nthe calls to onProgress`)
       same(depth, levels.length - 1, `${scenario}\ndepth`)
     }
   })

@@ -1,4 +1,4 @@
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, same, show } from "#suite"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { observer } from "../08-testing/laws.ts"
@@ -28,7 +28,7 @@ group("9e", "The run", () => {
     same(calls, expected, "four servers: the calls to `initialNode`, each with all four names")
     const given = seen.map(({ before }) => before).toSorted((a, b) => a.id.localeCompare(b.id))
     const begun = all.map((id) => server(id, { voters: all, ...first }))
-    same(given, begun, "four servers: the state passed to each server's first `step`")
+    matches(given, begun, "four servers: the state passed to each server's first `step`")
   })
 
   check("9e.2", [26], "`node` may choose a different Raft for each server", () => {
@@ -137,7 +137,7 @@ group("9e", "The run", () => {
     const result = run({ node, duration: 199, timers: { heartbeat: 100 }, network })
     const scenario = "n1 sends note 1 to n2, note 2 to n3 and note 1 to n2 again at 100; latency 5 ms (40 ms to n3)"
     const [one, two] = notes
-    same(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
+    matches(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
     const arrived = ["n2", "n3"].map((id) => times(result, id, "RequestVoteResponse"))
     same(arrived, [[105, 105], [140]], `${scenario}: when n2 and n3 receive messages`)
   })

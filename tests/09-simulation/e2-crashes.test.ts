@@ -1,4 +1,4 @@
-import { check, group, same } from "#suite"
+import { check, group, matches, same } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../raft/build.ts"
 import { expectRun } from "./expect-run.ts"
@@ -44,7 +44,7 @@ group("9e", "The run", () => {
     const persistent = { voters: ["n1"], currentTerm: 2, votedFor: "n2", log, nextIndex: { marker: 13 } }
     const scenario = "n1 changes all of its state at 100 and 200, and crashes at 250: the state passed to its next step"
     const got = seen[2]?.before ?? server("n1")
-    same(got, server("n1", persistent), scenario)
+    matches(got, server("n1", persistent), scenario)
     same(
       [stepsOf(got), Object.keys(got.matchIndex).length],
       [0, 0],

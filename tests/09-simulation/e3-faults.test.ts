@@ -1,4 +1,4 @@
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, same, show } from "#suite"
 import type { FaultPlan } from "../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
@@ -246,7 +246,11 @@ group("9e", "The run", () => {
       [450, false, first],
       [920, false, third],
     ]
-    same(label, expected, "n1 crashes at 100 for 350, n3 at 120 for 800, n2 pauses at 300 for 100: faults in the trace")
+    matches(
+      label,
+      expected,
+      "n1 crashes at 100 for 350, n3 at 120 for 800, n2 pauses at 300 for 100: faults in the trace",
+    )
   })
 
   check("9e.29", [39], "a plan's faults depend only on the seed, the servers and the plan", () => {

@@ -1,4 +1,4 @@
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, same, show } from "#suite"
 import type { Effect } from "../../projects/03-planning/contract.ts"
 import type { Operation } from "../../projects/09-simulation/contract.ts"
 import { endOf } from "../raft/build.ts"
@@ -80,7 +80,7 @@ group("9e", "The run", () => {
     })
     const scenario =
       "three clients and a server that applies each command immediately; all messages between servers are lost"
-    same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
+    matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     const commands = seen.flatMap(({ event }) => (event.type === "propose" ? [event.command] : []))
     same(commands.length, history.length, `${scenario}: proposed commands`)
     same(commands.includes(null), false, `${scenario}: whether a command is null`)
@@ -114,7 +114,7 @@ group("9e", "The run", () => {
       const { history, statistics } = run({ seed, node, workload: { ...one, until: 2_000 }, duration: 5_000 })
       const scenario = `n1 and n2 refuse and redirect to n3, which applies everything; one client (seed ${seed})`
       holds(history.length > 10, scenario, "many requests", String(history.length))
-      same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
+      matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
       const order = `${scenario}; servers are asked in this order: ${asked.slice(0, 12).join(", ")}`
       const misdirected = asked.findIndex((id, i) => i > 0 && id !== "n3" && asked[i - 1] !== "n3")
       same(misdirected, -1, `${order}: the index of the first retry not sent to n3`)
@@ -136,7 +136,7 @@ group("9e", "The run", () => {
       const { history, statistics } = run({ seed, ...options, workload, duration: 50_000 })
       const scenario = `n1 and n2 ${what}, n3 applies everything; patience 20,000 ms, seed ${seed}`
       holds(history.length > 5, scenario, "many requests", String(history.length))
-      same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
+      matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     }
   })
 
@@ -153,7 +153,7 @@ group("9e", "The run", () => {
     })
     const { history, statistics } = run({ node, servers: 1, workload: { ...one, until: 3_000 }, duration: 5_000 })
     const scenario = "every other proposal is accepted and immediately overwritten; the rest are applied"
-    same(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
+    matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     const twice = `twice as many as the ${history.length} requests`
     holds(count === 2 * history.length && count > 0, `${scenario}: proposals`, twice, String(count))
     expectRun(protocols.redirecting, { servers: 2, latency: 0, workload: { clients: 1 } }, { ends: 1000 })

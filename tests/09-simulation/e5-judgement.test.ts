@@ -1,4 +1,4 @@
-import { check, group, holds, refuses, same, show } from "#suite"
+import { check, group, holds, matches, refuses, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Moment, Property } from "../../projects/08-testing/contract.ts"
 import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
@@ -24,7 +24,7 @@ group("9e", "The run", () => {
       properties: [...fine, stateProperty("first", third), stateProperty("second", third)],
     })
     const scenario = "two properties are violated by n2's third heartbeat (one every 100 ms)"
-    same(violation, { property: "first", what: "broken at n2", at: 300 }, `${scenario}: violation`)
+    matches(violation, { property: "first", what: "broken at n2", at: 300 }, `${scenario}: violation`)
     same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
     const { violation: none } = run({ ...options, properties: fine })
     same(none, null, "a `sometimes` property that never comes true, and an `always` property that holds: violation")
@@ -52,7 +52,7 @@ group("9e", "The run", () => {
       { before: leader, after: follower, effects: [], nodes: [n1, follower] },
     ]
     const scenario = "n1 crashes at 50; n2 becomes leader of term 1 at its heartbeat at 100, and crashes at 150"
-    same(moments, expected, `${scenario}: the moments that properties see`)
+    matches(moments, expected, `${scenario}: the moments that properties see`)
   })
 
   check("9e.55", [45], "a step that has effects is checked even if the state stays the same", () => {
@@ -63,7 +63,7 @@ group("9e", "The run", () => {
     const node = { ...counter, step }
     const { violation } = run({ node, servers: 1, timers: { heartbeat: 100 }, properties: [quiet] })
     const expected = { property: "has no effects", what: "it has one", at: 100 }
-    same(violation, expected, "on a heartbeatTimeout, `step` returns an effect and the same state: violation")
+    matches(violation, expected, "on a heartbeatTimeout, `step` returns an effect and the same state: violation")
   })
 
   check("9e.44", [45], "crashes are also checked; project 8's properties are the default", () => {
@@ -74,7 +74,7 @@ group("9e", "The run", () => {
     const options = { node, servers: 1, timers: { heartbeat: 100 } }
     const { violation } = run({ ...options, properties: [stale], faults: [crash("n1", 250, 100)] })
     const expected = { property: "keeps its role", what: "it no longer leads", at: 250 }
-    same(violation, expected, "a leader crashes at 250, which violates a property: violation")
+    matches(violation, expected, "a leader crashes at 250, which violates a property: violation")
 
     const both = toy((self) => ({ set: { ...leads(self), currentTerm: 1 } }))
     const judged = project.simulate({
@@ -129,7 +129,7 @@ group("9e", "The run", () => {
     )
     const { violation } = project.simulate({ seed: 1, servers: 3, duration: 6_000, node: counter, workload: null })
     const label = "no server ever leads, no faults, `recovery` is not given: violation"
-    same(violation, { property: "Recovery", at: 5_000 }, label)
+    matches(violation, { property: "Recovery", at: 5_000 }, label)
   })
 
   check("9e.47", [47], "the cluster has recovered if it has a leader at any point after the last fault ends", () => {

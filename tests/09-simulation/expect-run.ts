@@ -1,4 +1,4 @@
-import { same, show } from "#suite"
+import { matches, same, show } from "#suite"
 import type { Fault, Millis, Workload } from "../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"
 import { always, linesOf, never, run, times, type Run } from "./runs.ts"
@@ -72,7 +72,7 @@ export function expectRun({ what, node }: Protocol, setup: Setup, expected: Expe
       same(got, at, `${scenario}\n${server}: when it handled ${event}`)
     }
   for (const [name, measure] of Object.entries(measures))
-    if (name in expected) same(measure(result), Reflect.get(expected, name), `${scenario}\n${name}`)
+    if (name in expected) matches(measure(result), Reflect.get(expected, name), `${scenario}\n${name}`)
   for (const [at, links] of Object.entries(expected.silentAt ?? {}))
     same(silentLinks(result, Number(at)), links, `${scenario}\nthe links on which nothing arrives at ${at}`)
 }

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto"
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, same, show } from "#suite"
 import type { Fault, SimulateOptions } from "../../projects/09-simulation/contract.ts"
 import { stateProperty } from "../08-testing/laws.ts"
 import { correct as raft } from "../08-testing/rafts.ts"
@@ -29,7 +29,7 @@ group("9f", "The trace", () => {
   check("9f.1", [51], "each line is a JSON object; `begin` is first, `end` is last; time never goes backwards", () => {
     const { lines, events } = run(eventful)
     const { seed, servers, duration } = { seed: 3, servers: ["n1", "n2", "n3"], duration: 3_000 }
-    same(events[0], { at: 0, type: "begin", version: 1, seed, servers, duration }, "the first line of a 3 s run")
+    matches(events[0], { at: 0, type: "begin", version: 1, seed, servers, duration }, "the first line of a 3 s run")
     same([events.at(-1)?.type, events.at(-1)?.at], ["end", 3_000], "the last line of a 3 s run")
     same(
       lines.filter((line) => line.includes("\n")),
@@ -77,7 +77,7 @@ group("9f", "The trace", () => {
       const summary = { role, term, votedFor, lastIndex: endOf(log), lastTerm, commitIndex }
       const because = event.type === "heartbeatTimeout" ? ["election.some", "part.of it"] : []
       const scenario = `${id} handled a ${event.type}: its trace line`
-      same(lines[i], { server: id, event: event.type, because, node: summary }, scenario)
+      matches(lines[i], { server: id, event: event.type, because, node: summary }, scenario)
       const messages = event.type === "heartbeatTimeout" ? [note(id, "n2", stepsOf(before)), note(id, "n1", 9)] : []
       same(
         lines[i]?.sent.map(({ message }) => message),
@@ -147,7 +147,7 @@ group("9f", "The trace", () => {
       { at: 100, type: "violation", property: "failing", what: "always broken" },
       { at: 100, type: "end", statistics: broken.statistics },
     ]
-    same(broken.events.slice(-2), last, "a property violated at 100: the last two lines")
+    matches(broken.events.slice(-2), last, "a property violated at 100: the last two lines")
   })
 
   check("9f.6", [56], "the step and message counts match the trace", () => {
@@ -165,7 +165,7 @@ group("9f", "The trace", () => {
       messages: { sent: sent.length, delivered: arrivals - missed, lost },
       operations: { answered, gaveUp: ends.length - answered },
     }
-    same(statistics, expected, "the statistics, compared with the trace")
+    matches(statistics, expected, "the statistics, compared with the trace")
   })
 
   check("9f.7", [56], "`elections` and `unavailable` match the periods without a leader", () => {
@@ -225,6 +225,6 @@ group("9f", "The trace", () => {
     const expected = `about ${operations.answered}, the number of answered requests`
     holds(own >= 0 && own < 10 && history.length > 50, `${scenario}: commits`, expected, String(commits))
     const { statistics: idle } = run({ node: counter, timers: { heartbeat: 100 } })
-    same(idle, { commits: 0, messagesPerCommit: null }, "nothing is ever committed")
+    matches(idle, { commits: 0, messagesPerCommit: null }, "nothing is ever committed")
   })
 })

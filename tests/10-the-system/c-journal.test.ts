@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { check, group, holds, refuses, same, type After } from "#suite"
+import { check, group, holds, matches, refuses, same, type After } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Journal } from "../../projects/10-the-system/contract.ts"
 import { entries, leader, logOf, restarted, server, servers } from "../raft/build.ts"
@@ -26,6 +26,12 @@ function nodeIn(file: string): RaftNode {
   const journal = open(file)
   journal.close()
   return journal.node
+}
+
+/** What a restart must give. A follower's nextIndex and matchIndex may have any value. */
+function afterRestart(node: RaftNode): object {
+  const { nextIndex: _next, matchIndex: _match, ...rest } = restarted(node)
+  return rest
 }
 
 /** Successive states of one server. */
@@ -54,7 +60,7 @@ const describeSaves = (i: number) => (i === 1 ? "1 state saved" : `${i} states s
 group("10c", "The journal", () => {
   check("10c.1", [21], "without a file, the server starts fresh; the file and folder are created", ({ after }) => {
     const file = journalPath(after)
-    same(open(file, after).node, server("n1"), "the node when there is no file")
+    matches(open(file, after).node, afterRestart(server("n1")), "the node when there is no file")
     holds(existsSync(file), "a missing journal is opened", "the file exists", "it does not")
   })
 
@@ -63,7 +69,7 @@ group("10c", "The journal", () => {
     const journal = open(file, after)
     saveAll(journal, (node, i) => {
       // A killed process does not close its journal.
-      same(nodeIn(file), restarted(node), `${describeSaves(i)}; reopened without closing: the node`)
+      matches(nodeIn(file), afterRestart(node), `${describeSaves(i)}; reopened without closing: the node`)
     })
   })
 
@@ -73,7 +79,7 @@ group("10c", "The journal", () => {
       const journal = open(file)
       journal.save(states[i] ?? next, next)
       journal.close()
-      same(nodeIn(file), restarted(next), `${describeSaves(i + 1)}, each by a separate process: the node`)
+      matches(nodeIn(file), afterRestart(next), `${describeSaves(i + 1)}, each by a separate process: the node`)
     }
   })
 
@@ -81,7 +87,7 @@ group("10c", "The journal", () => {
     const file = journalPath(after)
     const led = leader("n1", { currentTerm: 3, log: logOf(1, 2, 3), commitIndex: 3, lastApplied: 3 })
     open(file, after).save(server("n1"), led)
-    same(nodeIn(file), restarted(led), "a leader that has applied 3 entries is saved: the restored node")
+    matches(nodeIn(file), afterRestart(led), "a leader that has applied 3 entries is saved: the restored node")
   })
 
   check("10c.5", [22], "commands of any type and content are restored", ({ after }) => {
@@ -91,7 +97,7 @@ group("10c", "The journal", () => {
     const log = { base: { index: 0, term: 0 }, entries: commands.map((command) => ({ term: 1, command })) }
     const node = server("n1", { currentTerm: 1, votedFor: "n1", log })
     open(file, after).save(server("n1"), node)
-    same(nodeIn(file), restarted(node), "entries with many kinds of commands: the restored node")
+    matches(nodeIn(file), afterRestart(node), "entries with many kinds of commands: the restored node")
   })
 
   check("10c.6", [23], "a save writes only what is new", ({ after }) => {
@@ -152,7 +158,7 @@ group("10c", "The journal", () => {
     const next = server("n1", { ...restarted(reopened.node), currentTerm: 9, votedFor: "n3", log: logOf(1, 9) })
     reopened.save(reopened.node, next)
     reopened.close()
-    same(nodeIn(file), restarted(next), "the node after a truncated file is opened, saved to and reopened")
+    matches(nodeIn(file), afterRestart(next), "the node after a truncated file is opened, saved to and reopened")
   })
 
   check("10c.9", [25], "damage before the end of the file is an error; the file is left unchanged", ({ after }) => {

@@ -1,4 +1,4 @@
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, same, show } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../projects/10-the-system/contract.ts"
 import { rows } from "./machine-rows.ts"
@@ -36,7 +36,7 @@ group("10a", "The machine, with sessions", () => {
     machine.answers(once("1", 2, "GET k"), bulk("v"), "then number 2: GET k")
     machine.answers(once("1", 7, "INCR n"), integer(1), "then number 7: INCR n; numbers may be skipped")
     machine.answers(once("1", 8, "INCR n"), integer(2), "then number 8: INCR n")
-    same(machine.state.sessions["1"], { sequence: 8, reply: integer(2) }, "what the state stores for session 1")
+    matches(machine.state.sessions["1"], { sequence: 8, reply: integer(2) }, "what the state stores for session 1")
   })
 
   rows(`
@@ -163,7 +163,7 @@ group("10a", "The machine, with sessions", () => {
 
   check("10a.14", [10], "SESSION OPEN and SESSION ONCE become `open` and `once`", () => {
     const asks = (line: string, expected: Request) => {
-      same(project.toRequest(command(line)), expected, line)
+      matches(project.toRequest(command(line)), expected, line)
     }
     asks("SESSION OPEN", open)
     asks("session open", open)
@@ -174,7 +174,7 @@ group("10a", "The machine, with sessions", () => {
     asks("GET k", plain("GET k"))
     asks("whatever", plain("whatever"))
     const bytes = { name: "SET", args: ["", "\u00ff\r\n"] }
-    same(project.toRequest(bytes), { type: "plain", command: bytes }, "SET with binary arguments")
+    matches(project.toRequest(bytes), { type: "plain", command: bytes }, "SET with binary arguments")
   })
 
   check("10a.15", [10], "any other SESSION command gets an error reply", () => {

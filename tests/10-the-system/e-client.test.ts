@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises"
-import { awaiting, check, group, holds, rejects, same, show, until, type After } from "#suite"
+import { awaiting, check, group, holds, matches, rejects, same, show, until, type After } from "#suite"
 import type { ClusterClientOptions } from "../../projects/10-the-system/contract.ts"
 import { freePort } from "../../workshop/lib/ports.ts"
 import { TestCluster } from "./clusters.ts"
@@ -82,7 +82,7 @@ group("10e", "The client", () => {
     const server = await startLeader(after, () => "+OK\r\n")
     const it = client(after, { addresses: [server.address] })
     for (const key of ["a", "b", "c"])
-      same(await awaiting("a command", it.command("SET", key, "1")), ok, `SET ${key} 1`)
+      matches(await awaiting("a command", it.command("SET", key, "1")), ok, `SET ${key} 1`)
     same(
       server.asked.filter((words) => words.join(" ") === "SESSION OPEN").length,
       1,
@@ -105,9 +105,9 @@ group("10e", "The client", () => {
   check("10e.2", [36, 39], "without a session, commands and replies are passed on unchanged", async ({ after }) => {
     const server = await ScriptedServer.start(after, inTurn("$1\r\nv\r\n", "-ERR no such thing\r\n", "$-1\r\n"))
     const it = client(after, { addresses: [server.address], once: false })
-    same(await it.command("GET", "k"), bulk("v"), "GET k")
-    same(await it.command("NOPE"), { type: "error", value: "ERR no such thing" }, "NOPE, which gets an error reply")
-    same(await it.command("GET", "x"), { type: "null" }, "GET x")
+    matches(await it.command("GET", "k"), bulk("v"), "GET k")
+    matches(await it.command("NOPE"), { type: "error", value: "ERR no such thing" }, "NOPE, which gets an error reply")
+    matches(await it.command("GET", "x"), { type: "null" }, "GET x")
     same(commands(server), ["GET k", "NOPE", "GET x"], "the commands sent")
   })
 
@@ -115,7 +115,7 @@ group("10e", "The client", () => {
     const leader = await startLeader(after, () => ":1\r\n")
     const follower = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${leader.address.port}\r\n`)
     const it = client(after, { addresses: [follower.address] })
-    same(await increment(it), integer(1), "INCR n at a follower that redirects to the leader")
+    matches(await increment(it), integer(1), "INCR n at a follower that redirects to the leader")
     await it.command("INCR", "n")
     same(follower.asked.length, 1, "two commands: how many times the follower was asked")
   })
@@ -125,7 +125,11 @@ group("10e", "The client", () => {
     const lost = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
     const leader = await startLeader(after, () => ":1\r\n")
     const it = client(after, { addresses: [{ host: "127.0.0.1", port: dead }, lost.address, leader.address] })
-    same(await increment(it), integer(1), "INCR n; one server is down, one has no known leader, and one is the leader")
+    matches(
+      await increment(it),
+      integer(1),
+      "INCR n; one server is down, one has no known leader, and one is the leader",
+    )
   })
 
   check("10e.5", [34], "clients retry after CLUSTERDOWN and TRYAGAIN, even without a session", async ({ after }) => {
@@ -133,7 +137,7 @@ group("10e", "The client", () => {
       const script = inTurn("-CLUSTERDOWN wait\r\n", "-TRYAGAIN overwritten\r\n", ":5\r\n")
       const server = await startLeader(after, script)
       const it = client(after, { addresses: [server.address], once })
-      same(await increment(it), integer(5), `once: ${once}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
+      matches(await increment(it), integer(5), `once: ${once}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
       const asked = commands(server)
       same(asked.length, 3, `once: ${once}: how many times the command was sent`)
       same([...new Set(asked)].length, 1, `once: ${once}: the number of distinct commands among:\n${asked.join("\n")}`)
@@ -173,7 +177,7 @@ group("10e", "The client", () => {
   check("10e.8", [35], "in a session, the client retries a lost command with the same number", async ({ after }) => {
     const server = await startLeader(after, inTurn("hang up", "-UNKNOWN not in time\r\n", ":1\r\n", ":2\r\n"))
     const it = client(after, { addresses: [server.address] })
-    same(await increment(it), integer(1), "the server hangs up, then replies UNKNOWN, then 1: INCR n")
+    matches(await increment(it), integer(1), "the server hangs up, then replies UNKNOWN, then 1: INCR n")
     await it.command("INCR", "n")
     const asked = commands(server)
     same(asked.length, 4, `the commands sent:\n${asked.join("\n")}\nthe number of commands`)
@@ -191,7 +195,7 @@ group("10e", "The client", () => {
       const it = client(after, { addresses: [server.address], once: false })
       await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], `the reply to INCR n is ${show(lost)}`)
       same(commands(server), ["INCR n"], `the reply is ${show(lost)}: the commands sent`)
-      same(await increment(it), integer(1), "the next command")
+      matches(await increment(it), integer(1), "the next command")
     }
   })
 
@@ -213,7 +217,7 @@ group("10e", "The client", () => {
     })
     const it = client(after, { addresses: [server.address] })
     await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "session 1 was evicted; INCR n")
-    same(await increment(it), integer(1), "the next INCR n")
+    matches(await increment(it), integer(1), "the next INCR n")
     same(name, 2, "how many sessions were opened")
   })
 
@@ -250,7 +254,7 @@ group("10e", "The client", () => {
     const silent = await startLeader(after, () => "silence")
     const leader = await startLeader(after, () => ":1\r\n")
     const it = client(after, { addresses: [silent.address, leader.address] })
-    same(await increment(it), integer(1), "INCR n; the first server does not reply, and the second is the leader")
+    matches(await increment(it), integer(1), "INCR n; the first server does not reply, and the second is the leader")
     const [first] = commands(silent)
     if (first !== undefined)
       same(commands(leader), [first], "the commands the second server received, compared with those the first received")
@@ -280,7 +284,7 @@ group("10e", "The client", () => {
     ending = true
     const sum = (await awaiting("three clients", Promise.all(counted))).reduce((a, b) => a + b, 0)
     const [first] = clients
-    same(await first?.command("GET", "n"), bulk(String(sum)), `three clients got replies to ${sum} INCRs; GET n`)
+    matches(await first?.command("GET", "n"), bulk(String(sum)), `three clients got replies to ${sum} INCRs; GET n`)
     holds(sum > 0, "three clients increment a counter while leaders change", "some replies", "none")
   })
 })

@@ -1,5 +1,5 @@
 import * as z from "zod"
-import { anything, classWith, objectWith, promiseOf, returns, same, subject } from "#suite"
+import { anything, classWith, matches, objectWith, promiseOf, returns, subject } from "#suite"
 import { command, simple, value } from "../01-kv-server/project.ts"
 import { servers } from "../raft/build.ts"
 import { close, service } from "../raft/shapes.ts"
@@ -87,7 +87,7 @@ export class Machine {
 
   /** Applies a request and checks the reply. */
   answers(request: Json | Request, expected: RespValue, scenario: string): void {
-    same(this.do(request), expected, scenario)
+    matches(this.do(request), expected, scenario)
   }
 }
 

@@ -1,4 +1,4 @@
-import { same } from "#suite"
+import { exactly, matches, same } from "#suite"
 import type { Json, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Input, Request, RespValue } from "../../projects/10-the-system/contract.ts"
 import { appendEntries, leader } from "../raft/build.ts"
@@ -99,14 +99,14 @@ function claim({ server, old, batches }: Seen, phrase: string, scenario: string)
   else if (phrase === "same machine") same(server.machine, old.machine, `${scenario}\nthe machine`)
   else if (name === "appended") {
     const appended = state.log.entries.slice(old.node.log.entries.length).map(({ command }) => command)
-    same(appended, words.join(" ").split("; ").map(requestOf), `${scenario}\nthe new commands in the log`)
+    matches(appended, words.join(" ").split("; ").map(requestOf), `${scenario}\nthe new commands in the log`)
   } else if (words[0] === "waits") {
     const replies = server.replies.filter(({ client }) => client === name)
     same(replies, [], `${scenario}\nthe replies to ${name}`)
   } else
     for (const field of phrasesOf(phrase)) {
       const [what, got, wanted] = claimOf(field, { before: old.node, state, effects: [], scenario })
-      same(got, wanted, `${scenario}\n${what}`)
+      matches(got, wanted, `${scenario}\n${what}`)
     }
 }
 
@@ -116,7 +116,7 @@ function requireSaved(batch: Seen["batches"][number], scenario: string): void {
   const { before, after, outputs } = batch
   const label = `${scenario}\noutputs: ${outputs.map(({ type }) => type).join(", ")}`
   same(savesIn(batch), 1, `${label}\nthe number of saves`)
-  same(outputs[0], { type: "save", before, after }, `${label}\nthe first output`)
+  matches(outputs[0], { type: "save", before: exactly(before), after: exactly(after) }, `${label}\nthe first output`)
 }
 
 /** Parses a client input or a message containing requests. Returns undefined for any other text. */

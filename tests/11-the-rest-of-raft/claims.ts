@@ -1,4 +1,4 @@
-import { same, show } from "#suite"
+import { exactly, matches, show } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../projects/03-planning/contract.ts"
 import type { FullEffect, FullMessage, FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { endOf, requestVote, sent, sentOf } from "../raft/build.ts"
@@ -21,7 +21,7 @@ export function claim(scene: Scene, [name, values]: Phrase): void {
     const state = cluster.node(id)
     const place = { ...scene, id, state, old: before.find((node) => node.id === id) ?? state }
     const [what, got, expected] = claimOn(place, phrase)
-    same(got, expected, `${cluster.story()}\n${cluster.describeNow(id)}\n${id}: ${what}`)
+    matches(got, expected, `${cluster.story()}\n${cluster.describeNow(id)}\n${id}: ${what}`)
   }
 }
 
@@ -183,7 +183,7 @@ const claims: Readonly<Record<string, Check>> = {
     }
     return ["its snapshot", snapshot, { lastIncludedIndex, lastIncludedTerm, ...configuration }]
   },
-  "same snapshot": ({ state, old }) => ["its snapshot", state.snapshot, old.snapshot],
+  "same snapshot": ({ state, old }) => ["its snapshot", state.snapshot, exactly(old.snapshot)],
   restore: ({ effects }, places) => {
     const got = effects.flatMap((effect) => (effect.type === "restore" ? [effect.snapshot.lastIncludedIndex] : []))
     return ["the last index of each restored snapshot", got, places.map(natural)]

@@ -1,4 +1,4 @@
-import { check, group, holds, same, show } from "#suite"
+import { check, group, holds, matches, same, show } from "#suite"
 import type { FullStep } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { integer, plain } from "../10-the-system/project.ts"
 import { replicaRows } from "../10-the-system/replica-rows.ts"
@@ -117,7 +117,7 @@ group("11h", "The replica", () => {
     holds(more > 0 && n1.node.lastApplied > node.lastApplied, "the membership changes", "new entries", String(more))
     same(JSON.stringify(n1.machine), JSON.stringify(machine), "a configuration is committed: the machine")
     n1.ask("b", plain("INCR n"))
-    same(
+    matches(
       n1.replies,
       [
         { client: "a", reply: integer(1) },

@@ -1,4 +1,4 @@
-import { check, forSeeds, group, holds, same } from "#suite"
+import { check, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullInput, FullMessage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { once, open, plain } from "../10-the-system/project.ts"
 import { servers } from "../raft/build.ts"
@@ -108,7 +108,7 @@ group("11h", "The replica", () => {
     kept.handle(snapshotOf(donor, 1))
     kept.take([`n2 leads 2: (commit ${next}, after ${next}/1)`])
     const last = kept.replies.at(-1)
-    same(last, { client: next, reply: { type: "integer" } }, "the entries after the snapshot are kept and committed")
+    matches(last, { client: next, reply: { type: "integer" } }, "the entries after the snapshot are kept and committed")
   })
 
   check("11h.31", [56], "with many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
@@ -156,7 +156,7 @@ function runTwins(random: Random): void {
     for (const input of inputs) single.handle(input)
     inFlight = [...inFlight, ...batched.sent.slice(before.get(batched.sent))]
     const label = `${i} batches so far; the last one, at ${id}: ${inputs.map(({ type }) => type).join(", ")}`
-    same(
+    matches(
       batched.saved,
       single.saved,
       `${label}\nits saved state, compared with that of its twin, which received the inputs one by one`,
@@ -166,7 +166,7 @@ function runTwins(random: Random): void {
     // The entries may be divided differently among the messages.
     const others = ({ sent }: Server): readonly FullMessage[] =>
       sent.slice(before.get(sent)).filter(({ type }) => type !== "AppendEntries")
-    same(others(batched), others(single), `${label}\nmessages other than AppendEntries, compared with its twin's`)
+    matches(others(batched), others(single), `${label}\nmessages other than AppendEntries, compared with its twin's`)
   }
 }
 

@@ -1,4 +1,4 @@
-import { check, forSeeds, group, holds, same } from "#suite"
+import { check, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullMessage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { integer, once, open, plain } from "../10-the-system/project.ts"
 import { appendEntries, endOf, leader, logOf, requestVote, servers } from "../raft/build.ts"
@@ -67,7 +67,7 @@ group("11i", "Everything at once", () => {
       same(node.log.base.index, has, `${description}\nwhere the log starts`)
       if (has === 0) continue
       const { machine } = cluster.process("n1").replica.service
-      same(machine.sessions["1"]?.reply, integer(1), `${description}\nthe session's stored reply`)
+      matches(machine.sessions["1"]?.reply, integer(1), `${description}\nthe session's stored reply`)
     }
   })
 

@@ -1,19 +1,8 @@
-import { isDeepStrictEqual } from "node:util"
 import { clip } from "../lib/text/style.ts"
+import { formatPattern, isEqual, isMatch, refuseEmpty } from "./compare.ts"
 import { CheckFailure, fail } from "./failure.ts"
 import { show } from "./show.ts"
 import { awaiting } from "./waiting.ts"
-
-/** Whether `got` has all the data in `expected`. Like the contracts' types, this allows additional fields and other prototypes. */
-function matches(got: unknown, expected: unknown): boolean {
-  if (got === expected || Object.is(got, expected)) return true
-  if (typeof got !== "object" || typeof expected !== "object" || got === null || expected === null) return false
-  if (Array.isArray(got) !== Array.isArray(expected)) return false
-  if (Array.isArray(got) && Array.isArray(expected) && got.length !== expected.length) return false
-  if (expected instanceof Map || expected instanceof Set) return isDeepStrictEqual(got, expected) // they have no keys
-  if (expected instanceof Uint8Array && Reflect.get(got, "length") !== expected.length) return false
-  return Object.keys(expected).every((key) => matches(Reflect.get(got, key), Reflect.get(expected, key)))
-}
 
 /** Whether an error, or a class it derives from, has the given name. A bundler may add a number to a class's name. */
 function isNamed(error: Error, name: string): boolean {
@@ -24,9 +13,18 @@ function isNamed(error: Error, name: string): boolean {
   return false
 }
 
-/** Fails unless `got` contains the data in `expected`. `scenario` describes what the check did, in plain language. */
+/** Fails unless `got` and `expected` are deeply equal. `scenario` describes what the check did, in plain language. */
 export function same(got: unknown, expected: unknown, scenario: string): void {
-  if (!matches(got, expected)) wrong(scenario, show(expected), show(got))
+  if (!isEqual(got, expected)) wrong(scenario, show(expected), show(got))
+}
+
+/**
+ * Like `same`, but an object may have more fields than the pattern, as the contracts' types allow. Arrays, commands, records such as
+ * `nextIndex`, and parts marked with `exactly` may have nothing more. A pattern must not contain `{}` anywhere else.
+ */
+export function matches(got: unknown, pattern: unknown, scenario: string): void {
+  refuseEmpty(pattern)
+  if (!isMatch(got, pattern)) wrong(scenario, formatPattern(pattern), show(got))
 }
 
 /** Fails unless `condition` holds; `expected` and `got` are descriptions. */

@@ -1,8 +1,9 @@
 /** The functions for writing a suite. See CONTRIBUTING.md, "Functions for writing checks". */
-export { same, holds, refuses, rejects } from "./assert.ts"
+export { same, matches, holds, refuses, rejects } from "./assert.ts"
 export type { After } from "../lib/clean-up.ts"
 export { muted } from "./calls.ts"
 export { check, group, type CheckOptions } from "./check.ts"
+export { exactly } from "./compare.ts"
 export { countConnections } from "./connection-attempts.ts"
 export { CheckFailure, fail, rethrow } from "./failure.ts"
 export { deepFreeze } from "./freeze.ts"

@@ -1,0 +1,59 @@
+import { describe, expect, test } from "vitest"
+import { matches, same } from "../suite/assert.ts"
+import { exactly } from "../suite/compare.ts"
+import { CheckFailure } from "../suite/failure.ts"
+
+/** The kind of failure that an assertion reports, or "passes". Any other error is reported as a bug in the suite. */
+function verdict(assert: typeof same, got: unknown, expected: unknown): string {
+  try {
+    assert(got, expected, "a scenario")
+    return "passes"
+  } catch (thrown) {
+    return thrown instanceof CheckFailure ? thrown.failure.kind : "harness"
+  }
+}
+
+class Point {
+  x = 1
+}
+
+describe.each([same, matches])("both comparisons", (assert) => {
+  test.each<[unknown, unknown]>([
+    [new Point(), { x: 1 }],
+    [{ x: 1, y: undefined }, { x: 1 }],
+    [{ x: 1 }, { y: undefined, x: 1 }],
+    [Buffer.from([1]), new Uint8Array([1])],
+    [
+      { nextIndex: {}, command: {} },
+      { nextIndex: {}, command: {} },
+    ],
+  ])("accept %o for %o", (got, expected) => {
+    expect(verdict(assert, got, expected)).toBe("passes")
+  })
+
+  test.each<[unknown, unknown]>([
+    [[1, 2], [1]],
+    [{ 0: 1 }, [1]],
+    [{ x: null }, { x: undefined }],
+    [new Set([1, 2]), new Set([1])],
+    [Buffer.from([1, 2]), new Uint8Array([1])],
+    [{ nextIndex: { n2: 1 } }, { nextIndex: {} }],
+    [{ matchIndex: { n2: 1, constructor: 1 } }, { matchIndex: { n2: 1 } }],
+    [{ command: { a: 1, b: 2 } }, { command: { a: 1 } }],
+  ])("reject %o for %o", (got, expected) => {
+    expect(verdict(assert, got, expected)).toBe("broken")
+  })
+})
+
+test("only `matches` allows additional fields", () => {
+  const [got, expected] = [[{ a: { x: 1, y: 2 } }], [{ a: { x: 1 } }]]
+  expect(verdict(same, got, expected)).toBe("broken")
+  expect(verdict(same, { x: 1 }, {})).toBe("broken")
+  expect(verdict(matches, got, expected)).toBe("passes")
+  expect(verdict(matches, got, [{ a: exactly({ x: 1 }) }])).toBe("broken")
+})
+
+test("an empty pattern is a bug in the suite, at any depth", () => {
+  for (const pattern of [{}, [{}], { a: { b: {} } }]) expect(verdict(matches, pattern, pattern)).toBe("harness")
+  expect(verdict(matches, { a: {} }, { a: exactly({}) })).toBe("passes")
+})
