@@ -106,6 +106,7 @@ group("7c", "Starting an election", () => {
 
     7c.4 [11] during a membership change, a candidate requests votes from the servers in both lists
       voters n1 n4, oldVoters n1 n2 n3 | electionTimeout | RequestVote to n2 n3 n4
+      voters n2 n4, oldVoters n1 n2 n3 | electionTimeout | RequestVote to n2 n3 n4
 
     7c.5 [12] an electionTimeout has no effect on a leader
       leader, log 1 5 | electionTimeout | unchanged, effects none

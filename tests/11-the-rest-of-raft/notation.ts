@@ -1,5 +1,11 @@
 import type { AppendEntriesResponse, Conflict, ServerId } from "../../projects/03-planning/contract.ts"
-import type { FullEffect, FullEvent, FullNode, FullRequestVote } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type {
+  Configuration,
+  FullEffect,
+  FullEvent,
+  FullNode,
+  FullRequestVote,
+} from "../../projects/11-the-rest-of-raft/contract.ts"
 import { endOf, servers } from "../raft/build.ts"
 import { eventOf, natural, phrasesOf, positionOf, type Phrase } from "../raft/notation.ts"
 import type { FullCluster } from "./full-cluster.ts"
@@ -83,13 +89,20 @@ function newEvents(words: Words): Readonly<Record<string, () => FullEvent | unde
 }
 
 /** `InstallSnapshot 7/4`: a whole snapshot; `InstallSnapshot 7/4 0-100`: the first 100 of its 300 characters; `0-0 of 0`: an empty one. */
-function partOf({ values: [place = "3/1", part = "0-300", , length = "300"], given, from, cluster }: Words) {
+function partOf({ values: [place = "3/1", part = "0-300", , length = "300"], given, from, node, cluster }: Words) {
   const [lastIncludedIndex, lastIncludedTerm] = positionOf(place)
   const [offset = 0, end = 0] = part.split("-").map(natural)
   const data = cluster.machines.writtenElsewhere(from, lastIncludedIndex, lastIncludedTerm, natural(length))
-  const configuration = { voters: given.get("voters") ?? servers(3), oldVoters: [] }
+  const voters = given.get("voters")
+  const configuration = voters ? { voters, oldVoters: given.get("oldVoters") ?? [] } : usualConfiguration(node)
   const done = end === data.length
   return { lastIncludedIndex, lastIncludedTerm, configuration, offset, data: data.slice(offset, end), done }
+}
+
+/** A leader's snapshot has the receiver's joint configuration, or else three voters, which a new server is not among. */
+function usualConfiguration({ snapshot: { configuration } }: FullNode): Configuration {
+  if (configuration.oldVoters.length > 0) return configuration
+  return { voters: configuration.voters.length > 0 ? servers(3) : servers(4).slice(1), oldVoters: [] }
 }
 
 /** A command whose entry is `length` characters long as JSON. */

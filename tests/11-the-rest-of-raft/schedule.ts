@@ -8,7 +8,9 @@ import { eventsOf, leadersOf, longHistory, recover, someCommand, type Kind } fro
 import { Random } from "../../workshop/lib/random.ts"
 import { FullCluster, timeOutFirst } from "./full-cluster.ts"
 import { configurationOf } from "./configurations.ts"
+import { configurationFor } from "./every-configuration.ts"
 import { project, stepWith } from "./project.ts"
+import { savedAs } from "./starts.ts"
 
 export interface FullSchedule {
   readonly seed: number
@@ -54,7 +56,7 @@ export function runFullSchedule(schedule: FullSchedule): void {
   const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
   const random = new Random(seed)
   const names = servers(voters + spare)
-  const saved = seed % 10 === 0 ? savedAfterLongHistory(servers(voters)) : {}
+  const saved = savedAtStart(seed, servers(voters), names)
   const cluster = new FullCluster(names, { step: stepWith(chapters), voters: servers(voters), saved, snapshotLength })
   const next = eventsOf(cluster, random, kindsOf(cluster, random, new Set(chapters)))
   for (let step = 0; step < steps; step++) next(step)
@@ -64,6 +66,16 @@ export function runFullSchedule(schedule: FullSchedule): void {
     ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && isDone(cluster, id, chapters),
     "one leader, its whole log committed on every voter, and a read served",
   )
+}
+
+function savedAtStart(
+  seed: number,
+  voters: readonly ServerId[],
+  all: readonly ServerId[],
+): Readonly<Record<ServerId, Saved>> {
+  if (seed % 10 === 0) return savedAfterLongHistory(voters)
+  const saved = savedAs({ currentTerm: 0, ...configurationFor(seed, voters) })
+  return Object.fromEntries(all.map((id) => [id, saved]))
 }
 
 /** The servers' saved states after thousands of terms and commands. The last server was down the whole time. */
@@ -125,7 +137,9 @@ function isDone(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]
     if (cluster.node(id).role !== "leader") return false
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.beat(id, 1)
-    if (haveVotersCaughtUp(cluster, cluster.node(id))) return !chapters.includes("reads") || answersRead(cluster, id)
+    const isChanging = chapters.includes("membership") && cluster.node(id).oldVoters.length > 0
+    if (!isChanging && haveVotersCaughtUp(cluster, cluster.node(id)))
+      return !chapters.includes("reads") || answersRead(cluster, id)
   }
   return false
 }
@@ -135,10 +149,10 @@ function acceptsProposal(cluster: FullCluster, id: ServerId): boolean {
 }
 
 function haveVotersCaughtUp(cluster: FullCluster, { log, voters, oldVoters, role }: FullNode): boolean {
-  const there = cluster.nodes.filter(({ id }) => voters.includes(id))
+  const there = cluster.nodes.filter(({ id }) => voters.includes(id) || oldVoters.includes(id))
   const levels = there.every((node) => endOf(node.log) === endOf(log) && node.commitIndex === endOf(log))
   const configurations = new Set(there.map((node) => JSON.stringify(configurationOf(node))))
-  return role === "leader" && levels && oldVoters.length === 0 && configurations.size === 1
+  return role === "leader" && levels && configurations.size === 1
 }
 
 function answersRead(cluster: FullCluster, id: ServerId): boolean {

@@ -2,6 +2,7 @@ import type { Log, ServerId, Term } from "../../projects/03-planning/contract.ts
 import type { Chapter, Saved } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { logOf, servers, termIn, vote } from "../raft/build.ts"
 import { fieldOf, natural, phrasesOf } from "../raft/notation.ts"
+import type { Kind } from "./every-configuration.ts"
 import { FullCluster } from "./full-cluster.ts"
 import { textOf } from "./machines.ts"
 import { handleText } from "./notation.ts"
@@ -77,8 +78,8 @@ const keywords = [
   "flowing",
 ] as const
 
-/** Builds the cluster described by a row's first cell (see `rows.ts`). */
-export function startOf(chapters: readonly Chapter[], text: string): FullCluster {
+/** Builds the cluster described by a row's first cell (see `rows.ts`), optionally in another kind of configuration. */
+export function startOf(chapters: readonly Chapter[], text: string, kind?: Kind): FullCluster {
   const phrases = phrasesOf(text)
   const given = new Map(phrases)
   const fields = phrases
@@ -87,6 +88,7 @@ export function startOf(chapters: readonly Chapter[], text: string): FullCluster
   const number = (name: (typeof keywords)[number]) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
   const [lease, snapshotLength, n] = [number("lease"), number("snapshotLength"), number("leads")]
   const past = Object.assign({}, ...fields, lease && { lease }, snapshotLength !== undefined && { snapshotLength })
+  if (kind) Object.assign(past, kind.of(past.voters ?? servers(n ?? 3)))
   if (n !== undefined) return led(chapters, n, past)
   if (given.has("configured")) return configured(chapters, number("configured") ?? 0, past)
   const cluster = clusterOf(chapters, ["n1"], savedAs(past), past) // n1 on its own: no server receives what it sends
@@ -106,8 +108,9 @@ function commitUpTo(cluster: FullCluster, index: number): void {
 
 /** Makes all other servers vote for n1. */
 function voteFor(cluster: FullCluster): void {
-  const { voters, currentTerm } = cluster.node("n1")
-  for (const id of voters.slice(1)) cluster.handle("n1", vote(id, "n1", currentTerm))
+  const { voters, oldVoters, currentTerm } = cluster.node("n1")
+  for (const id of new Set([...voters, ...oldVoters].toSorted()))
+    if (id !== "n1") cluster.handle("n1", vote(id, "n1", currentTerm))
 }
 
 /** Has the given followers acknowledge n1's whole log, then sends them one more entry, which stays unacknowledged. */
