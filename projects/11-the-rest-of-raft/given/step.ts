@@ -1,5 +1,4 @@
 import { compose } from "#03-planning"
-import { lastIndex } from "#04-the-log"
 import { replication, type ReplicationEvent } from "#05-log-replication"
 import { commitment } from "#06-consensus"
 import { election, type ElectionEvent } from "#07-leader-election"
@@ -10,11 +9,10 @@ import type {
   ElectionTimeout,
   Feature,
   HeartbeatTimeout,
-  Json,
-  Propose,
   Step,
   Typed,
 } from "../../03-planning/contract.ts"
+import { batches, type ProposeMore } from "../../10-the-system/given/batches.ts"
 import type {
   ChangeMembership,
   Chapter,
@@ -85,29 +83,6 @@ export function combine(parts: ChapterParts, wanted: readonly Chapter[], lease: 
   const step = withBatches(features)
   const completed = has("backtracking") ? parts.withConflicts(step) : step
   return has("flow") ? parts.withRoom(completed) : completed
-}
-
-/** A `propose` that brings further commands with it. The chapters see only the first, and their decision holds for all. */
-interface ProposeMore extends Propose {
-  readonly more?: readonly Json[]
-}
-
-/**
- * Follows project 5's handler, which has appended or refused the first command. The others are appended together, because each
- * append copies the log. The rules run afterwards, so all the new entries are sent in one message.
- */
-const batches: Part<ProposeMore> = {
-  name: "batches",
-  handlers: {
-    propose: ({ role, currentTerm: term, log }, { more = [] }) => {
-      if (role !== "leader" || more.length === 0) return undefined
-      const first = lastIndex(log) + 1
-      return {
-        set: { log: { ...log, entries: log.entries.concat(more.map((command) => ({ term, command }))) } },
-        effects: more.map((_, i) => ({ type: "accepted", index: first + i, term })),
-      }
-    },
-  },
 }
 
 /** Turns `proposeAll` into a `ProposeMore`, and a refusal into one for each command. */

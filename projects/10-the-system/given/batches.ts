@@ -1,0 +1,25 @@
+import { lastIndex } from "#04-the-log"
+import type { Effect, Feature, Json, Propose, RaftNode } from "../../03-planning/contract.ts"
+
+/** A `propose` that brings further commands with it. Other features see only the first, and their decision holds for all. */
+export interface ProposeMore extends Propose {
+  readonly more?: readonly Json[]
+}
+
+/**
+ * Given. Follows project 5's handler, which has appended or refused the first command. The others are appended together, because each
+ * append copies the log. The rules run afterwards, so all the new entries are sent in one message.
+ */
+export const batches: Feature<RaftNode, ProposeMore, Effect> = {
+  name: "batches",
+  handlers: {
+    propose: ({ role, currentTerm: term, log }, { more = [] }) => {
+      if (role !== "leader" || more.length === 0) return undefined
+      const first = lastIndex(log) + 1
+      return {
+        set: { log: { ...log, entries: log.entries.concat(more.map((command) => ({ term, command }))) } },
+        effects: more.map((_, i) => ({ type: "accepted", index: first + i, term })),
+      }
+    },
+  },
+}
