@@ -267,8 +267,7 @@ function patternOf({ name, args }: Command): string {
 }
 
 function toCommand(value: RespValue): Command | null {
-  const items = value.type === "array" ? value.items : []
-  const words = items.flatMap((item) => (item.type === "bulk" ? [item.value] : []))
-  const [name, ...args] = words
-  return name === undefined || words.length < items.length ? null : { name, args }
+  if (value.type !== "array" || !value.items.every((item) => item.type === "bulk")) return null
+  const [name, ...args] = value.items.map((item) => item.value)
+  return name === undefined ? null : { name, args }
 }

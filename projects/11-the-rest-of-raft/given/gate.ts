@@ -50,7 +50,7 @@ export class Gate {
   send(message: FullMessage | Greeting): void {
     const { cluster, folder } = this.#identity
     const stamp = { cluster, folder, isBlank: this.#isBlank, yours: this.#folderOf(message.to) }
-    this.#options.send({ ...message, stamp })
+    this.#options.send({ stamp, ...message }) // several times faster than with the spread first
   }
 
   /** Call this regularly. Followers send each other nothing, but each must know the others before one of them loses its folder. */
