@@ -8,19 +8,24 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs"
+import { createConnection } from "node:net"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { adviceFor } from "../../projects/11-the-rest-of-raft/given/advice.ts"
-import type { LocalCluster } from "../raft/cluster/local-cluster.ts"
+import { makeTree } from "../lib/trees.ts"
+import { LocalCluster } from "../raft/cluster/local-cluster.ts"
+import { pipeline } from "../raft/cluster/status.ts"
 import { until } from "../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, restore, setMembers, stop } from "../raft/soak/recipes.ts"
 import {
+  afterTest,
   ask,
   catchUp,
   damage,
   expectAllWrites,
   followRecipe,
   makeLeader,
+  programOf,
   refusal,
   startCluster,
   waitForLine,
@@ -168,4 +173,32 @@ test("a full store accepts writes again as soon as keys are deleted", long, asyn
   for (let i = 1; i <= 25; i++) replies.push(...(await ask(cluster, ["SET", `k${i}`, value])))
   expect(replies).toEqual([...Array<string>(24).fill("+OK\r\n"), "-ERR the state is too large: delete some keys\r\n"])
   expect(await ask(cluster, ["DEL", "k1"], ["SET", "k25", value])).toEqual([":1\r\n", "+OK\r\n"])
+})
+
+test.for([10, 11] as const)("project %i: followers reply to PING and ECHO themselves", long, async (project) => {
+  const cluster = await startCluster(project)
+  for (const id of cluster.ids)
+    expect(await pipeline(cluster.port(id), [["PING"], ["ECHO", "hi"]])).toEqual(["+PONG\r\n", "$2\r\nhi\r\n"])
+})
+
+test("with a secret, recorded packets are refused, also after their sender has restarted", long, async () => {
+  const secret = join(makeTree("operator-secret"), "secret")
+  writeFileSync(secret, "sixteen characters or more")
+  const program = [...(await programOf(11)), "--secret-file", secret]
+  const cluster = await LocalCluster.open(afterTest, program, makeTree("operator-data"), {
+    ids: ["n1", "n2"],
+    canBeCut: true,
+  })
+  const recorded: Buffer[] = []
+  cluster.connection("n1", "n2").onData = (bytes) => recorded.push(bytes)
+  cluster.heal()
+  await write(cluster)
+  const replay = Buffer.concat(recorded)
+  await stop(cluster, "n1")
+  cluster.start("n1")
+  await expectAllWrites(cluster) // this needs both servers, so n2 has heard from the new process
+  const attacker = createConnection(cluster.options.ports[1]?.raft ?? 0, "127.0.0.1").on("error", () => undefined)
+  afterTest(() => attacker.destroy())
+  attacker.write(replay)
+  await waitForLine(cluster, "n2", "a packet from n1 arrived twice")
 })

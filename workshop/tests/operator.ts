@@ -12,13 +12,19 @@ import { bundleReference } from "../raft/link/find-code.ts"
 
 const programs = new Map<number, Promise<readonly string[]>>()
 
-/** Starts new servers, which are killed after the test. Those beyond `voters` are not started. */
-export async function startCluster(project: 10 | 11, voters = 3, spare = 0): Promise<LocalCluster> {
+/** The command that starts one of our servers. */
+export function programOf(project: 10 | 11): Promise<readonly string[]> {
   const program = programs.get(project) ?? bundleReference(project, undefined, makeTree("operator-program"))
   programs.set(project, program)
-  const after = (undo: () => unknown): void => onTestFinished(async () => void (await undo()))
+  return program
+}
+
+export const afterTest = (undo: () => unknown): void => onTestFinished(async () => void (await undo()))
+
+/** Starts new servers, which are killed after the test. Those beyond `voters` are not started. */
+export async function startCluster(project: 10 | 11, voters = 3, spare = 0): Promise<LocalCluster> {
   const ids = serverNames(voters + spare)
-  const cluster = await LocalCluster.open(after, await program, makeTree("operator-data"), { ids })
+  const cluster = await LocalCluster.open(afterTest, await programOf(project), makeTree("operator-data"), { ids })
   const first = serverNames(voters)
   for (const id of first) cluster.start(id, ["--new", ...(spare > 0 ? ["--voters", first.join()] : [])])
   await cluster.leader(first)
@@ -29,10 +35,18 @@ export async function startCluster(project: 10 | 11, voters = 3, spare = 0): Pro
 export function ask(cluster: LocalCluster, ...commands: readonly (readonly string[])[]): Promise<readonly string[]> {
   return until("replies from a leader", async () => {
     const leader = await cluster.currentLeader()
-    const replies = leader === undefined ? [] : await pipeline(cluster.port(leader), commands)
-    const isDisturbed = replies.some((reply) => /^-(MOVED|CLUSTERDOWN|TRYAGAIN|UNKNOWN) /.test(reply))
-    return replies.length === commands.length && !isDisturbed ? replies : null
+    return leader === undefined ? null : await undisturbed(cluster.port(leader), commands)
   })
+}
+
+/** Sends commands to a port. @returns the replies, or null unless that server was the leader for all of them */
+export async function undisturbed(
+  port: number,
+  commands: readonly (readonly string[])[],
+): Promise<readonly string[] | null> {
+  const replies = await pipeline(port, commands)
+  const isDisturbed = replies.some((reply) => /^-(MOVED|CLUSTERDOWN|TRYAGAIN|UNKNOWN) /.test(reply))
+  return replies.length === commands.length && !isDisturbed ? replies : null
 }
 
 const twenty = Array.from({ length: 20 }, (_, i) => `key${i}`)

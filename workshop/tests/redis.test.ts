@@ -16,6 +16,7 @@ import { bundleReference } from "../raft/link/find-code.ts"
 import { bundleProject } from "../run/bundle.ts"
 import { reference as ours } from "../run/code-source.ts"
 import { isInstalled } from "./fixtures.ts"
+import { ask, undisturbed } from "./operator.ts"
 
 /**
  * Sends the same random pipelines to Redis and to our servers. The replies must be equal, except for the differences that
@@ -110,6 +111,7 @@ const reference = (project: number, ...flags: Words): Start =>
   cluster(async () => [...(await bundleReference(project, undefined, makeTree("redis-program"))), ...flags])
 
 const python = join(root, "solutions/python")
+const pythonServer = ["python3", "-B", join(python, "the_system.py")]
 
 const servers: Readonly<Record<string, Start>> = {
   "project 1": async (after) => {
@@ -129,7 +131,7 @@ const servers: Readonly<Record<string, Start>> = {
     after(() => server.kill("SIGKILL"))
     return () => Promise.resolve(port)
   },
-  "project 10 in Python": cluster(() => ["python3", "-B", join(python, "the_system.py")], ["n1"]),
+  "project 10 in Python": cluster(() => pythonServer, ["n1"]),
 }
 
 test.for(Object.entries(servers))("%s replies as Redis does", { timeout: 600_000 }, async ([name, start], { skip }) => {
@@ -141,14 +143,39 @@ test.for(Object.entries(servers))("%s replies as Redis does", { timeout: 600_000
     for (const commands of pipelines) {
       const expected = (await pipeline(redis, commands.map(forRedis))).map(asOurs)
       const got = await until("replies from one leader", async () => {
-        const replies = await pipeline(port, commands)
-        const isDisturbed = replies.some((reply) => /^-(MOVED|CLUSTERDOWN|TRYAGAIN|UNKNOWN) /.test(reply))
-        if (replies.length === commands.length && !isDisturbed) return replies
-        port = await findPort()
-        return null
+        const replies = await undisturbed(port, commands)
+        if (!replies) port = await findPort()
+        return replies
       })
       const table = (replies: Words) => commands.map((words, i) => [words, shortened(replies[i] ?? "")]).slice(1)
       expect(table(got)).toEqual(table(expected))
     }
+  })
+})
+
+test("servers in Python and in TypeScript apply the same entries in the same way", async ({ skip }) => {
+  skip(!isInstalled("redis-server", "--version"), "needs redis-server")
+  skip(!isInstalled("python3", "--version"), "needs Python")
+  await withCleanUp(async (after) => {
+    const server = await bundleReference(10, undefined, makeTree("redis-program"))
+    const typescript = await LocalCluster.open(after, server, makeTree("redis-data"))
+    const other = new LocalCluster({ ...typescript.options, server: pythonServer, fresh: false })
+    after(() => other.close())
+    other.start("n1")
+    for (const id of ["n2", "n3"]) typescript.start(id)
+    const values = [...odd, ...edges]
+    const writes = values.flatMap((text, i) => [
+      ["SET", `k${i}`, text],
+      ["INCR", `k${i}`],
+    ])
+    const reads = values.map((_, i) => ["GET", `k${i}`])
+    const redis = await startRedis(after)
+    const inPython = await until("replies from the Python server as the leader", async () => {
+      for (const id of ["n2", "n3"]) await typescript.console(id, "stepdown")
+      return await undisturbed(other.port("n1"), [...writes, ...reads])
+    })
+    expect(inPython).toEqual(await pipeline(redis, [...writes, ...reads]))
+    other.kill("n1")
+    expect(await ask(typescript, ...reads)).toEqual(inPython.slice(writes.length))
   })
 })

@@ -8,6 +8,8 @@ export class TcpProxy {
   readonly #ends = new Map<Socket, Socket>()
   #cut = false
   #silent = false
+  /** Sees what is sent over later connections, as an eavesdropper would. */
+  onData: ((bytes: Buffer) => void) | undefined
 
   static async open(to: number): Promise<TcpProxy> {
     const server = createServer().listen(0, "127.0.0.1")
@@ -47,6 +49,7 @@ export class TcpProxy {
   }
 
   #join(incoming: Socket, outgoing: Socket): void {
+    if (this.onData) incoming.on("data", this.onData)
     for (const [socket, other] of [
       [incoming, outgoing],
       [outgoing, incoming],
