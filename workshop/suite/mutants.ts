@@ -18,7 +18,7 @@ export interface Variant {
 
 /** A planted bug: the suite must fail. */
 export interface Bug extends Variant {
-  /** The rules that it breaks. A check for one of them must fail. */
+  /** The rules that it breaks. A check for one of them must fail: see `run/verify/catchers.ts`. */
   readonly breaks: readonly number[]
   /** Ids of bugs that were merged into this one. They are still accepted. */
   readonly aliases?: readonly string[]

@@ -3,10 +3,12 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { loadMutants, codeSourceOf } from "../load-mutants.ts"
 import { readSkeletons } from "../../lib/skeletons.ts"
+import { readSpec } from "../../lib/spec.ts"
 import { root, type Stage } from "../../lib/stages.ts"
-import { applyEdits, type Bug, type Variant } from "../../suite/mutants.ts"
+import { applyEdits, type Variant } from "../../suite/mutants.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { makeTree } from "../../lib/trees.ts"
+import { withCatchers, type PlantedBug } from "./catchers.ts"
 import { coresOf, makeCoreTree, type Core } from "./cores.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
 
@@ -15,7 +17,7 @@ export type Job = { readonly stage: Stage } & (
   | { readonly kind: "reference" | "skeleton" }
   | ({ readonly kind: "core" } & Core)
   | ({ readonly kind: "first step" } & FirstStep)
-  | { readonly kind: "bug"; readonly bug: Bug }
+  | { readonly kind: "bug"; readonly bug: PlantedBug }
   | { readonly kind: "variants"; readonly variants: readonly Variant[] }
 )
 
@@ -36,7 +38,7 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
     ...coresOf(stage).map((core): Job => ({ ...core, kind: "core" })),
     { stage, kind: "skeleton" },
     ...firstStepsOf(stage).map((step): Job => ({ ...step, stage, kind: "first step" })),
-    ...bugs.map((bug): Job => ({ stage, kind: "bug", bug })),
+    ...bugs.map((bug): Job => ({ stage, kind: "bug", bug: withCatchers(bug, readSpec(stage)) })),
   ]
 }
 

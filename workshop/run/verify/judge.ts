@@ -3,6 +3,7 @@ import type { Stage } from "../../lib/stages.ts"
 import type { Bug } from "../../suite/mutants.ts"
 import { convincing, type CheckInfo } from "../../suite/protocol.ts"
 import type { CheckOutcome } from "../outcome.ts"
+import type { PlantedBug } from "./catchers.ts"
 import type { Core } from "./cores.ts"
 import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
@@ -76,17 +77,15 @@ function coreProblems(core: Core, checks: Checks): readonly string[] {
   return [...failuresIn(name, checks), ...harnessProblems(name, checks)]
 }
 
-/** Explains why a bug survived. Returns `undefined` if a check that covers one of the broken rules had a `convincing` failure. */
-export function whySurvived(checks: Checks, bug: Pick<Bug, "breaks">): string | undefined {
+/** Explains why a bug survived. Returns `undefined` if one of the checks that must catch it had a `convincing` failure. */
+export function whySurvived(checks: Checks, { isCatcher, catcher }: PlantedBug): string | undefined {
   const failed = checks.filter(({ failure }) => failure && convincing.has(failure.kind))
-  if (failed.some(({ rules }) => rules.some((rule) => bug.breaks.includes(rule)))) return undefined
-  if (failed.length > 0) {
-    const ids = failed.map(({ id }) => id).join(", ")
-    return `survives: none of the failing checks (${ids}) covers rule ${bug.breaks.join(" or ")}`
-  }
+  if (failed.some(isCatcher)) return undefined
+  if (failed.length > 0)
+    return `survives: none of the failing checks (${failed.map(({ id }) => id).join(", ")}) is a ${catcher}`
   const other = checks.find(({ failure }) => failure)
   if (other?.failure?.kind === "load") return `cannot be run: ${other.failure.summary}`
-  return `survives: no check for its rules fails${other ? ` except ${other.id}, which is inconclusive: ${other.failure?.summary ?? ""}` : ""}`
+  return `survives: no ${catcher} fails${other ? ` except ${other.id}, which is inconclusive: ${other.failure?.summary ?? ""}` : ""}`
 }
 
 export function harnessProblems(name: string, checks: Checks): readonly string[] {

@@ -61,12 +61,10 @@ export async function hunt(
 
 function optionsFor(job: Job, full: boolean, costs: Map<string, number>): ProjectOptions {
   if (job.kind === "bug") {
-    const { breaks } = job.bug
     const cost = ({ id }: CheckInfo): number => costs.get(id) ?? 0
     return {
       config: { thoroughness: full ? 10 : 1, timeLimits: { ...defaultConfig.timeLimits, waiting: 1000 } },
-      select: (all) =>
-        all.filter(({ rules }) => rules.some((rule) => breaks.includes(rule))).toSorted((a, b) => cost(a) - cost(b)),
+      select: (all) => all.filter(job.bug.isCatcher).toSorted((a, b) => cost(a) - cost(b)),
       isEnough: ({ failure }) => failure !== undefined && convincing.has(failure.kind),
     }
   }
