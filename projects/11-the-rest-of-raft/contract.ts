@@ -19,7 +19,15 @@ import type {
   Term,
 } from "../03-planning/contract.ts"
 import type { Service } from "../06-consensus/contract.ts"
-import type { Disk, MachineState, Output, RaftServer, Request, ServerOptions } from "../10-the-system/contract.ts"
+import type {
+  Disk,
+  Folder,
+  MachineState,
+  Output,
+  RaftServer,
+  Request,
+  ServerOptions,
+} from "../10-the-system/contract.ts"
 
 // ---- Shared by all chapters. -----------------------------------------------------------------------------------------
 
@@ -285,23 +293,8 @@ export type FullStep = Step<FullNode, FullEvent, FullEffect>
 
 // ---- Chapter 1: the disk. --------------------------------------------------------------------------------------------
 
-/** All calls are synchronous and may throw. A crash may lose some or all unsynced data. */
-export interface Folder {
-  list(): readonly string[]
-  /** @throws Error if the file does not exist */
-  read(name: string): Uint8Array
-  /** Writes a whole file, replacing any existing contents. */
-  write(name: string, bytes: Uint8Array): void
-  append(name: string, bytes: Uint8Array): void
-  truncate(name: string, length: number): void
-  /** Replaces the file `to` if it exists. */
-  rename(from: string, to: string): void
-  remove(name: string): void
-  sync(name: string): void
-  /** Syncs the folder itself, that is, its list of file names. */
-  syncFolder(): void
-  close(): void
-}
+/** The same folder as in project 10. */
+export type { Folder }
 
 export interface StorageOptions {
   readonly folder: Folder

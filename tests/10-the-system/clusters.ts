@@ -6,6 +6,7 @@ import { awaiting, type After } from "#suite"
 import type { Address, Cluster, RaftServer, ServerOptions, Timing } from "../../projects/10-the-system/contract.ts"
 import { clusterOf } from "../03-planning/wire.ts"
 import { servers } from "../raft/build.ts"
+import { Disk } from "./disk.ts"
 import { project } from "./project.ts"
 import { Wire } from "./wire.ts"
 
@@ -44,6 +45,18 @@ type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">
 
 /** Timeouts long enough that delays on a busy machine are not mistaken for a dead leader. */
 export const calm: Partial<Timing> = { heartbeat: 40, election: [250, 500], patience: 30_000 }
+
+/** Starts three servers whose journals are on disks that the check controls. `diskOf` returns a server's disk. */
+export async function startOnDisks(after: After, timing: Partial<Timing> = calm) {
+  const disks = new Map<string, Disk>()
+  const diskOf = (id: string): Disk => {
+    const disk = disks.get(id) ?? new Disk()
+    disks.set(id, disk)
+    return disk
+  }
+  const start: StartServer = (options) => project.startServer(options, diskOf(options.id).open())
+  return { test: await TestCluster.start(after, 3, timing, start), diskOf }
+}
 
 /** A cluster whose servers run in this process. */
 export class TestCluster {

@@ -4,18 +4,9 @@ import type { Log } from "../../projects/03-planning/contract.ts"
 import type { Saved, Storage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { folder } from "../10-the-system/clusters.ts"
 import { servers } from "../raft/build.ts"
-import { restoredFrom, until } from "./crashes.ts"
-import { Disk, type Outcome } from "./disk.ts"
-import {
-  checkRestored,
-  savedStates,
-  saveStates,
-  logBehind,
-  openFrom,
-  openOn,
-  steps,
-  formatSaves,
-} from "./saved-states.ts"
+import { Disk } from "../10-the-system/disk.ts"
+import { formatSaves, oddCommands, until } from "../10-the-system/stores.ts"
+import { crashes, isSame, logBehind, openFrom, openOn, savedStates } from "./saved-states.ts"
 import { project } from "./project.ts"
 
 function manyEntries(count: number): Log {
@@ -36,22 +27,15 @@ function realPlace(after: After): string {
   return join(folder(after), "data", "n1")
 }
 
-/** Saves the states in order. After each save, checks that the new state is restored from every set of files that `left` returns. */
-function saveInTurn(left: (disk: Disk) => Iterable<Outcome>, copy = (state: Saved): Saved => state): void {
-  const disk = new Disk()
-  const storage = openOn(disk)
-  for (const { before, after, count } of steps) {
-    storage.save(copy(before), copy(after))
-    for (const { files, what } of left(disk))
-      checkRestored(restoredFrom(files), [after], `${formatSaves(count)}; save has returned, then: ${what}`)
-  }
-}
-
 group("11a", "The disk", () => {
   check("11a.1", [1], "an empty folder means a new server with the given voters", () => {
     for (const voters of [servers(3), ["n7"], []]) {
       const expected = project.firstSaved(voters)
-      checkRestored(openOn(new Disk(), voters).saved, [expected], `an empty folder, voters ${voters.join(", ")}`)
+      crashes.checkRestored(
+        openOn(new Disk(), voters).saved,
+        [expected],
+        `an empty folder, voters ${voters.join(", ")}`,
+      )
     }
   })
 
@@ -61,48 +45,29 @@ group("11a", "The disk", () => {
     const after = { ...storage.saved, currentTerm: 1 }
     storage.save(storage.saved, after)
     const scenario = "the storage is opened with voters n1, n2, n3, saves a term, and is reopened with voters n8, n9"
-    checkRestored(openOn(disk, ["n8", "n9"]).saved, [after], scenario)
-    checkRestored(openOn(new Disk(disk.durable), ["n8", "n9"]).saved, [after], `${scenario} after a crash`)
+    crashes.checkRestored(openOn(disk, ["n8", "n9"]).saved, [after], scenario)
+    crashes.checkRestored(openOn(new Disk(disk.durable), ["n8", "n9"]).saved, [after], `${scenario} after a crash`)
   })
 
   check("11a.3", [2], "the term, vote, log and snapshot are restored after each save", () => {
-    saveInTurn((disk) => [{ files: disk.files, what: "reopened" }])
+    crashes.afterEachSave("killed")
   })
 
   check("11a.4", [2], "when `save` returns, the file and its directory entry are on disk", () => {
-    saveInTurn((disk) => disk.outcomes())
+    crashes.afterEachSave("the power fails")
   })
 
   check("11a.5", [2], "saving still works after the storage is reopened", () => {
-    const disk = new Disk()
-    for (const { after, count } of steps) {
-      const storage = openOn(disk)
-      storage.save(storage.saved, after)
-      checkRestored(restoredFrom(disk.durable), [after], `${formatSaves(count)}, each by a separate process`)
-    }
+    crashes.restartEachTime()
   })
 
   check("11a.6", [2], "entries are compared by value, not by identity", () => {
-    saveInTurn((disk) => [{ files: disk.durable, what: "reopened after saving only copies" }], structuredClone)
+    crashes.afterEachSave("the power fails", structuredClone)
   })
 
   check("11a.7", [2], "commands, names and snapshots of any kind are restored", () => {
-    const commands = [
-      "",
-      "\n",
-      "\r\n{}",
-      "\u0000\u00ff",
-      "äöü ☃ 𝄞",
-      null,
-      0,
-      -1.5,
-      true,
-      [],
-      [[{}]],
-      { "": { a: [null] } },
-    ]
     const base = { index: 9, term: 1 }
-    const log = { base, entries: commands.map((command) => ({ term: 1, command })) }
+    const log = { base, entries: oddCommands.map((command) => ({ term: 1, command })) }
     for (const data of ["", "\n\u0000☃ 𝄞", '{"a":\n1}\n', "x".repeat(100_000)]) {
       const configuration = { voters: ["n1", "ñ 2\n"], oldVoters: [""] }
       const snapshot = { lastIncludedIndex: 9, lastIncludedTerm: 1, configuration, data }
@@ -111,9 +76,13 @@ group("11a", "The disk", () => {
       const storage = openOn(disk)
       storage.save(storage.saved, saved)
       const longer = { ...saved, votedFor: "ñ 2\n", log: { base, entries: [...log.entries, ...log.entries] } }
-      checkRestored(restoredFrom(disk.durable), [saved], "many kinds of commands, names and data, with a new snapshot")
+      crashes.checkRestored(
+        crashes.restoredFrom(disk.durable),
+        [saved],
+        "many kinds of commands, names and data, with a new snapshot",
+      )
       storage.save(saved, longer)
-      checkRestored(restoredFrom(disk.durable), [longer], "many kinds of commands are appended")
+      crashes.checkRestored(crashes.restoredFrom(disk.durable), [longer], "many kinds of commands are appended")
     }
   })
 
@@ -135,7 +104,7 @@ group("11a", "The disk", () => {
       const replaced = { ...saved, ...votes, log: { base, entries: [...entries.slice(0, -1), other] } }
       storage.save({ ...saved, ...votes }, replaced)
       if (length < 5_000)
-        checkRestored(restoredFrom(disk.durable), [replaced], `${length} entries, then 12 small saves`)
+        crashes.checkRestored(crashes.restoredFrom(disk.durable), [replaced], `${length} entries, then 12 small saves`)
       return disk.written - written
     })
     const [short = 0, ...long] = bytes
@@ -154,7 +123,7 @@ group("11a", "The disk", () => {
   check("11a.9", [6], "`close` closes the folder exactly once", () => {
     const disk = new Disk()
     const storage = openOn(disk)
-    saveStates(storage, 3)
+    for (const { before, after } of crashes.saves.slice(0, 3)) storage.save(before, after)
     same(disk.closed, 0, "after three saves: how many times the folder was closed")
     storage.close()
     same(disk.closed, 1, "after `close`: how many times the folder was closed")
@@ -163,16 +132,16 @@ group("11a", "The disk", () => {
   check("11a.10", [1, 2, 4], "the storage works the same on a real disk", ({ after: undo }) => {
     const path = realPlace(undo)
     const open = (): Storage => openFrom(project.openFolder(path), servers(3), path)
-    for (const { before, after, count } of steps) {
+    for (const { before, after, count } of crashes.saves) {
       const storage = open()
-      checkRestored(storage.saved, [before], `a real folder; ${formatSaves(count - 1)}`)
+      crashes.checkRestored(storage.saved, [before], `a real folder; ${formatSaves(count - 1)}`)
       storage.save(before, after)
       storage.close()
     }
-    checkRestored(
+    crashes.checkRestored(
       open().saved,
       [savedStates.at(-1) ?? project.firstSaved([])],
-      `a real folder; ${formatSaves(steps.length)}`,
+      `a real folder; ${formatSaves(crashes.saves.length)}`,
     )
     realFolder(realPlace(undo))
   })
@@ -192,8 +161,8 @@ group("11a", "The disk", () => {
         storage.save(saved, large)
         isDone = true
       })
-      checkRestored(
-        restoredFrom(disk.durable),
+      crashes.checkRestored(
+        crashes.restoredFrom(disk.durable),
         isDone ? [large] : [saved, large],
         `${scenario}; the power fails before change ${crashAt + 1}`,
       )
@@ -212,10 +181,15 @@ group("11a", "The disk", () => {
       storage.save(storage.saved, whole)
       const files = new Map([...disk.durable].map(([name, bytes]) => [name, bytes.with(-1, (bytes.at(-1) ?? 0) ^ 1)]))
       const damaged = attempt(() => openOn(new Disk(files)).saved)
-      if (damaged) checkRestored(damaged, [storage.saved], "a snapshot in several parts, the last of which is damaged")
+      if (damaged)
+        crashes.checkRestored(damaged, [storage.saved], "a snapshot in several parts, the last of which is damaged")
       const later = { ...whole, currentTerm: 9 }
       storage.save(whole, later)
-      checkRestored(restoredFrom(disk.durable), [later], `a snapshot of ${length} characters is saved, then a new term`)
+      crashes.checkRestored(
+        crashes.restoredFrom(disk.durable),
+        [later],
+        `a snapshot of ${length} characters is saved, then a new term`,
+      )
     }
   })
 
@@ -228,7 +202,7 @@ group("11a", "The disk", () => {
       const snapshot = { lastIncludedIndex: 9, lastIncludedTerm: 1, configuration, data }
       const after = { ...storage.saved, log: { base: { index: 9, term: 1 }, entries: [] }, snapshot }
       storage.save(storage.saved, after)
-      const isSame = restoredFrom(disk.durable).snapshot.data === data
+      const isSame = crashes.restoredFrom(disk.durable).snapshot.data === data
       same(isSame, true, `a snapshot of ${data.length} characters, all emojis: whether it is restored unchanged`)
     }
   })

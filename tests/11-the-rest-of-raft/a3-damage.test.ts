@@ -1,8 +1,8 @@
 import { check, CheckFailure, fail, group, same } from "#suite"
 import type { Saved } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { appendedFiles, filesAfter } from "./crashes.ts"
-import { Disk, type Files } from "./disk.ts"
-import { checkRestored, openOn, steps, formatSaves, where } from "./saved-states.ts"
+import { Disk, type Files } from "../10-the-system/disk.ts"
+import { formatSaves } from "../10-the-system/stores.ts"
+import { crashes, openOn, where } from "./saved-states.ts"
 
 /** In a long file, only every fourth byte is tried. */
 const stride = (length: number): number => (length > 300 ? 4 : 1)
@@ -14,7 +14,7 @@ const changed = (bytes: Uint8Array, at: number, by: number): Uint8Array =>
 function refusesOr(files: Files, allowed: readonly Saved[], file: string, scenario: string): void {
   const disk = new Disk(files)
   try {
-    checkRestored(openOn(disk).saved, allowed, scenario)
+    crashes.checkRestored(openOn(disk).saved, allowed, scenario)
   } catch (failure) {
     const cause = failure instanceof CheckFailure && failure.failure.kind === "threw" ? failure.cause : undefined
     if (!(cause instanceof Error)) throw failure
@@ -40,7 +40,7 @@ function differingFiles(some: Files, others: Files): readonly string[] {
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.18", [5], "if a byte written by an earlier save has changed, the storage refuses to open", () => {
-    for (const { after, count, files, name, bytes, length } of appendedFiles([2, 6, 10]))
+    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10]))
       for (let at = 0; at < length; at += stride(length)) {
         const damaged = changed(bytes, at, [0x01, 0x80, 0xff][at % 3] ?? 1)
         const scenario = `${formatSaves(count)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
@@ -49,7 +49,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 
   check("11a.19", [5], "if bytes from an earlier save are overwritten, the storage refuses to open", () => {
-    for (const { after, count, files, name, bytes, length } of appendedFiles([6, 10, 13]))
+    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6, 10, 13]))
       for (const size of [12, 64, length])
         for (let at = 0; at + size <= length; at += size)
           for (const fill of [0, 35]) {
@@ -61,8 +61,8 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 
   check("11a.20", [5], "if a byte of the last save has changed, that save is discarded or opening fails", () => {
-    for (const { before, after, count } of steps.filter(({ count }) => [1, 5, 7, 8].includes(count))) {
-      const now = filesAfter(count)
+    for (const { before, after, count } of crashes.saves.filter(({ count }) => [1, 5, 7, 8].includes(count))) {
+      const now = crashes.filesAfter(count)
       for (const [name, bytes] of now)
         for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
           const scenario = `${formatSaves(count)}; byte ${at} of ${bytes.length} in ${name} has changed`

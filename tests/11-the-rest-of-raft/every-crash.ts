@@ -1,6 +1,6 @@
 import { show } from "#suite"
 import type { FullInput, FullMessage, FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
-import type { Outcome } from "./disk.ts"
+import type { Outcome } from "../10-the-system/disk.ts"
 import { DiskCluster, type DiskClusterOptions } from "./disk-cluster.ts"
 
 /** What happened before a crash, and the state after it. */

@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from "node:util"
-import { holds, show } from "#suite"
 import type { Entry, Index, Log, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import type { Folder, Saved, Snapshot, Storage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { entryOf, servers } from "../raft/build.ts"
-import type { Disk } from "./disk.ts"
+import { Crashes } from "../10-the-system/crashes.ts"
+import type { Disk } from "../10-the-system/disk.ts"
 import { project } from "./project.ts"
 
 /** A sequence of states for a server to save, and helpers that check the restored state. */
 
-export const where = "/data/of-a-server"
+export const where = "data-of-a-server"
 
 export function openOn(disk: Disk, voters: readonly ServerId[] = servers(3)): Storage {
   return openFrom(disk.open(), voters)
@@ -82,17 +82,6 @@ export const savedStates: readonly Saved[] = [
   { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6, 7), snapshot: last },
 ]
 
-/** Consecutive pairs from `savedStates`: each state and the one saved after it. */
-export const steps = savedStates.slice(1).flatMap((after, i) => {
-  const before = savedStates[i]
-  return before ? [{ before, after, count: i + 1 }] : []
-})
-
-/** Saves the first `count` states of `savedStates`. */
-export function saveStates(storage: Storage, count = steps.length): void {
-  for (const { before, after } of steps.slice(0, count)) storage.save(before, after)
-}
-
 /** Returns only the fields defined in the contract. */
 function partsOf({ currentTerm, votedFor, log, snapshot }: Saved): Saved {
   const { base, entries } = log
@@ -113,12 +102,6 @@ export function isSame(got: Saved, expected: Saved): boolean {
   return isDeepStrictEqual(partsOf(got), partsOf(expected))
 }
 
-/** Fails unless the restored state is in `allowed`. */
-export function checkRestored(got: Saved, allowed: readonly Saved[], scenario: string): void {
-  if (allowed.some((each) => isSame(got, each))) return
-  holds(false, scenario, allowed.map((each) => show(partsOf(each))).join("\nor "), show(partsOf(got)))
-}
+const hazards = { zeros: true, names: true }
 
-export function formatSaves(count: number): string {
-  return count === 1 ? "1 state saved" : `${count} states saved, one after another`
-}
+export const crashes = new Crashes<Saved>({ open: openOn, isSame, partsOf, states: savedStates, hazards })

@@ -1,4 +1,4 @@
-import type { Folder } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type { Folder } from "../../projects/10-the-system/contract.ts"
 import type { Random } from "../../workshop/lib/random.ts"
 
 /** The contents of a folder, as a map from file names to bytes. */
@@ -8,6 +8,14 @@ export type Files = ReadonlyMap<string, Uint8Array>
 export interface Outcome {
   readonly files: Files
   readonly what: string
+}
+
+/** What a crash can do, besides losing unsynced data from the end of a file. */
+export interface Hazards {
+  /** It can turn any part of the unsynced data into zeros. */
+  readonly zeros: boolean
+  /** It can undo the changes to file names since the folder was last synced. */
+  readonly names: boolean
 }
 
 /** A file's successive contents since its last sync, from the version on disk to the current one. Renames do not affect it. */
@@ -30,17 +38,31 @@ export class Disk {
   /** The largest number of bytes written between two syncs. */
   mostUnsynced = 0
   #unsynced = 0
+  /** How many times a file has been synced, and how many times the folder has been closed. */
+  syncs = 0
   closed = 0
+  /** The number of calls to `list` and `read` so far, and the bytes that they have returned. */
+  reads = 0
+  bytesRead = 0
+  /** Called after a file is synced. */
+  onSync: () => void = () => undefined
   /** The power fails just before the change with this number. */
   crashAt = Number.POSITIVE_INFINITY
   isDown = false
   /** The change with this number fails after writing half of its bytes, as on a full disk. Later changes succeed. */
   failAt = Number.POSITIVE_INFINITY
+  /** Whether every change fails in that way. */
+  isFull = false
+  /** The call to `list` or `read` with this number fails. */
+  failReadAt = Number.POSITIVE_INFINITY
   hasFailed = false
   /** Every version of the folder's file names since the folder was last synced. */
   #names: readonly Names[]
 
-  constructor(files: Files = new Map()) {
+  readonly #hazards: Hazards
+
+  constructor(files: Files = new Map(), hazards: Hazards = { zeros: true, names: true }) {
+    this.#hazards = hazards
     this.#names = [new Map([...files].map(([name, bytes]) => [name, { states: [bytes] }]))]
   }
 
@@ -53,12 +75,14 @@ export class Disk {
   open(): Folder {
     return {
       list: () => {
-        this.#requirePower()
+        this.#reading()
         return [...this.#now.keys()]
       },
       read: (name) => {
-        this.#requirePower()
-        return Uint8Array.from(last(this.#find(name).states))
+        this.#reading()
+        const bytes = Buffer.from(last(this.#find(name).states))
+        this.bytesRead += bytes.length
+        return bytes
       },
       write: (name, bytes) => {
         this.#writing(bytes, (some) => {
@@ -93,6 +117,8 @@ export class Disk {
           const inode = this.#make(name)
           inode.states = [last(inode.states)]
         })
+        this.syncs++
+        this.onSync()
       },
       syncFolder: () => {
         this.#change(() => {
@@ -115,7 +141,7 @@ export class Disk {
   *outcomes(): Generator<Outcome> {
     for (const [at, names] of this.#names.entries()) {
       const lost = this.#names.length - 1 - at
-      for (const outcome of combinations([...names]))
+      for (const outcome of combinations([...names], this.#hazards))
         yield { ...outcome, what: [...formatLostNames(lost), ...outcome.what].join(", ") || "nothing is lost" }
     }
   }
@@ -141,14 +167,21 @@ export class Disk {
     if (this.isDown) throw new Error("the power is off")
   }
 
+  #reading(): void {
+    this.#requirePower()
+    if (this.reads++ !== this.failReadAt) return
+    this.hasFailed = true
+    throw systemError("EIO", "i/o error")
+  }
+
   /** @param makeHalf  what happens instead if this is the change that fails */
   #change(make: () => void, makeHalf?: () => void): void {
     if (this.changes === this.crashAt) this.isDown = true
     this.#requirePower()
-    if (this.changes++ !== this.failAt) return make()
+    if (this.changes++ !== this.failAt && !this.isFull) return make()
     this.hasFailed = true
     makeHalf?.()
-    throw new Error("ENOSPC: no space left on device")
+    throw systemError("ENOSPC", "no space left on device")
   }
 
   #writing(bytes: Uint8Array, make: (some: Uint8Array) => void): void {
@@ -160,7 +193,7 @@ export class Disk {
 
   #find(name: string): Inode {
     const inode = this.#now.get(name)
-    if (!inode) throw new Error(`ENOENT: no such file, ${name}`)
+    if (!inode) throw systemError("ENOENT", `no such file, ${name}`)
     return inode
   }
 
@@ -173,7 +206,7 @@ export class Disk {
   }
 
   #rename(rest: (names: Names) => readonly (readonly [string, Inode])[], ...more: readonly [string, Inode][]): void {
-    this.#names = [...this.#names, new Map([...rest(this.#now), ...more])]
+    this.#names = [...(this.#hazards.names ? this.#names : []), new Map([...rest(this.#now), ...more])]
   }
 
   #write(name: string, bytes: Uint8Array): void {
@@ -189,6 +222,10 @@ export class Disk {
     const after = change(before)
     if (after.length !== before.length) inode.states = [...inode.states, after]
   }
+}
+
+function systemError(code: string, message: string): Error {
+  return Object.assign(new Error(`${code}: ${message}`), { code })
 }
 
 function last<T>(list: readonly T[]): T {
@@ -210,6 +247,7 @@ function formatLostNames(lost: number): readonly string[] {
 /** Every combination of the files' possible contents after a crash. */
 function* combinations(
   names: readonly (readonly [string, Inode])[],
+  hazards: Hazards,
 ): Generator<{ readonly files: Files; readonly what: readonly string[] }> {
   const [first, ...rest] = names
   if (!first) {
@@ -217,20 +255,23 @@ function* combinations(
     return
   }
   const [name, inode] = first
-  for (const others of combinations(rest))
-    for (const { bytes, what } of crashStates(inode))
+  for (const others of combinations(rest, hazards))
+    for (const { bytes, what } of crashStates(inode, hazards))
       yield {
         files: new Map([[name, bytes], ...others.files]),
         what: [...(what === "" ? [] : [`${name}: ${what}`]), ...others.what],
       }
 }
 
-function* crashStates({ states }: Inode): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
+function* crashStates(
+  { states }: Inode,
+  hazards: Hazards,
+): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
   for (const [i, bytes] of states.entries()) {
     const lost = states.length - 1 - i
     yield { bytes, what: lost === 0 ? "" : `recent changes lost: ${lost}` }
     const next = states[i + 1]
-    if (next && next.length > bytes.length) yield* tornWrites(bytes, next)
+    if (next && next.length > bytes.length) yield* tornWrites(bytes, next, hazards)
   }
 }
 
@@ -238,6 +279,7 @@ function* crashStates({ states }: Inode): Generator<{ readonly bytes: Uint8Array
 function* tornWrites(
   before: Uint8Array,
   after: Uint8Array,
+  { zeros }: Hazards,
 ): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
   const length = after.length - before.length
   const cuts = new Set([1, 7, Math.floor(length / 2), length - 1].filter((cut) => cut > 0 && cut < length))
@@ -245,10 +287,11 @@ function* tornWrites(
     const there = `of ${length} bytes appended, `
     const start = after.subarray(0, before.length + cut)
     yield { bytes: start, what: `${there}the first ${cut} are on disk` }
+    if (!zeros) continue
     yield { bytes: resized(start, after.length), what: `${there}all but the first ${cut} are zeros` }
     const hole = Uint8Array.from(after)
     hole.fill(0, before.length, before.length + cut)
     yield { bytes: hole, what: `${there}the first ${cut} are zeros` }
   }
-  yield { bytes: resized(before, after.length), what: `the ${length} bytes appended are zeros` }
+  if (zeros) yield { bytes: resized(before, after.length), what: `the ${length} bytes appended are zeros` }
 }

@@ -1,0 +1,96 @@
+import {
+  close,
+  closeSync,
+  fdatasyncSync,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeSync,
+} from "node:fs"
+import { join } from "node:path"
+import type { Folder } from "../contract.ts"
+import { makeFolder, syncFolder } from "./folders.ts"
+import { isLock } from "./lock.ts"
+
+export interface Listeners {
+  /** Called after each sync. A long write is split into parts, each followed by a sync, so other work can run between the parts. */
+  readonly onSync?: (() => void) | undefined
+  /** Called when `truncate` removes bytes from the end of a file. */
+  readonly onDrop?: (name: string, bytes: number) => void
+}
+
+/**
+ * Given. Opens a folder on a real disk, and creates it if it is missing. The calls are synchronous, which is faster than using
+ * promises.
+ */
+export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Folder {
+  try {
+    makeFolder(path)
+  } catch (cause) {
+    throw new Error(`cannot create the folder ${path}: ${String(cause)}`, { cause })
+  }
+  const open = new Map<string, number>()
+  const handleOf = (name: string): number => {
+    const handle = open.get(name) ?? openSync(join(path, name), "a+")
+    open.set(name, handle)
+    return handle
+  }
+  const forget = (name: string): void => {
+    const handle = open.get(name)
+    if (handle !== undefined) closeSync(handle)
+    open.delete(name)
+  }
+  const append = (name: string, bytes: Uint8Array): void => {
+    const handle = handleOf(name)
+    for (let at = 0; at < bytes.length;) at += writeSync(handle, bytes, at)
+  }
+  const truncate = (name: string, length: number): void => {
+    handleOf(name) // creates the file
+    truncateSync(join(path, name), length) // Windows cannot truncate through a handle that appends
+  }
+  return {
+    list: () =>
+      readdirSync(path, { withFileTypes: true })
+        .filter((entry) => !entry.isDirectory() && !isLock(entry.name))
+        .map(({ name }) => name),
+    read: (name) => readFileSync(join(path, name)),
+    write: (name, bytes) => {
+      truncate(name, 0)
+      append(name, bytes)
+    },
+    append,
+    truncate: (name, length) => {
+      const { size } = fstatSync(handleOf(name))
+      truncate(name, length)
+      if (size > length) onDrop?.(name, size - length)
+    },
+    rename: (from, to) => {
+      forget(from)
+      const replaced = open.get(to)
+      // Windows cannot rename over an open file.
+      if (process.platform === "win32") forget(to)
+      open.delete(to)
+      renameSync(join(path, from), join(path, to))
+      // The old file is removed when it is closed. That is slow for a large file, so it is done on another thread.
+      if (replaced !== undefined && process.platform !== "win32") close(replaced)
+    },
+    remove: (name) => {
+      forget(name)
+      rmSync(join(path, name), { force: true })
+    },
+    sync: (name) => {
+      fdatasyncSync(handleOf(name))
+      onSync?.()
+    },
+    syncFolder: () => {
+      syncFolder(path)
+    },
+    close: () => {
+      for (const name of [...open.keys()]) forget(name)
+    },
+  }
+}
