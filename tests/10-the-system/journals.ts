@@ -24,7 +24,8 @@ function plain(node: RaftNode): unknown {
   return JSON.parse(JSON.stringify(fields.map((field) => (field === "log" ? log : Reflect.get(node, field)))))
 }
 
-const fields = Object.keys(server("n1"))
+/** A follower's nextIndex and matchIndex may have any value. */
+const fields = Object.keys(server("n1")).filter((field) => field !== "nextIndex" && field !== "matchIndex")
 
 export const isRestored = (got: RaftNode, saved: RaftNode): boolean =>
   isDeepStrictEqual(plain(got), plain(restarted(saved)))

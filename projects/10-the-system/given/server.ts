@@ -4,4 +4,4 @@ import { runServer } from "./attend.ts"
 
 const usage = "npx workshop run 10 --id <server> [--cluster <file>] [--data <folder>] [--new]"
 
-await runServer(usage, {}, startServer)
+await runServer(usage, {}, (options) => startServer(options))
