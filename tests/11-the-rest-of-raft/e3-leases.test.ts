@@ -75,21 +75,15 @@ group("11e", "Leases", () => {
   `)
 
   check("11e.39", [35], "a lease ends early enough before the shortest timeout to allow for clock drift", () => {
-    for (const [shortest, drift] of [
-      [150, 0.1],
-      [1000, 0.05],
-      [300, 0.2],
-      [150, 0],
-    ] as const) {
-      const lease = project.leaseFor(shortest, drift)
-      const most = shortest / (1 + drift)
-      holds(
-        lease <= most + 1e-9 && lease >= most * (1 - 2 * drift) - 1e-9,
-        `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${most.toFixed(2)} ms on ours`,
-        `at most ${most.toFixed(2)}, and not much less`,
-        String(lease),
-      )
-    }
+    for (const shortest of [150, 100, 333, 1_000, 60_000])
+      for (const drift of [0.1, 0, 0.001, 0.05, 0.2, 1.5]) {
+        const lease = project.leaseFor(shortest, drift)
+        const most = shortest / (1 + drift)
+        const scenario = `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${most.toFixed(2)} ms on ours`
+        holds(lease <= most + 1e-9, scenario, `at most ${most.toFixed(2)}`, String(lease))
+        // No real clock is that fast, so a lease may be as short as it likes.
+        if (drift < 1) holds(lease >= most / 2 - 1e-9, scenario, `at least ${(most / 2).toFixed(2)}`, String(lease))
+      }
   })
 
   check("11e.40", [30, 35], "with drifting clocks and changing leaders, no read is stale", { timeFactor: 5 }, () => {

@@ -1,0 +1,28 @@
+import { check, group } from "#suite"
+import type { Chapter } from "../../projects/11-the-rest-of-raft/contract.ts"
+import { moveInElections, PreVoteModel, TransferModel } from "./elections-model.ts"
+import { walks } from "./walk.ts"
+
+function compareWithModel(chapters: readonly Chapter[], count: number): void {
+  walks({
+    chapters,
+    count,
+    begin: (walk) => {
+      if (chapters.includes("prevote")) walk.models.push(new PreVoteModel(walk))
+      if (chapters.includes("transfer")) walk.models.push(new TransferModel(walk))
+      return (random) => moveInElections(walk, random, chapters.includes("transfer") ? 1 : 0)
+    },
+  })
+}
+
+group("11f", "Events in any order", { timeFactor: 3 }, () => {
+  check("11f.61", [36, 37, 38, 39, 40, 41], "random events: pre-vote and check-quorum", () => {
+    compareWithModel(["prevote"], 40)
+    compareWithModel(["prevote", "membership"], 20)
+  })
+
+  check("11f.62", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, with transfers", () => {
+    compareWithModel(["transfer"], 20)
+    compareWithModel(["prevote", "transfer", "membership"], 40)
+  })
+})
