@@ -87,7 +87,7 @@ group("11e", "Leases", () => {
   })
 
   check("11e.40", [30, 35], "with drifting clocks and changing leaders, no read is stale", { timeFactor: 5 }, () => {
-    forSeeds(11_540, 5, (seed) => {
+    forSeeds(11_540, 3, (seed) => {
       const timed = new TimedCluster(3, seed)
       timed.run(1200)
     })

@@ -247,7 +247,9 @@ export class TransferModel {
     walk.require(!isReset(taken), "the election timer keeps running during a transfer (rule 46)")
     if (event.type === "heartbeatTimeout")
       walk.require(
-        peersOf(after).every((id) => sentOf(effects, "AppendEntries", id).length > 0),
+        peersOf(after).every(
+          (id) => sentOf(effects, "AppendEntries", id).length > 0 || (after.nextIndex[id] ?? 0) <= after.log.base.index,
+        ),
         "heartbeats to all servers, as without a transfer (rule 44)",
       )
   }

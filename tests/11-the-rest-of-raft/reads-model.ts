@@ -17,6 +17,8 @@ interface Round {
 
 const hasOwnCommit = ({ log, commitIndex, currentTerm }: FullNode): boolean => termIn(log, commitIndex) === currentTerm
 
+const isAlone = (node: FullNode): boolean => isMajority(node, new Set([node.id]))
+
 export class ReadsModel {
   readonly #walk: Walk
   readonly #lease: number | null
@@ -58,14 +60,15 @@ export class ReadsModel {
       [2, () => walk.timeOut()],
       [15 * follows, () => walk.elect()],
       [0.4, give(walk.heartbeatIn(term + 1))],
-      [0.4, give(`RequestVote, term ${term + 1}, lastLog 1/${term}, leadershipTransfer`)],
+      [0.4, give(`RequestVote, term ${term + 1}, lastLog 1/${term + 1}, leadershipTransfer`)],
       [0.4, give(confirm(term + 1))],
       [1, give(confirm(term - 1))],
       [walk.hasLed ? 0 : 3, give(confirm(term))],
     ])
     if (!this.#needsRound()) return
     walk.handle({ type: "heartbeatTimeout" })
-    walk.require(!this.#needsRound(), "a round with a new number, for the reads that have none (rules 31 and 32)")
+    const why = "a read has no lease, and every round so far has had its majority (rules 31, 32 and 35)"
+    walk.require(!this.#needsRound(), `a new round: ${why}`)
   }
 
   #needsRound(): boolean {
@@ -97,7 +100,7 @@ export class ReadsModel {
     if (event.type === "Confirm") this.#requireReply(taken, event)
     if (event.type === "read") {
       const isServed = effects.some((effect) => effect.type === "readable" && effect.read === event.read)
-      const isLeased = this.#isLeased(event.now) && (isServed || !this.#isLeaseOptional())
+      const isLeased = this.#isLeased(event.now) && (isServed || !this.#isLeaseOptional()) && !isAlone(before)
       this.#waiting.push({ ...event, needs: isLeased ? "no round" : "the next round" })
     }
     if (event.type === "ConfirmResponse" && event.term === before.currentTerm && event.round === this.#round?.number)
@@ -123,6 +126,7 @@ export class ReadsModel {
     const next = confirms.find(({ round }) => !this.#rounds.includes(round))
     if (next) {
       walk.require(this.#round === null, `no new round while round ${this.#round?.number} lacks a majority (rule 32)`)
+      walk.require(event.type !== "read" || this.#needsRound(), "no new round: the read is within the lease (rule 35)")
       this.#startRound()
       this.#round = { number: next.round, confirmedBy: new Set(["n1"]) }
       this.#rounds.push(next.round)
@@ -134,11 +138,12 @@ export class ReadsModel {
       walk.require(missing.length === 0, `Confirm for round ${round.number} to ${missing.join(", ")} (rules 31 and 33)`)
     }
     if (round && isMajority(after, round.confirmedBy)) this.#endRound()
-    // The only voter needs no messages for a round.
+    // The only voter needs no messages for a round. So it does not show which reads had a round, and which a lease.
     const hasActed = event.type === "heartbeatTimeout" || effects.some(({ type }) => type === "readable")
-    if (!hasActed || !this.#needsRound() || !isMajority(after, new Set(["n1"]))) return
+    if (!hasActed || !this.#needsRound() || !isAlone(after)) return
     this.#startRound()
     this.#endRound()
+    this.#mayHaveEnded = true
   }
 
   #startRound(): void {

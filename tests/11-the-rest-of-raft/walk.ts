@@ -127,8 +127,10 @@ export function isMajority({ voters, oldVoters }: Configuration, some: ReadonlyS
   return isEnough(voters) && (oldVoters.length === 0 || isEnough(oldVoters))
 }
 
-/** Each is the new list of voters, and the old one. n1 stays, joins, leaves, or is a list on its own. */
-const configurations: readonly (readonly [readonly ServerId[], readonly ServerId[]])[] = [
+type Lists = readonly [voters: readonly ServerId[], oldVoters: readonly ServerId[]]
+
+/** n1 stays, joins, leaves, or is a list on its own. */
+const configurations: readonly Lists[] = [
   ...[1, 2, 3, 3, 4, 5, 7].map((count) => [servers(count), []] as const),
   [["n1", "n4", "n5"], servers(3)],
   [servers(4), servers(3)],
@@ -139,9 +141,12 @@ const configurations: readonly (readonly [readonly ServerId[], readonly ServerId
   [["n2"], ["n1"]],
 ]
 
+/** With chapter 4, n1 may lead although it is in neither list, until that configuration is committed. */
+const withoutN1: readonly Lists[] = [2, 3, 3, 4, 5].map((count) => [servers(count).slice(1), []])
+
 /** The last entry of n1's log is its configuration, and is not known to be committed. Half of the logs are long and compacted. */
-function someStart(random: Random): FullNode {
-  const [voters, oldVoters] = random.pick(configurations)
+function someStart(random: Random, chapters: readonly Chapter[]): FullNode {
+  const [voters, oldVoters] = random.pick([...configurations, ...(chapters.includes("membership") ? withoutN1 : [])])
   const [currentTerm, { base, entries }] = random.chance(0.5) ? [8, logOf(2)] : [99_998, compacted(70_000, 99_000)]
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
   const log = { base, entries: [...entries, { term: currentTerm, command }] }
@@ -169,7 +174,7 @@ export function walks({ chapters, lease = null, count, begin }: Walks): void {
   forAll(
     fc.tuple(seed, moves),
     ([first, seeds]) => {
-      const walk = new Walk(someStart(new Random(first)), step)
+      const walk = new Walk(someStart(new Random(first), chapters), step)
       const move = begin(walk)
       try {
         for (const each of seeds) move(new Random(each))
