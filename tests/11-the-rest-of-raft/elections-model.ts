@@ -17,7 +17,13 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
   const leadersTerm = anyTerm === term && walk.hasLed ? term - 1 : anyTerm
   const lastLog = `lastLog ${endOf(log) + random.below(3) - 1}/${lastTermOf(walk.node) + random.pick([-1, 0, 0, 1])}`
   const fromLeader = [walk.heartbeatIn(leadersTerm), `Confirm, term ${leadersTerm}`]
-  const reply = random.pick(["success all", `success ${endOf(log) - 1}`, "success false", "ConfirmResponse", "received 0"])
+  const reply = random.pick([
+    "success all",
+    `success ${endOf(log) - 1}`,
+    "success false",
+    "ConfirmResponse",
+    "received 0",
+  ])
   const commands = ["a", null, "c"].slice(random.below(3))
   oneOf(random, [
     [5 + 5 * follows, () => walk.timeOut()],
@@ -110,7 +116,8 @@ export class PreVoteModel {
     const { before, event, after, effects } = taken
     const walk = this.#walk
     const isSame = after.currentTerm === before.currentTerm && after.role === before.role
-    const isIgnored = effects.length === 0 && isSame && after.votedFor === before.votedFor && after.leader === before.leader
+    const isIgnored =
+      effects.length === 0 && isSame && after.votedFor === before.votedFor && after.leader === before.leader
     const hears = before.role === "leader" || (this.#hears === "open" ? isIgnored : this.#hears)
     if (hears && !("leadershipTransfer" in event))
       walk.require(isIgnored, "no reaction: n1 leads, or hears from a leader (rules 36 and 37)")
@@ -129,8 +136,10 @@ export class PreVoteModel {
       replies.length > 0 && isRight,
       `PreVoteResponse (${yes}) to ${from}, in term ${own}, with proposedTerm ${proposedTerm} (rules 37 and 39)`,
     )
-    const { role, votedFor, leader } = term > before.currentTerm ? { role: "follower", votedFor: null, leader: null } : before
-    const isSame = after.currentTerm === own && after.role === role && after.votedFor === votedFor && after.leader === leader
+    const { role, votedFor, leader } =
+      term > before.currentTerm ? { role: "follower", votedFor: null, leader: null } : before
+    const isSame =
+      after.currentTerm === own && after.role === role && after.votedFor === votedFor && after.leader === leader
     this.#walk.require(isSame && !isReset(taken), "nothing changes, except that a newer term is adopted (rule 39)")
   }
 
@@ -141,7 +150,10 @@ export class PreVoteModel {
     if (after.currentTerm !== currentTerm) return
     const right = sentOf(effects, "PreVote").filter(
       ({ term, proposedTerm, lastLogIndex, lastLogTerm }) =>
-        term === currentTerm && proposedTerm === term + 1 && lastLogIndex === endOf(log) && lastLogTerm === lastTermOf(before),
+        term === currentTerm &&
+        proposedTerm === term + 1 &&
+        lastLogIndex === endOf(log) &&
+        lastLogTerm === lastTermOf(before),
     )
     const peers = peersOf(before)
     this.#walk.require(
@@ -157,7 +169,10 @@ export class PreVoteModel {
     const { certain, possible } = this.#grants
     const hasStood = after.currentTerm > Math.max(before.currentTerm, "term" in event ? event.term : 0)
     if (hasStood)
-      this.#walk.require(isMajority(before, possible), "no election: no majority has granted its pre-vote (rules 38 and 40)")
+      this.#walk.require(
+        isMajority(before, possible),
+        "no election: no majority has granted its pre-vote (rules 38 and 40)",
+      )
     if (hasStood || isMajority(before, certain)) requireElection(this.#walk, taken, before.currentTerm, false, 38)
   }
 
@@ -169,9 +184,13 @@ export class PreVoteModel {
       this.#replies = countOf("n1")
       this.#isFirstPeriod = true
     } else if (event.type === "electionTimeout") {
-      if (isMajority(before, certain)) walk.require(after.role === "leader", "n1 still leads: a majority has replied (rule 41)")
+      if (isMajority(before, certain))
+        walk.require(after.role === "leader", "n1 still leads: a majority has replied (rule 41)")
       if (!isMajority(before, possible) && !this.#isFirstPeriod)
-        walk.require(after.role === "follower", "n1 steps down: no majority has replied since the last timeout (rule 41)")
+        walk.require(
+          after.role === "follower",
+          "n1 steps down: no majority has replied since the last timeout (rule 41)",
+        )
       if (after.role !== "leader") walk.require(after.leader === null, "n1 knows of no leader now (rule 41)")
       this.#replies = countOf("n1")
       this.#isFirstPeriod = false
@@ -184,7 +203,10 @@ export class PreVoteModel {
     walk.require(after.role === "leader" || !after.voters.includes("n1"), "n1 leads until `electionTimeout` (rule 41)")
     // A timer that keeps being restarted never fires.
     const isTransfer = event.type === "transferLeadership" || sent(effects).some(({ type }) => type === "TimeoutNow")
-    walk.require(!isReset(taken) || isTransfer || after.role !== "leader", "a leader's election timer keeps running (rule 41)")
+    walk.require(
+      !isReset(taken) || isTransfer || after.role !== "leader",
+      "a leader's election timer keeps running (rule 41)",
+    )
   }
 }
 
@@ -203,12 +225,17 @@ export class TransferModel {
   observe(taken: Taken): void {
     const { before, event, after, effects } = taken
     const walk = this.#walk
-    const reasons = effects.flatMap((it) => (it.type === "declined" && it.what === "transferLeadership" ? [it.why] : []))
+    const reasons = effects.flatMap((it) =>
+      it.type === "declined" && it.what === "transferLeadership" ? [it.why] : [],
+    )
     const isDeclined = reasons.length === 1 && reasons[0] !== ""
     const was = this.#transfer
     if (event.type === "transferLeadership") {
       if (before.role === "leader" && was === null && canSucceed(before, event.to)) {
-        walk.require(reasons.length === 0 && isReset(taken), "a transfer starts, with resetElectionTimer (rules 42 and 46)")
+        walk.require(
+          reasons.length === 0 && isReset(taken),
+          "a transfer starts, with resetElectionTimer (rules 42 and 46)",
+        )
         this.#transfer = { to: event.to, isTold: false }
       } else walk.require(isDeclined && effects.length === 1, "`declined` with a reason, and nothing else (rule 42)")
     } else if (was && after.role !== "leader") walk.require(reasons.length <= 1, "at most one `declined` (rule 46)")
@@ -257,7 +284,9 @@ export class TransferModel {
   #propose({ before, after, effects }: Taken, count: number): void {
     const leader = before.role === "leader" ? null : before.leader
     const isRefused = before.role !== "leader" || this.#transfer !== null
-    const right = effects.filter((it) => (isRefused ? it.type === "refused" && it.leader === leader : it.type === "accepted"))
+    const right = effects.filter((it) =>
+      isRefused ? it.type === "refused" && it.leader === leader : it.type === "accepted",
+    )
     const isRight = right.length === count && endOf(after.log) === endOf(before.log) + (isRefused ? 0 : count)
     const what = isRefused ? `refused, with the leader ${leader}` : "accepted"
     this.#walk.require(isRight, `each command is ${what} (rules 44 and 46)`)
