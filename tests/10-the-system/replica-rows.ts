@@ -143,7 +143,7 @@ export function requestOf(text: string): Request {
 }
 
 /** The request as it appears in an entry that arrives over the network. */
-const jsonOf = (request: Request): Json => JSON.parse(JSON.stringify(request)) as Json
+export const jsonOf = (request: Request): Json => JSON.parse(JSON.stringify(request)) as Json
 
 /** Formats a reply, for example as `a OK`, `a "v"` or `a UNKNOWN`. */
 export function formatReply({ client, reply }: Reply): string {

@@ -1,0 +1,122 @@
+import { check, forSeeds, group, same } from "#suite"
+import type { Message, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import type { Handled, Input, Output, Replica, Request } from "../../projects/10-the-system/contract.ts"
+import { Random } from "../../workshop/lib/random.ts"
+import { sent, sentOf, server, servers } from "../raft/build.ts"
+import { formatNode } from "../raft/format.ts"
+import { addresses, once, open, plain, project } from "./project.ts"
+import { formatInput, ModelledReplica, repliesIn, requireSave } from "./replica-model.ts"
+
+group("10b", "The replica", { timeFactor: 5 }, () => {
+  const rules = [11, 12, 13, 14, 15, 16, 17, 18, 19, 20]
+  check("10b.15", rules, "in random runs, every input has the outputs that the rules require", () => {
+    forSeeds(1, 12, (seed) => {
+      const run = new Run(seed)
+      const all = new Map(run.ids.map((id) => [id, new ModelledReplica(server(id, { voters: run.ids }))]))
+      for (let i = 0; i < 300; i++) {
+        const at = all.get(run.nextServer())
+        if (at) run.carryOut(at.handle(run.inputFor(at.replica)))
+      }
+    })
+  })
+
+  check("10b.23", [47], "in random runs, a batch has the same results as its inputs one by one", () => {
+    forSeeds(1, 8, (seed) => {
+      const run = new Run(seed)
+      const all = new Map(run.ids.map((id) => [id, project.startReplica<string>(server(id, { voters: run.ids }))]))
+      for (let i = 0; i < 70; i++) {
+        const before = all.get(run.nextServer())
+        if (!before) continue
+        const inputs: Input<string>[] = []
+        const alone = { replica: before, outputs: new Array<Output<string>>() }
+        for (let left = run.random.below(7); left > 0; left--) {
+          const input = run.inputFor(alone.replica, inputs.at(-1)?.type === "request" ? 0.5 : 0)
+          const { replica, outputs } = project.handle(addresses, alone.replica, input)
+          inputs.push(input)
+          alone.replica = replica
+          alone.outputs.push(...outputs)
+        }
+        const together = project.handleAll(addresses, before, inputs)
+        compare(before.node, inputs, together, alone)
+        all.set(before.node.id, together.replica)
+        run.carryOut(together.outputs)
+      }
+    })
+  })
+})
+
+/** Chooses inputs for a cluster of one, three or five servers. Messages are lost and reordered, and leaders are cut off. */
+class Run {
+  readonly random: Random
+  readonly ids: readonly ServerId[]
+  #inFlight: Message[] = []
+  #cutOff: ServerId | null = null
+  #clients = 0
+
+  constructor(seed: number) {
+    this.random = new Random(seed)
+    this.ids = servers(seed % 8 === 0 ? 1 : seed % 4 === 0 ? 5 : 3)
+  }
+
+  nextServer(): ServerId {
+    const isBusy = this.#inFlight.length > 0 && this.random.chance(0.7)
+    return isBusy ? this.random.pick(this.#inFlight).to : this.random.pick(this.ids)
+  }
+
+  /** @param eagerness  the additional probability of a request */
+  inputFor({ node, service }: Replica<string>, eagerness = 0): Input<string> {
+    const { random } = this
+    if (random.chance(eagerness)) return this.#request()
+    const mine = this.#inFlight.filter(({ to }) => to === node.id)
+    if (mine.length > 0 && random.chance(0.85)) {
+      const message = random.pick(mine)
+      this.#inFlight = this.#inFlight.filter((each) => each !== message)
+      return message
+    }
+    if (node.role === "leader" && random.chance(0.1)) this.#cutOff = this.#cutOff === node.id ? null : node.id
+    const isLed = node.leader !== null && node.leader !== this.#cutOff
+    if (node.role !== "leader" && random.chance(isLed ? 0.05 : 0.5)) return { type: "electionTimeout" }
+    if (random.chance(0.3)) return { type: "heartbeatTimeout" }
+    if (random.chance(0.8)) return this.#request()
+    return { type: "giveUp", client: random.pick(["c1", ...service.waiting.map(({ proposal }) => proposal)]) }
+  }
+
+  carryOut(outputs: readonly Output<string>[]): void {
+    for (const message of sent(outputs))
+      if (![message.from, message.to].includes(this.#cutOff ?? "") && this.random.chance(0.95))
+        this.#inFlight.push(message)
+  }
+
+  #request(): Input<string> {
+    const client = `c${++this.#clients}`
+    const odd = { type: "plain", command: { name: "set", args: ["", "Zo\xeb \r\n"] } } as const
+    const lines = ["INCR n", "INCR n", "GET n", "GET none", `SET n ${client}`, "SET n 0", "DEL n", "NOPE"]
+    const requests: readonly Request[] = [...lines.map(plain), odd, open, once("1", this.#clients >> 2 || 1, "INCR m")]
+    return { type: "request", client, request: this.random.pick(requests) }
+  }
+}
+
+function compare(
+  before: RaftNode,
+  inputs: readonly Input<string>[],
+  together: Handled<string>,
+  alone: Handled<string>,
+): void {
+  const scenario = [formatNode(before), "handleAll with these inputs:", ...inputs.map(formatInput)].join("\n")
+  requireSave(before, together, scenario)
+  // A leader that proposes consecutive requests together sends their entries in other messages.
+  const mayJoin = inputs.some(({ type }, i) => type === "request" && inputs[i + 1]?.type === "request")
+  const aspects: Readonly<Record<string, (handled: Handled<string>) => unknown>> = {
+    "the node": ({ replica: { node } }) => (mayJoin ? { ...node, nextIndex: undefined } : node),
+    "the machine and the waiting clients": ({ replica }) => replica.service,
+    "the replies": ({ outputs }) => repliesIn(outputs),
+    "the messages": ({ outputs }) => sent(outputs).filter(({ type }) => !mayJoin || type !== "AppendEntries"),
+    "whether the timer is restarted": ({ outputs }) => outputs.some(({ type }) => type === "resetElectionTimer"),
+  }
+  for (const [what, of] of Object.entries(aspects))
+    same(of(together), of(alone), `${scenario}\n${what}, compared with calling handle for each input`)
+  if (inputs.some(({ type }) => type === "AppendEntriesResponse")) return
+  const receivers = ({ outputs }: Handled<string>) => sentOf(outputs, "AppendEntries").map(({ to }) => to)
+  const forgotten = receivers(alone).filter((to) => !receivers(together).includes(to))
+  same(forgotten, [], `${scenario}\nservers that get an AppendEntries from handle, but none from handleAll`)
+}

@@ -1,0 +1,278 @@
+import { setTimeout as wait } from "node:timers/promises"
+import { check, group, holds, matches, same, type After } from "#suite"
+import { plain } from "./project.ts"
+import { settle, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
+
+group("10d", "The server", { timeFactor: 4 }, () => {
+  check(
+    "10d.23",
+    [26],
+    "the engine queues its inputs, and passes each to handleAll once, in order",
+    async ({ after }) => {
+      const watched = new WatchedEngine(after)
+      await watched.settle()
+      watched.put("m1")
+      await watched.settle()
+      watched.request("a")
+      await watched.settle()
+      for (const name of ["b", "slow-c", "d"]) watched.request(name)
+      for (const [i, type] of [...types, ...types, "message" as const].entries()) watched.put(`m${i + 2}`, type)
+      await watched.settle()
+      const inputs: unknown[] = []
+      watched.onEvent = (_, input) => void (input && inputs.push(input))
+      watched.request("e", { connection: 7, now: 0 })
+      await watched.settle()
+      const input = { type: "request", request: plain("e"), connection: 7, now: 0 }
+      matches(inputs, [input], "request e, with { connection: 7, now: 0 } as `more`: the input")
+    },
+  )
+
+  check("10d.24", [26], "an input that arrives while outputs are being executed is queued too", async ({ after }) => {
+    for (const trigger of ["save 0 to 1", "send m1", "reply a OK"])
+      for (const add of ["put", "request"] as const) {
+        const watched = new WatchedEngine(after)
+        watched.onEvent = (event) => {
+          if (event !== trigger) return
+          watched.actions.push(event)
+          watched[add]("next")
+        }
+        watched.put("m1")
+        watched.request("a")
+        await watched.settle()
+      }
+  })
+
+  check("10d.25", [20, 26, 43], "the engine executes every output, in the order given", async ({ after }) => {
+    const more: readonly CounterOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
+    const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
+    // A leader may send entries before it saves them, so the save is not always first.
+    for (const order of [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1]]) {
+      const watched = new WatchedEngine(after)
+      watched.arrange = (outputs) => order.flatMap((i) => [...outputs, ...more][i] ?? [])
+      watched.request("a")
+      await watched.settle()
+      const scenario = `${watched.scenario}; handleAll returns ${order.map((i) => events[i]).join(", ")}`
+      same(
+        watched.executed,
+        order.map((i) => events[i]),
+        `${scenario}\nwhat the engine did`,
+      )
+      const { replica, node } = watched.engine
+      same([replica.node, node], [{ calls: 1 }, { calls: 1 }], `${scenario}\n\`replica.node\` and \`node\` afterwards`)
+    }
+  })
+
+  check(
+    "10d.21",
+    [44],
+    "Raft's inputs come before waiting requests; the event loop keeps running",
+    async ({ after }) => {
+      const total = 1_200
+      const watched = new WatchedEngine(after)
+      for (let i = 1; i <= total; i++) watched.request(`r${i}`)
+      for (let i = 1; i <= 600; i++) watched.put(`m${i}`, types[i % 3])
+      let [inThisTurn, most, turns] = [0, 0, 0]
+      watched.onEvent = (_, input) => {
+        if (input?.type === "request") most = Math.max(most, ++inThisTurn)
+      }
+      const tick = (): void => {
+        inThisTurn = 0
+        if (++turns <= 3) watched.put(`late${turns}`, types[turns % 3])
+        ticking = setImmediate(tick)
+      }
+      let ticking = setImmediate(tick)
+      after(() => clearImmediate(ticking))
+      await watched.settle()
+      const scenario = `${total} requests and 600 of Raft's inputs are waiting`
+      holds(most < 1_000, scenario, "at most a few hundred requests in one turn of the event loop", `${most} requests`)
+    },
+  )
+
+  check(
+    "10d.26",
+    [26, 44],
+    "`isBusy` holds back only requests, and only until the next heartbeat",
+    async ({ after }) => {
+      const watched = new WatchedEngine(after)
+      watched.isBusy = true
+      watched.actions.push("isBusy returns true")
+      watched.request("a")
+      for (const type of types) {
+        watched.put(type, type)
+        await watched.settle()
+      }
+      same(watched.handled.includes("a"), true, `${watched.scenario}\nwhether request a has reached handleAll`)
+      watched.request("b")
+      await watched.settle()
+      watched.onEvent = () => void (watched.isBusy = false)
+      watched.put("m")
+      watched.actions.push("after that message, isBusy returns false")
+      await watched.settle()
+    },
+  )
+
+  check("10d.27", [30], "a paused engine only queues; a resumed one continues, with its timers", async ({ after }) => {
+    await tryAll(after, sequences(["inputs", "pause", "resume", "run"]))
+  })
+
+  check("10d.28", [31], "a request is given up when its own `patience` has run out", async ({ after }) => {
+    const patience = 60
+    const watched = new WatchedEngine(after, patience)
+    const [askedAt, waited] = [new Map<string, number>(), new Map<string, number>()]
+    watched.onEvent = (event) => {
+      const [, name] = /^handle giveUp (.+)$/.exec(event) ?? []
+      if (name !== undefined) waited.set(name, performance.now() - (askedAt.get(name) ?? 0))
+    }
+    watched.actions.push(`patience is ${patience} ms`)
+    /** Timers fire in order, however busy the machine is. So the engine's timer fires before the one that is started here. */
+    const ask = async (name: string, delay: number): Promise<void> => {
+      await wait(delay)
+      askedAt.set(name, performance.now())
+      watched.request(name)
+      watched.request(`after-${name}`)
+      await wait(2)
+      await wait(patience + 5)
+      watched.actions.push(`${patience} ms have passed since request ${name}`)
+      await watched.settle()
+      const time = waited.get(name)
+      const got = time === undefined ? "none yet" : `one after ${Math.round(time)} ms`
+      holds(
+        time !== undefined && time > patience - 3,
+        watched.scenario,
+        `a giveUp for ${name} after ${patience} ms`,
+        got,
+      )
+    }
+    await Promise.all([ask("slow-a", 0), ask("slow-b", patience / 2)])
+  })
+
+  check("10d.29", [30, 31], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
+    const watched = new WatchedEngine(after, 1)
+    watched.actions.push("patience is 1 ms")
+    watched.pause()
+    for (let i = 1; i <= 600; i++) watched.request(i % 100 === 1 ? `r${i}` : `slow${i}`)
+    await wait(3)
+    await watched.settle()
+    watched.resume()
+    await watched.settle()
+    await wait(3) // in case the deadlines were paused too
+    await watched.settle()
+    const count = watched.handled.filter((name) => name.startsWith("giveUp")).length
+    same(count, 594, `${watched.scenario}\nhow many of the 594 slow requests were followed by their giveUp`)
+  })
+
+  check("10d.30", [32], "close is final, and every client gets exactly one reply", async ({ after }) => {
+    const all = sequences(["inputs", "pause", "resume", "run", "close"])
+    await tryAll(
+      after,
+      all.filter((actions) => actions.includes("close")),
+    )
+    const watched = new WatchedEngine(after)
+    watched.onEvent = (event) => {
+      if (event !== "reply a OK") return
+      watched.actions.push(event)
+      watched.close()
+    }
+    for (const name of ["a", "b", "slow-c"]) watched.request(name)
+    await watched.settle()
+  })
+
+  check("10d.31", [32], "a closed engine leaves no timer that keeps the process alive", async ({ after }) => {
+    const timers = (): number => process.getActiveResourcesInfo().filter((name) => name === "Timeout").length
+    const before = timers()
+    const watched = new WatchedEngine(after)
+    const ask = (kind: string): void => {
+      for (let i = 1; i <= 40; i++) watched.request(`${kind}${i}`)
+    }
+    for (const kind of ["answered", "slow"]) ask(kind)
+    await watched.settle()
+    ask("queued")
+    watched.close()
+    ask("late")
+    await watched.settle()
+    const scenario = "40 requests are answered, 40 wait for a reply, 40 are queued; close; 40 more arrive"
+    const left = timers() - before
+    holds(left < 20, scenario, "every ticket's `deadline` to be cleared", `${left} more timers than before`)
+  })
+
+  check(
+    "10d.32",
+    [32, 43],
+    "if handleAll or save throws, the engine closes and acknowledges nothing",
+    async ({ after }) => {
+      for (const [trigger, what] of [
+        ["handle m", "handleAll"],
+        ["handle b", "handleAll"],
+        ["save", "save"],
+      ] as const) {
+        const watched = new WatchedEngine(after)
+        watched.request("slow-a")
+        await watched.settle()
+        const error = new Error("the disk is full")
+        let [saved, done] = [watched.engine.node, 0]
+        let shown = saved
+        watched.onEvent = (event) => {
+          if (event.startsWith(trigger) && done === 0) {
+            ;[shown, done] = [watched.engine.node, watched.executed.length + 1]
+            watched.breakWith(error, `${what} throws`)
+          }
+          if (event.startsWith("save")) saved = { calls: saved.calls + 1 }
+        }
+        watched.put("m")
+        for (const name of ["b", "c"]) watched.request(name)
+        await watched.settle()
+        watched.resume()
+        act(watched, "inputs")
+        await watched.settle()
+        const { scenario, errors, executed, engine } = watched
+        same(
+          errors.map((each) => each === error || each),
+          [true],
+          `${scenario}\nthe calls of onBroken (true: with that error)`,
+        )
+        const later = executed.slice(done - 1).filter((event) => !event.startsWith("reply"))
+        same(later, [], `${scenario}\nwhat the engine did after the error`)
+        const nodes = [shown, engine.node, engine.replica.node]
+        same(
+          nodes,
+          [saved, saved, saved],
+          `${scenario}\n\`node\` during the call; \`node\` and \`replica.node\` afterwards`,
+        )
+      }
+    },
+  )
+})
+
+const types = ["message", "electionTimeout", "heartbeatTimeout"] as const
+
+/** `run` lets the event loop run. `inputs` are a message, a request that gets a reply, and one that does not. */
+type Action = "inputs" | "pause" | "resume" | "close" | "run"
+
+/** All sequences of four actions. */
+function sequences(actions: readonly Action[], length = 4): readonly (readonly Action[])[] {
+  return length === 0
+    ? [[]]
+    : sequences(actions, length - 1).flatMap((start) => actions.map((last) => [...start, last]))
+}
+
+function act(watched: WatchedEngine, action: Exclude<Action, "run">): void {
+  if (action !== "inputs") return watched[action]()
+  const n = watched.actions.length
+  watched.put(`m${n}`)
+  watched.request(`r${n}`)
+  watched.request(`slow${n}`)
+}
+
+/** Tries each sequence on an engine of its own, followed by `resume`. The engines share the turns of the event loop. */
+async function tryAll(after: After, all: readonly (readonly Action[])[]): Promise<void> {
+  let runs = all.map((actions) => ({
+    watched: new WatchedEngine(after),
+    left: [...actions, "run", "resume"] satisfies Action[],
+  }))
+  for (; runs.length > 0; runs = runs.filter(({ left }) => left.length > 0)) {
+    for (const { watched, left } of runs)
+      for (let action = left.shift(); action !== undefined && action !== "run"; action = left.shift())
+        act(watched, action)
+    await settle(runs.map(({ watched }) => watched))
+  }
+}
