@@ -64,7 +64,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check(
     "10d.21",
-    [44],
+    [26, 44],
     "Raft's inputs come before waiting requests; the event loop keeps running",
     async ({ after }) => {
       const total = 1_200
