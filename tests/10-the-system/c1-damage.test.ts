@@ -11,6 +11,7 @@ import {
   isRestored,
   newTerm,
   openIn,
+  partsOf,
   replace,
   states,
   where,
@@ -64,7 +65,7 @@ function openDamaged(text: string, places: readonly [number, number] | null, sce
 
 /** Fails unless the journal was refused, or the damage made no difference. */
 function requireHarmless(node: RaftNode | null, right: RaftNode, scenario: string): void {
-  if (node && !isRestored(node, right)) holds(false, scenario, "an error", `a different node: ${show(node)}`)
+  if (node && !isRestored(node, right)) holds(false, scenario, "an error", `a different node: ${show(partsOf(node))}`)
 }
 
 /** Calls `body` for each line of the save that changes everything. `open` opens the journal with another line in its place. */

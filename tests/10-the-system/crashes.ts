@@ -29,9 +29,9 @@ export class Crashes<S extends Vote> {
 
   /** Fails unless the restored state is in `allowed`. */
   checkRestored(got: S, allowed: readonly S[], scenario: string): void {
-    const { isSame, partsOf } = this.#store
+    const { isSame, partsOf, restarted = (saved) => saved } = this.#store
     if (allowed.some((each) => isSame(got, each))) return
-    holds(false, scenario, allowed.map((each) => show(partsOf(each))).join("\nor "), show(got))
+    holds(false, scenario, allowed.map((each) => show(partsOf(restarted(each)))).join("\nor "), show(partsOf(got)))
   }
 
   /** Fails unless a state in `allowed` is restored, whatever a power failure does to `disk` now. */
@@ -54,8 +54,13 @@ export class Crashes<S extends Vote> {
 
   /** Yields every disk state that can result if the power fails before one of the changes made by `body`, or after the last one. */
   *crashes(files: Files, body: (disk: Disk) => void): Generator<Outcome> {
+    const seen = new Set<string>()
     for (const { disk, before } of this.#stopped(files, body))
-      for (const { files, what } of disk.outcomes()) yield { files, what: `the power fails ${before}: ${what}` }
+      for (const { files, what } of disk.outcomes()) {
+        const key = [...files].map(([name, bytes]) => `${name} ${Buffer.from(bytes).toString("base64")}`).join()
+        if (!seen.has(key)) yield { files, what: `the power fails ${before}: ${what}` }
+        seen.add(key)
+      }
   }
 
   /** Returns a function that opens the disk and saves one state. */

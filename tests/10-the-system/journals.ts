@@ -17,18 +17,20 @@ export function openIn(folder: Folder, id: ServerId = "n1", voters: readonly Ser
   return project.openJournal({ folder, where, id, voters })
 }
 
-/** Returns only the fields defined in the contract, as plain JSON. */
-function plain(node: RaftNode): unknown {
-  const entries = node.log.entries.map(({ term, command }) => ({ term, command }))
-  const log = { base: { index: node.log.base.index, term: node.log.base.term }, entries }
-  return JSON.parse(JSON.stringify(fields.map((field) => (field === "log" ? log : Reflect.get(node, field)))))
+/** The fields in the contract, the persistent ones first. A follower's nextIndex and matchIndex may have any value. */
+export function partsOf(node: RaftNode): readonly object[] {
+  const { currentTerm, votedFor, log, id, voters, oldVoters, role, leader, commitIndex, lastApplied, votesGranted } =
+    node
+  return [
+    { currentTerm, votedFor },
+    log.entries.map(({ term, command }) => ({ term, command })),
+    { base: { index: log.base.index, term: log.base.term } },
+    { id, voters, oldVoters, role, leader, commitIndex, lastApplied, votesGranted },
+  ]
 }
 
-/** A follower's nextIndex and matchIndex may have any value. */
-const fields = Object.keys(server("n1")).filter((field) => field !== "nextIndex" && field !== "matchIndex")
-
 export const isRestored = (got: RaftNode, saved: RaftNode): boolean =>
-  isDeepStrictEqual(plain(got), plain(restarted(saved)))
+  isDeepStrictEqual(partsOf(got), partsOf(restarted(saved)))
 
 /** Rules 22 to 25 promise nothing about zeros in the file, which take a checksum, or about its name, which is rule 48. */
 const lostEnd: Hazards = { zeros: false, names: false }
@@ -39,7 +41,7 @@ export function crashesOf(states: readonly RaftNode[], hazards = lostEnd): Crash
     const journal = openIn(disk.open(), states[0]?.id, states[0]?.voters)
     return { saved: journal.node, save: (before, after) => journal.save(before, after) }
   }
-  return new Crashes({ open, isSame: isRestored, partsOf: restarted, states, hazards })
+  return new Crashes({ open, isSame: isRestored, restarted, partsOf, states, hazards })
 }
 
 /** Each of these changes a node as `step` does: what is unchanged is the same object as before. */
@@ -78,7 +80,7 @@ export function history(changes: readonly Change[], first = server("n1")): reado
 /** Every kind of save. Most commands have characters of two, three or four bytes. */
 export const states = history([
   newTerm(1, "n2"),
-  append("SET name Zoë"),
+  append("SET Zoë ☃𝄞"),
   append("SET sky ☃☃", null, "SET clef 𝄞"),
   newTerm(2),
   voteFor("n3"),

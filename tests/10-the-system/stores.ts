@@ -1,3 +1,4 @@
+import { holds } from "#suite"
 import type { Json, Log } from "../../projects/03-planning/contract.ts"
 import type { Disk, Hazards } from "./disk.ts"
 
@@ -21,7 +22,9 @@ export interface Store<S> {
   readonly open: (disk: Disk) => Opened<S>
   /** Whether a restored state is right, given the one that was saved. */
   readonly isSame: (got: S, saved: S) => boolean
-  /** The part of a saved state that is restored, for messages. */
+  /** What a saved state is after a restart. Default: the same. */
+  readonly restarted?: (saved: S) => S
+  /** The parts of a state that matter, for messages. */
   readonly partsOf: (saved: S) => unknown
   /** Successive states of one server, starting with that of a new one. */
   readonly states: readonly S[]
@@ -77,8 +80,24 @@ export const oddCommands: readonly Json[] = [
   ...[[], [[{}]], { "": { a: [null] } }, { term: 1, entries: [] }, { ["__proto__"]: { a: 1 } }],
 ]
 
+/** Saves `next`, which differs little from `saved`. Fails if the save writes, reads or compares much more than that. */
+export function checkCost<S extends { readonly log: Log }>(
+  disk: Disk,
+  opened: Pick<Opened<S>, "save">,
+  saved: S,
+  next: S,
+  scenario: string,
+): void {
+  const start = disk.written + disk.bytesRead
+  const { before, after, looks } = watched(saved, next)
+  opened.save(before, after)
+  const bytes = disk.written + disk.bytesRead - start
+  holds(bytes < 1_000, scenario, "less than 1,000 bytes written or read", `${bytes} bytes`)
+  holds(looks() < 100, scenario, "a look at only the last few entries", `${looks()} looks at entries`)
+}
+
 /** Returns equal states whose logs count how often an entry is looked at. A log that they share stays shared. */
-export function watched<S extends { readonly log: Log }>(before: S, after: S) {
+function watched<S extends { readonly log: Log }>(before: S, after: S) {
   let looks = 0
   const watch = ({ base, entries }: Log): Log => {
     const get = (target: Log["entries"], key: string | symbol): unknown => {

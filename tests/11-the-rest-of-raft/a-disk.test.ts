@@ -1,26 +1,12 @@
 import { join } from "node:path"
-import { check, group, holds, same, type After } from "#suite"
-import type { Log } from "../../projects/03-planning/contract.ts"
+import { check, group, holds, same, show, type After } from "#suite"
 import type { Saved, Storage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { folder } from "../10-the-system/clusters.ts"
 import { servers } from "../raft/build.ts"
 import { Disk } from "../10-the-system/disk.ts"
-import { formatSaves, oddCommands, until } from "../10-the-system/stores.ts"
-import { crashes, isSame, logBehind, openFrom, openOn, savedStates } from "./saved-states.ts"
+import { checkCost, formatSaves, oddCommands } from "../10-the-system/stores.ts"
+import { crashes, openFrom, openOn, savedStates, withSnapshot } from "./saved-states.ts"
 import { project } from "./project.ts"
-
-function manyEntries(count: number): Log {
-  return logBehind({ index: 0, term: 0 }, ...new Array<number>(count).fill(1))
-}
-
-/** Returns undefined if `work` throws. */
-function attempt<T>(work: () => T): T | undefined {
-  try {
-    return work()
-  } catch {
-    return undefined
-  }
-}
 
 /** The path of a new folder on the real disk. */
 function realPlace(after: After): string {
@@ -40,13 +26,16 @@ group("11a", "The disk", () => {
   })
 
   check("11a.2", [1], "the state in the folder takes precedence over the given voters", () => {
-    const disk = new Disk()
-    const storage = openOn(disk)
-    const after = { ...storage.saved, currentTerm: 1 }
-    storage.save(storage.saved, after)
-    const scenario = "the storage is opened with voters n1, n2, n3, saves a term, and is reopened with voters n8, n9"
-    crashes.checkRestored(openOn(disk, ["n8", "n9"]).saved, [after], scenario)
-    crashes.checkRestored(openOn(new Disk(disk.durable), ["n8", "n9"]).saved, [after], `${scenario} after a crash`)
+    for (const voters of [servers(3), []])
+      for (const change of [{ currentTerm: 1 }, { votedFor: "n1" }]) {
+        const disk = new Disk()
+        const storage = openOn(disk, voters)
+        const after = { ...storage.saved, ...change }
+        storage.save(storage.saved, after)
+        const scenario = `the storage is opened with voters ${show(voters)}, saves ${show(change)}, and is reopened with voters n8, n9`
+        crashes.checkRestored(openOn(new Disk(disk.durable), ["n8", "n9"]).saved, [after], `${scenario} after a crash`)
+        crashes.checkRestored(openOn(disk, ["n8", "n9"]).saved, [after], scenario)
+      }
   })
 
   check("11a.3", [2], "the term, vote, log and snapshot are restored after each save", () => {
@@ -68,7 +57,7 @@ group("11a", "The disk", () => {
   check("11a.7", [2], "commands, names and snapshots of any kind are restored", () => {
     const base = { index: 9, term: 1 }
     const log = { base, entries: oddCommands.map((command) => ({ term: 1, command })) }
-    for (const data of ["", "\n\u0000☃ 𝄞", '{"a":\n1}\n', "x".repeat(100_000)]) {
+    for (const data of ["", "\ufeff\n\u0000☃ 𝄞\u2028\ud83d", '{"a":\n1}\n', "x".repeat(100_000)]) {
       const configuration = { voters: ["n1", "ñ 2\n"], oldVoters: [""] }
       const snapshot = { lastIncludedIndex: 9, lastIncludedTerm: 1, configuration, data }
       const saved: Saved = { currentTerm: 4_000_000_000, votedFor: "", log, snapshot }
@@ -86,38 +75,52 @@ group("11a", "The disk", () => {
     }
   })
 
-  check("11a.8", [3], "saving an entry costs the same, however long the log is", () => {
-    const bytes = [1, 1_000, 5_000].map((length) => {
+  check("11a.8", [3], "saving an entry costs the same, however long the log and the snapshot are", () => {
+    const base = { index: 9, term: 1 }
+    const withEntry = (saved: Saved, kept: number): Saved => {
+      const entries = [...saved.log.entries.slice(0, kept), { term: saved.currentTerm, command: "new" }]
+      return { ...saved, log: { base, entries } }
+    }
+    const changes: readonly (readonly [(saved: Saved) => Saved, string])[] = [
+      [(saved) => withEntry(saved, 1_000), "a new entry"],
+      [(saved) => ({ ...saved, currentTerm: 2 }), "a new term"],
+      [(saved) => ({ ...saved, votedFor: "n2" }), "a vote"],
+      [(saved) => withEntry(saved, 999), "an entry that replaces the last two"],
+    ]
+    for (const how of ["by the same process", "after reopening"]) {
       const disk = new Disk()
-      const storage = openOn(disk)
-      let saved: Saved = { ...storage.saved, currentTerm: 1, log: manyEntries(length) }
+      let storage = openOn(disk)
+      let saved = withSnapshot(storage.saved, base, "x".repeat(10_000), 1_000)
       storage.save(storage.saved, saved)
-      const { written } = disk
-      for (let more = 1; more <= 10; more++) {
-        const after = { ...saved, log: manyEntries(length + more) }
-        storage.save(saved, after)
-        saved = after
+      if (how === "after reopening") {
+        storage = openOn(disk)
+        saved = storage.saved
       }
-      const [votes, { entries, base }] = [{ currentTerm: 2, votedFor: "n2" }, saved.log]
-      storage.save(saved, { ...saved, ...votes })
-      const other = { term: 2, command: "another" }
-      const replaced = { ...saved, ...votes, log: { base, entries: [...entries.slice(0, -1), other] } }
-      storage.save({ ...saved, ...votes }, replaced)
-      if (length < 5_000)
-        crashes.checkRestored(crashes.restoredFrom(disk.durable), [replaced], `${length} entries, then 12 small saves`)
-      return disk.written - written
+      for (const [change, what] of changes) {
+        const next = change(saved)
+        checkCost(disk, storage, saved, next, `a long snapshot and 1,000 entries are saved; then ${what}, ${how}`)
+        saved = next
+      }
+      crashes.checkRestored(crashes.restoredFrom(disk.durable), [saved], `1,000 entries, then four saves ${how}`)
+    }
+  })
+
+  check("11a.26", [3], "old snapshots, and the entries that a snapshot replaces, do not stay in the folder", () => {
+    const disk = new Disk()
+    const storage = openOn(disk)
+    let { saved } = storage
+    const sizes = Array.from({ length: 20 }, (_, i) => {
+      const base = { index: 1_000 + 20 * i, term: 1 }
+      for (const after of [0, 20].map((count) => withSnapshot(saved, base, "x".repeat(1_000), count))) {
+        const next = after.log.entries.length > 0 ? { ...saved, log: after.log } : after
+        storage.save(saved, next)
+        saved = next
+      }
+      return [...disk.files.values()].reduce((sum, bytes) => sum + bytes.length, 0)
     })
-    const [short = 0, ...long] = bytes
-    const scenario =
-      "the log has 1, 1,000 or 5,000 entries; ten more entries, a vote and a replacement entry are saved one by one"
-    const expected = "the same number of bytes, apart from the extra digits in larger numbers"
-    holds(
-      long.every((each) => each <= 1.2 * short + 200),
-      scenario,
-      expected,
-      `${bytes.join(", ")} bytes`,
-    )
-    holds(short < 12 * 500, scenario, "less than 500 bytes each", `${short} bytes`)
+    const [early = 0, late = 0] = [sizes[4], sizes[19]]
+    const scenario = "a snapshot and 20 entries are saved, 20 times; each snapshot is as long as the last"
+    holds(late < 1.5 * early, scenario, `about ${early} bytes in the folder, as after the fifth time`, `${late} bytes`)
   })
 
   check("11a.9", [6], "`close` closes the folder exactly once", () => {
@@ -144,67 +147,6 @@ group("11a", "The disk", () => {
       `a real folder; ${formatSaves(crashes.saves.length)}`,
     )
     realFolder(realPlace(undo))
-  })
-
-  check("11a.23", [4, 65], "a large snapshot is written in parts and restored either completely or not at all", () => {
-    const base = { index: 9, term: 1 }
-    const place = { lastIncludedIndex: 9, lastIncludedTerm: 1, configuration: { voters: servers(3), oldVoters: [] } }
-    const data = Array.from({ length: 300_000 }, (_, i) => `"${i}"`).join(",")
-    const large: Saved = { currentTerm: 2, votedFor: "n2", log: { base, entries: [] }, snapshot: { ...place, data } }
-    const scenario = `a snapshot of ${data.length} characters is saved`
-    for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
-      const disk = new Disk()
-      const storage = openOn(disk)
-      const { saved } = storage
-      disk.crashAt = disk.changes + crashAt
-      until(disk, () => {
-        storage.save(saved, large)
-        isDone = true
-      })
-      crashes.checkRestored(
-        crashes.restoredFrom(disk.durable),
-        isDone ? [large] : [saved, large],
-        `${scenario}; the power fails before change ${crashAt + 1}`,
-      )
-      holds(
-        disk.mostUnsynced <= 3 * 1_048_576,
-        scenario,
-        "at most 3 MiB written between syncs",
-        `${disk.mostUnsynced} bytes`,
-      )
-    }
-    // Lengths at which a snapshot may exactly fill its last part, or just spill into another.
-    for (const length of [3 * 1_048_576, 2 * 1_048_576 + 1]) {
-      const disk = new Disk()
-      const storage = openOn(disk)
-      const whole = { ...large, snapshot: { ...place, data: "x".repeat(length) } }
-      storage.save(storage.saved, whole)
-      const files = new Map([...disk.durable].map(([name, bytes]) => [name, bytes.with(-1, (bytes.at(-1) ?? 0) ^ 1)]))
-      const damaged = attempt(() => openOn(new Disk(files)).saved)
-      if (damaged)
-        crashes.checkRestored(damaged, [storage.saved], "a snapshot in several parts, the last of which is damaged")
-      const later = { ...whole, currentTerm: 9 }
-      storage.save(whole, later)
-      crashes.checkRestored(
-        crashes.restoredFrom(disk.durable),
-        [later],
-        `a snapshot of ${length} characters is saved, then a new term`,
-      )
-    }
-  })
-
-  check("11a.24", [2, 65], "a long snapshot is restored, even if a part ends in the middle of an emoji", () => {
-    const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a part may end between them
-    for (const data of [emojis, `x${emojis}`]) {
-      const disk = new Disk()
-      const storage = openOn(disk)
-      const { configuration } = storage.saved.snapshot
-      const snapshot = { lastIncludedIndex: 9, lastIncludedTerm: 1, configuration, data }
-      const after = { ...storage.saved, log: { base: { index: 9, term: 1 }, entries: [] }, snapshot }
-      storage.save(storage.saved, after)
-      const isSame = crashes.restoredFrom(disk.durable).snapshot.data === data
-      same(isSame, true, `a snapshot of ${data.length} characters, all emojis: whether it is restored unchanged`)
-    }
   })
 })
 

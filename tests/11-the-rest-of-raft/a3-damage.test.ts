@@ -1,42 +1,10 @@
-import { check, CheckFailure, fail, group, same } from "#suite"
-import type { Saved } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { Disk, type Files } from "../10-the-system/disk.ts"
+import { check, group, holds } from "#suite"
 import { formatSaves } from "../10-the-system/stores.ts"
-import { crashes, openOn, where } from "./saved-states.ts"
+import { changed, refusesOr } from "./damage.ts"
+import { crashes } from "./saved-states.ts"
 
 /** In a long file, only every fourth byte is tried. */
 const stride = (length: number): number => (length > 300 ? 4 : 1)
-
-const changed = (bytes: Uint8Array, at: number, by: number): Uint8Array =>
-  bytes.map((byte, i) => (i === at ? byte ^ by : byte))
-
-/** Opens damaged files. Fails unless a state in `allowed` is restored or the files are rejected as rule 5 requires. */
-function refusesOr(files: Files, allowed: readonly Saved[], file: string, scenario: string): void {
-  const disk = new Disk(files)
-  try {
-    crashes.checkRestored(openOn(disk).saved, allowed, scenario)
-  } catch (failure) {
-    const cause = failure instanceof CheckFailure && failure.failure.kind === "threw" ? failure.cause : undefined
-    if (!(cause instanceof Error)) throw failure
-    const { message } = cause
-    const isPlace = /\d/.test(message.replaceAll(file, ""))
-    if (!message.includes(where) || !message.includes(file) || !isPlace)
-      fail("broken", "an error that does not say which file is damaged, or where", {
-        scenario,
-        expected: `an error that mentions ${where}, ${file} and the position in the file`,
-        got: message,
-      })
-    same(differingFiles(disk.files, files), [], `${scenario}; opening fails: the files that changed`)
-  }
-}
-
-function differingFiles(some: Files, others: Files): readonly string[] {
-  const names = new Set([...some.keys(), ...others.keys()])
-  return [...names].filter((name) => {
-    const [a, b] = [some.get(name), others.get(name)]
-    return a === undefined || b === undefined || Buffer.compare(a, b) !== 0
-  })
-}
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.18", [5], "if a byte written by an earlier save has changed, the storage refuses to open", () => {
@@ -67,6 +35,33 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
           const scenario = `${formatSaves(count)}; byte ${at} of ${bytes.length} in ${name} has changed`
           refusesOr(new Map([...now, [name, changed(bytes, at, 0x81)]]), [before, after], name, scenario)
+        }
+    }
+  })
+
+  check("11a.27", [5], "if two bytes of an earlier save have changed places, the storage refuses to open", () => {
+    const messages: string[] = []
+    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6]))
+      for (let at = 0; at + 1 < length; at += 17) {
+        const damaged = Uint8Array.from(bytes)
+        damaged.subarray(at, at + 2).reverse()
+        const scenario = `${formatSaves(count)}; bytes ${at} and ${at + 1} of ${name} have changed places`
+        const message = refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
+        if (message !== null) messages.push(message)
+      }
+    const scenario = "five saves are damaged, one at a time"
+    holds(new Set(messages).size !== 1, scenario, "errors that say where the damage is", `always ${messages[0]}`)
+  })
+
+  check("11a.28", [5], "a storage that refuses to open does not tidy up after a crash either", () => {
+    for (const { before, after, count } of crashes.saves.filter(({ count }) => [6, 7].includes(count))) {
+      const old = crashes.filesAfter(count - 1)
+      for (const { files, what } of crashes.crashes(old, crashes.saveOn(before, after)))
+        for (const [name, bytes] of files) {
+          const synced = old.get(name)
+          if (!synced || synced.length <= 20 || Buffer.compare(synced, bytes.subarray(0, synced.length)) !== 0) continue
+          const scenario = `save ${count} of the sequence; ${what}; byte 20 of ${name} has changed`
+          refusesOr(new Map([...files, [name, changed(bytes, 20, 1)]]), [before, after], name, scenario)
         }
     }
   })

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from "node:util"
 import type { Entry, Index, Log, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import type { Folder, Saved, Snapshot, Storage } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { entryOf, servers } from "../raft/build.ts"
+import { servers } from "../raft/build.ts"
 import { Crashes } from "../10-the-system/crashes.ts"
 import type { Disk } from "../10-the-system/disk.ts"
+import type { Opened } from "../10-the-system/stores.ts"
 import { project } from "./project.ts"
 
 /** A sequence of states for a server to save, and helpers that check the restored state. */
@@ -23,7 +24,7 @@ const known = new Map<string, Entry>()
 /** Returns the entry with the given index and term. It is always the same object, since a server does not copy entries. */
 function entry(index: Index, term: Term): Entry {
   const name = `${index}.${term}`
-  const found = known.get(name) ?? entryOf(index, term)
+  const found = known.get(name) ?? { term, command: `é=${index}.${term}` }
   known.set(name, found)
   return found
 }
@@ -79,8 +80,18 @@ export const savedStates: readonly Saved[] = [
   { currentTerm: 6, votedFor: "n4", log: logBehind(far, 6, 6), snapshot: installed },
   { currentTerm: 6, votedFor: "n4", log: logBehind(next, 6), snapshot: last },
   { currentTerm: 7, votedFor: null, log: logBehind(next, 6), snapshot: last },
+  // Only the vote changes; then nothing does, as when a server stops.
+  { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6), snapshot: last },
+  { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6), snapshot: last },
   { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6, 7), snapshot: last },
 ]
+
+/** `saved` with a new snapshot, which ends at `base`, and `count` entries after it. */
+export function withSnapshot(saved: Saved, base: Log["base"], data: string, count = 0): Saved {
+  const snapshot = { ...saved.snapshot, lastIncludedIndex: base.index, lastIncludedTerm: base.term, data }
+  const entries = Array.from({ length: count }, () => ({ term: base.term, command: "an old command" }))
+  return { ...saved, currentTerm: base.term, log: { base, entries }, snapshot }
+}
 
 /** Returns only the fields defined in the contract. */
 function partsOf({ currentTerm, votedFor, log, snapshot }: Saved): Saved {
@@ -104,4 +115,9 @@ export function isSame(got: Saved, expected: Saved): boolean {
 
 const hazards = { zeros: true, names: true }
 
-export const crashes = new Crashes<Saved>({ open: openOn, isSame, partsOf, states: savedStates, hazards })
+function open(disk: Disk): Opened<Saved> {
+  const storage = openOn(disk)
+  return { saved: storage.saved, save: (before, after) => storage.save(before, after) }
+}
+
+export const crashes = new Crashes({ open, isSame, partsOf, states: savedStates, hazards })
