@@ -1,9 +1,21 @@
-import { check, group, matches, refuses, same, settings } from "#suite"
-import type { Entry } from "../../projects/04-the-log/contract.ts"
+import { check, group, isEqual, matches, refuses, rethrow, same, settings, show } from "#suite"
+import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { moved, places } from "../raft/places.ts"
 import { merge, termLists } from "../raft/two-logs.ts"
-import { compacted, entries, formatCall, formatLog, logOf, quick, sameLog, sameObject, unnatural } from "./logs.ts"
+import {
+  blankCommands,
+  compacted,
+  entries,
+  formatCall,
+  formatLog,
+  logOf,
+  quick,
+  sameLog,
+  sameObject,
+  unnatural,
+  withCommand,
+} from "./logs.ts"
 
 /** All logs of up to four entries with terms from 1 to 3, compacted at every possible index. */
 const logs = termLists(4, 1, 3).flatMap((terms) =>
@@ -37,12 +49,17 @@ function randomCase(random: Random): Case {
   return { log: compacted(gone, own[gone - 1] ?? 0, ...own.slice(gone)), prevIndex, prevTerm, sent }
 }
 
+/** The kind of each of `cases`. */
+let kinds: readonly Kind[] | undefined
+
 /** Calls `test` with every case of the given kind. An instructor's seeds add random cases. */
 function forCases(kind: Kind, test: (each: Case) => void): void {
   const { seedShift } = settings()
   const random = new Random(seedShift)
   const more = Array.from({ length: seedShift === 0 ? 0 : 2_000 }, () => randomCase(random))
-  for (const each of [...more, ...cases]) if (kindOf(each) === kind) test(each)
+  kinds ??= cases.map(kindOf)
+  for (const each of more) if (kindOf(each) === kind) test(each)
+  for (const each of cases.filter((_, i) => kinds?.[i] === kind)) test(each)
 }
 
 const tryMessages = (kind: Kind) => () => forCases(kind, requireMerged)
@@ -72,6 +89,29 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
   sameObject(log, before, scenario)
 }
 
+/** Checks the functions other than `appendEntries` on one log. */
+function requireRead(log: Log): void {
+  const { base, entries } = log
+  const end = base.index + entries.length
+  const last = entries.at(-1)?.term ?? base.term
+  const scenario = `a log with ${formatLog(log)}`
+  same([quick.lastIndex(log), quick.lastTerm(log)], [end, last], `${scenario}: lastIndex and lastTerm`)
+  for (const index of [base.index - 1, base.index, base.index + 1, end, end + 1].filter((index) => index >= 0)) {
+    const term = index === base.index ? base.term : (entries[index - base.index - 1]?.term ?? null)
+    same(quick.termAt(log, index), term, `${scenario}: termAt ${index}`)
+    if (index <= base.index) continue
+    for (const max of [0, 1, 3, 2 ** 31, 2 ** 32]) {
+      const some = entries.slice(index - base.index - 1, index - base.index - 1 + max)
+      matches(quick.entriesFrom(log, index, max), some, `${scenario}: entriesFrom ${index}, max ${max}`)
+    }
+  }
+  matches(
+    quick.appendNewCommand(log, last + 1, "x"),
+    { base, entries: [...entries, { term: last + 1, command: "x" }] },
+    `${scenario}: appendNewCommand, term ${last + 1}`,
+  )
+}
+
 /** The same log and message, with each entry repeated `times` times. */
 function stretched({ log, prevIndex, prevTerm, sent }: Case, times: number): Case {
   const longer = (some: readonly Entry[]) =>
@@ -81,7 +121,7 @@ function stretched({ log, prevIndex, prevTerm, sent }: Case, times: number): Cas
 }
 
 function areEqual(some: readonly Entry[], others: readonly Entry[]): boolean {
-  const isSame = (a: Entry, b?: Entry) => a === b || (a.term === b?.term && a.command === b.command)
+  const isSame = (a: Entry, b?: Entry) => a === b || (a.term === b?.term && isEqual(a.command, b.command))
   return some.length === others.length && others.every((entry, i) => isSame(entry, some[i])) // `some` may come from the student's code and override `every`
 }
 
@@ -136,25 +176,10 @@ group("4g", "Properties of every log and every message", () => {
     const { seedShift } = settings()
     for (const place of seedShift === 0 ? places : [{ indexes: seedShift, terms: seedShift >> 3 }, ...places]) {
       for (const log of logs.map((small) => moved(small, place))) {
+        requireRead(log)
         const { base, entries } = log
-        const end = base.index + entries.length
-        const last = entries.at(-1)?.term ?? base.term
+        const [end, last] = [base.index + entries.length, entries.at(-1)?.term ?? base.term]
         const scenario = `a log with ${formatLog(log)}`
-        same([quick.lastIndex(log), quick.lastTerm(log)], [end, last], `${scenario}: lastIndex and lastTerm`)
-        for (const index of [base.index - 1, base.index, base.index + 1, end, end + 1].filter((index) => index >= 0)) {
-          const term = index === base.index ? base.term : (entries[index - base.index - 1]?.term ?? null)
-          same(quick.termAt(log, index), term, `${scenario}: termAt ${index}`)
-          if (index <= base.index) continue
-          for (const max of [0, 1, 3, 2 ** 31, 2 ** 32]) {
-            const some = entries.slice(index - base.index - 1, index - base.index - 1 + max)
-            matches(quick.entriesFrom(log, index, max), some, `${scenario}: entriesFrom ${index}, max ${max}`)
-          }
-        }
-        matches(
-          quick.appendNewCommand(log, last + 1, "x"),
-          { base, entries: [...entries, { term: last + 1, command: "x" }] },
-          `${scenario}: appendNewCommand, term ${last + 1}`,
-        )
         const outside = entries.length === 1 ? [base.index, end + 2] : [] // errors are slow, so only some logs are used
         for (const index of outside)
           refuses(() => quick.entriesFrom(log, index), "RangeError", ["index"], `${scenario}: entriesFrom ${index}`)
@@ -168,6 +193,25 @@ group("4g", "Properties of every log and every message", () => {
       }
     }
   })
+
+  check(
+    "4g.11",
+    [1, 2, 3, 4, 8, 12, 13, 14],
+    "entries are treated alike, even if their commands are null, empty or equal",
+    () => {
+      for (const [i, command] of blankCommands.entries()) {
+        try {
+          for (const log of logs.filter((_, number) => number % 12 === i)) requireRead(withCommand(log, command))
+          for (const each of cases.filter((_, number) => number % 101 === i)) {
+            const { entries: sent } = withCommand({ entries: each.sent }, command)
+            requireMerged({ ...each, log: withCommand(each.log, command), sent })
+          }
+        } catch (failure) {
+          rethrow(failure, `every entry's command is ${show(command)}`)
+        }
+      }
+    },
+  )
 
   check("4g.9", [6], "one invalid term at any position in a message causes a RangeError", () => {
     const terms = Array<number>(300).fill(2)

@@ -1,12 +1,12 @@
 import * as z from "zod"
-import { fail, holds, muted, returns, same, show, subject } from "#suite"
+import { fail, holds, isEqual, muted, returns, same, subject } from "#suite"
 import type { AppendResult, Entry, Index, Log, Project, Term } from "../../projects/04-the-log/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
 import { entries } from "../raft/build.ts"
 import { intercept } from "../raft/intercept.ts"
 import { entry, log } from "../raft/shapes.ts"
 
-export { compacted, entries, logOf } from "../raft/build.ts"
+export { blankCommands, compacted, entries, logOf, withCommand } from "../raft/build.ts"
 
 export const unnatural = [-1, 1.5, 1 + Number.EPSILON, Number.NaN, Number.POSITIVE_INFINITY]
 
@@ -73,7 +73,7 @@ export function sameLog(got: Log, expected: Log, scenario: string): void {
     base: { index: base.index, term: base.term },
     entries: entries.map(({ term, command }) => ({ term, command })),
   })
-  if (show(plain(got)) === show(plain(expected))) return
+  if (isEqual(plain(got), plain(expected))) return
   if (formatLog(got) === formatLog(expected)) {
     same(plain(got), plain(expected), scenario)
     return
@@ -94,6 +94,6 @@ export function unchanged(before: Log, prevIndex: Index, prevTerm: Term, terms: 
 /** Checks that `got` is the same object as `given`. A failure says whether it is an equal copy or a different log. */
 export function sameObject(got: Log, given: Log, scenario: string): void {
   if (got === given) return
-  const isCopy = show(got) === show(given)
+  const isCopy = isEqual(got, given)
   holds(false, scenario, "the object that was passed in", isCopy ? "a copy of it" : formatLog(got))
 }

@@ -65,7 +65,7 @@ group("5f", "Messages to ignore", () => {
       log 1 2, nextIndex n2=3 n3=3, matchIndex n2=0 n3=0 | success false, from n3 | unchanged, effects none
 
     5f.2 [18 19] a leader ignores a reply from an unknown server
-      leader, log 1 5, matchIndex n2=2 n3=2 | success 2, from n9 or success false, from n9 or success 2, from constructor | unchanged, effects none
-      leader, log 1 5, matchIndex n2=2 n3=2 | success 2, from n9 then heartbeatTimeout     | AppendEntries to n2 n3
+      leader, log 1 5, matchIndex n2=2 n3=2 | success 2, from n9 or success false, from n9 | unchanged, effects none
+      leader, log 1 5, matchIndex n2=2 n3=2 | success 2, from n9 then heartbeatTimeout   | AppendEntries to n2 n3
   `)
 })

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util"
-import { check, group, holds, matches, same, show } from "#suite"
+import { check, group, holds, matches, rethrow, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import { accepted, leader, logOf, sentOf, server } from "../raft/build.ts"
+import { accepted, blankCommands, leader, logOf, sentOf, server, withCommand } from "../raft/build.ts"
 import { Cluster, type Stepper } from "../raft/stepped-cluster.ts"
 import { eventOf, serverOf } from "../raft/notation.ts"
 import { formatStep } from "../raft/format.ts"
@@ -89,6 +89,18 @@ group("5h", "Corner cases", () => {
     const leading = leader("n1", { currentTerm: 3, log, commitIndex: 4, lastApplied: 4, matchIndex: { n3: 5 } })
     const followers = [server("n2", { currentTerm: 3 }), server("n3", { currentTerm: 3, log })]
     makeLogsEqual(new Cluster(quick, [leading, ...followers]))
+  })
+
+  check("5h.18", [5, 8, 10, 11, 21], "entries are replicated even if their commands are null, empty or equal", () => {
+    for (const command of blankCommands) {
+      const log = withCommand(logOf(1, 1, 2), command)
+      const followers = [server("n2", { currentTerm: 2 }), server("n3", { currentTerm: 2, log })]
+      try {
+        makeLogsEqual(new Cluster(quick, [leader("n1", { currentTerm: 2, log }), ...followers]))
+      } catch (failure) {
+        rethrow(failure, `the command of each of the leader's first three entries is ${show(command)}`)
+      }
+    }
   })
 
   check("5h.17", [3], "a leader accepts commands, no matter how many entries are uncommitted", () => {

@@ -1,8 +1,9 @@
 import fc from "fast-check"
-import { check, exactly, forAll, group, matches, refuses, same } from "#suite"
+import { check, exactly, forAll, group, isEqual, matches, refuses, same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
 import type { Service, StateMachine } from "../../projects/06-consensus/contract.ts"
 import { project } from "./project.ts"
+import { entries } from "../raft/build.ts"
 import { places } from "../raft/places.ts"
 import { accept, apply, machine, serveRow, serving, waitingFor } from "./service.ts"
 
@@ -172,6 +173,21 @@ group("6g", "Corner cases in the service", () => {
     const apply = (state: number, command: Json) => ({ state: seen.push(command), result: state })
     served({ initial: 0, apply }, "p", "A", "B")
     same(seen, ["A", "B"], "the commands that the machine receives")
+  })
+
+  check("6g.13", [13, 14], "the machine receives all of 6,000 commands, even those that are empty or equal", () => {
+    const seen: Json[] = []
+    const recording = {
+      initial: 0,
+      apply: (state: number, command: Json) => ({ state: seen.push(command), result: state }),
+    }
+    const commands = entries(1, Array<number>(6_000).fill(1)).map(({ command }) => command)
+    served(recording, "p", ...commands)
+    const expected = commands.filter((command) => command !== null)
+    const at = Math.max(0, expected.findIndex((command, i) => !isEqual(seen[i], command)) - 1)
+    const scenario = "6,000 entries are applied in one call; the machine must receive all commands but null"
+    same(seen.slice(at, at + 3), expected.slice(at, at + 3), `${scenario}\nthe three from number ${at + 1} on`)
+    same(seen.length, expected.length, `${scenario}\nhow many it receives`)
   })
 
   check("6g.10", [17], "an accepted effect without a proposal causes an error, regardless of its index", () => {

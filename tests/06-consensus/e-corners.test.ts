@@ -1,7 +1,7 @@
-import { check, group, matches, same } from "#suite"
+import { check, group, matches, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Stepper } from "../raft/stepped-cluster.ts"
-import { logOf, server } from "../raft/build.ts"
+import { blankCommands, logOf, server, withCommand } from "../raft/build.ts"
 import { eventOf, serverOf } from "../raft/notation.ts"
 import { formatStep } from "../raft/format.ts"
 import { project, quick, rows } from "./project.ts"
@@ -50,6 +50,29 @@ group("6f", "Corner cases in commitment", () => {
       `${formatStep(node, message)}\nthe apply effects`,
     )
   })
+
+  check(
+    "6f.8",
+    [1, 5, 8, 9],
+    "entries are committed and applied even if their commands are null, empty or equal",
+    () => {
+      for (const command of blankCommands) {
+        for (const [who, what] of [
+          ["leader, log 5 5", "success 2"],
+          ["log 5 5", "AppendEntries, prevLog 2/5, leaderCommit 2"],
+        ] as const) {
+          const usual = serverOf(who)
+          const node = { ...usual, log: withCommand(usual.log, command) }
+          const event = eventOf(what, node)
+          matches(
+            stepper.step(node, event).effects.filter(({ type }) => type === "apply"),
+            node.log.entries.map((entry, i) => ({ type: "apply", index: i + 1, entry })),
+            `both entries have the command ${show(command)}\n${formatStep(node, event)}\nthe apply effects`,
+          )
+        }
+      }
+    },
+  )
 
   check("6f.7", [1, 2, 3, 4, 5, 6, 7, 8, 9], "in any state, a server commits and applies as Figure 2 specifies", () => {
     tryAnyStep(quick, 6800, 600)

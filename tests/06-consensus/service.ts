@@ -1,7 +1,6 @@
 import { same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
 import type { Service, StateMachine } from "../../projects/06-consensus/contract.ts"
-import { entryOf } from "../raft/build.ts"
 import { orNull, phrasesOf, positionOf, unreadable } from "../raft/notation.ts"
 import { checksOf, reader } from "../raft/rows.ts"
 import { project } from "./project.ts"
@@ -36,9 +35,10 @@ export function waitingFor(text: string): Service<readonly Json[], string> {
 export const serveRow = reader(([before = "", now = "", then = ""]) => {
   const [effects = "", ...proposal] = now.split(": ").toReversed()
   const { service, answers } = project.serve(machine, waitingFor(before), effectsOf(effects), ...proposal)
-  const formatted = answers.map(({ type, proposal, ...more }) =>
-    [type, proposal, ...Object.values(more).map(String)].join(" "),
-  )
+  const formatted = answers.map((answer) => {
+    const more = answer.type === "applied" ? [answer.result] : answer.type === "refused" ? [answer.leader] : []
+    return [answer.type, answer.proposal, ...more.map(String)].join(" ")
+  })
   const waiting = service.waiting.map(({ proposal }) => proposal).toSorted()
   const got = [...formatted, ...(waiting.length > 0 ? [`waiting ${waiting.join(" ")}`] : [])]
   const scenario = `waiting proposals, with index/term: ${before}\nserve receives ${now}\nthe answers, and what is still waiting`
@@ -54,7 +54,7 @@ function effectsOf(text: string): readonly Effect[] {
       const [index, term] = positionOf(value)
       if (type === "accepted") return { type, index, term }
       return type === "apply"
-        ? { type, index, entry: entryOf(index, term) }
+        ? apply(index, `x=${index}.${term}`, term)
         : unreadable(type, "accepted, refused or apply")
     }),
   )

@@ -56,7 +56,7 @@ export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
 }
 
 /**
- * Planted bugs in projects 4 to 7 on which a student's checks are not scored. Most show only with huge numbers or long logs. List a
+ * Planted bugs in projects 4 to 7 on which a student's checks are not scored. Most show only with huge numbers, long logs or odd commands. List a
  * new bug here unless it should change everybody's marks.
  */
 const notScored = [
@@ -111,6 +111,24 @@ const notScored = [
   "rep-late-refusal-answered",
   "vote-after-own",
   "rep-last-thousand",
+  "log-null-dropped",
+  "log-falsy-to-null",
+  "log-equal-once",
+  "log-null-is-a-gap",
+  "log-null-not-read",
+  "log-null-not-last",
+  "log-command-once",
+  "rep-null-not-sent",
+  "rep-stops-at-null",
+  "ae-null-not-counted",
+  "ae-equal-once",
+  "commit-not-null",
+  "apply-equal-once",
+  "equal-command-skipped",
+  "empty-command-skipped",
+  "serves-five-thousand",
+  "vote-null-not-counted",
+  "ballot-null-not-counted",
 ]
 
 /** Rafts with a planted bug, split by whether the bug is in the students' catalogue. */

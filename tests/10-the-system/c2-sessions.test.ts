@@ -59,8 +59,17 @@ group("10a", "The machine, with sessions", () => {
 
   check("10a.8", [6], "a command in an unknown session is rejected", () => {
     const machine = inSession()
-    for (const name of ["2", "0", "", "01", "x", "constructor", "__proto__"])
+    for (const name of ["2", "0", "", "01", "x"])
       refuses(machine, once(name, 1, "INCR n"), "NOSESSION", `session 1 is open; a command in session ${show(name)}`)
+    machine.answers(plain("GET n"), { type: "null" }, "GET n")
+  })
+
+  check("10a.40", [6], "a client cannot use `constructor` or `__proto__`, which every object has, as a session", () => {
+    const machine = inSession()
+    for (const name of ["constructor", "__proto__", "toString"]) {
+      const trap = `\`sessions[${show(name)}]\` finds an inherited property; \`Object.hasOwn\` does not`
+      refuses(machine, once(name, 1, "INCR n"), "NOSESSION", `a client names the session ${show(name)}\n(${trap})`)
+    }
     machine.answers(plain("GET n"), { type: "null" }, "GET n")
   })
 

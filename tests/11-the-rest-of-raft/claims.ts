@@ -1,4 +1,4 @@
-import { exactly, matches, show } from "#suite"
+import { exactly, isEqual, matches } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../projects/03-planning/contract.ts"
 import type { FullEffect, FullMessage, FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { endOf, requestVote, sent, sentOf } from "../raft/build.ts"
@@ -79,7 +79,7 @@ function figure2({ currentTerm, votedFor, role, log, commitIndex }: FullNode): o
 
 /** Whether the events left the Figure 2 state unchanged and did not restart the timer. */
 const isUnchanged = ({ effects }: Pick<Subject, "effects">, before: FullNode, after: FullNode): boolean =>
-  show(figure2(before)) === show(figure2(after)) && !effects.some(({ type }) => type === "resetElectionTimer")
+  isEqual(figure2(before), figure2(after)) && !effects.some(({ type }) => type === "resetElectionTimer")
 
 /** Checks the reply to a PreVote, and that the server does nothing else. */
 const answersPreVote =
@@ -160,9 +160,14 @@ const claims: Readonly<Record<string, Check>> = {
     return ["the ends of all logs", ends, ends.map(() => endOf(state.log))]
   },
   peers: ({ state }, ids) => ["the servers in nextIndex", Object.keys(state.nextIndex).toSorted(), ids],
-  prevLogIndex: measure("prevLogIndex in the messages to", (appends) => {
-    return appends.map(({ prevLogIndex }) => prevLogIndex)
-  }),
+  /** Holds for every AppendEntries to the server. After a heartbeatTimeout, there must be one. */
+  prevLogIndex: (place, values) => {
+    const [id] = values
+    if (place.last?.type === "heartbeatTimeout" && sentOf(place.effects, "AppendEntries", id).length === 0)
+      return [`the AppendEntries to ${id}`, [], "at least one"]
+    const of = (appends: readonly AppendEntries[]) => appends.map(({ prevLogIndex }) => prevLogIndex)
+    return measure("prevLogIndex in the messages to", of)(place, values)
+  },
 
   // ---- Chapter 2. `conflict 4-5/2`: a refusal reports term 2, starting at index 4 or 5.
   conflict: ({ effects }, [text]) => {

@@ -1,4 +1,4 @@
-import { check, group, same } from "#suite"
+import { check, group, rethrow, same } from "#suite"
 import { appendEntries, endOf, leader, servers } from "../raft/build.ts"
 import { FullCluster } from "./full-cluster.ts"
 import { project, stepWith } from "./project.ts"
@@ -139,17 +139,23 @@ group("11d", "New servers", () => {
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 | matchIndex n2=2 n3=2 n4=0
   `)
 
-  check("11d.33", [21], "a new server may have any name", () => {
+  check("11d.33", [21], "a client may name a new server `constructor` or `__proto__`, which every object has", () => {
     for (const name of ["constructor", "__proto__", "toString", "10"]) {
-      const all = [...servers(3), name]
-      const cluster = new FullCluster(all, { step: stepWith(["membership"]), voters: servers(3) })
-      cluster.elect("n1")
-      cluster.beat("n1", 3)
-      cluster.handle("n1", { type: "changeMembership", voters: all })
-      cluster.beat("n1", 12)
-      const [{ voters, oldVoters, log }, end] = [cluster.node("n1"), endOf(cluster.node(name).log)]
-      same({ voters, oldVoters }, { voters: all, oldVoters: [] }, `${cluster.story()}\nthe voters`)
-      same(end, endOf(log), `${cluster.story()}\nthe end of ${name}'s log`)
+      try {
+        const all = [...servers(3), name]
+        const cluster = new FullCluster(all, { step: stepWith(["membership"]), voters: servers(3) })
+        cluster.elect("n1")
+        cluster.beat("n1", 3)
+        cluster.handle("n1", { type: "changeMembership", voters: all })
+        cluster.beat("n1", 12)
+        const [{ voters, oldVoters, log }, end] = [cluster.node("n1"), endOf(cluster.node(name).log)]
+        same({ voters, oldVoters }, { voters: all, oldVoters: [] }, `${cluster.story()}\nthe voters`)
+        same(end, endOf(log), `${cluster.story()}\nthe end of ${name}'s log`)
+      } catch (failure) {
+        const trap =
+          "in nextIndex and matchIndex, use `Object.hasOwn` to look it up and `Object.fromEntries` to store it"
+        rethrow(failure, `a client adds a server named "${name}", which JavaScript treats specially as a key (${trap})`)
+      }
     }
   })
 })

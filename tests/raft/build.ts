@@ -4,6 +4,7 @@ import type {
   Entry,
   Envelope,
   Index,
+  Json,
   Log,
   RaftNode,
   RequestVote,
@@ -20,9 +21,21 @@ export function servers(n: number): readonly ServerId[] {
   return Array.from({ length: n }, (_, i) => `n${i + 1}`)
 }
 
-/** An entry whose command depends only on its index and term, as in any Raft cluster. */
+/** Commands that are easily mistaken for no command. Only a leader's own entry has `null`: no client proposes it. */
+export const blankCommands: readonly Json[] = [null, false, 0, "", [], {}]
+
+/**
+ * An entry whose command depends only on its index and term, as in any Raft cluster. In every hundred entries, those from 20 to 31 have
+ * the blank commands, each twice in a row. So every long log has odd and equal commands, and short ones are easy to read.
+ */
 export function entryOf(index: Index, term: Term): Entry {
-  return { term, command: `x=${index}.${term}` }
+  const blank = blankCommands[Math.floor((index % 100) / 2) - 10]
+  return { term, command: blank === undefined ? `x=${index}.${term}` : blank }
+}
+
+/** The same log or message, with `command` in every entry. */
+export function withCommand<T extends { readonly entries: readonly Entry[] }>(holder: T, command: Json): T {
+  return { ...holder, entries: holder.entries.map(({ term }) => ({ term, command })) }
 }
 
 /** Entries with the given terms, starting at index `first`. */

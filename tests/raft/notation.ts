@@ -55,7 +55,7 @@ export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftE
   const one = (field: string, fallback = "0") => given.get(field)?.[0] ?? fallback
   const envelope = [one("from", "n2"), id, natural(one("term", String(currentTerm)))] as const
   const events: Readonly<Record<string, () => RaftEvent>> = {
-    propose: () => ({ type: "propose", command: build.entryOf(build.endOf(log) + 1, currentTerm).command }),
+    propose: () => ({ type: "propose", command: build.entryOf(build.endOf(log) + 1, currentTerm).command ?? "x" }),
     heartbeatTimeout: () => ({ type: "heartbeatTimeout" }),
     electionTimeout: () => ({ type: "electionTimeout" }),
     AppendEntries: () => {

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest"
 import { matches, same } from "../suite/assert.ts"
 import { exactly } from "../suite/compare.ts"
 import { CheckFailure } from "../suite/failure.ts"
+import { deepFreeze } from "../suite/freeze.ts"
 
 /** The kind of failure that an assertion reports, or "passes". Any other error is reported as a bug in the suite. */
 function verdict(assert: typeof same, got: unknown, expected: unknown): string {
@@ -56,4 +57,9 @@ test("only `matches` allows additional fields", () => {
 test("an empty pattern is a bug in the suite, at any depth", () => {
   for (const pattern of [{}, [{}], { a: { b: {} } }]) expect(verdict(matches, pattern, pattern)).toBe("harness")
   expect(verdict(matches, { a: {} }, { a: exactly({}) })).toBe("passes")
+})
+
+test("a state that a project froze at the top is frozen all the way down", () => {
+  const state = deepFreeze(Object.freeze({ log: { entries: [] } }))
+  expect(Object.isFrozen(state.log.entries)).toBe(true)
 })

@@ -62,7 +62,7 @@ function someServer(terms: readonly Term[], commitIndex: number, next: Random): 
 /** One event of every kind. Messages come from servers whose log has the terms in `theirs`. */
 function someEvents(mine: readonly Term[], theirs: readonly Term[], next: Random): readonly RaftEvent[] {
   const envelope = () => {
-    const from = pick(["n2", "n3", "n4", "n9", "constructor"], next) // "constructor" is an unknown id that is also an inherited property
+    const from = pick(["n2", "n3", "n4", "n9", "n10"], next) // n10 is not in any cluster
     return { from, to: "n1", term: pick([term - 1, term, term, term, term + 2], next) }
   }
   const prevLogIndex = upTo(theirs.length, next)
