@@ -30,7 +30,7 @@ export function connectCluster({ addresses, once = true, patience = 10_000 }: Cl
   const run = async (words: readonly string[]): Promise<RespValue> => {
     const until = Date.now() + patience
     if (!once) return await route.ask(words, { until, again: false })
-    session ??= text(await route.ask(["SESSION", "OPEN"], { until, again: true }))
+    session ??= await openSession(route, until)
     sequence++
     const reply = await route.ask(["SESSION", "ONCE", session, String(sequence), ...words], {
       until,
@@ -132,7 +132,11 @@ function isError(reply: RespValue, word: string): reply is RespValue & { readonl
   return reply.type === "error" && reply.value.startsWith(`${word} `)
 }
 
-function text(reply: RespValue): string {
+/** @throws NotDone, because the command that needs the session has not been sent, whatever became of SESSION OPEN */
+async function openSession(route: Route, until: number): Promise<string> {
+  const reply = await route.ask(["SESSION", "OPEN"], { until, again: true }).catch((error: unknown) => {
+    throw error instanceof OutcomeUnknown ? new NotDone(error.message) : error
+  })
   if (reply.type === "bulk") return reply.value
   throw new NotDone(`cannot open a session: ${JSON.stringify(reply)}`)
 }

@@ -7,7 +7,7 @@ import type { Command, MachineState, Request, RespValue, Session } from "../../p
 
 export const maxSessions = 1_000
 
-/** The longest reply that a session remembers, in bytes. */
+/** The longest reply that a session remembers, in bytes of JSON. */
 const maxRemembered = 1_000
 
 interface Answer {
@@ -64,14 +64,16 @@ function once(state: MachineState, { session: name, sequence, command }: Request
   if (sequence < session.sequence)
     return { state, result: error(`ERR session ${name} is already at sequence ${String(session.sequence)}`) }
   const done = sequence === session.sequence
-  const { state: after, result } = done && session.reply ? { state, result: session.reply } : execute(state, command)
+  const answer = done && session.reply ? { state, result: session.reply } : execute(state, command)
+  const { result } = answer
+  const after = done ? state : answer.state // a command that is rerun for its reply changes nothing
   const used: Session = { sequence, reply: isShort(result) ? result : null, used: state.applied }
   return { state: { ...after, sessions: { ...after.sessions, [name]: used } }, result }
 }
 
 /** Writes have short replies. Long replies are not worth storing, because they come from reads, which can safely be repeated. */
 function isShort(reply: RespValue): boolean {
-  return reply.type === "null" || (reply.type !== "array" && reply.value.length <= maxRemembered)
+  return JSON.stringify(reply).length <= maxRemembered
 }
 
 const command = z.object({ name: z.string(), args: z.array(z.string()) })
@@ -86,12 +88,14 @@ function parse(json: Json): Request | undefined {
   return parsed.success ? parsed.data : undefined
 }
 
+const usage = "ERR usage: SESSION OPEN or SESSION ONCE <session> <sequence> <command...>"
+
 export function toRequest(command: Command): Request | (RespValue & { type: "error" }) {
   if (command.name.toUpperCase() !== "SESSION") return { type: "plain", command }
   const [what = "", session, number, name, ...args] = command.args
   if (what.toUpperCase() === "OPEN" && command.args.length === 1) return { type: "open" }
   if (what.toUpperCase() !== "ONCE" || session === undefined || number === undefined || name === undefined)
-    return error("ERR usage: SESSION OPEN or SESSION ONCE <session> <sequence> <command...>")
-  if (!/^[1-9]\d{0,14}$/.test(number)) return error(`ERR sequence must be a positive integer, not '${number}'`)
+    return error(usage)
+  if (!/^[1-9]\d{0,14}$/.test(number)) return error(`${usage}; sequence must be a positive integer, not '${number}'`)
   return { type: "once", session, sequence: Number(number), command: { name, args } }
 }

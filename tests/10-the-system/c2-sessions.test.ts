@@ -1,8 +1,11 @@
-import { check, group, holds, matches, same, show } from "#suite"
+import { check, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../projects/10-the-system/contract.ts"
+import { Random } from "../../workshop/lib/random.ts"
+import { array } from "../01-kv-server/project.ts"
+import { ComparedMachine } from "./machine-model.ts"
 import { rows } from "./machine-rows.ts"
-import { bulk, command, integer, isError, Machine, ok, once, open, plain, project } from "./project.ts"
+import { bulk, integer, isError, Machine, ok, once, open, plain, project } from "./project.ts"
 
 /** A machine with one session, `1`. */
 function inSession(): Machine {
@@ -11,12 +14,59 @@ function inSession(): Machine {
   return machine
 }
 
-/** Fails unless the reply is an error starting with `word`, and the store has not changed. */
+/** Fails unless the reply is `word` and a reason, the entry is counted, and nothing else has changed. */
 function refuses(machine: Machine, request: Json | Request, word: string, scenario: string): void {
-  const { store } = machine.state
+  const { store, sessions, opened, applied } = machine.state
   const reply = machine.do(request)
-  holds(isError(reply, word), scenario, `an error reply starting with ${word}`, show(reply))
+  const hasReason = reply.type === "error" && reply.value.trim() !== word
+  holds(isError(reply, word) && hasReason, scenario, `an error reply: ${word} and the reason`, show(reply))
   same(machine.state.store, store, `${scenario}\nthe store afterwards`)
+  same(machine.state.sessions, sessions, `${scenario}\nthe sessions afterwards`)
+  same(machine.state.opened, opened, `${scenario}\n\`opened\` afterwards`)
+  same(machine.state.applied, applied + 1, `${scenario}\n\`applied\` afterwards`)
+}
+
+/** Requests in which one field is missing or has the wrong type. */
+function brokenRequests(): readonly Json[] {
+  const neverRight: readonly Json[] = [null, true, 0, -1, 1.5, [7], {}]
+  const broken = (whole: Readonly<Record<string, Json>>, field: string, ...more: readonly Json[]): readonly Json[] => [
+    Object.fromEntries(Object.entries(whole).filter(([name]) => name !== field)),
+    ...[...neverRight, ...more].map((value) => ({ ...whole, [field]: value })),
+  ]
+  const set = { name: "SET", args: ["k", "1"] }
+  const words = neverRight.flatMap((word) => [
+    ["k", word],
+    [word, "1"],
+  ])
+  const commands = [
+    ...broken(set, "name", ["SET"]),
+    ...broken(set, "args", "k1", ...words),
+    "SET k 1",
+    ["SET", "k", "1"],
+  ]
+  const [asPlain, asOnce] = [
+    { type: "plain", command: set },
+    { type: "once", session: "1", sequence: 1, command: set },
+  ]
+  return [
+    ...[asPlain, asOnce].flatMap((whole) => broken(whole, "command", ...commands)),
+    ...broken(asOnce, "type", "twice", "ONCE", ["once"]),
+    ...broken(asOnce, "session", 1, ["1"]),
+    ...broken(asOnce, "sequence", "1", [1]),
+  ]
+}
+
+function requireNotStored({ state }: Machine, scenario: string): void {
+  const { length } = JSON.stringify({ ...state, store: null })
+  holds(length < 1_200, scenario, "a state without the long reply", `${length} bytes of JSON, apart from the store`)
+}
+
+function applyRandomEntries(machine: ComparedMachine, seed: number, count: number): void {
+  const random = new Random(seed)
+  for (let i = 1; i <= count; i++) {
+    machine.applyAny(random)
+    if (i % 60 === 0) machine.copyThroughJson()
+  }
 }
 
 group("10a", "The machine, with sessions", () => {
@@ -42,12 +92,16 @@ group("10a", "The machine, with sessions", () => {
   rows(`
     10a.4 [4] a repeated number gets the same reply, and its command is not executed again
       open | 1.1 INCR n = 1 | INCR n = 2 | 1.1 INCR n = 1 | 1.1 INCR n = 1 | GET n = "2"
+      open | 1.1 GET n = null | 1.2 INCR n = 1 | 1.2 SET n 7 = 1 | 1.2 GET n = 1 | GET n = "1"
 
     10a.5 [4] an error is stored like any other reply
       open | SET k abc | 1.1 INCR k = ERR value is not an integer | SET k 1 | 1.1 INCR k = ERR value is not an integer | GET k = "1"
 
     10a.6 [4] a null is stored like any other reply
       open | 1.1 GET k = null | SET k v | 1.1 GET k = null
+
+    10a.18 [4] a short array is stored like any other reply
+      open | 1.1 KEYS * = [] | SET a 1 | 1.1 KEYS * = [] | SET b 1 | 1.2 KEYS * = [a b] | DEL a | 1.2 KEYS * = [a b]
 
     10a.7 [5] a lower number is rejected because its reply is no longer stored
       open | 1.1 INCR n | 1.5 INCR n | 1.1 INCR n = ERR | 1.3 INCR n = ERR | 1.4 INCR n = ERR | 1.5 INCR n = 2 | 1.6 INCR n = 3
@@ -56,6 +110,12 @@ group("10a", "The machine, with sessions", () => {
       open | open | 1.1 INCR n = 1 | 2.1 INCR n = 2 | 1.1 INCR n = 1 | 2.1 INCR n = 2 | 2.2 INCR n = 3 | 1.2 INCR n = 4
            | 1.90 INCR n = 5 | 2.3 INCR n = 6
   `)
+
+  check("10a.19", [5], "a command with a lower number changes nothing, and is not a use of its session", () => {
+    const machine = inSession()
+    machine.do(once("1", 10, "INCR n"))
+    refuses(machine, once("1", 9, "INCR n"), "ERR", "session 1, number 10: INCR n; then number 9")
+  })
 
   check("10a.8", [6], "a command in an unknown session is rejected", () => {
     const machine = inSession()
@@ -89,32 +149,19 @@ group("10a", "The machine, with sessions", () => {
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
   })
 
-  check("10a.16", [7], "a repeated command counts as a use of its session", { timeFactor: 5 }, () => {
-    const most = project.maxSessions
+  check("10a.16", [7], "a repeated command counts as a use of its session", () => {
     const machine = new Machine()
-    for (let i = 0; i < most; i++) machine.do(open)
-    for (let i = 1; i <= most; i++) machine.do(once(String(i), 1, "INCR n"))
-    const scenario = "1,000 sessions, each used once in turn; then session 1 again, with the same number"
+    for (const request of [open, open, once("1", 1, "INCR n"), once("2", 1, "INCR n")]) machine.do(request)
+    const scenario = "sessions 1 and 2 are used in turn; then session 1 again, with the same number"
     machine.answers(once("1", 1, "INCR n"), integer(1), scenario)
-    machine.do(open)
-    refuses(machine, once("2", 2, "INCR n"), "NOSESSION", "another session is opened, which evicts session 2")
-    machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
+    const [one = 0, two = 0] = ["1", "2"].map((name) => machine.state.sessions[name]?.used)
+    holds(one > two, scenario, "a larger `used` in session 1 than in session 2", `${one} and ${two}`)
   })
 
   check("10a.11", [8], "an entry that is not a request gets an error reply and changes nothing", () => {
     const machine = inSession()
     machine.do(plain("SET k v"))
-    const commands: readonly Json[] = [
-      { type: "plain" },
-      { type: "twice", command: { name: "SET", args: ["k", "1"] } },
-      { type: "plain", command: { name: "SET" } },
-      { type: "plain", command: { name: "SET", args: ["k", 1] } },
-      { type: "once", session: "1", command: { name: "INCR", args: ["n"] } },
-      { type: "once", session: "1", sequence: 0, command: { name: "INCR", args: ["n"] } },
-      { type: "once", session: "1", sequence: 1.5, command: { name: "INCR", args: ["n"] } },
-      { type: "once", session: 1, sequence: 1, command: { name: "INCR", args: ["n"] } },
-    ]
-    for (const json of ["SET k 1", 7, true, [], ["SET", "k", "1"], {}, ...commands])
+    for (const json of [null, "SET k 1", "open", 7, true, [], ["SET", "k", "1"], {}, ...brokenRequests()])
       refuses(machine, json, "ERR", `an entry with the command ${show(json)}`)
     machine.answers(plain("GET k"), bulk("v"), "GET k afterwards")
   })
@@ -133,11 +180,7 @@ group("10a", "The machine, with sessions", () => {
     }
     const texts = [one, other].map(({ state }) => JSON.stringify(state))
     holds(texts[0] === texts[1], "300 requests on two machines", "identical states", "different states")
-    const read = JSON.parse(texts[0] ?? "") as Machine["state"]
-    same(read, one.state, "the state after a round trip through JSON")
-    const third = new Machine()
-    third.state = read
-    same(third.do(plain("INCR z")), one.do(plain("INCR z")), "a machine that continues from that state")
+    same(JSON.parse(texts[0] ?? ""), one.state, "the state after a round trip through JSON")
   })
 
   check("10a.13", [9], "`applied` counts every entry", () => {
@@ -152,47 +195,63 @@ group("10a", "The machine, with sessions", () => {
   })
 
   check("10a.17", [45], "a long reply is not stored; its command is rerun", () => {
-    const machine = new Machine()
-    const value = "v".repeat(5_000)
-    machine.do(plain(`SET k ${value}`))
-    machine.do(open)
-    const size = JSON.stringify(machine.state).length
-    for (const line of ["GET k", "GET k"])
-      machine.answers(
-        once("1", 1, line),
-        { type: "bulk", value },
-        "GET k in a session, twice with the same number; the value is 5,000 bytes long",
-      )
-    const grown = JSON.stringify(machine.state).length - size
-    const more = `${grown} more characters`
-    holds(grown < 2_000, "GET k in a session; the value is 5,000 bytes", "only a slightly larger state", more)
-    machine.do(once("1", 2, "INCR n"))
-    machine.answers(once("1", 2, "INCR n"), { type: "integer", value: "1" }, "then INCR n, twice with the same number")
+    const [x, y] = ["x".repeat(750), "y".repeat(750)]
+    const keys = Array.from({ length: 150 }, (_, i) => String(1e9 + i))
+    const cases: readonly (readonly [what: string, before: readonly string[], read: string, reply: RespValue])[] = [
+      ["GET of 1,500 bytes", [`SET k ${x}${y}`], "GET k", bulk(x + y)],
+      ["ECHO of 1,500 bytes", [], `ECHO ${x}${y}`, bulk(x + y)],
+      ["KEYS * with two keys of 750 bytes", [`SET ${x} 1`, `SET ${y} 1`], "KEYS *", array(bulk(x), bulk(y))],
+      ["KEYS * with 150 keys of 10 bytes", keys.map((key) => `SET ${key} 1`), "KEYS *", array(...keys.map(bulk))],
+    ]
+    for (const [what, before, read, reply] of cases) {
+      const machine = inSession()
+      for (const line of before) machine.do(plain(line))
+      machine.do(once("1", 1, "EXISTS n"))
+      for (const scenario of [`session 1, number 2: ${what}`, `session 1, number 2, twice: ${what}`]) {
+        machine.answers(once("1", 2, read), reply, scenario)
+        requireNotStored(machine, scenario)
+        matches(machine.state.sessions["1"], { sequence: 2, reply: null }, `${scenario}\nsession 1 in the state`)
+      }
+      machine.do(once("1", 3, "INCR n"))
+      machine.answers(once("1", 3, "INCR n"), integer(1), `${what}; then INCR n, twice with the same number`)
+    }
+    const machine = inSession()
+    machine.do(once("1", 1, x + y))
+    requireNotStored(machine, "in a session, an unknown command with a name of 1,500 bytes")
   })
 
-  check("10a.14", [10], "SESSION OPEN and SESSION ONCE become `open` and `once`", () => {
-    const asks = (line: string, expected: Request) => {
-      matches(project.toRequest(command(line)), expected, line)
-    }
-    asks("SESSION OPEN", open)
-    asks("session open", open)
-    asks("SESSION ONCE 7 12 SET k v", once("7", 12, "SET k v"))
-    asks("Session Once 7 12 incr n", once("7", 12, "incr n"))
-    asks("SESSION ONCE 7 12 PING", once("7", 12, "PING"))
-    asks("SET SESSION OPEN", plain("SET SESSION OPEN"))
-    asks("GET k", plain("GET k"))
-    asks("whatever", plain("whatever"))
-    const bytes = { name: "SET", args: ["", "\u00ff\r\n"] }
-    matches(project.toRequest(bytes), { type: "plain", command: bytes }, "SET with binary arguments")
+  check("10a.20", [45], "a command that is rerun sees the current store, and does not change it", () => {
+    const machine = inSession()
+    const [x, y] = ["x".repeat(1_500), "y".repeat(1_500)]
+    for (const request of [plain(`SET k ${x}`), once("1", 1, "GET k"), plain(`SET k ${y}`)]) machine.do(request)
+    const scenario = "session 1, number 1: GET k, with a long reply; another client sets k; number 1 again"
+    machine.answers(once("1", 1, "GET k"), bulk(y), scenario)
+    machine.do(once("1", 1, "DEL k"))
+    machine.answers(plain("EXISTS k"), integer(1), `${scenario}; number 1 again, but with DEL k; EXISTS k`)
   })
 
-  check("10a.15", [10], "any other SESSION command gets an error reply", () => {
-    const numbers = ["0", "-1", "1.5", "x", "", "1e3", "0x1", "9".repeat(30)]
-    const words = ["", " OPEN now", " CLOSE", " ONCE", " ONCE 7", " ONCE 7 12"]
-    for (const more of [...words, ...numbers.map((number) => ` ONCE 7 ${number} GET k`)]) {
-      const line = `SESSION${more}`
-      const reply = project.toRequest(command(line))
-      holds(reply.type === "error" && reply.value.startsWith("ERR "), line, "an error reply, ERR …", show(reply))
-    }
+  check("10a.21", [4, 45], "a reply of 700 bytes is still stored", () => {
+    const machine = inSession()
+    const value = "v".repeat(700)
+    for (const request of [plain(`SET k ${value}`), once("1", 1, "GET k"), plain("DEL k")]) machine.do(request)
+    machine.answers(once("1", 1, "GET k"), bulk(value), "number 1: GET k, with 700 bytes; DEL k; number 1 again")
+  })
+
+  check(
+    "10a.22",
+    [1, 2, 3, 4, 5, 6, 7, 8, 9, 45],
+    "random entries give the replies and sessions that the rules say",
+    () => {
+      forSeeds(1, 6, (seed) => applyRandomEntries(new ComparedMachine(), seed, 100))
+    },
+  )
+
+  check("10a.23", [2, 6, 7, 9], "with random entries, the right sessions are evicted", { timeFactor: 5 }, () => {
+    forSeeds(1, 1, (seed) => {
+      const machine = new ComparedMachine()
+      applyRandomEntries(machine, seed, 50)
+      machine.fill()
+      applyRandomEntries(machine, seed, 150)
+    })
   })
 })

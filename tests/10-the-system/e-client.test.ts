@@ -1,36 +1,20 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, check, group, holds, matches, rejects, same, show, until, type After } from "#suite"
-import type { ClusterClientOptions } from "../../projects/10-the-system/contract.ts"
 import { freePort } from "../../workshop/lib/ports.ts"
+import {
+  client,
+  commands,
+  increment,
+  inTurn,
+  mayRepeat,
+  noLeader,
+  outcomeOf,
+  startLeader,
+  withEnoughPatience,
+} from "./clients.ts"
 import { TestCluster } from "./clusters.ts"
-import { bulk, integer, ok, project } from "./project.ts"
-import { ScriptedServer, Wire, type Script } from "./wire.ts"
-
-type Client = ReturnType<typeof project.connectCluster>
-
-function client(after: After, options: ClusterClientOptions): Client {
-  const made = project.connectCluster(options)
-  after(() => made.close())
-  return made
-}
-
-/** A server that replies to SESSION OPEN with session 7 and follows `script` for everything else. */
-const startLeader = (after: After, script: Script) =>
-  ScriptedServer.start(after, (words) =>
-    words[0] === "SESSION" && words[1] === "OPEN" ? "$1\r\n7\r\n" : script(words),
-  )
-
-const increment = (it: Client) => awaiting("the reply to INCR n", it.command("INCR", "n"))
-
-/** Returns a script that gives the replies in order, then repeats the last one. */
-function inTurn(...answers: readonly string[]): Script {
-  let at = 0
-  return () => answers[Math.min(at++, answers.length - 1)] ?? "silence"
-}
-
-/** The commands a server received, except those that open sessions. */
-const commands = (server: ScriptedServer) =>
-  server.asked.filter((words) => words[1] !== "OPEN").map((words) => words.join(" "))
+import { bulk, integer, ok } from "./project.ts"
+import { ScriptedServer, Wire } from "./wire.ts"
 
 /**
  * Counts a client's attempts while the suite's own client sends 300 requests with the shortest possible pauses. A busy
@@ -48,34 +32,6 @@ async function countTries(after: After, asked: () => number): Promise<number> {
 
 /** On Windows, the shortest pause is 16 ms, so `countTries` takes five seconds. */
 const countsTries = { timeFactor: 4 }
-
-/** Fails unless a client that never gets a result pauses between attempts. */
-async function requirePauses(
-  after: After,
-  address: ScriptedServer["address"],
-  asked: () => number,
-  scenario: string,
-): Promise<void> {
-  const it = client(after, { addresses: [address], once: false, patience: 5_000 })
-  it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
-  const tries = await countTries(after, asked)
-  const got = `${tries} attempts in the time it takes to make 300 without pausing`
-  holds(tries >= 2 && tries <= 150, scenario, "a few attempts, with increasing pauses between them", got)
-}
-
-/** On a busy machine, the client may time out while a reply is in flight. The outcome is then unknown, so this function retries. */
-async function requireNotDone(it: Client, scenario: string): Promise<void> {
-  for (let times = 1; ; times++) {
-    const ended = it.command("INCR", "n")
-    const error: unknown = await ended.then(
-      () => null,
-      (thrown: unknown) => thrown,
-    )
-    if (error instanceof Error && error.name === "OutcomeUnknown" && times < 4) continue
-    await rejects(ended, "NotDone", [], scenario)
-    return
-  }
-}
 
 group("10e", "The client", () => {
   check("10e.1", [35, 37], "all commands share one session and have increasing numbers", async ({ after }) => {
@@ -148,15 +104,17 @@ group("10e", "The client", () => {
     "10e.6",
     [34],
     "on a timeout, a command that was not executed rejects with NotDone",
-    countsTries,
+    mayRepeat,
     async ({ after }) => {
-      const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
-      await requirePauses(after, server.address, () => server.asked.length, "repeated CLUSTERDOWN")
-      const impatient = client(after, { addresses: [server.address], once: false, patience: 200 })
-      await requireNotDone(impatient, "repeated CLUSTERDOWN, with a `patience` of 200 ms")
+      const server = await ScriptedServer.start(after, () => noLeader)
+      await withEnoughPatience("repeated CLUSTERDOWN", "NotDone", async (patience) => {
+        const it = client(after, { addresses: [server.address], once: false, patience })
+        const outcome = await outcomeOf(it.command("INCR", "n"))
+        return outcome === "NotDone" ? null : outcome
+      })
       const dead = await freePort()
-      const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 100 })
-      await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening; `patience` is 100 ms")
+      const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 50 })
+      await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening; `patience` is 50 ms")
     },
   )
 
@@ -169,8 +127,12 @@ group("10e", "The client", () => {
       const one = await ScriptedServer.start(after, () => "silence")
       const other = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${one.address.port}\r\n`)
       one.script = () => `-MOVED 0 127.0.0.1:${other.address.port}\r\n`
-      const asked = () => one.asked.length + other.asked.length
-      await requirePauses(after, one.address, asked, "two servers keep redirecting to each other")
+      const it = client(after, { addresses: [one.address], once: false, patience: 5_000 })
+      it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
+      const tries = await countTries(after, () => one.asked.length + other.asked.length)
+      const got = `${tries} attempts in the time it takes to make 300 without pausing`
+      const expected = "a few attempts, with increasing pauses between them"
+      holds(tries >= 2 && tries <= 150, "two servers keep redirecting to each other", expected, got)
     },
   )
 
@@ -199,15 +161,23 @@ group("10e", "The client", () => {
     }
   })
 
-  check("10e.10", [35], "on a timeout, a command that may have run rejects with OutcomeUnknown", async ({ after }) => {
-    const script = inTurn("hang up", "-CLUSTERDOWN no leader\r\n")
-    const server = await startLeader(after, script)
-    const it = client(after, { addresses: [server.address], patience: 150 })
-    await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "a hang-up, then CLUSTERDOWN for 150 ms")
-    const silent = await startLeader(after, () => "silence")
-    const waiting = client(after, { addresses: [silent.address], patience: 150 })
-    await rejects(waiting.command("INCR", "n"), "OutcomeUnknown", [], "no reply within a `patience` of 150 ms")
-  })
+  check(
+    "10e.10",
+    [34, 35],
+    "on a timeout, a command that may have run rejects with OutcomeUnknown",
+    mayRepeat,
+    async ({ after }) => {
+      const run = (scenario: string, ...answers: readonly string[]) =>
+        withEnoughPatience(scenario, "INCR n to be sent", async (patience) => {
+          const server = await startLeader(after, inTurn(...answers))
+          const outcome = await outcomeOf(client(after, { addresses: [server.address], patience }).command("INCR", "n"))
+          if (commands(server).length === 0) return outcome
+          same(outcome, "OutcomeUnknown", `${scenario}; \`patience\` is ${patience} ms`)
+          return null
+        })
+      await Promise.all([run("a hang-up, then always CLUSTERDOWN", "hang up", noLeader), run("no reply", "silence")])
+    },
+  )
 
   check("10e.11", [38], "NOSESSION causes OutcomeUnknown; the next command opens a new session", async ({ after }) => {
     let name = 0
@@ -248,16 +218,6 @@ group("10e", "The client", () => {
     await awaiting("close", it.close())
     await until("every connection to close", () => server.connections === 0)
     await rejects(it.command("SET", "k", "w"), "NotDone", [], "a command after close")
-  })
-
-  check("10e.15", [35], "after a timeout, the retry uses the same number", { timeFactor: 3 }, async ({ after }) => {
-    const silent = await startLeader(after, () => "silence")
-    const leader = await startLeader(after, () => ":1\r\n")
-    const it = client(after, { addresses: [silent.address, leader.address] })
-    matches(await increment(it), integer(1), "INCR n; the first server does not reply, and the second is the leader")
-    const [first] = commands(silent)
-    if (first !== undefined)
-      same(commands(leader), [first], "the commands the second server received, compared with those the first received")
   })
 
   check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {

@@ -27,8 +27,8 @@ export class ScriptedServer {
   script: Script
   readonly #server: Listener
 
-  static async start(after: After, script: Script): Promise<ScriptedServer> {
-    const server = await listen(after, 0, (socket) => scripted.#serve(socket))
+  static async start(after: After, script: Script, port = 0): Promise<ScriptedServer> {
+    const server = await listen(after, port, (socket) => scripted.#serve(socket))
     const scripted: ScriptedServer = new ScriptedServer(server, script)
     return scripted
   }
@@ -45,6 +45,11 @@ export class ScriptedServer {
   /** How many connections are open. */
   get connections(): number {
     return this.#server.sockets.filter(({ closed }) => !closed).length
+  }
+
+  /** Ends all connections and stops listening. */
+  close(): Promise<void> {
+    return this.#server.close()
   }
 
   #serve(socket: Socket): void {

@@ -38,12 +38,16 @@ export class Connections {
     const name = nameOf(address)
     const connection = this.#open.get(name) ?? connect(address)
     this.#open.set(name, connection)
+    let isConnected = false
     try {
-      return { type: "reply", reply: await before(until, (await connection).command(...words)) }
+      const open = await before(until, connection) // a machine that is switched off does not even refuse
+      isConnected = true
+      return { type: "reply", reply: await before(until, open.command(...words)) }
     } catch (error) {
       void this.#drop(name) // a late reply must not be taken for the next command's
       const why = `${name}: ${error instanceof Error ? error.message : String(error)}`
-      return { type: error instanceof Error && error.name === "NotConnected" ? "not-sent" : "no-reply", why }
+      const isSent = isConnected && !(error instanceof Error && error.name === "NotConnected")
+      return { type: isSent ? "no-reply" : "not-sent", why }
     }
   }
 

@@ -1,0 +1,56 @@
+/** What the core's commands must return, for comparison with the state machines of projects 1 and 10. */
+import { holds, matches, show } from "#suite"
+import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
+import { array, bulk, integer, nothing, simple } from "./project.ts"
+
+export const error = (start: string): RespValue => ({ type: "error", value: start })
+
+/** Fails unless the reply is the expected one. An error reply only has to start with the expected text. */
+export function requireReply(got: RespValue, expected: RespValue, scenario: string): void {
+  if (expected.type !== "error") return matches(got, expected, scenario)
+  const isRight = got.type === "error" && got.value.startsWith(expected.value)
+  holds(isRight, scenario, `an error reply starting with ${show(expected.value)}`, show(got))
+}
+
+/** It expects the right number of arguments, small integers, and no pattern but `*`. */
+export class StoreModel {
+  readonly #values = new Map<string, string>()
+
+  do({ name, args }: Command): RespValue {
+    const [key = "", first = "", second = ""] = args
+    const values = this.#values
+    const value = values.get(key)
+    switch (name.toUpperCase()) {
+      case "ECHO":
+        return bulk(key)
+      case "GET":
+        return value === undefined ? nothing : bulk(value)
+      case "SET":
+        values.set(key, first)
+        return simple("OK")
+      case "DEL":
+        return integer(args.filter((each) => values.delete(each)).length)
+      case "EXISTS":
+        return integer(args.filter((each) => values.has(each)).length)
+      case "INCR":
+        return this.#add(key, "1")
+      case "INCRBY":
+        return this.#add(key, first)
+      case "CAS":
+        if (value === first) values.set(key, second)
+        return integer(value === first ? 1 : 0)
+      case "KEYS":
+        return array(...[...values.keys()].toSorted().map(bulk))
+      default:
+        return error("ERR unknown command")
+    }
+  }
+
+  #add(key: string, by: string): RespValue {
+    const terms = [this.#values.get(key) ?? "0", by]
+    if (!terms.every((term) => /^-?\d+$/.test(term))) return error("ERR value is not an integer or out of range")
+    const sum = Number(terms[0]) + Number(terms[1])
+    this.#values.set(key, String(sum))
+    return integer(sum)
+  }
+}
