@@ -13,6 +13,8 @@ export const maxInFlight = 1_048_576
 const worthSending = 65_536
 /** The maximum number of entries in one message. */
 const maxBatch = 500
+/** The maximum size of a message with several entries, which must fit in a frame. */
+const maxMessage = 4 * 1_048_576
 
 /**
  * Section 10.2.1 of the dissertation: a leader need not wait for a reply before sending more entries. Project 5 keeps
@@ -95,11 +97,12 @@ function sendMore(node: FullNode, to: ServerId): Change<FullNode, FullEffect> | 
   }
 }
 
-/** Takes entries from the front until they total `enough` characters. Always takes at least one entry. */
+/** Takes entries from the front until they total `enough` characters, but no more than fit in a message. Always takes one. */
 function batch(entries: readonly Entry[], enough = worthSending): readonly Entry[] {
   let bytes = 0
   const end = entries.findIndex((entry) => (bytes += bytesOf([entry])) >= enough)
-  return end === -1 ? entries : entries.slice(0, end + 1)
+  if (end === -1) return entries
+  return entries.slice(0, end > 0 && bytes > maxMessage ? end : end + 1)
 }
 
 /** The size, in characters, of the entries sent to `peer` but not yet acknowledged. */

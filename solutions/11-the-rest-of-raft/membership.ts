@@ -1,7 +1,12 @@
 import { others } from "#03-planning"
 import { appendNewCommand, lastIndex, termAt } from "#04-the-log"
 import type { Change, Index, ServerId } from "../../projects/03-planning/contract.ts"
-import type { ChangeMembership, FullEffect, FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type {
+  ChangeMembership,
+  Configuration,
+  FullEffect,
+  FullNode,
+} from "../../projects/11-the-rest-of-raft/contract.ts"
 import { configurationAt, isStill, latest } from "../../projects/11-the-rest-of-raft/given/configuration.ts"
 import type { Part } from "../../projects/11-the-rest-of-raft/given/parts.ts"
 
@@ -12,14 +17,17 @@ export const membership: Part<ChangeMembership> = {
   name: "membership",
   guards: {
     /**
-     * A server with no vote in the committed configuration never starts an election: it was removed or has yet to be
-     * added. Until its removal is committed, however, a server may be the only one that can lead (dissertation,
+     * A server with no vote never starts an election: it was removed or has yet to be added.
+     * Until its removal is committed, however, a server may be the only one that can lead (dissertation,
      * 4.2.2), because its log has the removal entry and the voters' logs may not.
      */
-    noVote: ({ id, voters, oldVoters, configured, commitIndex }, { type }) => {
+    noVote: (node, { type }) => {
       if (type !== "electionTimeout" && type !== "TimeoutNow") return undefined
-      const isSettled = configured.index <= commitIndex
-      return isSettled && !voters.includes(id) && !oldVoters.includes(id) ? { stop: true } : undefined
+      const { id, configured, commitIndex } = node
+      if (hasVote(node, id)) return undefined
+      const isLeaving =
+        configured.index > commitIndex && hasVote(configurationAt(node, configured.index - 1).configuration, id)
+      return isLeaving ? undefined : { stop: true }
     },
   },
   handlers: {
@@ -33,6 +41,10 @@ export const membership: Part<ChangeMembership> = {
     },
   },
   rules: { followLog, trackServers, enterJoint, leaveJoint, giveUpChange },
+}
+
+function hasVote({ voters, oldVoters }: Configuration, id: ServerId): boolean {
+  return voters.includes(id) || oldVoters.includes(id)
 }
 
 function whyNot(node: FullNode, voters: readonly ServerId[]): string | undefined {

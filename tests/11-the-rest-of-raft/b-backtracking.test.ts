@@ -75,6 +75,12 @@ group("11b", "Fast backtracking", () => {
     11b.14 [8 9] a refusal without a conflict still makes the leader backtrack
       log 1 1 2 2 4 4 4 4, elected | success false then heartbeatTimeout | prevLogIndex n2 <= 7
 
+    11b.21 [9] each refusal is answered with a single message, and a refusal from an older term with none
+      log 1 1 2 2 4 4 4 4, elected
+        | success false, conflict 4/null or success false, conflict 1/null or success false, conflict 3/2 | messages n2 = 1
+      log 1 1 2 2 4 4 4 4, elected | success false, conflict 8/null or success false, conflict 8/3 | messages n2 = 1
+      log 1 1 2 2 4 4 4 4, elected | success false, term 5, conflict 1/null | effects none, unchanged
+
     11b.15 [9] a refusal affects only the follower that sent it, and only a leader reacts to it
       log 1 1 2 2 4 4 4 4, elected
         | success false, from n2 n9, conflict 1/null then heartbeatTimeout | prevLogIndex n3 >= 8, peers n2 n3
@@ -91,7 +97,14 @@ group("11b", "Fast backtracking", () => {
                                | AppendEntries to n2 prevLogIndex 6, no InstallSnapshot
   `)
 
-  check("11b.16", [9], "backtracking over thousands of entries from a few terms takes only a few messages", () => {
+  rowsWith(["backtracking", "membership"])(`
+    11b.22 [9] the leader also skips for a server that is not yet a voter
+      leads 4, voters n1 n2 n3 or leads 4, voters n1
+        | 5x propose then changeMembership n1 n2 n4  |
+        | success false, from n4, conflict 3/null    | prevLogIndex n4 <= 2
+  `)
+
+  check("11b.16", [7, 9], "backtracking over thousands of entries from a few terms takes only a few messages", () => {
     const times = (term: Term, n: number): readonly Term[] => Array.from({ length: n }, () => term)
     const far = [...times(1, 10), ...times(4, 2990)]
     const atMost = (most: number, mine: readonly Term[], theirs: readonly Term[], what: string): void => {

@@ -1,4 +1,4 @@
-import { exactly, isEqual, matches } from "#suite"
+import { exactly, isEqual, matches, rethrow } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../projects/03-planning/contract.ts"
 import type { FullEffect, FullMessage, FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { endOf, requestVote, sent, sentOf } from "../raft/build.ts"
@@ -21,7 +21,11 @@ export function claim(scene: Scene, [name, values]: Phrase): void {
     const state = cluster.node(id)
     const place = { ...scene, id, state, old: before.find((node) => node.id === id) ?? state }
     const [what, got, expected] = claimOn(place, phrase)
-    matches(got, expected, `${cluster.story()}\n${cluster.describeNow(id)}\n${id}: ${what}`)
+    try {
+      matches(got, expected, `${id}: ${what}`)
+    } catch (failure) {
+      rethrow(failure, `${cluster.story()}\n${cluster.describeNow(id)}`) // formatted only now, since that is slow
+    }
   }
 }
 
@@ -201,6 +205,11 @@ const claims: Readonly<Record<string, Check>> = {
     const parts = sentOf(effects, "InstallSnapshot", id)
     const got = [...new Set(parts.map(({ offset }) => offset))]
     return [`where the parts for ${id} start`, got, offsets.map(natural)]
+  },
+  /** `parts n2 1`: n2 is sent at most one part. */
+  parts: ({ effects }, [id, most]) => {
+    const { length } = sentOf(effects, "InstallSnapshot", id)
+    return fact(`the number of parts sent to ${id}`, length <= natural(most), `at most ${most}`, length)
   },
 
   // ---- Chapter 4.

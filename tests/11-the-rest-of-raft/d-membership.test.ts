@@ -56,7 +56,7 @@ group("11d", "Starting a change", () => {
               | success 3, from n2 n3                 | configurations 2
 
     11d.9 [20] a change is declined if the list of voters is empty or contains a duplicate
-      leads 3 | changeMembership or changeMembership n1 n2 n2 | declined, configurations 0
+      leads 3 | changeMembership or changeMembership n1 n2 n2 or changeMembership n2 n1 n2 | declined, configurations 0
 
     11d.10 [25] a leader sends messages only to voters and to servers about to become voters
       leads 5, voters n1 n2 n3 | heartbeatTimeout                                | AppendEntries to n2 n3
@@ -205,16 +205,17 @@ group("11d", "Two majorities", () => {
 
   schedules(`
     11d.25 [18 19 20 21 22 23 24 25 27 28] random schedules with membership changes
-      1-60 | voters 3, spare 2, steps 250, chapters membership
+      1-60  | voters 3, spare 2, steps 250, chapters membership
+      61-69 | voters 1, spare 2, steps 200, chapters membership
   `)
 })
 
 group("11d", "Starting an election", () => {
   rowsWith(["membership"])(`
-    11d.26 [27] a server that is not a voter in the committed configuration never starts an election
+    11d.26 [27] a server that is not a voter never starts an election
       leads 4, voters n1 n2 n3 | n4 timeout | n4 follower, n4 currentTerm 0, no RequestVote
 
-    11d.27 [27] a non-voter does not start an election even after a crash
+    11d.27 [27] a server that knows that its removal is committed does not start an election
       configured 3, voters n1 n2
         | elect then 2x beat then n3 AppendEntries, from n1, prevLog 2/1, leaderCommit 2 | n3 commitIndex 2
         | lose then n3 timeout                                                           | n3 follower, no RequestVote

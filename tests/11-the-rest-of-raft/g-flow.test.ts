@@ -1,11 +1,14 @@
 import { check, group, holds, same } from "#suite"
-import { endOf } from "../raft/build.ts"
+import type { Json, ServerId } from "../../projects/03-planning/contract.ts"
+import type { FullEffect } from "../../projects/11-the-rest-of-raft/contract.ts"
+import { accepted, endOf, logOf, sentOf } from "../raft/build.ts"
 import { sizeOf } from "./claims.ts"
+import { FullCluster } from "./full-cluster.ts"
 import { commandOf } from "./notation.ts"
-import { project } from "./project.ts"
+import { project, stepWith } from "./project.ts"
 import { rowsWith, rowWith } from "./rows.ts"
 import { schedules } from "./schedule.ts"
-import { led } from "./starts.ts"
+import { led, savedAs, startOf } from "./starts.ts"
 
 group("11g", "Pipelining", () => {
   rowsWith(["flow"])(`
@@ -14,11 +17,11 @@ group("11g", "Pipelining", () => {
                              | propose 40000 then propose 40000 | sent n2 = 6
 
     11g.2 [47] 500 small entries are sent without waiting for a reply
-      log 1 2, flowing n2 n3 | 500x propose | sent n2 = 503
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | 500x propose | sent n2 = 503
 
     11g.3 [47] smaller batches are held back until a reply arrives
-      log 1 2, flowing n2 n3 | 490x propose then propose 40000 | loaded n2 = 0
-                             | success 3 then heartbeatTimeout | sent n2 >= 4
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | 490x propose then propose 40000 | loaded n2 = 0
+                                              | success 3 then heartbeatTimeout | sent n2 >= 4
 
     11g.4 [47] each follower is treated separately: one is sent several messages while another waits
       log 1 2, flowing n2 | 5x propose 70000                                            | sent n2 = 8, loaded n3 <= 1
@@ -34,10 +37,28 @@ group("11g", "Pipelining", () => {
                              | success false then 5x propose 70000 | loaded n2 <= 1
                              | propose 70000                       | sent n3 = 10
 
+    11g.19 [48] each refusal is answered with at most one message
+      log 1 2, flowing n2 n3 | 5x propose 70000 |
+                             | success false    | loaded n2 <= 1
+                             | 4x success false | loaded n2 <= 4
+
     11g.7 [48] after a successful reply, a follower is sent several messages at a time again
       log 1 2, flowing n2 n3 | propose 70000 then success false then heartbeatTimeout |
                              | success 3 then 4x propose 70000 then heartbeatTimeout  | loaded n2 >= 3, sent n2 = 8
   `)
+
+  check("11g.20", [47], "a success does not make this chapter resend the entries that are still in flight", () => {
+    const cluster = startOf(["flow"], "log 1 2, flowing n2 n3")
+    for (let i = 0; i < 4; i++) cluster.propose("n1", commandOf(70_000))
+    for (const matchIndex of [4, 5, 5, 3]) {
+      const [before, success] = [cluster.node("n1"), accepted("n2", "n1", 6, matchIndex)]
+      // Project 5 may move `nextIndex` back by itself, and then the entries are sent again.
+      const alone = stepWith([])(before, success)
+      const isKept = alone.state.nextIndex["n2"] === before.nextIndex["n2"] && sizeTo("n2", [alone.effects]) === 0
+      const size = sizeTo("n2", [cluster.handle("n1", success)])
+      if (isKept) same(size, 0, `${cluster.story()}\nall entries were sent already: the characters sent to n2 again`)
+    }
+  })
 
   check("11g.15", [47], "a follower that is far behind is sent everything once a matching entry is found", () => {
     // Each term starts at a message boundary, assuming messages have 100 entries until the follower's log is known, and 500 after that.
@@ -53,7 +74,7 @@ group("11g", "Bounds", () => {
       log 1 2, flowing n2 n3 | 20x propose 100000 | characters n2 <= 1214112, characters n2 >= 883040
 
     11g.9 [49] many small entries are also limited by maxInFlight
-      log 1 2, flowing n2 n3 | 700x propose 2000 | characters n2 <= 1179648, characters n2 >= 917504
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | 700x propose 2000 | characters n2 <= 1179648, characters n2 >= 917504
 
     11g.10 [49] a follower that has reached the limit still receives heartbeats, but without entries
       log 1 2, flowing n2 n3 | 20x propose 100000  |
@@ -68,8 +89,10 @@ group("11g", "Bounds", () => {
         | 5x propose 100000                                                            | sent n3 = 30
 
     11g.17 [49] a server that is down is not sent the same entries with every heartbeat
-      elected | 80x propose 30000     |
-              | 100x heartbeatTimeout | messages n2 >= 100, characters n2 <= 2162688
+      voters n1 n2 n3, elected | 80x propose 30000     |
+                               | 100x heartbeatTimeout | messages n2 >= 100, characters n2 <= 2162688
+      log 1 2, flowing n2 n3 | propose 70000 then propose 30000 or propose 70000 then success false |
+                             | 20x heartbeatTimeout | messages n2 >= 20, loaded n2 <= 10
 
     11g.12 [49] after an acknowledgement, more entries are sent
       log 1 2, flowing n2 n3 | 20x propose 100000                                 | sent n2 <= 15
@@ -108,6 +131,66 @@ group("11g", "Bounds", () => {
     same(ends, [131, 131, 131], `${cluster.story()}\nthe ends of all logs`)
   })
 
+  check("11g.21", [47, 49], "sizes are in characters of JSON, whatever the commands are", () => {
+    for (const [what, command] of Object.entries(commandsOf(40_000))) {
+      const cluster = startOf(["flow"], "log 1 2, flowing n2 n3")
+      const propose = (count: number) =>
+        sizeTo(
+          "n2",
+          Array.from({ length: count }, () => cluster.propose("n1", command)),
+        )
+      const scenario = `one entry is in flight to n2. Each command is ${what}, about 40,000 characters as JSON`
+      same(propose(1), 0, `${scenario}\nthe characters sent to n2 after one command`)
+      const two = propose(1)
+      holds(two >= 65_536, `${scenario}\nafter the second command`, "both are sent", `${two} characters are sent`)
+      const all = two + propose(30)
+      const expected = "about maxInFlight characters are sent"
+      holds(all > 900_000 && all < 1_200_000, `${scenario}\nafter 32 commands`, expected, `${all} characters are sent`)
+    }
+  })
+
+  check("11g.22", [47, 49], "if many commands arrive in one step, they are sent at once, up to maxInFlight", () => {
+    for (const [count, length, least, most] of [
+      [1_600, 30, 45_000, 48_100],
+      [6, 70_000, 420_000, 420_100],
+      [40, 70_000, 900_000, 2_200_000],
+    ] as const) {
+      const cluster = startOf(["flow"], "log 1 2, flowing n2 n3")
+      const commands = Array.from({ length: count }, () => commandOf(length))
+      const size = sizeTo("n2", [cluster.handle("n1", { type: "proposeAll", commands })])
+      const scenario = `one entry is in flight to n2; a proposeAll appends ${count} entries of ${length} characters`
+      holds(size >= least && size <= most, scenario, `${least} to ${most} characters are sent to n2`, String(size))
+    }
+  })
+
+  check("11g.23", [49, 64], "an entry of any length is sent, and messages after a refusal also fit in a frame", () => {
+    // JSON needs six characters for a control character.
+    const [long, longest] = ["x".repeat(900_000), "\u0001".repeat(750_000)]
+    const entries = [long, longest, long, long, long, long, long].map((command) => ({ term: 1, command }))
+    const saved = { n1: savedAs({ log: { ...logOf(), entries } }), n2: savedAs() }
+    const cluster = new FullCluster(["n1", "n2"], { step: stepWith(["flow"]), saved })
+    const scenario = "a new leader has six entries of 900,000 characters and, as entry 2, one of 4,500,000; n2 has none"
+    cluster.timeout("n1")
+    for (let turn = 0; turn < 200 && endOf(cluster.node("n2").log) < entries.length; turn++) {
+      const [message] = cluster.inFlight
+      if (!message) cluster.heartbeat("n1")
+      const sizes =
+        message?.type === "AppendEntries" ? message.entries.map(({ command }) => (command === long ? 0.9 : 4.5)) : []
+      const fits = sizes.length === 1 || sizes.reduce((sum, size) => sum + size, 0) < 4.1
+      holds(fits, scenario, "at most 4 Mi characters in a message with several entries", `${sizes.join(" + ")} million`)
+      cluster.deliver()
+    }
+    same(endOf(cluster.node("n2").log), entries.length, `${scenario}\nthe end of n2's log, after many heartbeats`)
+  })
+
+  rowsWith(["flow", "membership"])(`
+    11g.24 [47 49] a server that is not yet a voter is treated like any other follower
+      leads 5, voters n1 n2 n3 or leads 5, voters n1
+        | cut n5 then changeMembership n1 n4 n5 then 6x beat | configurations 0, n4 end 2
+        | 3x propose 70000                                   | sent n4 = 5
+        | 20x propose 100000 then 3x heartbeatTimeout        | characters n4 <= 1004112
+  `)
+
   rowsWith(["flow", "snapshots"])(`
     11g.14 [47 49] pipelining works in a compacted log, even if entries in flight were removed
       log (5/2) 3 4, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
@@ -120,5 +203,19 @@ group("11g", "Bounds", () => {
     11g.16 [47 48] random schedules, together with backtracking and snapshots
       11700-11705 | voters 3, steps 150, chapters flow
       11706-11711 | voters 3, steps 150, chapters flow backtracking snapshots
+      11712       | voters 1, steps 100, chapters flow
   `)
 })
+
+/** Commands that have about `length` characters as JSON, but a very different number of bytes, items or own characters. */
+function commandsOf(length: number): Readonly<Record<string, Json>> {
+  return {
+    "a string of snowmen": "☃".repeat(length),
+    "a string of quotation marks": '"'.repeat(length / 2),
+    "an object with an array": { type: "plain", words: ["SET", "x".repeat(length)] },
+  }
+}
+
+/** The size of the entries that some steps send to a server. */
+const sizeTo = (id: ServerId, steps: readonly (readonly FullEffect[])[]): number =>
+  sentOf(steps.flat(), "AppendEntries", id).reduce((size, message) => size + sizeOf(message), 0)

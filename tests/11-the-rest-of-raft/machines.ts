@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util"
 import { show } from "#suite"
 import type { Index, Json, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import type {
@@ -111,7 +112,7 @@ export class Machines {
     const commands = this.#contents(id, snapshot)
     const { configuration, lastIncludedIndex } = snapshot
     const last = commands.findLast(isConfiguration)
-    if (last && show(votersOf(last)) !== show(votersOf(configuration)))
+    if (last && !isDeepStrictEqual(votersOf(last), votersOf(configuration)))
       broken(
         "A snapshot has the configuration that was in force after its last entry (section 7)",
         `${id} restored a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to that index is ${show(last)}`,
@@ -145,6 +146,14 @@ export class Machines {
  * bytes than characters.
  */
 export function textOf(name: string, length: number): string {
+  if (lastText.name !== name || lastText.text.length !== length) lastText = { name, text: newText(name, length) }
+  return lastText.text
+}
+
+/** Many rows in a row ask for the same long text. */
+let lastText = { name: "", text: "" }
+
+function newText(name: string, length: number): string {
   const words: string[] = []
   for (let size = 0, i = 0; size < length; i++) {
     const word = `${name} ${i} é☃; `
@@ -168,10 +177,13 @@ function checkPart({ data, configuration, ...place }: Snapshot, message: Install
   const isSameSnapshot = lastIncludedIndex === place.lastIncludedIndex && lastIncludedTerm === place.lastIncludedTerm
   const wrong = [
     !isSameSnapshot && "lastIncludedIndex and lastIncludedTerm do not match its snapshot",
-    show(votersOf(message.configuration)) !== show(votersOf(configuration)) &&
+    !isDeepStrictEqual(votersOf(message.configuration), votersOf(configuration)) &&
       "the configuration is not the snapshot's",
     data.slice(offset, end) !== part && "its data differs from the snapshot at this offset",
     part.length > maxPart && `it has more than ${maxPart} characters`,
+    part.length < maxPart / 4 &&
+      end < data.length &&
+      `it has fewer than ${maxPart / 4} characters, although more are left`,
     done && end !== data.length && "it has `done` set but is not the last part",
   ].find((fault) => fault !== false)
   if (wrong === undefined) return

@@ -7,10 +7,11 @@ import { checksOf, reader } from "../raft/rows.ts"
 import { eventsOf, leadersOf, longHistory, recover, someCommand, type Kind } from "../raft/schedule.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { FullCluster, timeOutFirst } from "./full-cluster.ts"
-import { configurationOf } from "./configurations.ts"
+import { configurationUpTo } from "./configurations.ts"
 import { configurationFor } from "./every-configuration.ts"
-import { project, stepWith } from "./project.ts"
+import { project } from "./project.ts"
 import { savedAs } from "./starts.ts"
+import { checkedStepWith } from "./step-rules.ts"
 
 export interface FullSchedule {
   readonly seed: number
@@ -56,8 +57,14 @@ export function runFullSchedule(schedule: FullSchedule): void {
   const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
   const random = new Random(seed)
   const names = servers(voters + spare)
-  const saved = savedAtStart(seed, servers(voters), names)
-  const cluster = new FullCluster(names, { step: stepWith(chapters), voters: servers(voters), saved, snapshotLength })
+  const saved =
+    seed % 10 === 0 ? savedAfterLongHistory(servers(voters), chapters) : savedAtStart(seed, servers(voters), names)
+  const cluster = new FullCluster(names, {
+    step: checkedStepWith(chapters),
+    voters: servers(voters),
+    saved,
+    snapshotLength,
+  })
   const next = eventsOf(cluster, random, kindsOf(cluster, random, new Set(chapters)))
   for (let step = 0; step < steps; step++) next(step)
   recover(
@@ -73,14 +80,19 @@ function savedAtStart(
   voters: readonly ServerId[],
   all: readonly ServerId[],
 ): Readonly<Record<ServerId, Saved>> {
-  if (seed % 10 === 0) return savedAfterLongHistory(voters)
   const saved = savedAs({ currentTerm: 0, ...configurationFor(seed, voters) })
   return Object.fromEntries(all.map((id) => [id, saved]))
 }
 
-/** The servers' saved states after thousands of terms and commands. The last server was down the whole time. */
-function savedAfterLongHistory(voters: readonly ServerId[]): Readonly<Record<ServerId, Saved>> {
-  const { currentTerm, log } = longHistory(2_000)
+/**
+ * The servers' saved states after many terms and commands. The last server was down the whole time. Without chapter 2, it refuses
+ * one message for each entry. With thousands of entries, correct code would then come close to the time limit.
+ */
+function savedAfterLongHistory(
+  voters: readonly ServerId[],
+  chapters: readonly Chapter[],
+): Readonly<Record<ServerId, Saved>> {
+  const { currentTerm, log } = longHistory(chapters.includes("backtracking") ? 2_000 : 250)
   const first = project.firstSaved(voters)
   return Object.fromEntries(voters.slice(0, -1).map((id) => [id, { ...first, currentTerm, log }]))
 }
@@ -151,7 +163,7 @@ function acceptsProposal(cluster: FullCluster, id: ServerId): boolean {
 function haveVotersCaughtUp(cluster: FullCluster, { log, voters, oldVoters, role }: FullNode): boolean {
   const there = cluster.nodes.filter(({ id }) => voters.includes(id) || oldVoters.includes(id))
   const levels = there.every((node) => endOf(node.log) === endOf(log) && node.commitIndex === endOf(log))
-  const configurations = new Set(there.map((node) => JSON.stringify(configurationOf(node))))
+  const configurations = new Set(there.map((node) => JSON.stringify(configurationUpTo(node).configuration)))
   return role === "leader" && levels && configurations.size === 1
 }
 

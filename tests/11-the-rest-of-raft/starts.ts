@@ -6,7 +6,8 @@ import type { Kind } from "./every-configuration.ts"
 import { FullCluster } from "./full-cluster.ts"
 import { textOf } from "./machines.ts"
 import { handleText } from "./notation.ts"
-import { project, stepWith } from "./project.ts"
+import { project } from "./project.ts"
+import { checkedStepWith } from "./step-rules.ts"
 
 /** Brings clusters and single servers into a check's starting state, using only events. */
 
@@ -43,7 +44,7 @@ function clusterOf(
   saved: Saved,
   { lease = null, snapshotLength = 60 }: Past,
 ): FullCluster {
-  const step = stepWith(chapters, lease)
+  const step = checkedStepWith(chapters, lease)
   return new FullCluster(ids, { step, snapshotLength, saved: Object.fromEntries(ids.map((id) => [id, saved])) })
 }
 
