@@ -34,6 +34,12 @@ group("11d", "Every kind of change", () => {
     11d.45 [27] a server that is being added starts elections before its configuration is committed
       configured 4, voters n4, oldVoters n1 n2 n3 | n4 timeout | n4 candidate, RequestVote to n1 n2 n3
 
+    11d.52 [28] a server that is leaving starts elections after a crash too, when it does not know what is committed
+      leads 4, voters n1 n2 n3
+        | changeMembership n1 n2 n3 n4 then 6x beat then n4 elect then 3x n4 beat | n4 leader
+        | n4 changeMembership n1 n2 n3 then n4 until 4 configurations then lose   | n4 voters n1 n2 n3, n4 oldVoters none
+        | n4 restart then n4 timeout                                              | n4 candidate
+
     11d.46 [27] a server that is not a voter still votes and accepts entries, even from a server that it does not know
       voters none or voters n2 n3 | RequestVote, from n4, term 6             | voteGranted
                                   | AppendEntries, from n4, entries 6        | success 1, leader n4
