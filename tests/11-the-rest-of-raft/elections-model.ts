@@ -2,7 +2,7 @@ import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { FullNode, PreVote } from "../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../workshop/lib/random.ts"
 import { endOf, sent, sentOf, termIn } from "../raft/build.ts"
-import { isConfiguration } from "./configurations.ts"
+import { configurationUpTo } from "./configurations.ts"
 import { isMajority, oneOf, peersOf, someVoters, type Taken, type Walk } from "./walk.ts"
 
 /** Chapter 6, as seen from outside one server. */
@@ -52,9 +52,10 @@ const lastTermOf = ({ log }: FullNode): number => termIn(log, endOf(log)) ?? 0
 const isReset = ({ effects }: Taken): boolean => effects.some(({ type }) => type === "resetElectionTimer")
 
 /** Rules 27 and 28: a server without a vote starts elections only until its removal is committed. */
-function mayStand({ id, voters, oldVoters, log, commitIndex }: FullNode): boolean {
-  const index = log.base.index + 1 + log.entries.findLastIndex(({ command }) => isConfiguration(command))
-  return voters.includes(id) || oldVoters.includes(id) || index > commitIndex
+function mayStand(node: FullNode): boolean {
+  const { index } = configurationUpTo(node)
+  const open = index > node.commitIndex ? [node, configurationUpTo(node, index - 1).configuration] : [node]
+  return open.some(({ voters, oldVoters }) => [...voters, ...oldVoters].includes(node.id))
 }
 
 /** Requires that n1 has started an election in the term after `term`. */

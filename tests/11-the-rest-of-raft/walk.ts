@@ -150,7 +150,8 @@ function someStart(random: Random, chapters: readonly Chapter[]): FullNode {
   const [currentTerm, { base, entries }] = random.chance(0.5) ? [8, logOf(2)] : [99_998, compacted(70_000, 99_000)]
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
   const log = { base, entries: [...entries, { term: currentTerm, command }] }
-  return project.startNode("n1", savedAs({ currentTerm, log, voters: oldVoters.length > 0 ? oldVoters : voters }))
+  const earlier = oldVoters.length > 0 ? oldVoters : [...new Set(["n1", ...voters])]
+  return project.startNode("n1", savedAs({ currentTerm, log, voters: earlier }))
 }
 
 export function someVoters(random: Random): readonly ServerId[] {
