@@ -23,12 +23,12 @@ export async function connect({ port, host = "127.0.0.1" }: ClientOptions): Prom
    * connection and are sent in order.
    */
   const current = async (): Promise<Connection> => {
-    if (closed) throw new NotConnected("the client is closed")
     const known = connection
     const alive = await known.then(
       ({ lost }) => !lost,
       () => false,
     )
+    if (closed) throw new NotConnected("the client is closed")
     if (!alive && connection === known) connection = Connection.open(host, port)
     return await connection
   }

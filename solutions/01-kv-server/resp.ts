@@ -122,22 +122,18 @@ export class RespDecoder implements Contract {
   /** Returns the next line without its line ending, or `null` if the line is incomplete. */
   #takeLine(): string | null {
     const end = this.#buffer.indexOf(LF, this.#scanned)
-    const length = end === -1 ? this.#buffer.length : end
-    if (length > this.#limits.maxLineBytes + 1) throw new ProtocolError("line too long")
+    const seen = end === -1 ? this.#buffer.length : end
+    const length = this.#buffer[seen - 1] === CR ? seen - 1 : seen // a final CR may be part of the line ending
+    if (length > this.#limits.maxLineBytes) throw new ProtocolError("line too long")
     if (end === -1) {
       this.#scanned = this.#buffer.length
       return null
     }
     const line = this.#buffer.toString("latin1", 0, end)
     this.#consume(end + 1)
-    if (line.endsWith("\r")) return this.#checkLength(line.slice(0, -1))
+    if (line.endsWith("\r")) return line.slice(0, -1)
     // A command typed into `nc` may end with a bare LF; a RESP message may not.
     if (/^[+\-:$*]/.test(line)) throw new ProtocolError("expected CRLF")
-    return this.#checkLength(line)
-  }
-
-  #checkLength(line: string): string {
-    if (line.length > this.#limits.maxLineBytes) throw new ProtocolError("line too long")
     return line
   }
 

@@ -23,7 +23,8 @@ export async function startServer({ port, host = "127.0.0.1" }: ServerOptions): 
   }
 
   const sockets = new Set<Socket>()
-  const server = createServer({ noDelay: true }, (socket) => {
+  // Without `allowHalfOpen`, Node would end our side as soon as the client ends its own, with replies still to be written.
+  const server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
     sockets.add(socket)
     socket.on("close", () => sockets.delete(socket))
     // An error on one connection does not affect the others. A `close` event follows and ends the loop in `serve`.

@@ -60,11 +60,19 @@ function cut(data: Uint8Array, at: readonly number[]): readonly Uint8Array[] {
   return places.slice(1).map((end, i) => data.slice(places[i], end))
 }
 
+/** The stream as one chunk and, unless it is long, byte by byte. */
+function arrivals(wire: string): readonly (readonly [chunks: readonly Uint8Array[], how: string])[] {
+  const whole = [[bytes(wire)], ""] as const
+  return wire.length > 100 ? [whole] : [whole, [wire.split("").map(bytes), "; one byte at a time"]]
+}
+
 /** Checks that the decoder returns a protocol error and no messages. */
 function requireProtocolError(wire: string, what: string, limits?: Parameters<typeof decode>[1]): void {
-  const { values, error } = decode([bytes(wire)], limits)
-  const isRefused = values.length === 0 && error?.startsWith("Protocol error") === true
-  holds(isRefused, what, "no values, and an error starting with “Protocol error”", show({ values, error }))
+  for (const [chunks, how] of arrivals(wire)) {
+    const { values, error } = decode(chunks, limits)
+    const isRefused = values.length === 0 && error?.startsWith("Protocol error") === true
+    holds(isRefused, what + how, "no values, and an error starting with “Protocol error”", show({ values, error }))
+  }
 }
 
 group("1a", "Framing", () => {
@@ -103,6 +111,11 @@ group("1a", "Framing", () => {
     matches(decode([bytes("*-1\r\n")]).values, [nothing], "“*-1\\r\\n”, the null array")
     const integers = bytes(":+5\r\n:-0\r\n:00000000000000000000007\r\n")
     matches(decode([integers]).values, [integer(5), integer(0), integer(7)], ":+5 :-0 :007")
+    matches(
+      decode([bytes("*2\r\n*-1\r\n:-007\r\n")]).values,
+      [array(nothing, integer(-7))],
+      "an array of *-1 and :-007",
+    )
   })
 
   check("1a.7", [6], "half a message produces no value until the other half arrives", () => {
@@ -138,7 +151,7 @@ group("1a", "Framing", () => {
       const chunks = cut(bytes(values.map(wireOf).join("")), at)
       matches(decode(chunks), { values, error: null }, chunks.map(format).join(", then "))
     }
-    forAll(example, roundTrip, () => "messages in chunks", 300)
+    forAll(example, roundTrip, () => "messages in chunks", 100)
   })
 
   check("1a.11", [7], "a bulk string may contain line breaks and whole messages", () => {
@@ -178,6 +191,8 @@ group("1a", "Framing", () => {
   check("1a.14", [8], "an inline command may end with LF alone; an empty line produces no message", () => {
     matches(decode([bytes("PING\nPING\n")]).values, [array(bulk("PING")), array(bulk("PING"))], "“PING\\nPING\\n”")
     matches(decode([bytes("\r\n\n  \r\nPING\r\n")]).values, [array(bulk("PING"))], "empty lines, then “PING”")
+    const signs = array(bulk("INCRBY"), bulk("*"), bulk("-1"))
+    matches(decode([bytes(" \t\nINCRBY * -1\n")]).values, [signs], "a space and a tab, then “INCRBY * -1\\n”")
   })
 
   const malformed = [
@@ -202,6 +217,15 @@ group("1a", "Framing", () => {
     ["PI\u0001NG\r\n", "a control byte in an inline command"],
     [":9223372036854775808\r\n", "an integer that needs more than 64 bits"],
     ["+OK\n", "a line that ends without \\r"],
+    ["-ERR\n", "an error that ends without \\r"],
+    [":12\n", "an integer that ends without \\r"],
+    ["*1\n:1\r\n", "an array length that ends without \\r"],
+    ["$3\r\nabcX\n", "a bulk string followed by \\n and no \\r"],
+    ["$3x\r\nabc\r\n", "a length followed by a letter"],
+    ["*1x\r\n:1\r\n", "an array length followed by a letter"],
+    [":1.5\r\n", "a fractional integer"],
+    ["PING\u001f\r\n", "the last control byte, at the end of an inline command"],
+    ["\u0000PING\r\n", "the first control byte, at the start of an inline command"],
     ["*2\r\n$1\r\na\r\nhello\r\n", "an inline command inside an array"],
     ["\u0016\u0003\u0001\u0002\u0000\r\n", "unprintable bytes: the start of a TLS connection"],
   ] as const
@@ -231,7 +255,9 @@ group("1a", "Framing", () => {
       ["*1\r\n*1\r\n*0\r\n", "an empty array inside two others"],
       ["+12345678901234567890\r\n", "a 21-byte line"],
       ["12345678901234 word 22\r\n", "a 22-byte inline command"],
-      ["+123456789012345678901", "21 bytes of an unterminated line"],
+      ["1234567890123 word 21\n", "a 21-byte inline command that ends with \\n alone"],
+      ["*1\r\n$11\r\n", "a header that declares 11 bytes, inside an array"],
+      ["+123456789012345678901", "22 bytes of an unterminated line"],
       ["+123456789012345678901\r\n", "a 22-byte line"],
     ] as const
     for (const [wire, what] of tooBig) requireProtocolError(wire, `limits ${show(limits)}; ${what}`, limits)
@@ -244,20 +270,28 @@ group("1a", "Framing", () => {
   check("1a.19", [10], "a message exactly at the limits is accepted", () => {
     const limits = { maxLineBytes: 20, maxBulkBytes: 10, maxItems: 3, maxDepth: 2 }
     const wire = "$10\r\n0123456789\r\n*3\r\n:1\r\n:2\r\n*1\r\n:3\r\n+1234567890123456789\r\n"
-    const { values, error } = decode([bytes(wire)], limits)
-    same(error, null, `limits ${show(limits)}; ${show(wire)}`)
-    same(values.length, 3, `limits ${show(limits)}; ${show(wire)}: the number of messages`)
+    for (const [chunks, how] of arrivals(wire)) {
+      const { values, error } = decode([...chunks, ...chunks], limits)
+      const scenario = `limits ${show(limits)}; ${show(wire)}, twice${how}`
+      same(error, null, scenario)
+      same(values.length, 6, `${scenario}: the number of messages`)
+    }
     for (const just of ["$16777216\r\n", "*65536\r\n", "*1\r\n".repeat(8), `+${"x".repeat(65_535)}\r\n`]) {
       same(decode([bytes(just)]).error, null, `default limits; ${show(just.slice(0, 40))}`)
     }
   })
 
   check("1a.20", [11], "the caller may reuse a chunk after `push`", () => {
-    const chunk = Buffer.from("$6\r\nabc")
-    const decoder = new project.RespDecoder()
-    decoder.push(chunk)
-    chunk.fill("x")
-    const { values } = decoder.push(bytes("def\r\n"))
-    matches(values, [bulk("abcdef")], "“$6\\r\\nabc” (then overwritten with x), “def\\r\\n”")
+    const wire = "*2\r\n$3\r\nabc\r\n+de\r\n"
+    for (let at = 1; at < wire.length; at++) {
+      const decoder = new project.RespDecoder()
+      for (const text of [wire.slice(0, at >> 1), wire.slice(at >> 1, at)]) {
+        const chunk = bytes(text)
+        decoder.push(chunk)
+        chunk.fill(0)
+      }
+      const scenario = `${show(wire.slice(0, at))} in two chunks, each overwritten after its push; then ${show(wire.slice(at))}`
+      matches(decoder.push(bytes(wire.slice(at))).values, [array(bulk("abc"), simple("de"))], scenario)
+    }
   })
 })

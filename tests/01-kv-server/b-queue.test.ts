@@ -27,6 +27,32 @@ async function drain<T>(queue: AsyncIterable<T>, got: T[]): Promise<void> {
 const upTo = (n: number): readonly number[] => Array.from({ length: n }, (_, i) => i)
 const sorted = (items: readonly number[]): readonly number[] => items.toSorted((a, b) => a - b)
 
+/** Makes the calls on a new queue, and checks `size` after each. `got` is filled in as the shifts settle. */
+function play(calls: readonly string[]) {
+  const queue = new project.AsyncQueue<number>()
+  const got: unknown[] = []
+  const done: string[] = []
+  let [pushed, isClosed] = [0, false]
+  for (const call of calls) {
+    done.push(call === "push" ? `push ${pushed}` : call)
+    if (call === "close") {
+      queue.close()
+      isClosed = true
+    } else if (call === "shift") {
+      const at = got.push("nothing yet") - 1
+      queue.shift().then(
+        (item) => (got[at] = item),
+        () => (got[at] = "a rejection"),
+      )
+    } else if (isClosed) refuses(() => queue.push(pushed), "QueueClosed", [], done.join(", "))
+    else queue.push(pushed++)
+    // A waiting call may take its item a little later, so `size` is certain only if no call has had to wait.
+    if (got.length === 0) same(queue.size, pushed, `${done.join(", ")}: size`)
+  }
+  const expected = got.map((_, i) => (i < pushed ? i : isClosed ? "a rejection" : "nothing yet"))
+  return { got, expected, scenario: done.join(", ") }
+}
+
 group("1b", "An asynchronous queue", () => {
   check("1b.1", [12], "items are shifted in the order they were pushed", async () => {
     const queue = new project.AsyncQueue<string>()
@@ -148,5 +174,32 @@ group("1b", "An asynchronous queue", () => {
     queue.close()
     await awaiting("a loop over an empty queue to end, after close", loop)
     same(got, [], "a loop over an empty queue, then close: the items")
+  })
+
+  check("1b.13", [12, 17], "a loop also takes undefined, null, 0 and false", async () => {
+    const queue = new project.AsyncQueue<unknown>()
+    const items = [undefined, null, 0, false, "last"]
+    const got: unknown[] = []
+    const loop = drain(queue, got)
+    for (const item of items) queue.push(item)
+    queue.close()
+    await loop
+    same(got, items, `start a loop; push ${items.map((each) => show(each)).join(", ")}; close`)
+  })
+
+  check("1b.14", [12, 13, 14, 15, 16], "every order of four calls of `push`, `shift` and `close` works", async () => {
+    let orders: readonly (readonly string[])[] = [[]]
+    for (let i = 0; i < 4; i++)
+      orders = orders.flatMap((order) => ["push", "shift", "close"].map((call) => [...order, call]))
+    const runs = orders.map(play)
+    await turn()
+    for (const { got, expected, scenario } of runs) same(got, expected, `${scenario}: what each shift has returned`)
+  })
+
+  check("1b.15", [14, 15], "1,100 calls of `shift` may wait at once", async () => {
+    const queue = new project.AsyncQueue<number>()
+    const waiting = Promise.all(upTo(1_100).map(() => queue.shift()))
+    for (const item of upTo(1_100)) queue.push(item)
+    same(await waiting, upTo(1_100), "1,100 shifts, then 1,100 pushes: what each shift returns")
   })
 })

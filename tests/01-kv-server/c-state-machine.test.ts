@@ -1,8 +1,9 @@
-import fc from "fast-check"
-import { check, forAll, group, holds, matches, same, show } from "#suite"
-import type { RespValue } from "../../projects/01-kv-server/contract.ts"
+import { check, forSeeds, group, matches, same, show } from "#suite"
+import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
+import { Random } from "../../workshop/lib/random.ts"
 import { machineRow, machineRows } from "./machine-rows.ts"
 import { array, bulk, command, integer, nothing, project, run } from "./project.ts"
+import { error, requireReply, StoreModel } from "./store-model.ts"
 
 /** Starts a state machine and returns a function that runs commands on it. */
 const start = () => {
@@ -21,12 +22,32 @@ const overflow = "ERR increment or decrement would overflow"
 const max = "9223372036854775807"
 const min = "-9223372036854775808"
 
-const anyCommand = fc
-  .tuple(
-    fc.constantFrom("GET", "SET", "DEL", "EXISTS", "INCR", "INCRBY", "CAS", "KEYS", "PING", "ECHO", "NONE"),
-    fc.array(fc.constantFrom("a", "b", "1", "-3", "x y", "*"), { maxLength: 3 }),
-  )
-  .map(([name, args]) => ({ name, args }))
+/** A command that the core defines, with the right number of arguments. */
+function anyCommand(random: Random): Command {
+  const key = () => random.pick(["a", "b", "ab", "10", "9"])
+  const value = () => random.pick(["0", "1", "-1", "30", "", "x", "X y"])
+  const choices = [
+    ["GET", key()],
+    ["SET", key(), value()],
+    ["SET", key(), value()],
+    ["DEL", key(), key(), key()],
+    ["EXISTS", key(), key(), key()],
+    ["INCR", key()],
+    ["INCRBY", key(), value()],
+    ["CAS", key(), value(), value()],
+    ["KEYS", "*"],
+    ["ECHO", value()],
+    ["NONE", key()],
+  ]
+  const [name = "", ...args] = random.pick(choices)
+  return { name: random.chance(0.2) ? name.toLowerCase() : name, args }
+}
+
+/** All strings of up to `length` of the given characters. */
+const stringsOf = (characters: readonly string[], length: number): readonly string[] =>
+  length === 0
+    ? [""]
+    : ["", ...characters.flatMap((first) => stringsOf(characters, length - 1).map((rest) => first + rest))]
 
 group("1c", "The state machine", () => {
   rows(`
@@ -42,8 +63,20 @@ group("1c", "The state machine", () => {
 
     1c.4 [19] INCR and INCRBY start from 0 if the key does not exist
       INCR n = 1 | INCR n = 2 | GET n = "2" | SET n 41 | INCR n = 42 | SET n 10 | INCRBY n -15 = -5
-      INCRBY n 7 = 7 | GET n = "7"
+      INCRBY n 7 = 7 | GET n = "7" | INCRBY n 0 = 7 | INCRBY n 4294967296 = 4294967303
+
+    1c.19 [18] KEYS * lists all keys, sorted
+      KEYS * = [] | SET b 1 | SET a 1 | INCR c | SET b 2 | KEYS * = [a b c] | DEL b | KEYS * = [a c]
+      SET 9 x | SET 10 x | KEYS * = [10 9]
   `)
+
+  check("1c.20", [19], "INCR and INCRBY refuse a value that is not a whole number", () => {
+    for (const text of ["abc", "12abc", "abc12", "1.5", "1 2", "1-2", "-", "", " ", "NaN", "Infinity"]) {
+      const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
+      for (const each of [command("INCR n"), command("INCRBY n 2"), { name: "INCRBY", args: ["m", text] }])
+        requireReply(project.apply(state, each).result, error(notInteger), `SET n ${show(text)}; ${show(each)}`)
+    }
+  })
 
   check("1c.5", [20], "INCR and INCRBY accept only plain decimal integers", () => {
     for (const text of ["1.5", "1e3", "0x10", "abc", "01", "+1", "-0", "--1", "1_000", "NaN", "Infinity"]) {
@@ -53,7 +86,7 @@ group("1c", "The state machine", () => {
     for (const text of ["", " 1", "1 ", "1\n"]) {
       const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
       const { result } = project.apply(state, command("INCR n"))
-      holds(result.type === "error", `INCR of a key that holds ${show(text)}`, `“${notInteger}”`, show(result))
+      requireReply(result, error(notInteger), `INCR of a key that holds ${show(text)}`)
     }
   })
 
@@ -84,8 +117,20 @@ group("1c", "The state machine", () => {
       KEYS * = [] | SET b 1 | SET a 1 | SET c 1 | KEYS * = [a b c]
       SET user:2 x | SET user:1 x | SET other x | KEYS user:* = [user:1 user:2]
       SET ab x | SET abc x | KEYS a? = [ab]
-      SET 10 x | SET 9 x | SET B x | SET a x | KEYS * = [10 9 B a]
+      SET 10 x | SET 9 x | SET é x | SET z x | SET B x | SET a x | KEYS * = [10 9 B a z é]
   `)
+
+  check("1c.22", [22], "every short pattern matches the right keys", () => {
+    const keys = [...stringsOf(["a", "b"], 3), "*", "*a", "A"].toSorted()
+    let state = project.emptyState
+    for (const key of keys) state = project.apply(state, { name: "SET", args: [key, "x"] }).state
+    for (const pattern of stringsOf(["a", "*", "?"], 3)) {
+      const wanted = new RegExp(`^${pattern.replaceAll("?", ".").replaceAll("*", ".*")}$`)
+      const { result } = project.apply(state, { name: "KEYS", args: [pattern] })
+      const expected = array(...keys.filter((key) => wanted.test(key)).map(bulk))
+      matches(result, expected, `the keys are ${show(keys)}; KEYS ${show(pattern)}`)
+    }
+  })
 
   check("1c.9", [22], "in a pattern, every character except * and ? is literal", () => {
     row("SET a.b x | SET acb x | KEYS a.b = [a.b]")
@@ -118,6 +163,7 @@ group("1c", "The state machine", () => {
 
     1c.12 [24] command names are case-insensitive; keys and values are not
       set k V | gEt k = "V" | ping = PONG
+      SET k 007 | GET k = "007" | CAS k 7 x = 0 | SET k a | CAS k A x = 0 | DEL K = 0
   `)
 
   check("1c.13", [25], "`apply` is pure: earlier states do not change", () => {
@@ -130,27 +176,43 @@ group("1c", "The state machine", () => {
   })
 
   check("1c.14", [25], "the same commands always give the same state and results", () => {
-    const play = (commands: readonly { name: string; args: readonly string[] }[]) => {
-      let state = project.emptyState
-      const results: RespValue[] = []
-      for (const each of commands) {
-        const applied = project.apply(state, each)
-        state = applied.state
-        results.push(applied.result)
+    forSeeds(1, 2, (seed) => {
+      const random = new Random(seed)
+      const commands = Array.from({ length: 60 }, () => anyCommand(random))
+      const play = () => {
+        let state = project.emptyState
+        const results = commands.map((each) => {
+          const applied = project.apply(state, each)
+          state = applied.state
+          return applied.result
+        })
+        return { results, state }
       }
-      return { state, results }
-    }
-    forAll(fc.array(anyCommand, { maxLength: 15 }), (commands) => {
-      same(play(commands), play(commands), "the same commands applied twice")
+      same(play(), play(), "the same 60 commands applied twice")
+    })
+  })
+
+  check("1c.21", [18, 19, 21, 23, 24], "random commands give the results that the rules say", () => {
+    forSeeds(1, 20, (seed) => {
+      const [random, model] = [new Random(seed), new StoreModel()]
+      let [state, scenario] = [project.emptyState, "starting from the empty state:"]
+      for (let i = 0; i < 25; i++) {
+        const each = anyCommand(random)
+        scenario += `\n${each.name} ${each.args.map((arg) => JSON.stringify(arg)).join(" ")}`
+        const applied = project.apply(state, each)
+        requireReply(applied.result, model.do(each), scenario)
+        state = applied.state
+      }
     })
   })
 
   check("1c.15", [26], "a state is plain JSON: it can be stored and loaded", () => {
     let state = project.emptyState
     for (const line of ["SET a 1", "INCR n", "SET b x", "DEL a"]) state = project.apply(state, command(line)).state
-    const text = JSON.stringify(state)
-    const loaded: unknown = JSON.parse(text)
-    same(JSON.stringify(loaded), text, "the state after a JSON round trip")
+    const loaded: unknown = JSON.parse(
+      JSON.stringify(state, (_, part: unknown) => (typeof part === "bigint" ? "a bigint" : part)),
+    )
+    same(loaded, state, "the state after a JSON round trip")
     for (const line of ["GET a", "GET b", "GET n", "KEYS *"]) {
       same(
         project.apply(loaded, command(line)).result,
@@ -161,7 +223,7 @@ group("1c", "The state machine", () => {
   })
 
   check("1c.16", [27], "any byte string can be a key, even `__proto__`, `constructor` or the empty string", () => {
-    for (const key of ["__proto__", "constructor", "toString", "", "\u0000\u00ff", "\r\n"]) {
+    for (const key of ["__proto__", "constructor", "toString", "", "\u0000\u00ff", "\r\n", " k "]) {
       const get = { name: "GET", args: [key] }
       matches(project.apply(project.emptyState, get).result, nothing, `GET ${show(key)} on the empty state`)
       const { state } = project.apply(project.emptyState, { name: "SET", args: [key, "v"] })

@@ -1,5 +1,6 @@
-import { awaiting, check, group, matches, rejects, same, turn, turns } from "#suite"
+import { awaiting, check, group, matches, rejects, same, turn, turns, until } from "#suite"
 import { bulk, integer, nothing, project, simple } from "./project.ts"
+import { listen, secondHost } from "./sockets.ts"
 import { connect, fakeServer, request, startServer } from "./wire.ts"
 
 const ok = simple("OK")
@@ -116,6 +117,7 @@ group("1e", "The client", () => {
     await turn()
     await awaiting("`client.close` to resolve", client.close())
     await waiting
+    await until("the connection to end after close", server.isAlone)
     await rejects(client.command("B"), "NotConnected", [], "close; B")
     await awaiting("the second `client.close` to resolve", client.close())
   })
@@ -124,6 +126,7 @@ group("1e", "The client", () => {
     const server = await fakeServer(after, (socket) => socket.write("$oops\r\n"))
     const client = await connect(server.port, after)
     await rejects(client.command("A"), "ConnectionLost", [], "A; the server replies with garbage")
+    await until("the client to close the connection after garbage", server.isAlone)
   })
 
   check("1e.12", [35], "an empty command rejects immediately, and the client keeps working", async ({ after }) => {
@@ -157,6 +160,46 @@ group("1e", "The client", () => {
     const replies = await Promise.allSettled([client.command("A"), client.command("B")])
     const expected = [{ status: "fulfilled", value: simple("one") }, { status: "rejected" }]
     matches(replies, expected, "A, B; the server sends +one and garbage: the results")
+  })
+
+  check("1e.15", [37, 38], "the client survives a reset, and reconnects every time", async ({ after }) => {
+    const server = await fakeServer(after, (socket, data) =>
+      data.includes("A") ? socket.resetAndDestroy() : socket.write("+OK\r\n"),
+    )
+    const client = await connect(server.port, after)
+    for (const round of [1, 2, 3]) {
+      const scenario = `round ${round}: A; the server resets the connection`
+      await rejects(client.command("A"), "ConnectionLost", [], scenario)
+      matches(await client.command("B"), ok, `${scenario}; B`)
+    }
+  })
+
+  check(
+    "1e.16",
+    [38, 39],
+    "a command that is waiting for a connection is not sent after `close`",
+    async ({ after }) => {
+      for (const isConnecting of [false, true]) {
+        const server = await fakeServer(after, (socket) => socket.destroy())
+        const client = await connect(server.port, after)
+        await rejects(client.command("A"), "ConnectionLost", [], "A; the server disconnects")
+        const scenario = "A; the server disconnects; B, which has to reconnect; close, before the connection is made"
+        const waiting = rejects(client.command("B"), "NotConnected", [], scenario)
+        if (isConnecting) for (let i = 0; i < 10; i++) await Promise.resolve()
+        await Promise.all([client.close(), waiting])
+        await turns()
+        await until("every connection to end after close", server.isAlone)
+        same(server.received(), request("A"), `${scenario}: what the server received`)
+      }
+    },
+  )
+
+  check("1e.17", [35, 39], "the client connects to the given host", async ({ after }) => {
+    const host = await secondHost()
+    const { port } = await listen(after, 0, (socket) => socket.on("data", () => socket.write("+OK\r\n")), host)
+    const client = await project.connect({ port, host })
+    after(() => client.close())
+    matches(await client.command("A"), ok, `A, to a server at ${host}`)
   })
 })
 

@@ -24,14 +24,19 @@ export interface Listener {
   readonly close: () => Promise<void>
 }
 
-export async function listen(after: After, port: number, onConnection?: (socket: Socket) => void): Promise<Listener> {
+export async function listen(
+  after: After,
+  port: number,
+  onConnection?: (socket: Socket) => void,
+  host = "127.0.0.1",
+): Promise<Listener> {
   const sockets: Socket[] = []
   const server = createServer((socket) => {
     sockets.push(socket)
     socket.on("error", () => undefined)
     onConnection?.(socket)
   })
-  server.listen(port, "127.0.0.1")
+  server.listen(port, host)
   await once(server, "listening")
   const close = async () => {
     if (!server.listening) return
@@ -42,4 +47,12 @@ export async function listen(after: After, port: number, onConnection?: (socket:
   }
   after(close)
   return { port: (server.address() as AddressInfo).port, sockets, close }
+}
+
+/** Another address of this machine that no other can reach. macOS has none, so there it is 127.0.0.1 again. */
+export async function secondHost(): Promise<string> {
+  const server = createServer().listen(0, "127.0.0.2")
+  const exists = await once(server, "listening").then(Boolean, () => false)
+  server.close()
+  return exists ? "127.0.0.2" : "127.0.0.1"
 }

@@ -95,6 +95,8 @@ export interface FakeServer {
   readonly received: () => string
   /** The number of connections so far. */
   readonly connections: () => number
+  /** Whether all of them have ended. */
+  readonly isAlone: () => boolean
   close(): Promise<void>
 }
 
@@ -114,6 +116,7 @@ export async function fakeServer(
     port: listener.port,
     received: () => received,
     connections: () => listener.sockets.length,
+    isAlone: () => listener.sockets.every(({ closed }) => closed),
     close: listener.close,
   }
 }

@@ -1,0 +1,85 @@
+import { once } from "node:events"
+import { createConnection, type Socket } from "node:net"
+import { awaiting, check, group, same, type After } from "#suite"
+import { project } from "./project.ts"
+import { secondHost } from "./sockets.ts"
+import { request, startServer, Wire } from "./wire.ts"
+
+/** Opens a connection whose two directions end separately. */
+function openHalves(after: After, port: number, host = "127.0.0.1"): Socket {
+  const socket = createConnection({ port, host, allowHalfOpen: true }).on("error", () => undefined)
+  after(() => socket.destroy())
+  return socket
+}
+
+/** Resolves when the server has ended its side of the connection, or has reset it. */
+const endOf = (socket: Socket): Promise<unknown> =>
+  awaiting("the server to end the connection", new Promise((resolve) => socket.on("end", resolve).on("close", resolve)))
+
+group("1d", "The server", () => {
+  check(
+    "1d.21",
+    [28, 32],
+    "a client that stops sending receives all replies, even if it reads late",
+    async ({ after }) => {
+      const { port } = await startServer(after)
+      const other = await Wire.open(port, after)
+      const value = "x".repeat(32_768)
+      await other.ask("SET", "big", value)
+      const slow = openHalves(after, port).end(request("GET", "big").repeat(200))
+      for (let i = 0; i < 10; i++) await other.ask("PING")
+      let received = 0
+      await endOf(slow.on("data", (data: Buffer) => (received += data.length)))
+      const scenario =
+        "a client requests a 32 KiB value 200 times, closes its half of the connection, and only then reads"
+      same(received / `$32768\r\n${value}\r\n`.length, 200, `${scenario}: the number of replies`)
+    },
+  )
+
+  check(
+    "1d.22",
+    [30, 41],
+    "after QUIT, POST or garbage, nothing is executed, even if it arrives later",
+    async ({ after }) => {
+      const { port } = await startServer(after)
+      const other = await Wire.open(port, after)
+      for (const last of ["QUIT", "POST / HTTP/1.1", "$oops"]) {
+        const socket = openHalves(after, port)
+        socket.resume().write(`${last}\r\nINCR n\r\n`)
+        await endOf(socket)
+        socket.write("INCR n\r\n")
+        for (let i = 0; i < 3; i++) await other.ask("PING")
+        same(
+          await other.ask("GET", "n"),
+          "$-1\r\n",
+          `one client sends ${last}, INCR n, and later INCR n again; another sends GET n`,
+        )
+      }
+      other.send("INCR n\r\nQUIT\r\n")
+      same(await other.untilEnd(), ":1\r\n+OK\r\n", "INCR n and QUIT, sent at once: the replies")
+    },
+  )
+
+  check("1d.23", [29, 34], "each connection has its own protocol version", async ({ after }) => {
+    const { port } = await startServer(after)
+    const newer = openHalves(after, port)
+    let received = ""
+    newer.on("data", (data: Buffer) => (received += data.toString())).write("HELLO 3\r\nGET none\r\nPING\r\n")
+    while (!received.endsWith("+PONG\r\n")) await awaiting("the replies to HELLO 3, GET and PING", once(newer, "data"))
+    same(received.slice(-10), "_\r\n+PONG\r\n", "HELLO 3, GET none, PING: the last two replies")
+    const older = await Wire.open(port, after)
+    same(await older.ask("GET", "none"), "$-1\r\n", "one client has sent HELLO 3; another sends GET none")
+  })
+
+  check("1d.24", [33], "the server listens on the given host", async ({ after }) => {
+    const host = await secondHost()
+    const server = await project.startServer({ port: 0, host })
+    after(() => server.close())
+    const connected = once(openHalves(after, server.port, host), "connect").then(() => "connected", String)
+    same(
+      await awaiting("a connection", connected),
+      "connected",
+      `the server is started with the host ${host}; a client connects there`,
+    )
+  })
+})
