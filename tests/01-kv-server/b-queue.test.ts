@@ -62,7 +62,7 @@ group("1b", "An asynchronous queue", () => {
     same(queue.size, 0, "size after three shifts")
   })
 
-  check("1b.2", [13], "`shift` waits for an item", async () => {
+  check("1b.2", [12, 13], "`shift` waits for an item", async () => {
     const queue = new project.AsyncQueue<number>()
     const item = queue.shift()
     same(await settled(item), false, "shift on an empty queue, nothing pushed yet: whether the promise is settled")

@@ -71,6 +71,19 @@ group("1d", "The server", () => {
     same(await older.ask("GET", "none"), "$-1\r\n", "one client has sent HELLO 3; another sends GET none")
   })
 
+  check("1d.18", [33], "the server listens only on 127.0.0.1, so other machines cannot connect", async ({ after }) => {
+    const { port } = await startServer(after)
+    // macOS has no 127.0.0.2 and lets such a connection wait forever, so this waits for replies instead of a refusal.
+    const accepted: string[] = []
+    for (const host of ["127.0.0.2", "::1"]) {
+      const socket = createConnection({ port, host }, () => accepted.push(host)).on("error", () => undefined)
+      after(() => socket.destroy())
+    }
+    const wire = await Wire.open(port, after)
+    for (let i = 0; i < 20; i++) await wire.ask("PING")
+    same(accepted.toSorted(), [], "which of this machine's other addresses, 127.0.0.2 and ::1, accept a connection")
+  })
+
   check("1d.24", [33], "the server listens on the given host", async ({ after }) => {
     const host = await secondHost()
     const server = await project.startServer({ port: 0, host })
