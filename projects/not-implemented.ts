@@ -9,5 +9,5 @@ export class NotImplemented extends Error {
  * @param where  the project number and the rule numbers in its README, e.g. `4, rule 1`
  */
 export function notImplemented(what: string, where: string): never {
-  throw new NotImplemented(`\`${what}\` is not written yet: see the README of project ${where}`)
+  throw new NotImplemented(`\`${what}\` is not written yet: see project ${where}`)
 }

@@ -62,7 +62,7 @@ export function formatNextStep({ outcome, session, part, printed }: RunRecord, m
   if (part.only.length === 0 && (!first || passes(outcome))) return wrap(formatCompletion(stage, first), 0)
   if (!first) return `Next: run all checks, with ${command(mode === "watch" ? `${n} --watch` : n)}`
   if (doesNotLoad(outcome)) return `Next: fix that, then ${mode === "watch" ? "save" : `run ${command(n)} again`}`
-  const [, earlier = n] = /README of project (\d+)/.exec(first.failure?.summary ?? "") ?? []
+  const [, earlier = n] = /not written yet: see .*?project (\d+)/.exec(first.failure?.summary ?? "") ?? []
   if (earlier !== n) {
     const lack = `${bold(first.id)} needs code that is missing from your project ${earlier}:`
     return wrap(`Next: ${lack} ${cyan(`npx workshop test ${earlier}`)}`, 6)

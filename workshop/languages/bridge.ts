@@ -107,7 +107,7 @@ function errorFor(fault: Fault, name: string, busy: string): Error {
 
 function resultsOf({ results = [], error }: Line): Args {
   if (!error) return results
-  const written = error.message.replace(/^(\w+): (\d+, )/, "`$1` is not written yet: see the README of project $2")
+  const written = error.message.replace(/^(\w+): (\d+, )/, "`$1` is not written yet: see project $2")
   throw toError(written, error.name, error.stack)
 }
 

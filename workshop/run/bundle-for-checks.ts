@@ -63,5 +63,5 @@ function notWritten({ n }: Stage, untouched: readonly FilledIn[], checked: reado
   const common = rules.filter((rule) => checked.includes(rule))
   const named = common.length > 0 ? common : rules
   const where = `${named.length === 1 ? "rule" : "rules"} ${named.join(", ")}`
-  return { kind: "not-written", summary: `\`${what}\` is not written yet: see the README of project ${n}, ${where}` }
+  return { kind: "not-written", summary: `\`${what}\` is not written yet: see project ${n}, ${where}` }
 }

@@ -1,6 +1,7 @@
 import { url } from "node:inspector"
 import { basename, dirname } from "node:path"
 import { beforeAll, expect, inject, test } from "vitest"
+import { readSpec } from "../lib/spec.ts"
 import { root, stages } from "../lib/stages.ts"
 import { collector } from "../suite/check.ts"
 import { loadProject } from "../suite/load-project.ts"
@@ -28,6 +29,10 @@ const checks: CheckInfo[] = []
 collector.add = ({ info, run }) => {
   checks.push(info)
   test(`${info.id} ${info.title}`, { timeout: 0 }, ({ skip }) => run((why) => skip(why)))
+}
+collector.describeRule = (rule) => {
+  const found = readSpec(stage).rules.find(({ number }) => number === rule)
+  return `rule ${rule}${found ? ` in ${found.path}:${found.line}` : ""}`
 }
 
 /** No time limits, since the process may be paused at a breakpoint. */
