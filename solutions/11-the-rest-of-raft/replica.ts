@@ -15,6 +15,7 @@ import type {
 } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { isRead, orderIn, read, toEntry, write } from "../../projects/11-the-rest-of-raft/given/machine.ts"
 import { error, redirect, tell } from "../../projects/11-the-rest-of-raft/given/replies.ts"
+import { fewestKept, nextCheckpoint } from "./checkpoint.ts"
 import { isNeeded, notice } from "./followers.ts"
 import { limited, look } from "./limits.ts"
 import { decide } from "./orders.ts"
@@ -263,24 +264,18 @@ function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
   }
 }
 
-/**
- * Creates the snapshot from an earlier state, `checkpoint`, so that `compactAt / 4` entries stay in the log. Followers
- * that are slightly behind need these entries, and sending them a snapshot would cost much more. Keeping the earlier
- * state is cheap, since states are immutable.
- */
-function compact<C>(options: ReplicaOptions, replica: FullReplica<C>): FullHandled<C> {
-  const { node, checkpoint, service } = replica
-  const [first, stays] = [node.log.base.index, Math.ceil(options.compactAt / 4)]
-  if (checkpoint.index > first) {
-    if (node.lastApplied - checkpoint.index < stays) return { replica, outputs: [] }
-    const mayWait = node.lastApplied - first < 10 * options.compactAt
-    if (mayWait && isNeeded(replica, checkpoint.index)) return { replica, outputs: [] }
-    const data = write(checkpoint.machine)
-    return take(options, replica, { type: "compact", index: checkpoint.index, data })
-  }
-  if (node.lastApplied - first < options.compactAt - stays) return { replica, outputs: [] }
-  const fresh = { index: node.lastApplied, machine: service.machine }
-  return { replica: { ...replica, checkpoint: fresh }, outputs: [] }
+/** Creates the snapshot from an earlier state, the checkpoint, so that some applied entries stay in the log. */
+function compact<C>(options: ReplicaOptions, old: FullReplica<C>): FullHandled<C> {
+  const checkpoint = nextCheckpoint(options, old)
+  const replica = checkpoint === old.checkpoint ? old : { ...old, checkpoint }
+  const { lastApplied, log } = replica.node
+  const held = lastApplied - log.base.index
+  const isDue = held >= options.compactAt && lastApplied - checkpoint.index >= fewestKept(options)
+  if (!isDue || checkpoint.index <= log.base.index) return { replica, outputs: [] }
+  const mayWait = held < 10 * options.compactAt
+  if (mayWait && isNeeded(replica, checkpoint.index)) return { replica, outputs: [] }
+  const data = write(checkpoint.machine)
+  return take(options, replica, { type: "compact", index: checkpoint.index, data })
 }
 
 function toOutput<C>(effect: FullEffect): readonly FullOutput<C>[] {

@@ -39,9 +39,15 @@ group("11h", "Reads", () => {
       leads, lease 100 | a: GET k (at 1000) then n2 follows                     | a null
                        | b: GET k (at 1050)                                     | b null
                        | c: GET k (at 1099) and d: GET k (at 1101)              | d waits
-                       | e: GET k and f: GET k (at 1050) and g: GET k (at 1050) | e waits
-                       | h: GET k (at 1050) and i: GET k and j: GET k (at 1050) | i waits
-                       | k: GET k (at 1050) and l: GET k (at 1050) and m: GET k | m waits
+      leads, lease 100 | a: GET k (at 0) then n2 follows                        | a null
+                       | b: GET k (at 0)                                        | b null
+                       | e: GET k and f: GET k (at 50) and g: GET k (at 50)     | e waits
+                       | h: GET k (at 50) and i: GET k and j: GET k (at 50)     | i waits
+                       | k: GET k (at 50) and l: GET k (at 50) and m: GET k     | m waits
+
+    11h.72 [53] a read is served at its place in a batch, before the entries that later inputs commit
+      leads | w: SET k 1 then n2 follows                                                         | w OK
+            | r: GET k then heartbeatTimeout then x: SET k 2 then ConfirmResponse and success all | r "1", x OK
   `)
 
   check("11h.20", [53], "when a leader steps down, its pending reads are treated as refused requests", () => {

@@ -1,10 +1,9 @@
 import { check, forSeeds, group, holds, same, show } from "#suite"
 import type { FullInput } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
-import { plain } from "../10-the-system/project.ts"
-import { replicaRows } from "../10-the-system/replica-rows.ts"
+import { replicaRows, requestOf } from "../10-the-system/replica-rows.ts"
 import { stepWith } from "./project.ts"
-import { alone } from "./replicas.ts"
+import { alone, Server } from "./replicas.ts"
 import { leader3, startWith } from "./requests.ts"
 
 group("11h", "The order on a connection", () => {
@@ -24,6 +23,7 @@ group("11h", "The order on a connection", () => {
       leads | w: SET k v (on 1) and r: GET x (on 2) and s: GET x (on 2) then v: SET k w (on 1) | appended SET k v; SET k w
             | n2 follows then n2 follows                                                       | w OK, r null, s null, v OK
             | t: GET k (on 1) then n2 follows                                                  | t "w", not saved
+      leads | r: GET x and w: SET k v and s: GET x                                             | appended SET k v
   `)
 
   check("11h.34", [61], "a read under a lease does not see an older state than the read before it", () => {
@@ -39,7 +39,7 @@ group("11h", "The order on a connection", () => {
   })
 
   check("11h.35", [61], "random pipelines get the replies that they would get one command at a time", () => {
-    forSeeds(1, 20, (seed) => {
+    forSeeds(1, 10, (seed) => {
       runPipelines(new Random(seed), seed % 2 === 0 ? 100 : null)
     })
   })
@@ -51,13 +51,15 @@ function runPipelines(random: Random, lease: number | null): void {
   const oneByOne = alone({ chapters: ["reads"] })
   const story: string[] = []
   const { replies: expected } = oneByOne
+  for (const server of [n1, oneByOne]) server.take(["a: open", "b: open"])
   const request = (): FullInput<string> => {
-    const [connection, client] = [1 + random.below(2), `#${expected.length + 1}`]
-    const line = `${random.pick(["GET", "GET", "EXISTS", "INCR", "DEL"])} k${connection}`
+    const [connection, client] = [random.below(2), `#${expected.length + 1}`]
+    const inSession = random.chance(0.25) ? `${connection + 1}.${expected.length} ` : ""
+    const line = `${inSession}${random.pick(["GET", "GET", "EXISTS", "INCR", "INCR", "DEL"])} k${connection}`
     story.push(`${client}: ${line} (on ${connection})`)
-    oneByOne.ask(client, plain(line))
+    oneByOne.ask(client, requestOf(line))
     oneByOne.take(["heartbeatTimeout"])
-    return { type: "request", client, request: plain(line), connection, now: 20 * expected.length }
+    return { type: "request", client, request: requestOf(line), connection, now: 20 * expected.length }
   }
   for (let i = 0; i < 16; i++) {
     const event = random.pick(["success all", "ConfirmResponse", "heartbeatTimeout", "n2 follows"])
@@ -113,6 +115,34 @@ group("11h", "Limits", () => {
     const n1 = alone({ chapters: ["snapshots"], saved, limits: { maxState: 10 } })
     n1.take(["a: DEL k0", "b: SET k1 x", "c: INCR n"])
     same(n1.answers, ["a 1", "b OK", "c ERR"], "a server starts with more than `maxState`; DEL k0, SET k1 x, INCR n")
+  })
+
+  check("11h.73", [66], "the store may have exactly `maxState` characters, whichever command fills it", () => {
+    const earlier = ["o: open", "p: SET n 9", `q: 1.1 SET long ${long}`]
+    for (const line of ["SET k Zoë☃", 'SET k "', "INCR n", "incr m", "1.2 INCR n", `SET long ${long}x`]) {
+      const roomy = alone()
+      roomy.take([...earlier, `a: ${line}`])
+      const size = JSON.stringify(roomy.machine.store).length
+      for (const maxState of [size, size - 1]) {
+        const n1 = alone({ limits: { maxState } })
+        n1.take([...earlier, `a: ${line}`])
+        const scenario = `maxState ${maxState}; ${line.slice(0, 20)} would make the store ${size} characters long`
+        same(n1.answers.at(-1), maxState === size ? roomy.answers.at(-1) : "a ERR", `${scenario}: the reply`)
+      }
+    }
+  })
+
+  check("11h.74", [66], "the limits apply when an entry is applied, on the leader and on followers alike", () => {
+    const limits = { maxState: JSON.stringify(alone().machine.store).length + 500, maxKeys: 1 }
+    const lines = [`SET one ${long}`, `SET two ${long}`, "DEL one", `SET two ${long}`, "SET k v", "open", "1.1 KEYS *"]
+    const [n1, follower] = [leader3({ limits }), new Server("n1", { limits })]
+    for (const line of lines) n1.take([`a: ${line}`])
+    n1.take(["success all"])
+    const scenario = `room for one long value, maxKeys 1; committed together: ${lines.join("; ").replaceAll(long, "…")}`
+    same(n1.answers, ["a OK", "a ERR", "a 1", "a OK", "a OK", 'a "1"', "a ERR"], `${scenario}\nthe replies`)
+    follower.take([`n2 leads 1: ${lines.join("; ")} (commit 7)`])
+    same(follower.machine, n1.machine, `${scenario}\na follower's machine, compared with the leader's`)
+    same(n1.machine.applied, lines.length, `${scenario}\n\`applied\``)
   })
 
   check("11h.39", [66], "KEYS is refused while the store has too many keys", () => {

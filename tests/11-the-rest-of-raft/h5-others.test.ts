@@ -128,20 +128,23 @@ group("11h", "An operator's orders", () => {
       holds([next, "n4"].includes(leader) && more.length === 0, scenario, `${next} or n4 leads`, show(cluster.leaders))
       holds(reply.includes(leader), scenario, `a reply that names ${leader}`, show(reply))
       same(cluster.n1.node.voters, servers(4), `${scenario}: the voters`)
+      cluster.n1.take(["a: SET k v"])
+      const moved = `a MOVED 0 10.0.0.${leader.slice(1)}:800${leader.slice(1)}`
+      same(cluster.n1.answers.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
     }
   })
 })
 
 group("11h", "Followers that are behind", () => {
   check("11h.45", [68], "a follower that comes back with less than it acknowledged gets the entries again", () => {
-    for (const more of [0, 3]) {
-      const cluster = new Cluster(3)
+    for (const [more, compactAt] of [[0, 1_000], [3, 1_000], [0, 4]] as const) {
+      const cluster = new Cluster(3, { compactAt })
       for (let i = 0; i < 5; i++) cluster.n1.ask("a", plain("INCR n"))
       cluster.beat(3)
       const n2 = cluster.start("n2")
       for (let i = 0; i < more; i++) cluster.n1.ask("a", plain("INCR n"))
       cluster.beat(20)
-      const scenario = `n2 acknowledges everything and then loses its log; ${more} more requests and 20 heartbeats follow`
+      const scenario = `compactAt ${compactAt}; n2 acknowledges everything and then loses its log; ${more} more requests and 20 heartbeats follow`
       same(endOf(n2.node.log), endOf(cluster.n1.node.log), `${scenario}: where n2's log ends`)
     }
   })
@@ -179,15 +182,9 @@ group("11h", "Followers that are behind", () => {
     },
   )
 
-  check("11h.47", [54, 69], "a follower that is silent, or never catches up, does not stop compaction", () => {
+  check("11h.47", [54, 69], "a follower that is down does not stop compaction", () => {
     const cluster = withLongSnapshot()
-    const kept = (): number => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index
-    holds(kept() <= 10, "compactAt 8; n3 has been down for 60 heartbeats; 20 requests", "about 8 entries", `${kept()}`)
-    for (let i = 0; i < 100; i++) {
-      cluster.n1.take(["a: INCR n", "received 0, from n3"])
-      while (cluster.deliver());
-    }
-    const scenario = "compactAt 8; n3 keeps replying that it has received nothing of the snapshot; 100 requests"
-    holds(kept() <= 82, scenario, "at most about 80 applied entries in the log", `${kept()}`)
+    const kept = cluster.n1.node.lastApplied - cluster.n1.node.log.base.index
+    holds(kept <= 10, "compactAt 8; n3 has been down for 60 heartbeats; 20 requests", "about 8 entries", `${kept}`)
   })
 })

@@ -1,4 +1,5 @@
-import type { ServerId } from "../../projects/03-planning/contract.ts"
+import { holds, same } from "#suite"
+import type { Cluster, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../projects/10-the-system/contract.ts"
 import type {
   Chapter,
@@ -26,6 +27,7 @@ export interface ServerOptions {
   readonly compactAt?: number
   readonly limits?: Partial<Limits>
   readonly step?: ReplicaOptions["step"]
+  readonly cluster?: Cluster
 }
 
 /** A server under test, and what it has sent to clients, servers and the operator. */
@@ -37,8 +39,8 @@ export class Server {
   #replica: FullReplica<string>
 
   constructor(id: ServerId, options: ServerOptions = {}) {
-    const { chapters = [], voters = servers(3), saved, compactAt = 1_000_000, step } = options
-    this.#options = { ...roomy, ...options.limits, step: step ?? stepWith(chapters), cluster: addresses, compactAt }
+    const { chapters = [], voters = servers(3), saved, compactAt = 1_000_000, step, cluster = addresses } = options
+    this.#options = { ...roomy, ...options.limits, step: step ?? stepWith(chapters), cluster, compactAt }
     this.#replica = project.startFullReplica<string>(project.startNode(id, saved ?? project.firstSaved(voters)))
   }
 
@@ -52,13 +54,13 @@ export class Server {
 
   /** The state that must survive a crash. */
   get saved(): Saved {
-    const { currentTerm, votedFor, log, snapshot } = this.node
-    return { currentTerm, votedFor, log, snapshot }
+    return savedOf(this.node)
   }
 
   /** Handles inputs that arrive together. */
   handle(...inputs: readonly FullInput<string>[]): readonly FullOutput<string>[] {
     const { replica, outputs } = project.handleAll(this.#options, this.#replica, inputs)
+    requireSave(this.node, replica.node, inputs, outputs)
     this.#replica = replica
     for (const output of outputs) {
       if (output.type === "reply") this.replies.push(output)
@@ -103,6 +105,32 @@ export class Server {
     if (role !== "leader") this.handle(vote("n2", id, currentTerm))
     return this
   }
+}
+
+const savedOf = ({ currentTerm, votedFor, log, snapshot }: Saved): Saved => ({ currentTerm, votedFor, log, snapshot })
+
+const isIdentical = (a: Saved, b: Saved): boolean =>
+  a.currentTerm === b.currentTerm && a.votedFor === b.votedFor && a.log === b.log && a.snapshot === b.snapshot
+
+/** Every batch in every check must obey rule 51. */
+function requireSave(
+  before: FullNode,
+  after: FullNode,
+  inputs: readonly FullInput<string>[],
+  outputs: readonly FullOutput<string>[],
+): void {
+  const [first] = outputs
+  const saves = outputs.filter(({ type }) => type === "save").length
+  const save = saves === 1 && first?.type === "save" ? first : undefined
+  const isUnchanged = isIdentical(before, after)
+  if (isUnchanged ? saves === 0 : save && isIdentical(save.before, before) && isIdentical(save.after, after)) return
+  const types = (some: readonly { readonly type: string }[]) => some.slice(0, 12).map(({ type }) => type).join(", ")
+  const scenario = `${before.id} handles a batch: ${types(inputs)}`
+  if (saves === 0) return same(savedOf(after), savedOf(before), `${scenario}\nthere is no save, so by rule 51 this is unchanged`)
+  const expected = isUnchanged ? "no save, as nothing has changed (rule 51)" : "one save, as the first output (rule 51)"
+  if (isUnchanged || !save) return holds(false, scenario, expected, types(outputs))
+  same(savedOf(save.before), savedOf(before), `${scenario}\n\`before\` in the save (rule 51)`)
+  same(savedOf(save.after), savedOf(after), `${scenario}\n\`after\` in the save (rule 51)`)
 }
 
 /** Whether an event can be an input. The replica creates the other events itself, from requests. */
