@@ -35,7 +35,7 @@ group("11h", "Reads", () => {
             | b gives up then c gives up then d gives up                                     | b UNKNOWN, c UNKNOWN, d UNKNOWN
             | n2 follows                                                                     | a null, e null
 
-    11h.30 [35 53] a lease covers a read only if the read's own timestamp falls within the lease
+    11h.30 [53] a lease covers a read only if the read's own timestamp falls within the lease
       leads, lease 100 | a: GET k (at 1000) then n2 follows                     | a null
                        | b: GET k (at 1050)                                     | b null
                        | c: GET k (at 1099) and d: GET k (at 1101)              | d waits

@@ -34,8 +34,10 @@ group("11h", "The replica", () => {
   check("11h.22", [54], "followers also compact their logs but keep unapplied entries", () => {
     const requests = Array.from({ length: 40 }, (_, i) => `SET k${i % 5} ${i}`)
     const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
-    for (let commit = 0; commit <= 34; commit++)
+    for (let commit = 0; commit <= 34; commit++) {
       follower.take([`n2 leads 1: ${requests.join("; ")} (commit ${commit})`])
+      if (commit === 3) same(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
+    }
     const { log, lastApplied } = follower.node
     const left = lastApplied - log.base.index
     const scenario = "40 entries, 34 committed one by one, compactAt 8"
