@@ -36,7 +36,8 @@ group("11h", "The replica", () => {
     const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     for (let commit = 0; commit <= 34; commit++) {
       follower.take([`n2 leads 1: ${requests.join("; ")} (commit ${commit})`])
-      if (commit === 3) same(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
+      if (commit === 3)
+        same(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
     }
     const { log, lastApplied } = follower.node
     const left = lastApplied - log.base.index
@@ -162,7 +163,11 @@ function runTwins(random: Random): void {
     )
     same(batched.machine, single.machine, `${label}\nthe machine, compared with its twin's`)
     same(batched.replies, single.replies, `${label}\nthe replies, compared with its twin's`)
-    same(restartsTimer(together), restartsTimer(apart), `${label}\nwhether the timer is restarted, compared with its twin`)
+    same(
+      restartsTimer(together),
+      restartsTimer(apart),
+      `${label}\nwhether the timer is restarted, compared with its twin`,
+    )
     // The entries may be divided differently among the messages.
     const others = ({ sent }: Server): readonly FullMessage[] =>
       sent.slice(before.get(sent)).filter(({ type }) => type !== "AppendEntries")

@@ -19,6 +19,9 @@ group("11h", "The order on a connection", () => {
       leads | w: SET job 1 then n2 follows                                                              | w OK
             | r: GET job (on 1) then d: DEL job (on 1) then success all then n2 follows then n2 follows | r "1", d 1
 
+    11h.75 [53 61] a read is not served with an earlier one on its connection
+      leads | n2 follows then a: GET k (on 1) then heartbeatTimeout then b: GET k (on 1) then ConfirmResponse | a null
+
     11h.33 [53 61] requests on other connections, and answered ones, do not put a read into the log
       leads | w: SET k v (on 1) and r: GET x (on 2) and s: GET x (on 2) then v: SET k w (on 1) | appended SET k v; SET k w
             | n2 follows then n2 follows                                                       | w OK, r null, s null, v OK
@@ -29,13 +32,14 @@ group("11h", "The order on a connection", () => {
   check("11h.34", [61], "a read under a lease does not see an older state than the read before it", () => {
     const n1 = leader3({ step: stepWith(["reads"], 100) })
     n1.take(["n2 follows"])
-    // x starts a round that grants a lease. a arrives before that, and b afterwards.
-    const inputs = ["x: GET n (at 1000)", "heartbeatTimeout", "a: GET n (at 1001) (on 1)", "ConfirmResponse"]
-    inputs.push("b: GET n (at 1002) (on 1)", "w: INCR n (on 2)", "success all", "n2 follows", "n2 follows")
+    // x starts a round that grants a lease. a, b and y arrive before that, and c afterwards.
+    const inputs = ["x: GET n (at 1000)", "heartbeatTimeout", "a: GET n (at 1001) (on 1)", "b: GET n (at 1002) (on 1)"]
+    inputs.push("y: GET n (at 1003) (on 3)", "ConfirmResponse", "c: GET n (at 1004) (on 1)")
+    inputs.push("w: INCR n (on 2)", "success all", "n2 follows", "n2 follows")
     for (const input of inputs) n1.take([input])
-    const got = n1.answers.filter((answer) => /^[ab] /.test(answer)).toSorted()
-    const isInOrder = got.length === 2 && got.join() !== 'a "1",b null'
-    holds(isInOrder, inputs.join("\n"), "replies for a and b; if a sees the INCR, so does b", show(got))
+    const got = n1.answers.filter((answer) => /^[abc] /.test(answer)).toSorted()
+    const isInOrder = got.length === 3 && !/"1".*null/.test(got.join())
+    holds(isInOrder, inputs.join("\n"), "replies for a, b and c; if one sees the INCR, so do the later ones", show(got))
   })
 
   check("11h.35", [61], "random pipelines get the replies that they would get one command at a time", () => {

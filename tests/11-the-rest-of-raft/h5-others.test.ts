@@ -137,7 +137,11 @@ group("11h", "An operator's orders", () => {
 
 group("11h", "Followers that are behind", () => {
   check("11h.45", [68], "a follower that comes back with less than it acknowledged gets the entries again", () => {
-    for (const [more, compactAt] of [[0, 1_000], [3, 1_000], [0, 4]] as const) {
+    for (const [more, compactAt] of [
+      [0, 1_000],
+      [3, 1_000],
+      [0, 4],
+    ] as const) {
       const cluster = new Cluster(3, { compactAt })
       for (let i = 0; i < 5; i++) cluster.n1.ask("a", plain("INCR n"))
       cluster.beat(3)

@@ -60,7 +60,12 @@ class Watch {
     this.#compare(snapshot.data, log.base.index, "the machine in the snapshot")
     this.#compare(JSON.stringify(server.machine), lastApplied, "the machine")
     if (inputs.some(({ type }) => type === "InstallSnapshot")) return
-    holds(held(server) >= this.#compactAt / 4, scenario, "at least compactAt / 4 applied entries kept", `${held(server)}`)
+    holds(
+      held(server) >= this.#compactAt / 4,
+      scenario,
+      "at least compactAt / 4 applied entries kept",
+      `${held(server)}`,
+    )
     const had = lastApplied - before
     holds(had >= this.#compactAt / 2, scenario, "no compaction before compactAt / 2 applied entries", `one at ${had}`)
   }
@@ -87,9 +92,13 @@ group("11h", "Compaction", () => {
       const requests = someRequests(random, 6 * compactAt).map(requestOf)
       const watch = new Watch("the only voter", compactAt, requests.map(asJson))
       const n1 = alone({ chapters: ["snapshots"], compactAt, limits: smallStore() })
-      for (let at = 0; at < requests.length; ) {
+      for (let at = 0; at < requests.length;) {
         const some = requests.slice(at, (at += random.pick([1, 1, 2, 3, compactAt - 1, compactAt, 3 * compactAt])))
-        watch.handle(n1, `${some.length} requests`, some.map((request, i) => asks(String(i), request)))
+        watch.handle(
+          n1,
+          `${some.length} requests`,
+          some.map((request, i) => asks(String(i), request)),
+        )
         if (random.chance(0.4)) watch.rest(n1)
       }
     })
@@ -140,7 +149,9 @@ class Leader {
     const saved = savedAs({ currentTerm: 1, log: compacted(10, 1) })
     const snapshot = { ...saved.snapshot, data: JSON.stringify(donor.machine) }
     this.#n1 = leader3({ chapters: ["snapshots"], compactAt: 8, saved: { ...saved, snapshot } })
-    this.#story = [`compactAt 8; n1 leads three servers; its snapshot ends at 10 and has ${snapshot.data.length} characters`]
+    this.#story = [
+      `compactAt 8; n1 leads three servers; its snapshot ends at 10 and has ${snapshot.data.length} characters`,
+    ]
   }
 
   /** Gives n1 a batch of inputs, `count` times. */
@@ -168,7 +179,7 @@ class Leader {
 
 group("11h", "Followers that are behind", () => {
   check("11h.50", [69], "compaction waits until the follower has been silent for 40 heartbeats", () => {
-    const n1 = new Leader().gets(50, "heartbeatTimeout").n3NeedsSnapshot().applies(12)
+    const n1 = new Leader().n3NeedsSnapshot().gets(50, "heartbeatTimeout").gets(1, "received 20, from n3").applies(12)
     n1.gets(37, "heartbeatTimeout").hasCompacted(false).gets(4, "heartbeatTimeout").hasCompacted(true)
   })
 

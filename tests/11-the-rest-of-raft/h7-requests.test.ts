@@ -22,6 +22,11 @@ group("11h", "Requests, as in project 10", () => {
       alone | a: INCR n and a gives up | a 1
       leads | a: INCR n                | no replies
             | success 1 and a gives up | a 1
+
+    11h.76 [68] a refusal in the leader's term makes it forget what that follower has, and nothing else does
+      leads | a: INCR n then success 1, from n2 n3                  | matchIndex n2=1 n3=1
+            | success false, term 0 and success false, from n9      | matchIndex n2=1 n3=1
+            | success false                                         | matchIndex n2=0 n3=1
   `)
 
   replicaRows(startWith(["reads", "transfer"]))(`
@@ -83,7 +88,9 @@ group("11h", "Requests, as in project 10", () => {
           { type: "heartbeatTimeout" },
         ]
         const first = project.handleAll(options, project.startFullReplica<unknown>(leader3(options).node), inputs)
-        const confirms = first.outputs.flatMap((it) => (it.type === "send" && it.message.type === "Confirm" ? [it.message] : []))
+        const confirms = first.outputs.flatMap((it) =>
+          it.type === "send" && it.message.type === "Confirm" ? [it.message] : [],
+        )
         const second = project.handleAll(options, first.replica, [
           accepted("n2", "n1", 1, first.replica.node.log.entries.length),
           ...confirms.map((each) => ({ ...each, type: "ConfirmResponse" as const, from: each.to, to: "n1" })),
@@ -111,7 +118,12 @@ group("11h", "Requests, as in project 10", () => {
       n1.take(["n2 follows"])
       const right = n1.replies.filter(({ client, reply }) => "value" in reply && String(reply.value) === client)
       const scenario = `${numbers.length} clients send ${line.replace("#", "with their number")}, ${size} at a time; then n2 replies`
-      holds(right.length === numbers.length, scenario, "each gets its number", `${right.length} do: ${show(n1.answers.slice(-3))}`)
+      holds(
+        right.length === numbers.length,
+        scenario,
+        "each gets its number",
+        `${right.length} do: ${show(n1.answers.slice(-3))}`,
+      )
     }
   })
 })

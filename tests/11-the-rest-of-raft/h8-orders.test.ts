@@ -28,7 +28,8 @@ class Leader {
 
   /** Lets heartbeats pass. The given servers acknowledge everything after each. */
   beats(count: number, ids: string): this {
-    for (let i = 0; i < count; i++) for (const input of ["heartbeatTimeout", `success all, from ${ids}`]) this.n1.take([input])
+    for (let i = 0; i < count; i++)
+      for (const input of ["heartbeatTimeout", `success all, from ${ids}`]) this.n1.take([input])
     this.#story.push(`${count} heartbeats, acknowledged by ${ids}`)
     return this
   }
@@ -75,7 +76,8 @@ group("11h", "An operator's orders", () => {
   })
 
   check("11h.66", [67], "an order is refused if Raft would decline it by the time it can be carried out", () => {
-    new Leader().order("members").beats(12, "n2 n3").replies("ERR")
+    for (const line of ["members", "members n2 n2"])
+      new Leader().order(line).beats(12, "n2 n3").replies("ERR").hasTold()
     const deposed = new Leader().order("transfer n3").gets(1, "heartbeatTimeout", "success false, from n3, term 2")
     deposed.gets(12, "heartbeatTimeout").replies("ERR")
     const transfers = new Leader().order("transfer n3").beats(2, "n2 n3").replies("a bulk string")
@@ -87,7 +89,11 @@ group("11h", "An operator's orders", () => {
   check("11h.67", [52, 67], "a change that replaces one whose new server never catches up is not refused", () => {
     const leader = new Leader().order("members n1 n2 n3 n4").beats(3, "n2 n3").replies("a bulk string")
     leader.order("members n1 n2").beats(6, "n2 n3").replies("a bulk string").hasConfigurations(2)
-    same(leader.n1.operatorTexts.length, 1, `${leader.scenario}\nthe number of \`tell\`s, for the change that was replaced`)
+    same(
+      leader.n1.operatorTexts.length,
+      1,
+      `${leader.scenario}\nthe number of \`tell\`s, for the change that was replaced`,
+    )
   })
 
   check("11h.68", [52, 67], "clients are served while an order waits, and can give up without ending it", () => {
@@ -103,7 +109,10 @@ group("11h", "An operator's orders", () => {
   check("11h.70", [63], "the successor is the voter on the new list that has the most of the log", () => {
     const leader = new Leader(5).gets(1, "a: INCR n", "b: INCR n", "c: INCR n", "d: INCR n")
     const replies = ["success 5, from n5", "success 4, from n3", "success 2, from n2", "success 3, from n4"]
-    leader.gets(1, ...replies).order("members n2 n3 n4").gets(2, "heartbeatTimeout", ...replies)
+    leader
+      .gets(1, ...replies)
+      .order("members n2 n3 n4")
+      .gets(2, "heartbeatTimeout", ...replies)
     leader.replies("a bulk string").beats(2, "n2 n3 n4 n5").hasTold("n3").hasConfigurations(0)
     const reply = leader.n1.answers.find((answer) => answer.startsWith("o ")) ?? ""
     holds(reply.includes("n3"), leader.scenario, "a reply that names n3", show(reply))

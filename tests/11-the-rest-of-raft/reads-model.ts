@@ -1,7 +1,7 @@
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { Confirm, FullNode, Read } from "../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../workshop/lib/random.ts"
-import { sentOf, termIn } from "../raft/build.ts"
+import { endOf, sentOf, termIn } from "../raft/build.ts"
 import { isMajority, oneOf, peersOf, someVoters, type Taken, type Walk } from "./walk.ts"
 
 /** Rules 29 to 35, as seen from outside one server: which reads it must answer, and which it must not answer yet. */
@@ -42,17 +42,18 @@ export class ReadsModel {
   /** Makes a random move. If a read then needs a round, a heartbeat follows, with which the round must start at the latest. */
   move(random: Random): void {
     const walk = this.#walk
-    const { role, currentTerm: term, nextIndex } = walk.node
+    const { role, currentTerm: term, nextIndex, log } = walk.node
     const [leads, follows] = role === "leader" ? [1, 0] : [0, 1]
     const give = (text: string) => () => walk.handle(text)
     const voter = random.pick([...peersOf(walk.node), "n9"])
     const round = (random.chance(0.8) ? this.#rounds.at(-1) : random.pick([1, ...this.#rounds])) ?? 1
+    const has = endOf(log) - random.pick([0, 0, 0, 1])
     const confirm = (inTerm: number) => `Confirm, from ${voter}, term ${inTerm}, round ${random.pick([0, 1, 70_000])}`
     oneOf(random, [
       [12, () => this.#read(random)],
       [this.#rounds.length > 0 ? 20 * leads : 1, give(`ConfirmResponse, from ${voter}, round ${round}`)],
       [1, give(`ConfirmResponse, from ${voter}, term ${term - 1}, round ${round}`)],
-      [10 * leads, give(`success all, from ${random.pick([...Object.keys(nextIndex), "n9"])}`)],
+      [10 * leads, give(`success ${has}, from ${random.pick([...Object.keys(nextIndex), "n9"])}`)],
       [3, give("heartbeatTimeout")],
       [2 * leads, give("propose")],
       [2 * leads, () => walk.handle({ type: "changeMembership", voters: someVoters(random) })],

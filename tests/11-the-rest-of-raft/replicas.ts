@@ -124,9 +124,14 @@ function requireSave(
   const save = saves === 1 && first?.type === "save" ? first : undefined
   const isUnchanged = isIdentical(before, after)
   if (isUnchanged ? saves === 0 : save && isIdentical(save.before, before) && isIdentical(save.after, after)) return
-  const types = (some: readonly { readonly type: string }[]) => some.slice(0, 12).map(({ type }) => type).join(", ")
+  const types = (some: readonly { readonly type: string }[]) =>
+    some
+      .slice(0, 12)
+      .map(({ type }) => type)
+      .join(", ")
   const scenario = `${before.id} handles a batch: ${types(inputs)}`
-  if (saves === 0) return same(savedOf(after), savedOf(before), `${scenario}\nthere is no save, so by rule 51 this is unchanged`)
+  if (saves === 0)
+    return same(savedOf(after), savedOf(before), `${scenario}\nthere is no save, so by rule 51 this is unchanged`)
   const expected = isUnchanged ? "no save, as nothing has changed (rule 51)" : "one save, as the first output (rule 51)"
   if (isUnchanged || !save) return holds(false, scenario, expected, types(outputs))
   same(savedOf(save.before), savedOf(before), `${scenario}\n\`before\` in the save (rule 51)`)
