@@ -70,6 +70,11 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     })
   })
 
+  check("10c.24", [22], "a thousand saves are restored, and so are thousands of entries in one save", () => {
+    crashes.saveMany(new Random(1), randomNext)
+    crashesOf(history([both(newTerm(1), append(...new Array<number>(2_500).keys()))])).afterEachSave("killed")
+  })
+
   check("10c.13", [21, 22], "servers can share a folder on a real disk", ({ after: undo }) => {
     const path = join(folder(undo), "data")
     const using = (id: string, expected: RaftNode, next: RaftNode, scenario: string): void => {

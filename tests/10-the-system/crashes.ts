@@ -171,6 +171,19 @@ export class Crashes<S extends Vote> {
     }
   }
 
+  /** One process saves more than a thousand of the states that `next` returns. */
+  saveMany(random: Random, next: (random: Random, state: S) => S): void {
+    const disk = this.disk()
+    const opened = this.#store.open(disk)
+    let { saved } = opened
+    for (let count = 1; count <= 1_100; count++) {
+      const after = next(random, saved)
+      opened.save(saved, after)
+      saved = after
+    }
+    this.checkDurable(disk, [saved], `${formatSaves(1_100)}; the power fails`)
+  }
+
   /** A process is killed, with the power still on. What the next one reads, and what it saves, must survive a power failure. */
   killThenCrash(): void {
     const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {

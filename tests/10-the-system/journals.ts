@@ -55,11 +55,11 @@ export const voteFor =
   (votedFor: ServerId): Change =>
   (node) => ({ ...node, votedFor })
 
-/** Keeps the first `kept` entries, and adds entries from the current term. */
+/** Keeps the first `kept` entries, and adds entries from the given term (default: the current one). */
 export const replace =
-  (kept: number, commands: readonly Json[]): Change =>
+  (kept: number, commands: readonly Json[], term?: number): Change =>
   (node) => {
-    const added = commands.map((command) => ({ term: node.currentTerm, command }))
+    const added = commands.map((command) => ({ term: term ?? node.currentTerm, command }))
     return { ...node, log: { ...node.log, entries: [...node.log.entries.slice(0, kept), ...added] } }
   }
 
@@ -89,8 +89,9 @@ export const states = history([
   newTerm(3),
   replace(1, ["INCR größe"]),
   both(newTerm(4, "n1"), replace(1, ["SET ☃ 𝄞", "GET é"])),
-  both(newTerm(5), replace(0, ["a", "b", "c", "d"])),
-  append("SET name Zoë"),
+  // A later leader may replace entries with ones from an earlier term, as in Figure 8.
+  both(newTerm(5), replace(1, ["a", "b", "c"], 2)),
+  both(newTerm(6), replace(0, ["SET name Zoë"])),
 ])
 
 /** A random state that a server might save next. */

@@ -2,7 +2,7 @@ import * as z from "zod"
 import { anything, classWith, matches, objectWith, promiseOf, returns, subject } from "#suite"
 import { command, simple, value } from "../01-kv-server/project.ts"
 import { servers } from "../raft/build.ts"
-import { close, node as wholeNode, service } from "../raft/shapes.ts"
+import { close, log, natural, node as wholeNode, service } from "../raft/shapes.ts"
 import type { Cluster, Json } from "../../projects/03-planning/contract.ts"
 import type { MachineState, Project, Request, RespValue } from "../../projects/10-the-system/contract.ts"
 
@@ -13,6 +13,9 @@ const node = z.looseObject({
   currentTerm: z.number(),
   log: z.object({ entries: z.array(z.unknown()) }),
 })
+/** Commands are not examined here, since the journal's checks compare them. */
+const entries = z.array(z.object({ term: natural, command: z.unknown() }))
+const restored = wholeNode.extend({ log: log.extend({ entries }) })
 const output = z.discriminatedUnion("type", [
   z.object({ type: z.literal("save"), before: node, after: node }),
   z.object({ type: z.literal("send"), message: z.looseObject({ type: z.string(), to: z.string() }) }),
@@ -45,7 +48,7 @@ export const project = subject<Project>({
   handle: returns(handled),
   handleAll: returns(handled, "sampled"),
   ServerEngine: classWith({ put: acts, request: acts, pause: acts, resume: acts, close: acts }),
-  openJournal: returns(objectWith("journal", { node: wholeNode, save: acts, close: acts })),
+  openJournal: returns(objectWith("journal", { node: restored, save: acts, close: acts })),
   startServer: startsServer,
   startWith: startsServer,
   connectCluster: returns(objectWith("client", { command: returns(promiseOf(value)), close }, { keepsErrors: true })),

@@ -45,6 +45,13 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
+  check("11a.30", [2], "the last of a thousand saves is restored", () => {
+    crashes.saveMany(new Random(1), (random, saved) => {
+      const next = randomNext(random, saved)
+      return next.snapshot === saved.snapshot ? next : saved // without a new snapshot, the saves add up
+    })
+  })
+
   check("11a.17", [2, 4], "random saves and crashes, including crashes during recovery", () => {
     forSeeds(1, 25, (seed) => {
       crashes.crashAtRandom(new Random(seed), randomNext)

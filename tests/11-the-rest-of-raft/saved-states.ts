@@ -84,6 +84,8 @@ export const savedStates: readonly Saved[] = [
   { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6), snapshot: last },
   { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6), snapshot: last },
   { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6, 7), snapshot: last },
+  // A later leader replaces an entry with one from an earlier term, as in Figure 8.
+  { currentTerm: 8, votedFor: null, log: logBehind(next, 6, 6), snapshot: last },
 ]
 
 /** `saved` with a new snapshot, which ends at `base`, and `count` entries after it. */
