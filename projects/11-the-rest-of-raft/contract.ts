@@ -153,7 +153,7 @@ export interface InstallSnapshot extends Envelope {
   readonly lastIncludedIndex: Index
   readonly lastIncludedTerm: Term
   readonly configuration: Configuration
-  /** This part's offset in the snapshot's `data`, in characters. */
+  /** This part's offset in the snapshot's `data`, in characters, as `length` and `slice` count them. */
   readonly offset: number
   readonly data: string
   /** Whether this is the last part. */

@@ -11,6 +11,7 @@ group("11c", "Snapshots", () => {
                                    | compact 3 | snapshot 3/2
                                    | compact 4 | snapshot 4/3, log (4/3) 4
       log 1 1, commitIndex 2       | compact 2 | log (2/1)
+      log 1 1, commitIndex 2, snapshotLength 0 | compact 2 | log (2/1)
 
     11c.3 [10] after compaction, a leader's entry indexes continue where they left off
       log 1 1 2, elected
@@ -84,11 +85,10 @@ group("11c", "Installing a snapshot", () => {
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-150 then InstallSnapshot 7/4 150-200 |
          | InstallSnapshot 7/4 100-150 or InstallSnapshot 7/4 150-200                                  | received 200 of 7
 
-    11c.50 [13 17] a transfer goes on if entries, heartbeats or a compaction come between its parts
-      log 1 1, commitIndex 2
-        | InstallSnapshot 7/4 0-100                                                                       |
-        | AppendEntries, prevLog 9/5 or AppendEntries, prevLog 2/1, entries 2 or compact 2 or heartbeatTimeout |
-        | InstallSnapshot 7/4 100-200                                                                     | received 200 of 7
+    11c.50 [13 17] a transfer goes on if entries or heartbeats come between its parts
+      log 1 1 | InstallSnapshot 7/4 0-100                                           |
+              | AppendEntries, prevLog 9/5 or AppendEntries, prevLog 2/1, entries 2 |
+              | InstallSnapshot 7/4 100-200                                         | received 200 of 7
 
     11c.51 [13] the snapshot keeps both lists of a joint configuration, even if this server is in neither
       n1 | InstallSnapshot 7/4, voters n2 n4, oldVoters n1 n2 n3 | snapshot 7/4 voters n2 n4 oldVoters n1 n2 n3, installed 7

@@ -74,19 +74,19 @@ group("11c", "Sending a snapshot", () => {
         | installed then success 7                              |
         | installed then received 1000 then 2x heartbeatTimeout | offset n2 none, matchIndex n2=7 n3=0, nextIndex n2=8 n3=8
 
-    11c.52 [17] one part is sent for each heartbeat and for each reply that changes the position, and none for any other event
+    11c.52 [12 17] one part is sent for each heartbeat and for each reply that changes the position, and none for any other event
       log (5/3) 4 4, snapshotLength 200000, elected
-        | n2 has 0                                     | parts n2 1
-        | 3x received 0                                | parts n2 0
-        | 3x received 1000                             | parts n2 1
-        | 3x heartbeatTimeout                          | parts n2 3
-        | received 1000 then received 1000, term 5     | parts n2 0
-        | 3x received 500                              | parts n2 1
-        | 3x success false then 3x propose             | parts n2 0
-        | received 0, lastIncludedIndex 4              | parts n2 0
-        | heartbeatTimeout                             | offset n2 500, parts n2 1
+        | n2 has 0                                 | parts n2 1
+        | 3x received 0                            | parts n2 0
+        | 3x received 1000                         | parts n2 1, offset n2 1000
+        | 3x heartbeatTimeout                      | parts n2 3
+        | received 1000 then received 1000, term 5 | parts n2 0
+        | 3x received 500                          | parts n2 1, offset n2 500
+        | 3x success false then 3x propose         | parts n2 0
+        | received 0, lastIncludedIndex 4          | parts n2 0
+        | heartbeatTimeout                         | parts n2 1, offset n2 500
       log (5/3) 4 4, snapshotLength 200000, elected
-        | n2 has 0 then n3 has 0                       |
+        | n2 has 0 then n3 has 0                         |
         | received 1000, from n3 then installed, from n3 | parts n2 0, parts n3 1
 
     11c.36 [17] after another compaction, the new snapshot is sent from the beginning

@@ -28,6 +28,11 @@ group("11d", "Every kind of change", () => {
                                | changeMembership n1 n2 n3 n4              | declined
                                | success 2, from n4                        | configurations 0
 
+    11d.53 [21 24] a leader accepts commands during every phase of a change, even one that removes it
+      leads 4, voters n1 n2 n3 | changeMembership n2 n3 n4 | takes proposals
+                               | until 1 configurations    | takes proposals
+                               | until 2 configurations    | takes proposals
+
     11d.44 [27] a new server starts no election while it catches up, even if it has other servers' uncommitted changes
       configured 4, voters n1 n2, oldVoters n2 n3 | n4 timeout | n4 follower, no RequestVote
 

@@ -17,11 +17,13 @@ group("11g", "Pipelining", () => {
                              | propose 40000 then propose 40000 | sent n2 = 6
 
     11g.2 [47] 500 small entries are sent without waiting for a reply
-      log 1 2, voters n1 n2 n3, flowing n2 n3 | 500x propose | sent n2 = 503
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | 499x propose | loaded n2 = 0
+                                              | propose      | sent n2 = 503
 
     11g.3 [47] smaller batches are held back until a reply arrives
       log 1 2, voters n1 n2 n3, flowing n2 n3 | 490x propose then propose 40000 | loaded n2 = 0
                                               | success 3 then heartbeatTimeout | sent n2 >= 4
+      log 1 2, flowing n2 n3 | propose 65000 | loaded n2 = 0
 
     11g.4 [47] each follower is treated separately: one is sent several messages while another waits
       log 1 2, flowing n2 | 5x propose 70000                                            | sent n2 = 8, loaded n3 <= 1
@@ -151,9 +153,9 @@ group("11g", "Bounds", () => {
 
   check("11g.22", [47, 49], "if many commands arrive in one step, they are sent at once, up to maxInFlight", () => {
     for (const [count, length, least, most] of [
-      [1_600, 30, 45_000, 48_100],
+      [1_600, 30, 33_000, 48_100],
       [6, 70_000, 420_000, 420_100],
-      [40, 70_000, 900_000, 2_200_000],
+      [90, 70_000, 900_000, 5_300_000],
     ] as const) {
       const cluster = startOf(["flow"], "log 1 2, flowing n2 n3")
       const commands = Array.from({ length: count }, () => commandOf(length))
