@@ -98,7 +98,7 @@ group("11g", "Bounds", () => {
 
     11g.12 [49] after an acknowledgement, more entries are sent
       log 1 2, flowing n2 n3 | 20x propose 100000                                 | sent n2 <= 15
-                             | success 8                                          | sent n2 >= 17, sent n2 <= 20
+                             | success 8                                          | sent n2 >= 17, prevLogIndex n2 <= 19
                              | success 18 then success all then 8x propose 100000 | sent n2 = 31
 
     11g.13 [48 49] if a follower at the limit received none of the entries, its refusal makes the leader resend them
