@@ -8,7 +8,7 @@
  * words of an error message. The comments give the scores in December 2026.
  */
 const lowest = {
-  "01-kv-server": 60, // not measured yet
+  "01-kv-server": 85, // 88
   "04-the-log": 98, // 99
   "05-log-replication": 83, // 85
   "06-consensus": 95, // 98

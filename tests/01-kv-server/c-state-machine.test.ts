@@ -206,6 +206,18 @@ group("1c", "The state machine", () => {
     })
   })
 
+  check("1c.23", [18], "300 keys do not disturb each other", () => {
+    const [answer, model] = [start(), new StoreModel()]
+    const keys = Array.from({ length: 300 }, (_, i) => `key${i * 7919}`)
+    const lines = [...keys.map((key, i) => `SET ${key} ${i}`), `DEL ${keys.slice(100, 200).join(" ")}`]
+    for (const line of [...lines, ...keys.map((key) => `GET ${key}`), "KEYS *"])
+      requireReply(
+        answer(line),
+        model.do(command(line)),
+        `SET for 300 keys, DEL for 100 of them, GET for each; ${line.slice(0, 40)}`,
+      )
+  })
+
   check("1c.15", [26], "a state is plain JSON: it can be stored and loaded", () => {
     let state = project.emptyState
     for (const line of ["SET a 1", "INCR n", "SET b x", "DEL a"]) state = project.apply(state, command(line)).state

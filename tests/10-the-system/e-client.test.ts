@@ -7,6 +7,7 @@ import {
   increment,
   inTurn,
   mayRepeat,
+  moved,
   noLeader,
   outcomeOf,
   startLeader,
@@ -74,6 +75,20 @@ group("10e", "The client", () => {
     matches(await increment(it), integer(1), "INCR n at a follower that redirects to the leader")
     await it.command("INCR", "n")
     same(follower.asked.length, 1, "two commands: how many times the follower was asked")
+  })
+
+  check("10e.29", [33], "after MOVED, the client goes straight to that address", async ({ after }) => {
+    const leader = await startLeader(after, () => ":1\r\n")
+    const start = () => ScriptedServer.start(after, () => moved(leader.address))
+    const followers = [await start(), await start(), await start()]
+    const asked = () => followers.flatMap((each) => each.asked).length
+    const others = followers.map(({ address }) => address)
+    for (const addresses of [others, others.toSpliced(2, 0, leader.address), [...others, leader.address]]) {
+      const before = asked()
+      await increment(client(after, { addresses }))
+      const scenario = `INCR n; the client is given ${addresses.length} addresses; three servers redirect to the leader`
+      holds(asked() - before <= 1, scenario, "at most one attempt at a follower", String(asked() - before))
+    }
   })
 
   check("10e.4", [33, 34], "the client skips servers that are down or have no known leader", async ({ after }) => {
