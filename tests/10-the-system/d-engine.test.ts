@@ -93,15 +93,19 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     [26, 44],
     "`isBusy` holds back only requests, and only until the next heartbeat",
     async ({ after }) => {
-      const watched = new WatchedEngine(after)
+      const watched = new WatchedEngine(after, { canBeBusy: true })
       watched.isBusy = true
       watched.actions.push("isBusy returns true")
-      watched.request("a")
-      for (const type of types) {
-        watched.put(type, type)
+      for (const [i, together] of [types.slice(2), types, types.toReversed()].entries()) {
+        watched.request(`a${i}`)
+        watched.put(`m${i}`)
         await watched.settle()
+        watched.request(`last${i}`)
+        for (const type of together) watched.put(`${type}${i}`, type)
+        await watched.settle()
+        const held = [`a${i}`, `last${i}`].filter((name) => !watched.handled.includes(name))
+        same(held, [], `${watched.scenario}\nthe requests that have not reached handleAll`)
       }
-      same(watched.handled.includes("a"), true, `${watched.scenario}\nwhether request a has reached handleAll`)
       watched.request("b")
       await watched.settle()
       watched.onEvent = () => void (watched.isBusy = false)
@@ -117,7 +121,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.28", [31], "a request is given up when its own `patience` has run out", async ({ after }) => {
     const patience = 60
-    const watched = new WatchedEngine(after, patience)
+    const watched = new WatchedEngine(after, { patience })
     const [askedAt, waited] = [new Map<string, number>(), new Map<string, number>()]
     watched.onEvent = (event) => {
       const [, name] = /^handle giveUp (.+)$/.exec(event) ?? []
@@ -147,7 +151,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.29", [30, 31], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
-    const watched = new WatchedEngine(after, 1)
+    const watched = new WatchedEngine(after, { patience: 1 })
     watched.actions.push("patience is 1 ms")
     watched.pause()
     for (let i = 1; i <= 600; i++) watched.request(i % 100 === 1 ? `r${i}` : `slow${i}`)

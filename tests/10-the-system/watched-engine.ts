@@ -49,11 +49,12 @@ export class WatchedEngine {
   /** For each request, the reply that it should have by now, and those that it has. */
   readonly #replies = new Map<string, { due: string | null; readonly got: string[] }>()
 
-  constructor(after: After, patience = 60_000) {
+  /** Only an engine that `canBeBusy` gets the option `isBusy`. */
+  constructor(after: After, { patience = 60_000, canBeBusy = false } = {}) {
     this.engine = new project.ServerEngine<Counter, Put, string>({
       replica: { node: { calls: 0 } },
       handleAll: (replica, inputs) => this.#handleAll(replica, inputs),
-      isBusy: () => this.isBusy,
+      ...(canBeBusy && { isBusy: () => this.isBusy }),
       save: (before, next) => this.#note(`save ${before.calls} to ${next.calls}`),
       send: (message) => this.#note(`send ${message}`),
       timers: {
@@ -185,7 +186,8 @@ export class WatchedEngine {
     if (input.type === "request" && first?.isEarly)
       this.#problem ??= [`${first.name}, which was put, before the waiting requests`, `request ${name} first`]
     const next = input.type === "request" ? this.#queuedRequests.shift() : this.#queuedPuts.shift()?.name
-    if (name !== next) this.#problem ??= [`handleAll to get ${next ?? "nothing"} next`, `${input.type} ${name}`]
+    if (next === undefined || name !== next)
+      this.#problem ??= [`handleAll to get ${next ?? "nothing"} next`, `${input.type} ${name}`]
     this.handled.push(name)
     this.onEvent(`handle ${name}`, input)
     if (input.type !== "request") return [{ type: "send", message: name }]
