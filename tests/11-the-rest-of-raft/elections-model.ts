@@ -2,8 +2,7 @@ import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { FullNode, PreVote } from "../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../workshop/lib/random.ts"
 import { endOf, sent, sentOf, termIn } from "../raft/build.ts"
-import { configurationUpTo } from "./configurations.ts"
-import { isMajority, oneOf, peersOf, someVoters, type Taken, type Walk } from "./walk.ts"
+import { isMajority, mayStand, oneOf, peersOf, someVoters, type Taken, type Walk } from "./walk.ts"
 
 /** Chapter 6, as seen from outside one server. */
 
@@ -50,13 +49,6 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
 const lastTermOf = ({ log }: FullNode): number => termIn(log, endOf(log)) ?? 0
 
 const isReset = ({ effects }: Taken): boolean => effects.some(({ type }) => type === "resetElectionTimer")
-
-/** Rules 27 and 28: a server without a vote starts elections only until its removal is committed. */
-function mayStand(node: FullNode): boolean {
-  const { index } = configurationUpTo(node)
-  const open = index > node.commitIndex ? [node, configurationUpTo(node, index - 1).configuration] : [node]
-  return open.some(({ voters, oldVoters }) => [...voters, ...oldVoters].includes(node.id))
-}
 
 /** Requires that n1 has started an election in the term after `term`. */
 function requireElection(walk: Walk, taken: Taken, term: number, isTransfer: boolean, rule: number): void {
@@ -266,7 +258,10 @@ export class TransferModel {
     const hasAll = Math.max(before.matchIndex[to] ?? 0, after.matchIndex[to] ?? 0) >= endOf(before.log)
     if (isTold) walk.require(told.length === 0, `no second TimeoutNow (rule 43)`)
     else if (!hasAll) walk.require(told.length === 0, `no TimeoutNow: ${to} lacks entries (rule 43)`)
-    else if (told.length > 0 || (event.type === "heartbeatTimeout" && canSucceed(before, to))) {
+    else if (
+      told.length > 0 ||
+      (event.type === "heartbeatTimeout" && after.role === "leader" && canSucceed(before, to))
+    ) {
       const isRight = told.length === 1 && told[0]?.to === to && told[0].term === before.currentTerm
       walk.require(isRight, `one TimeoutNow, to ${to}, which has the whole log (rule 43)`)
       transfer.isTold = true

@@ -12,6 +12,7 @@ import type {
 import { Random } from "../../workshop/lib/random.ts"
 import { compacted, endOf, logOf, servers, termIn } from "../raft/build.ts"
 import { obeyLaws } from "../raft/history.ts"
+import { configurationUpTo } from "./configurations.ts"
 import { formatFullEvent, formatFullNode } from "./format.ts"
 import { toHistoryEffects } from "./full-cluster.ts"
 import { Machines } from "./machines.ts"
@@ -127,6 +128,13 @@ export function isMajority({ voters, oldVoters }: Configuration, some: ReadonlyS
   return isEnough(voters) && (oldVoters.length === 0 || isEnough(oldVoters))
 }
 
+/** Rules 27 and 28: a server without a vote starts elections only until its removal is committed. */
+export function mayStand(node: FullNode): boolean {
+  const { index } = configurationUpTo(node)
+  const open = index > node.commitIndex ? [node, configurationUpTo(node, index - 1).configuration] : [node]
+  return open.some(({ voters, oldVoters }) => [...voters, ...oldVoters].includes(node.id))
+}
+
 type Lists = readonly [voters: readonly ServerId[], oldVoters: readonly ServerId[]]
 
 /** n1 stays, joins, leaves, or is a list on its own. */
@@ -178,7 +186,11 @@ export function walks({ chapters, lease = null, count, begin }: Walks): void {
       const walk = new Walk(someStart(new Random(first), chapters), step)
       const move = begin(walk)
       try {
-        for (const each of seeds) move(new Random(each))
+        for (const each of seeds) {
+          move(new Random(each))
+          // A leader that has been removed may wait for a heartbeat before it steps down (rule 24).
+          if (walk.node.role === "leader" && !mayStand(walk.node)) walk.handle({ type: "heartbeatTimeout" })
+        }
       } catch (failure) {
         rethrow(failure, walk.story())
       }
