@@ -36,8 +36,10 @@ export function checkMembership(step: FullStepped): void {
   checkLeader(step, latest, waiting)
   checkElection(step, was)
   const allowed = [...membersOf(before), ...membersOf(after), ...(waited?.voters ?? []), ...(waiting?.voters ?? [])]
+  // Chapter 3 knows nothing of members, so it may still answer a removed server's reply with the next part.
+  const answered = step.event.type === "InstallSnapshotResponse" ? step.event.from : null
   for (const { type, to } of sent(effects))
-    if ((type === "AppendEntries" || type === "InstallSnapshot") && !allowed.includes(to))
+    if ((type === "AppendEntries" || (type === "InstallSnapshot" && to !== answered)) && !allowed.includes(to))
       broken("A leader sends its log only to present and future voters (rule 25)", `${after.id} sends ${type} to ${to}`)
   known.set(after, { latest, waiting })
 }
