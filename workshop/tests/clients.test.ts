@@ -145,6 +145,9 @@ test("malformed and huge requests are rejected and servers keep running", async 
     expect(await ask("SET", k, "x".repeat(1_000_000))).toBe("+OK\r\n")
     expect(await ask("SET", k, "x".repeat(1_100_000))).toMatch(/^-ERR a command must not exceed/)
     expect(await ask("KEYS", "*a".repeat(51))).toMatch(/^-ERR a pattern/)
+    // In upper case, these two bytes are characters that no reply can hold.
+    for (const name of ["CLIENT", "CLUSTER", "COMMAND", "HELLO", "SELECT", "SESSION", "RAFT", "\u00ff"])
+      expect(await ask(name, "\u00ff\u00b5")).toMatch(/^[-*$]/)
     const many = Array.from({ length: 250 }, () =>
       send(port, encodeCommand("EXISTS", k).repeat(40), (reply) => reply.split("\r\n").length > 40),
     )

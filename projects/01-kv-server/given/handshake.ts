@@ -51,7 +51,7 @@ export class Handshake {
       case "SELECT":
         return encode(first === "0" ? ok : error("ERR DB index is out of range: there is only database 0"))
       case "CLIENT":
-        return encode(client(first))
+        return encode(client(first, args[0] ?? ""))
       case "COMMAND":
         return encode(describe(first, second))
       case "INFO":
@@ -120,11 +120,12 @@ export class Handshake {
 /** The Redis version that these commands and replies correspond to. Clients use it to decide what to send. */
 const redisVersion = "7.0.0"
 
-function client(what: string): RespValue {
+/** @param typed  `what` as the client sent it. In upper case, some bytes turn into characters that cannot be sent back */
+function client(what: string, typed: string): RespValue {
   if (["SETINFO", "SETNAME", "NO-EVICT", "NO-TOUCH"].includes(what)) return ok
   if (what === "ID") return integer(1)
   if (what === "GETNAME") return { type: "null" }
-  return error(`ERR unknown subcommand 'CLIENT ${what}'`)
+  return error(`ERR unknown subcommand 'CLIENT ${typed.slice(0, 40)}'`)
 }
 
 function describe(what: string, name: string): RespValue {
