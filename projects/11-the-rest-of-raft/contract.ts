@@ -233,7 +233,7 @@ export interface Read {
   readonly type: "read"
   /** A number that identifies the read. It is unique among the waiting reads. */
   readonly read: number
-  /** The time on this server's own clock, in milliseconds. This clock never goes backwards. Required for leases. */
+  /** The time on this server's own clock, in milliseconds. It is never negative, and never goes backwards. Required for leases. */
   readonly now?: number
 }
 

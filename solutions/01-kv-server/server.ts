@@ -93,7 +93,7 @@ async function serve(socket: Socket, execute: Execute): Promise<void> {
 function hangUp(socket: Socket, last: Uint8Array = new Uint8Array()): void {
   if (!socket.writable) return
   socket.end(last)
-  setTimeout(() => socket.destroy(), lingerMs).unref()
+  socket.once("finish", () => setTimeout(() => socket.destroy(), lingerMs).unref()) // a slow reader gets every reply first
 }
 
 function answer(value: RespValue, handshake: Handshake, execute: Execute): Uint8Array {

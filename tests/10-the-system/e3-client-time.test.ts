@@ -3,7 +3,7 @@
  * time, which such a machine only stretches, and "too late" in ticks of a timer, which it only skips.
  */
 import { awaiting, check, countConnections, group, holds, matches, same, type After } from "#suite"
-import type { ClusterClientOptions } from "../../projects/10-the-system/contract.ts"
+import type { Address, ClusterClientOptions } from "../../projects/10-the-system/contract.ts"
 import { freePort } from "../../workshop/lib/ports.ts"
 import {
   client,
@@ -140,21 +140,28 @@ group("10e", "The client", () => {
     { timeFactor: 3 },
     async ({ after }) => {
       const watch = new Stopwatch(after)
-      /** Of two servers, the first to receive the chosen command never replies again. */
-      const run = async (what: string, isChosen: (words: readonly string[]) => boolean): Promise<void> => {
+      /**
+       * Of three servers, the first to receive the chosen command never replies again.
+       * @param jump  if not 0, the very first attempt is redirected to the server that is this many places further on
+       */
+      const run = async (what: string, isChosen: (words: readonly string[]) => boolean, jump: number) => {
         const leading = withSessions(() => ":1\r\n")
         const sent: string[] = []
         let silent: number | undefined
+        let attempts = 0
         const start = (i: number) =>
           ScriptedServer.start(after, (words) => {
+            const target = jump > 0 && ++attempts === 1 ? addresses[(i + jump) % 3] : undefined
+            if (target) return moved(target)
             if (isChosen(words)) {
               silent ??= i
               sent.push(words.join(" "))
             }
             return silent === i ? "silence" : leading(words)
           })
-        const addresses = [(await start(0)).address, (await start(1)).address]
-        const scenario = `INCR n; the server that receives ${what} never replies; the other is the leader`
+        const addresses: readonly Address[] = (await Promise.all([0, 1, 2].map(start))).map(({ address }) => address)
+        const first = jump > 0 ? "the first server redirects to another of the three; " : ""
+        const scenario = `INCR n; ${first}the server that receives ${what} never replies; any other would reply`
         const begin = watch.now
         const reply = client(after, { addresses }).command("INCR", "n")
         matches(await awaiting(`the reply (${scenario})`, reply).catch(nameOf), integer(1), scenario)
@@ -175,7 +182,11 @@ group("10e", "The client", () => {
         same(commands(server), ["INCR n"], `${scenario}: the commands sent`)
         same(outcome, "OutcomeUnknown", scenario)
       }
-      await Promise.all([run("the command", (words) => !isOpen(words)), run("SESSION OPEN", isOpen), withoutSession()])
+      const runs = [0, 1, 2].flatMap((jump) => [
+        run("the command", (words) => !isOpen(words), jump),
+        run("SESSION OPEN", isOpen, jump),
+      ])
+      await Promise.all([...runs, withoutSession()])
     },
   )
 
