@@ -123,7 +123,7 @@ export interface Reading {
   /** The last `Confirm` round started, and the last one confirmed by a majority. */
   readonly round: number
   readonly confirmed: number
-  /** The servers that have confirmed the round in progress. */
+  /** The servers that have confirmed the round in progress. The leader confirms it without a message. */
   readonly acks: readonly ServerId[]
   /** The `now` timestamp, if any, of the first read waiting for the current round. */
   readonly began: number | null
@@ -133,9 +133,9 @@ export interface Reading {
 
 export interface WaitingRead {
   readonly read: number
-  /** The round that confirms the read. */
+  /** The round that confirms the read. For a read within a lease, any round that is already confirmed will do. */
   readonly round: number
-  /** The index that must be applied before the read is served; null until it is known. */
+  /** The index that must be applied before the read is served; null until the leader has committed an entry of its term. */
   readonly index: Index | null
   readonly now: number | null
 }

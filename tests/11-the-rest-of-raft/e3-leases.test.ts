@@ -39,6 +39,7 @@ group("11e", "Leases", () => {
     11e.31 [35] a read without \`now\` neither uses nor starts a lease
       leads 3, lease 100 | read then settle then read 1    | answered 1, waiting 2
       leads 3, lease 100 | read 1000 then settle then read | answered 1, waiting 2
+      leads 3, lease 100 | read then read then read 1000 then 3x beat then read 1010 | answered 1 2 3, waiting 4
 
     11e.32 [35] if \`stepWith\` was given no lease, every read needs a round
       leads 3 | read 1000 then settle then read 1000 then read 1001 | answered 1, waiting 2 3

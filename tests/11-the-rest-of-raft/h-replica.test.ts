@@ -67,6 +67,7 @@ group("11h", "The replica", () => {
       n1                 | RequestVote, term 1                                                                   | saved
       n1                 | success 0, term 5 then RequestVote                                                    | saved
       leads              | success false, term 5                                                                 | saved
+      n1                 | n2 leads 1: open then RequestVote, term 2 then n2 leads 2: INCR n                     | saved
       n1                 | n2 leads 1: open                                                                      | saved
       alone, compactAt 4 | a: open then b: open then c: open then d: open then e: open then f: open then g: open | saved
   `)

@@ -12,6 +12,7 @@ group("11h", "Reads", () => {
     11h.17 [53] all other commands are appended to the log, including unknown commands and reads in a session
       alone | o: open      |
             | a: 1.1 GET k | a null, appended 1.1 GET k
+            | g: 1.2 EXISTS k | g 0, appended 1.2 EXISTS k
             | b: SET k v   | b OK, appended SET k v
             | c: DEL k     | c 1, appended DEL k
             | d: NOPE      | d ERR, appended NOPE
@@ -35,6 +36,12 @@ group("11h", "Reads", () => {
             | b gives up then c gives up then d gives up                                     | b UNKNOWN, c UNKNOWN, d UNKNOWN
             | n2 follows                                                                     | a null, e null
 
+    11h.77 [53] a read is not served because another one is, which was given up or is on another connection
+      leads            | n2 follows then a: GET k then heartbeatTimeout then a gives up then b: GET k then ConfirmResponse | a UNKNOWN
+      leads, lease 100 | a: GET k (at 1000) then n2 follows                                                                | a null
+                       | b: GET k (on 1) then c: GET k then d: GET k (at 1001) (on 2) then e: GET k (at 1002)              | d null, e null
+                       | f: GET k (on 3) and g: GET k (on 4) then h: GET k (at 1003) (on 3)                                | g waits
+
     11h.30 [53] a lease covers a read only if the read's own timestamp falls within the lease
       leads, lease 100 | a: GET k (at 1000) then n2 follows                     | a null
                        | b: GET k (at 1050)                                     | b null
@@ -48,6 +55,8 @@ group("11h", "Reads", () => {
     11h.72 [53] a read is served at its place in a batch, before the entries that later inputs commit
       leads | w: SET k 1 then n2 follows                                                         | w OK
             | r: GET k then heartbeatTimeout then x: SET k 2 then ConfirmResponse and success all | r "1", x OK
+      leads, lease 100 | a: GET k (at 0) then n2 follows then w: SET k v      | a null
+                       | r: GET k (at 1) and success all and s: GET k (at 2) | r null, w OK, s "v"
   `)
 
   check("11h.20", [53], "when a leader steps down, its pending reads are treated as refused requests", () => {

@@ -76,7 +76,7 @@ group("11h", "The replica", () => {
   check("11h.25", [56], "the machine is restored from a snapshot sent by the leader", () => {
     const { donor, machine } = compactedAfter(inSession)
     const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
-    n1.take(["n2 leads 1: SET gone 1 (commit 1)"])
+    n1.take(["n2 leads 1: SET gone 1; open; open (commit 3)"])
     n1.handle(snapshotOf(donor, 1))
     same(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
     same(n1.node.lastApplied, donor.node.snapshot.lastIncludedIndex, "lastApplied")

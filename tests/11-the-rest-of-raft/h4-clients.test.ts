@@ -1,7 +1,7 @@
 import { check, forSeeds, group, holds, same, show } from "#suite"
-import type { FullInput } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
-import { replicaRows, requestOf } from "../10-the-system/replica-rows.ts"
+import { replicaRows } from "../10-the-system/replica-rows.ts"
+import { runPipelines } from "./pipelines.ts"
 import { stepWith } from "./project.ts"
 import { alone, Server } from "./replicas.ts"
 import { leader3, startWith } from "./requests.ts"
@@ -18,6 +18,8 @@ group("11h", "The order on a connection", () => {
             | r: GET job (on 1) and d: DEL job (on 1) then success all then n2 follows then n2 follows  | r "1", d 1
       leads | w: SET job 1 then n2 follows                                                              | w OK
             | r: GET job (on 1) then d: DEL job (on 1) then success all then n2 follows then n2 follows | r "1", d 1
+      leads | w: SET job 1 then n2 follows                                                              | w OK
+            | r: EXISTS job (on 1) and s: keys * (on 1) and d: DEL job (on 1) and t: EXISTS job (on 1) then success all then n2 follows then n2 follows | r 1, s [job], d 1, t 0
 
     11h.75 [53 61] a read is not served with an earlier one on its connection
       leads | n2 follows then a: GET k (on 1) then heartbeatTimeout then b: GET k (on 1) then ConfirmResponse | a null
@@ -42,42 +44,12 @@ group("11h", "The order on a connection", () => {
     holds(isInOrder, inputs.join("\n"), "replies for a, b and c; if one sees the INCR, so do the later ones", show(got))
   })
 
-  check("11h.35", [61], "random pipelines get the replies that they would get one command at a time", () => {
-    forSeeds(1, 10, (seed) => {
-      runPipelines(new Random(seed), seed % 2 === 0 ? 100 : null)
+  check("11h.35", [53, 61], "random pipelines that share a key see its changes in the order they were sent", () => {
+    forSeeds(1, 6, (seed) => {
+      runPipelines(new Random(seed), seed % 3 === 0 ? null : 1_000)
     })
   })
 })
-
-/** Two connections send commands for a key of their own, while n2's replies arrive at random times. */
-function runPipelines(random: Random, lease: number | null): void {
-  const n1 = leader3({ step: stepWith(["reads"], lease) })
-  const oneByOne = alone({ chapters: ["reads"] })
-  const story: string[] = []
-  const { replies: expected } = oneByOne
-  for (const server of [n1, oneByOne]) server.take(["a: open", "b: open"])
-  const request = (): FullInput<string> => {
-    const [connection, client] = [random.below(2), `#${expected.length + 1}`]
-    const inSession = random.chance(0.25) ? `${connection + 1}.${expected.length} ` : ""
-    const line = `${inSession}${random.pick(["GET", "GET", "EXISTS", "INCR", "INCR", "DEL"])} k${connection}`
-    story.push(`${client}: ${line} (on ${connection})`)
-    oneByOne.ask(client, requestOf(line))
-    oneByOne.take(["heartbeatTimeout"])
-    return { type: "request", client, request: requestOf(line), connection, now: 20 * expected.length }
-  }
-  for (let i = 0; i < 16; i++) {
-    const event = random.pick(["success all", "ConfirmResponse", "heartbeatTimeout", "n2 follows"])
-    n1.handle(...Array.from({ length: random.below(4) }, request))
-    n1.take([event])
-    story.push(event)
-  }
-  for (let i = 0; i < expected.length && n1.replies.length < expected.length; i++) n1.take(["n2 follows"])
-  same(
-    n1.answers.toSorted(),
-    oneByOne.answers.toSorted(),
-    `${story.join("\n")}\nthe replies, once n2 has replied to everything`,
-  )
-}
 
 const long = "x".repeat(300)
 
@@ -117,8 +89,9 @@ group("11h", "Limits", () => {
     for (let i = 0; i < 12; i++) donor.take([`a: SET k${i} ${long}`])
     const { saved } = donor
     const n1 = alone({ chapters: ["snapshots"], saved, limits: { maxState: 10 } })
-    n1.take(["a: DEL k0", "b: SET k1 x", "c: INCR n"])
-    same(n1.answers, ["a 1", "b OK", "c ERR"], "a server starts with more than `maxState`; DEL k0, SET k1 x, INCR n")
+    n1.take(["a: DEL k0", "b: SET k1 x", "c: SET k1 y", "d: INCR n"])
+    const scenario = "a server starts with more than `maxState`; DEL k0, SET k1 x, SET k1 y, INCR n"
+    same(n1.answers, ["a 1", "b OK", "c OK", "d ERR"], scenario)
   })
 
   check("11h.73", [66], "the store may have exactly `maxState` characters, whichever command fills it", () => {
@@ -132,6 +105,8 @@ group("11h", "Limits", () => {
         n1.take([...earlier, `a: ${line}`])
         const scenario = `maxState ${maxState}; ${line.slice(0, 20)} would make the store ${size} characters long`
         same(n1.answers.at(-1), maxState === size ? roomy.answers.at(-1) : "a ERR", `${scenario}: the reply`)
+        const [got, expected] = [n1, roomy].map(({ machine }) => ({ ...machine.sessions["1"], reply: null }))
+        same(got, expected, `${scenario}: session 1, apart from its reply`)
       }
     }
   })

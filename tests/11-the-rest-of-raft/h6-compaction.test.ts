@@ -1,6 +1,6 @@
 import { check, forSeeds, group, holds, same } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
-import type { FullInput, Limits } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type { Chapter, FullInput, Limits } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { requestOf } from "../10-the-system/replica-rows.ts"
 import { appendEntries, compacted, endOf, leader, logOf, servers } from "../raft/build.ts"
@@ -110,12 +110,13 @@ group("11h", "Compaction", () => {
 })
 
 function runFollower(random: Random, compactAt: number): void {
-  const configuration = { voters: [...servers(3)], oldVoters: [] }
+  // With the smaller `compactAt`, n1 has yet to be added.
+  const configuration = { voters: compactAt < 10 ? ["n2", "n3"] : [...servers(3)], oldVoters: [] }
   const commands = someRequests(random, 110).map((text, i) =>
     i % 7 === 6 ? random.pick([null, { type: "configuration", ...configuration }]) : asJson(requestOf(text)),
   )
   const watch = new Watch("a follower", compactAt, commands)
-  const options = { chapters: ["snapshots" as const], compactAt, limits: smallStore() }
+  const options = { chapters: ["snapshots" as const], voters: configuration.voters, compactAt, limits: smallStore() }
   let n1 = new Server("n1", options)
   for (let round = 1, commitIndex = 0; commitIndex < commands.length; round++) {
     const inputs: FullInput<string>[] = []
@@ -138,20 +139,31 @@ function runFollower(random: Random, compactAt: number): void {
   }
 }
 
-/** n1 leads three servers with compactAt 8, and has a snapshot up to entry 10. n2 acknowledges every entry. */
+/** The configurations in which n3 is a follower, and n1 can commit with n2 alone. n4 never replies. */
+const places = {
+  "a voter": { voters: servers(3) },
+  "only in `voters`": { voters: servers(3), oldVoters: ["n1", "n2", "n4"] },
+  "only in `oldVoters`, like n1": { voters: ["n2"], oldVoters: servers(3) },
+  "being added": { voters: servers(2) },
+}
+
+/** n1 leads with compactAt 8, and has a snapshot up to entry 10. n2 acknowledges every entry. */
 class Leader {
   readonly #n1: Server
   readonly #story: string[]
 
-  constructor(length = maxPart) {
+  constructor(length = maxPart, place: keyof typeof places = "a voter", more: readonly Chapter[] = []) {
     const donor = alone()
     donor.take([`a: SET long ${"x".repeat(length)}`])
-    const saved = savedAs({ currentTerm: 1, log: compacted(10, 1) })
+    const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...places[place] })
     const snapshot = { ...saved.snapshot, data: JSON.stringify(donor.machine) }
-    this.#n1 = leader3({ chapters: ["snapshots"], compactAt: 8, saved: { ...saved, snapshot } })
+    // Without chapter 4, a joint configuration stays.
+    const chapters: readonly Chapter[] = place === "being added" ? ["snapshots", "membership"] : ["snapshots"]
+    this.#n1 = leader3({ chapters: [...chapters, ...more], compactAt: 8, saved: { ...saved, snapshot } })
     this.#story = [
-      `compactAt 8; n1 leads three servers; its snapshot ends at 10 and has ${snapshot.data.length} characters`,
+      `compactAt 8; n1 leads; its snapshot ends at 10 and has ${snapshot.data.length} characters; n3 is ${place}`,
     ]
+    if (place === "being added") this.gets(1, "success all").gets(1, "changeMembership n1 n2 n3")
   }
 
   /** Gives n1 a batch of inputs, `count` times. */
@@ -170,6 +182,16 @@ class Leader {
     return this.gets(2, "success false, from n3").gets(1, "received 10, from n3")
   }
 
+  /** n3 acknowledges all applied entries but the last `count`. */
+  n3Lacks(count: number): this {
+    return this.gets(1, `success ${this.#n1.node.lastApplied - count}, from n3`)
+  }
+
+  hasForgottenN3(): this {
+    same(this.#n1.node.matchIndex["n3"], 0, `${this.#story.join("\n")}\nn3's matchIndex`)
+    return this
+  }
+
   hasCompacted(expected: boolean): this {
     this.gets(1, "heartbeatTimeout")
     same(this.#n1.node.log.base.index > 10, expected, `${this.#story.join("\n")}\nwhether n1 has compacted its log`)
@@ -180,21 +202,37 @@ class Leader {
 group("11h", "Followers that are behind", () => {
   check("11h.50", [69], "compaction waits until the follower has been silent for 40 heartbeats", () => {
     const n1 = new Leader().n3NeedsSnapshot().gets(50, "heartbeatTimeout").gets(1, "received 20, from n3").applies(12)
+    n1.gets(5, "minimumElectionTimeout", "electionTimeout").gets(1, "o: RAFT transfer n2")
     n1.gets(37, "heartbeatTimeout").hasCompacted(false).gets(4, "heartbeatTimeout").hasCompacted(true)
   })
 
   check("11h.51", [69], "compaction waits until the log holds ten times `compactAt` applied entries", () => {
-    new Leader().n3NeedsSnapshot().applies(78).hasCompacted(false).applies(3).hasCompacted(true)
+    const n1 = new Leader().n3NeedsSnapshot().applies(78).gets(3, "a: INCR n")
+    n1.hasCompacted(false).applies(1).hasCompacted(true)
   })
 
   check("11h.52", [69], "compaction also waits for a follower that is catching up from the log, until it has", () => {
-    const n1 = new Leader().gets(1, "success 10, from n3").applies(12).hasCompacted(false)
-    n1.gets(1, "success 21, from n3").hasCompacted(true)
+    const n1 = new Leader().gets(1, "success 10, from n3").gets(1, "a: DEL long").applies(12).hasCompacted(false)
+    n1.n3Lacks(2).hasCompacted(true)
+  })
+
+  check("11h.78", [54, 68, 69], "a server that is joining or leaving is a follower like any other", () => {
+    for (const place of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
+      const n1 = new Leader(maxPart, place, ["flow"]).gets(1, "success 10, from n3")
+      n1.gets(1, ...Array.from({ length: 12 }, () => "a: INCR n"))
+        .applies(1)
+        .hasCompacted(false)
+      n1.n3NeedsSnapshot().hasForgottenN3().hasCompacted(false).n3Lacks(2).hasCompacted(true)
+    }
   })
 
   check("11h.53", [54, 69], "compaction waits for nothing else", () => {
     new Leader(100).n3NeedsSnapshot().applies(12).hasCompacted(true)
+    const busy = new Leader(100, "a voter", ["reads", "transfer"]).gets(1, "r: GET n", "o: RAFT transfer n3")
+    busy.applies(12).hasCompacted(true)
     new Leader().applies(12).hasCompacted(true)
+    const dropped = new Leader(maxPart, "being added").n3NeedsSnapshot().gets(1, "changeMembership n1 n2")
+    dropped.gets(1, "received 20, from n3").applies(12).hasCompacted(true)
     new Leader().n3NeedsSnapshot().applies(12).gets(1, "success false, term 9").hasCompacted(true)
   })
 })

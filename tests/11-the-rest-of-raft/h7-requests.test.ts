@@ -27,22 +27,39 @@ group("11h", "Requests, as in project 10", () => {
       leads | a: INCR n then success 1, from n2 n3                  | matchIndex n2=1 n3=1
             | success false, term 0 and success false, from n9      | matchIndex n2=1 n3=1
             | success false                                         | matchIndex n2=0 n3=1
+      leads | a: open and b: open and c: open then success 3, from n2 n3            | matchIndex n2=3 n3=3
+            | success false, conflict 3/null and success false, from n3, conflict 2/1 | matchIndex n2=0 n3=0
   `)
 
   replicaRows(startWith(["reads", "transfer"]))(`
-    11h.56 [52 53] a candidate, and a leader during a transfer, know of no leader for a request
+    11h.56 [52 53] a candidate, its voters, and a leader during a transfer know of no leader for a request
       n1    | n2 leads 1: then electionTimeout and a: SET k v and b: GET k           | a CLUSTERDOWN, b CLUSTERDOWN
       leads | n2 follows then transferLeadership to n3 and a: SET k v and b: INCR n | a CLUSTERDOWN, b CLUSTERDOWN
+      n1    | RequestVote, term 1 and a: SET k v and b: GET k                        | a CLUSTERDOWN, b CLUSTERDOWN
 
     11h.57 [52 53] a batch may contain a change of leader
       n1    | a: INCR n and n2 leads 1: and b: INCR n and c: GET n | a CLUSTERDOWN, b MOVED 0 10.0.0.2:8002, c MOVED 0 10.0.0.2:8002
       leads | a: INCR n and AppendEntries, from n3, term 2 and b: INCR n | b MOVED 0 10.0.0.3:8003
+      leads | a: INCR n and success false, term 2 and b: INCR n          | b CLUSTERDOWN
+
+    11h.81 [53] a read is served as usual during a transfer, and in a joint configuration
+      leads                                  | n2 follows then transferLeadership to n3 | no replies
+                                             | a: GET k then n2 follows                 | a null, not saved
+      leads, voters n1, oldVoters n1 n2 n3   | n2 follows                               | no replies
+                                             | a: GET k                                 | no replies, not saved
+                                             | n2 follows                               | a null
+      leads, voters n2, oldVoters n1 n2 n3   | n2 follows then a: GET k then n2 follows | a null, not saved
+
+    11h.83 [68] a successor that has lost entries gets them again too
+      leads | n2 follows then a: open then transferLeadership to n2 then success false | matchIndex n2=0 n3=0
 
     11h.58 [52 61] a read that follows or precedes a write on its connection can be given up
       leads | w: SET k v (on 1) and r: GET k (on 1) then r gives up | r UNKNOWN
             | n2 follows                                            | w OK
       leads | r: GET k (on 1) then w: SET k v (on 1) then r gives up | r UNKNOWN
             | n2 follows                                             | w OK
+      leads | r: GET k (on 1) then s: GET k (on 1) then r gives up   | r UNKNOWN
+            | n2 follows                                             | s null
   `)
 
   check("11h.59", [52], "a request gets TRYAGAIN if a leader's own entry or a configuration replaces its entry", () => {

@@ -6,13 +6,16 @@ import { servers } from "../raft/build.ts"
 import { natural, phrasesOf } from "../raft/notation.ts"
 import { stepWith } from "./project.ts"
 import { alone, Server } from "./replicas.ts"
+import { savedAs } from "./starts.ts"
 
-/** Parses a row's first cell: `n1` (a new server), `leads` (of three servers) or `alone`, optionally with `compactAt 4` or `lease 100`. */
+/** Parses a row's first cell: `n1` (a new server), `leads` (of three servers) or `alone`, optionally with `compactAt 4`, `lease 100`, or `voters` and `oldVoters`. */
 export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
   const given = new Map(phrasesOf(text))
   const number = (name: string) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
   const step = stepWith(chapters, number("lease") ?? null)
-  const options = { step, compactAt: number("compactAt") ?? 1_000_000 }
+  const [voters, oldVoters = []] = [given.get("voters"), given.get("oldVoters")]
+  const saved = voters && savedAs({ currentTerm: 0, voters, oldVoters })
+  const options = { step, compactAt: number("compactAt") ?? 1_000_000, ...(saved && { saved }) }
   if (given.has("alone")) return alone(options)
   return given.has("leads") ? leader3(options) : new Server("n1", options)
 }
