@@ -213,7 +213,7 @@ function runOrder(random: Random): void {
   // Nobody has the whole log yet, and the servers that are being added have the most.
   const beat = ["heartbeatTimeout", ...responding.map((id) => `success ${voters.includes(id) ? 1 : 3}, from ${id}`)]
   for (let i = 0; i < 12 && leader.n1.replies.length === 0; i++) leader.gets(1, ...beat)
-  leader.replies(isAccepted ? "a bulk string" : "ERR").beats(2, "n2 n3 n4 n5")
+  leader.replies(isAccepted ? "a bulk string" : "ERR").beats(isAdding || state === "joint" ? 5 : 2, "n2 n3 n4 n5")
   const expected = isAccepted && !handsOver ? named : isAdding ? servers(5) : voters
   same(leader.n1.node.voters.toSorted(), expected.toSorted(), `${leader.scenario}\nthe voters`)
   if (!isAccepted || !handsOver) return void leader.hasTold(...(state === "transfer" ? ["n2"] : []))
