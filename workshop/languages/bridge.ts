@@ -137,6 +137,12 @@ async function serve(file: string, name: string, options: Options) {
   return await Promise.resolve({ port, close })
 }
 
+/** Project 10 saves whenever the log is another object, so a step that changes nothing must return the same one (its rule 19). */
+function keepLog(before: unknown, after: unknown): void {
+  const hasLog = (node: unknown): node is { log: unknown } => typeof node === "object" && node !== null && "log" in node
+  if (hasLog(before) && hasLog(after) && isDeepStrictEqual(before.log, after.log)) after.log = before.log
+}
+
 /** Returns a project's exports. `file` is the student's file, without its extension. */
 export function functionsIn<P extends object>(file: string): P {
   const run = (name: string, args: Args): unknown => {
@@ -147,6 +153,7 @@ export function functionsIn<P extends object>(file: string): P {
     if (!fields[name]) return first
     // Project 4, rule 18: if nothing has changed, the log is the same object that was passed in.
     const results = name === "appendEntries" && isDeepStrictEqual(rest, [args[0]]) ? [first, args[0]] : [first, ...rest]
+    if (name === "step") keepLog(args[0], first)
     return Object.fromEntries(fields[name].map((field, i) => [field, results[i] ?? []]))
   }
   const exported = (name: string): unknown => {

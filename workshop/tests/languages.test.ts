@@ -4,6 +4,8 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs"
 import { delimiter, dirname, join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
 import type { Project } from "../../projects/04-the-log/contract.ts"
+import type { Project as Election } from "../../projects/07-leader-election/contract.ts"
+import { initialNode } from "../../solutions/03-planning/node.ts"
 import { readSubmission } from "../classroom/grade/read-submission.ts"
 import { commandIn } from "../languages/pipe/command.ts"
 import { addShared, fileIn, skeletonIn } from "../run/language.ts"
@@ -77,6 +79,12 @@ test.skipIf(!hasPython)("our Python solutions pass and buggy versions fail", asy
     "4d.3": expect.stringMatching(/^expected /),
   })
   expect(printed).toContain("4b.1: here")
+})
+
+test.skipIf(!hasPython)("a step that leaves the log alone returns the same log, as project 10 expects", async () => {
+  const { step } = (await import(join(solved("python").tree, "projects/07-leader-election/index.ts"))) as Election
+  const node = initialNode("n1", ["n1", "n2", "n3"])
+  expect(step(node, { type: "electionTimeout" }).state.log).toBe(node.log)
 })
 
 test.skipIf(!hasGo)("our Go solutions pass and buggy versions fail", async () => {
