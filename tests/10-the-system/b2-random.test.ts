@@ -2,10 +2,12 @@ import { check, forSeeds, group, same } from "#suite"
 import type { Message, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../projects/10-the-system/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
-import { sent, sentOf, server, servers } from "../raft/build.ts"
+import { endOf, sent, sentOf, server, servers } from "../raft/build.ts"
 import { formatNode } from "../raft/format.ts"
+import { serverOf } from "../raft/notation.ts"
 import { addresses, once, open, plain, project } from "./project.ts"
 import { formatInput, ModelledReplica, repliesIn, requireSave } from "./replica-model.ts"
+import { inputOf } from "./replica-rows.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {
   const rules = [11, 12, 13, 14, 15, 16, 17, 18, 19, 20]
@@ -27,21 +29,42 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
       for (let i = 0; i < 70; i++) {
         const before = all.get(run.nextServer())
         if (!before) continue
-        const inputs: Input<string>[] = []
-        const alone = { replica: before, outputs: new Array<Output<string>>() }
-        for (let left = run.random.below(7); left > 0; left--) {
-          const input = run.inputFor(alone.replica, inputs.at(-1)?.type === "request" ? 0.5 : 0)
-          const { replica, outputs } = project.handle(addresses, alone.replica, input)
-          inputs.push(input)
-          alone.replica = replica
-          alone.outputs.push(...outputs)
-        }
-        const together = project.handleAll(addresses, before, inputs)
-        compare(before.node, inputs, together, alone)
+        const batch = new Batch(before)
+        for (let left = run.random.below(7); left > 0; left--)
+          batch.add(run.inputFor(batch.replica, batch.inputs.at(-1)?.type === "request" ? 0.5 : 0))
+        const together = batch.handleTogether()
         all.set(before.node.id, together.replica)
         run.carryOut(together.outputs)
       }
     })
+  })
+
+  check("10b.25", [47], "in any role, any two kinds of input have the same results together as one by one", () => {
+    const kinds = [
+      "a: INCR n and b: GET n",
+      "w gives up and a gives up",
+      "electionTimeout",
+      "heartbeatTimeout",
+      "voteGranted true",
+      "success END",
+      "RequestVote, term 9, lastLog 9/9",
+      "AppendEntries, from n3, prevLog 1/1, entries 5",
+      "n3 leads 7: SET n 5 (commit 1)",
+    ]
+    const pairs = kinds.flatMap((first) => kinds.filter((each) => each !== first).map((second) => [first, second]))
+    for (const role of ["leader", "candidate", "follower"]) {
+      const fresh = project.startReplica<string>(serverOf(`${role}, log 1 2`))
+      const before = project.handle(addresses, fresh, inputOf("w: INCR n", fresh.node)).replica
+      for (const pair of pairs) {
+        const batch = new Batch(before)
+        for (const text of pair.flatMap((kind) => kind.split(" and "))) {
+          const { node } = batch.replica
+          const isImpossible = node.role === "leader" && text.startsWith("AppendEntries") // a term has one leader
+          if (!isImpossible) batch.add(inputOf(text.replace("END", String(endOf(node.log))), node))
+        }
+        batch.handleTogether()
+      }
+    }
   })
 })
 
@@ -67,6 +90,11 @@ class Run {
   inputFor({ node, service }: Replica<string>, eagerness = 0): Input<string> {
     const { random } = this
     if (random.chance(eagerness)) return this.#request()
+    // Clients from two terms rarely wait at the same index, so make use of it when they do.
+    const twins = service.waiting.filter((one, _, all) =>
+      all.some((other) => other !== one && other.index === one.index),
+    )
+    if (twins.length > 0 && random.chance(0.2)) return { type: "giveUp", client: random.pick(twins).proposal }
     const mine = this.#inFlight.filter(({ to }) => to === node.id)
     if (mine.length > 0 && random.chance(0.85)) {
       const message = random.pick(mine)
@@ -93,6 +121,31 @@ class Run {
     const lines = ["INCR n", "INCR n", "GET n", "GET none", `SET n ${client}`, "SET n 0", "DEL n", "NOPE"]
     const requests: readonly Request[] = [...lines.map(plain), odd, open, once("1", this.#clients >> 2 || 1, "INCR m")]
     return { type: "request", client, request: this.random.pick(requests) }
+  }
+}
+
+/** Handles inputs one by one, and then compares that with handling them together. */
+class Batch {
+  readonly inputs: Input<string>[] = []
+  readonly outputs: Output<string>[] = []
+  replica: Replica<string>
+  readonly #before: Replica<string>
+
+  constructor(before: Replica<string>) {
+    this.replica = this.#before = before
+  }
+
+  add(input: Input<string>): void {
+    const { replica, outputs } = project.handle(addresses, this.replica, input)
+    this.inputs.push(input)
+    this.replica = replica
+    this.outputs.push(...outputs)
+  }
+
+  handleTogether(): Handled<string> {
+    const together = project.handleAll(addresses, this.#before, this.inputs)
+    compare(this.#before.node, this.inputs, together, this)
+    return together
   }
 }
 

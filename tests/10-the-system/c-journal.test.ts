@@ -28,12 +28,16 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
   check("10c.1", [21], "without a file, the server starts fresh, and the file is created", () => {
     for (const [id, voters] of [
       ["n1", servers(3)],
-      ["n7", ["n7"]],
+      ["East-7.b", ["East-7.b"]],
     ] as const) {
-      const disk = new Disk()
-      const scenario = `${id} opens an empty folder, with the voters ${voters.join(", ")}`
+      const names =
+        id === "n1" ? [] : [id, `${id}.journal.old`, `${id}.journal.tmp`, `${id}1.journal`, `x${id}.journal`]
+      const disk = new Disk(new Map(names.map((name) => [name, Buffer.from("other")])))
+      const scenario = `${id} opens a folder with the files ${show(names)}, with the voters ${voters.join(", ")}`
       crashes.checkRestored(openIn(disk.open(), id, voters).node, [server(id, { voters })], scenario)
-      same([...disk.files.keys()], [`${id}.journal`], `${scenario}: the files in the folder`)
+      const all = [...names, `${id}.journal`].toSorted()
+      same([...disk.files.keys()].toSorted(), all, `${scenario}: the files in the folder`)
+      for (const name of names) same(String(Buffer.from(disk.files.get(name) ?? [])), "other", `${scenario}: ${name}`)
     }
   })
 
@@ -59,7 +63,7 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     const voters = ["n1", "ñ 2\n", "null", ""]
     const votes = voters.map((id, i) => newTerm(2 ** 32 + i, id))
     // A new server votes for itself in term 0 (rule 42).
-    const changes = [voteFor("n1"), newTerm(1), append(...oddCommands), ...votes, append("é☃𝄞".repeat(10_000))]
+    const changes = [voteFor("n1"), newTerm(1), append(...oddCommands), ...votes, append("☃𝄞".repeat(20_000))]
     crashesOf(history(changes, server("n1", { voters }))).restartEachTime()
   })
 
@@ -146,8 +150,10 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
   })
 
   check("10c.17", [24], "opening the journal removes a torn line, however long it is", () => {
-    const large = crashesOf(history([newTerm(1), append("é".repeat(100_000))]))
-    for (const { before, after, name, bytes, length } of large.appendedFiles([2])) {
+    const large = crashesOf(
+      history([newTerm(1), append(...new Array<number>(1_100).keys()), append("é".repeat(50_000))]),
+    )
+    for (const { before, after, name, bytes, length } of large.appendedFiles([2, 3])) {
       const disk = large.disk(new Map([[name, bytes.subarray(0, -1_000)]]))
       const scenario = `the last 1,000 of a save's ${bytes.length - length} bytes are missing`
       large.checkRestored(openIn(disk.open()).node, [before, after], scenario)

@@ -24,8 +24,9 @@ const voters = ["n1", "left", "right"]
 const command = "SET key value"
 const saved = history(
   [
-    ...Array.from({ length: 10 }, (_, i) => newTerm(21 + i, "left")),
-    append(command, command, command),
+    ...Array.from({ length: 9 }, (_, i) => newTerm(21 + i, "left")),
+    append(...Array<string>(6).fill(command)),
+    both(newTerm(30, "left"), replace(2, [command])), // the log is now shorter than it once was
     both(newTerm(40, "right"), replace(1, [command, command])), // this save changes everything
     newTerm(41),
   ],
@@ -123,7 +124,8 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     for (const at of [0, lines.length - 3, lines.length - 1]) {
       const line = lines[at] ?? ""
       const broken = ["#".repeat(12) + line.slice(12), line.slice(0, line.length / 2), "\0".repeat(line.length), ""]
-      for (const other of [...broken, "null", "true", '"text"', "[true]", '{"other":true}'])
+      const padded = parse(line) === undefined ? [] : [`\0${line}`, `${line}\0`, line + line]
+      for (const other of [...broken, ...padded, "null", "true", '"text"', "[true]", '{"other":true}'])
         for (const torn of ["", line.slice(0, 5)]) {
           const scenario = `line ${at + 1} of ${lines.length} is replaced by ${show(other)}${torn && "; a torn line is at the end"}`
           const node = openDamaged(textOf(lines.with(at, other)) + torn, [at + 1, at + 1], scenario)

@@ -3,6 +3,7 @@ import type { Json } from "../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../projects/10-the-system/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { array } from "../01-kv-server/project.ts"
+import { error, requireReply } from "../01-kv-server/store-model.ts"
 import { ComparedMachine } from "./machine-model.ts"
 import { rows } from "./machine-rows.ts"
 import { bulk, integer, isError, Machine, ok, once, open, plain, project } from "./project.ts"
@@ -110,6 +111,28 @@ group("10a", "The machine, with sessions", () => {
       open | open | 1.1 INCR n = 1 | 2.1 INCR n = 2 | 1.1 INCR n = 1 | 2.1 INCR n = 2 | 2.2 INCR n = 3 | 1.2 INCR n = 4
            | 1.90 INCR n = 5 | 2.3 INCR n = 6
   `)
+
+  check("10a.24", [1, 3, 4], "any words reach the store unchanged, and any reply comes back unchanged", () => {
+    const machine = inSession()
+    let sequence = 0
+    for (const word of ["", " ", "0", "null", "a B\r\n\u00ff\u0000"]) {
+      const cases = [
+        [["set", word, word], ok],
+        [["Get", word], bulk(word)],
+        [["EXISTS", ...Array<string>(200).fill(word)], integer(200)],
+        [["ECHO", word], bulk(word)],
+      ] as const
+      for (const [[name, ...args], reply] of cases) {
+        const command = { name, args }
+        machine.answers({ type: "plain", command }, reply, `the plain command ${show(command)}`)
+        const request = { ...once("1", ++sequence, ""), command }
+        machine.answers(request, reply, `in a session, ${show(command)}`)
+        machine.answers(once("1", sequence, "ECHO other"), reply, `${show(command)}; ECHO other, with the same number`)
+      }
+    }
+    for (const request of [plain(""), once("1", sequence + 1, "")])
+      requireReply(machine.do(request), error("ERR unknown command"), show(request))
+  })
 
   check("10a.19", [5], "a command with a lower number changes nothing, and is not a use of its session", () => {
     const machine = inSession()

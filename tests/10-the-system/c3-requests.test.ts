@@ -13,6 +13,8 @@ group("10a", "The machine, with sessions", () => {
     asks("Session Once aB 12 incr n", once("aB", 12, "incr n"))
     asks("SESSION ONCE 07 12 PING", once("07", 12, "PING"))
     asks("SESSION ONCE 7 12 DEL a B c D e F", once("7", 12, "DEL a B c D e F"))
+    asks("SESSION ONCE  12 ", once("", 12, ""))
+    asks("SESSION ONCE 7 12 SESSION OPEN", once("7", 12, "SESSION OPEN"))
     for (const number of [1, 10, 2 ** 32 + 1, 999_999_999_999_999])
       asks(`SESSION ONCE 7 ${number} GET k`, once("7", number, "GET k"))
     for (const line of ["SET SESSION OPEN", "GET k", "whatever", "SESSIONS OPEN", "OPEN", "ONCE 7 12 GET k"])

@@ -20,10 +20,16 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await watched.settle()
       const inputs: unknown[] = []
       watched.onEvent = (_, input) => void (input && inputs.push(input))
-      watched.request("e", { connection: 7, now: 0 })
+      watched.pause()
+      watched.request("e", { more: { connection: 7, now: 0 } })
+      watched.resume()
       await watched.settle()
       const input = { type: "request", request: plain("e"), connection: 7, now: 0 }
       matches(inputs, [input], "request e, with { connection: 7, now: 0 } as `more`: the input")
+      for (const name of ["f", "slow-g"]) watched.request(name, { times: 3 })
+      await watched.settle()
+      watched.close()
+      await watched.settle()
     },
   )
 
@@ -46,7 +52,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const more: readonly CounterOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
     const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
     // A leader may send entries before it saves them, so the save is not always first.
-    for (const order of [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1]]) {
+    for (const order of [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1], [0, 2, 3, 0, 2, 1]]) {
       const watched = new WatchedEngine(after)
       watched.arrange = (outputs) => order.flatMap((i) => [...outputs, ...more][i] ?? [])
       watched.request("a")
@@ -59,32 +65,44 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       )
       const { replica, node } = watched.engine
       same([replica.node, node], [{ calls: 1 }, { calls: 1 }], `${scenario}\n\`replica.node\` and \`node\` afterwards`)
+      watched.arrange = () => []
+      watched.put("m")
+      await watched.settle()
+      same(watched.engine.node, { calls: 2 }, `${scenario}; then a message has no outputs\n\`node\` afterwards`)
     }
   })
 
   check(
     "10d.21",
-    [26, 44],
+    [26, 30, 44],
     "Raft's inputs come before waiting requests; the event loop keeps running",
     async ({ after }) => {
-      const total = 1_200
-      const watched = new WatchedEngine(after)
-      for (let i = 1; i <= total; i++) watched.request(`r${i}`)
-      for (let i = 1; i <= 600; i++) watched.put(`m${i}`, types[i % 3])
-      let [inThisTurn, most, turns] = [0, 0, 0]
-      watched.onEvent = (_, input) => {
-        if (input?.type === "request") most = Math.max(most, ++inThisTurn)
+      for (const isPaused of [false, true]) {
+        const watched = new WatchedEngine(after)
+        const puts = isPaused ? 1_100 : 300
+        if (isPaused) watched.pause()
+        for (let i = 1; i <= 1_100; i++) watched.request(`r${i}`)
+        for (let i = 1; i <= puts; i++) watched.put(`m${i}`, types[i % 3])
+        if (isPaused) watched.resume()
+        let [inThisTurn, most, turns] = [0, 0, 0]
+        watched.onEvent = (_, input) => {
+          if (input?.type === "request") most = Math.max(most, ++inThisTurn)
+        }
+        const tick = (): void => {
+          inThisTurn = 0
+          if (++turns <= 3 && !isPaused) watched.put(`late${turns}`, types[turns % 3])
+          ticking = setImmediate(tick)
+        }
+        let ticking = setImmediate(tick)
+        await watched.settle().finally(() => clearImmediate(ticking))
+        const scenario = `1,100 requests and ${puts} of Raft's inputs are waiting${isPaused ? " after a pause" : ""}`
+        holds(
+          most < 1_000,
+          scenario,
+          "at most a few hundred requests in one turn of the event loop",
+          `${most} requests`,
+        )
       }
-      const tick = (): void => {
-        inThisTurn = 0
-        if (++turns <= 3) watched.put(`late${turns}`, types[turns % 3])
-        ticking = setImmediate(tick)
-      }
-      let ticking = setImmediate(tick)
-      after(() => clearImmediate(ticking))
-      await watched.settle()
-      const scenario = `${total} requests and 600 of Raft's inputs are waiting`
-      holds(most < 1_000, scenario, "at most a few hundred requests in one turn of the event loop", `${most} requests`)
     },
   )
 
@@ -116,7 +134,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   )
 
   check("10d.27", [30], "a paused engine only queues; a resumed one continues, with its timers", async ({ after }) => {
-    await tryAll(after, sequences(["inputs", "pause", "resume", "run"]))
+    const alone = sequences(["put", "request", "pause", "run"], 3).filter((actions) => actions.includes("pause"))
+    await tryAll(after, [...sequences(["inputs", "pause", "resume", "run"]), ...alone])
   })
 
   check("10d.28", [31], "a request is given up when its own `patience` has run out", async ({ after }) => {
@@ -171,14 +190,21 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       after,
       all.filter((actions) => actions.includes("close")),
     )
-    const watched = new WatchedEngine(after)
-    watched.onEvent = (event) => {
-      if (event !== "reply a OK") return
-      watched.actions.push(event)
-      watched.close()
-    }
-    for (const name of ["a", "b", "slow-c"]) watched.request(name)
-    await watched.settle()
+    const engines = ["reply a OK", "reply slow-c UNKNOWN"].flatMap((trigger) =>
+      (["close", "inputs", "pause", "resume"] as const).map((action) => {
+        const watched = new WatchedEngine(after)
+        watched.onEvent = (event) => {
+          if (event !== trigger) return
+          watched.actions.push(event)
+          act(watched, action)
+        }
+        for (const name of ["a", "b", "slow-c", "slow-d"]) watched.request(name)
+        return watched
+      }),
+    )
+    await settle(engines)
+    for (const watched of engines) watched.close()
+    await settle(engines)
   })
 
   check("10d.31", [32], "a closed engine leaves no timer that keeps the process alive", async ({ after }) => {
@@ -250,9 +276,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 const types = ["message", "electionTimeout", "heartbeatTimeout"] as const
 
 /** `run` lets the event loop run. `inputs` are a message, a request that gets a reply, and one that does not. */
-type Action = "inputs" | "pause" | "resume" | "close" | "run"
+type Action = "inputs" | "put" | "request" | "pause" | "resume" | "close" | "run"
 
-/** All sequences of four actions. */
+/** All sequences of that many actions. */
 function sequences(actions: readonly Action[], length = 4): readonly (readonly Action[])[] {
   return length === 0
     ? [[]]
@@ -260,8 +286,9 @@ function sequences(actions: readonly Action[], length = 4): readonly (readonly A
 }
 
 function act(watched: WatchedEngine, action: Exclude<Action, "run">): void {
-  if (action !== "inputs") return watched[action]()
   const n = watched.actions.length
+  if (action === "put" || action === "request") return watched[action](`x${n}`)
+  if (action !== "inputs") return watched[action]()
   watched.put(`m${n}`)
   watched.request(`r${n}`)
   watched.request(`slow${n}`)

@@ -2,12 +2,13 @@ import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
 import * as z from "zod"
-import { check, group, holds, rejects, same, show, turn, type After } from "#suite"
+import { check, group, holds, matches, rejects, same, show, turn, type After } from "#suite"
 import type { Cluster } from "../../projects/10-the-system/contract.ts"
 import { listen } from "../01-kv-server/sockets.ts"
 import { server } from "../raft/build.ts"
 import { folder, layOut, TestCluster, until } from "./clusters.ts"
 import { Disk } from "./disk.ts"
+import { openIn } from "./journals.ts"
 import { project } from "./project.ts"
 import { begins, requireFreePorts, startFirst, status } from "./servers.ts"
 import { request, Wire } from "./wire.ts"
@@ -157,6 +158,21 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
   })
 
+  check("10d.38", [42], "a journal with only a term, or a vote, is neither lost nor changed", async ({ after }) => {
+    const options = { cluster: await layOut(3), data: folder(after), timing: never }
+    for (const [saved, isNew] of [
+      [{ currentTerm: 1 }, false],
+      [{ currentTerm: 2 }, true],
+      [{ currentTerm: 1, votedFor: "n2" }, true],
+    ] as const) {
+      const disk = new Disk()
+      openIn(disk.open()).save(server("n1"), server("n1", saved))
+      await (await startFirst(after, { ...options, isNew }, disk.open())).close()
+      const scenario = `the journal has ${show(saved)}; the server is started with ${show({ isNew })}, and closed`
+      matches(openIn(disk.open()).node, { votedFor: null, ...saved }, `${scenario}: the journal`)
+    }
+  })
+
   check("10d.22", [49], "a server says what it drops from the end of its journal", async ({ after }) => {
     const lines: string[] = []
     const options = { cluster: await layOut(3), data: folder(after), log: (line: string) => lines.push(line) }
@@ -188,10 +204,12 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const isRight = numbers.every((each) => /^:\d/.test(each)) && numbers[0] === numbers[1] && numbers[0] !== numbers[2]
     holds(isRight, scenario, "the same number twice, then another", show(numbers))
     same(
-      await a.ask("RAFT", "greet", "you", "all"),
-      "$13\r\nhello you,all\r\n",
-      "RAFT greet you all, from `parts.commands`",
+      await a.ask("RAFT", "greet", "You", "all"),
+      `$17\r\n${Buffer.from("hello You,all ☃").toString("latin1")}\r\n`,
+      "RAFT greet You all, from `parts.commands`, which returns `hello You,all ☃`",
     )
+    n1.engine.node = server("n1", { currentTerm: 3, leader: "n2", voters: ["n1", "n2"] })
+    begins(await a.ask("CLUSTER", "SLOTS"), "*", "the engine's `node` now knows a leader; CLUSTER SLOTS")
     begins(await a.ask("WHO", "x".repeat(20_000)), ":", "a command of 20,000 bytes, with a `maxCommandBytes` of 30,000")
     await n1.server.close()
     const expected = ["open", "start", "close the engine", "close the disk", "unlock"]
@@ -232,12 +250,14 @@ async function startParts(after: After, cluster: Cluster, id: string) {
       receive: (to, { type, from }) =>
         void calls.push(to === engine ? `receive ${type} from ${from}` : "receive without the engine"),
       ask: (_engine, _command, answer, connection) => answer({ type: "integer", value: String(connection) }),
-      commands: () => ({ greet: { usage: "greet <names>", help: "greets", run: (names) => `hello ${names.join()}` } }),
+      commands: () => ({
+        greet: { usage: "greet <names>", help: "greets", run: (names) => `hello ${names.join()} ☃` },
+      }),
       maxCommandBytes: 30_000,
     },
   )
   after(() => started.close())
-  return { server: started, calls, send: (message: Note) => sends[0]?.(message) }
+  return { server: started, engine, calls, send: (message: Note) => sends[0]?.(message) }
 }
 
 const packet = z.object({ type: z.literal("Note"), from: z.string(), to: z.string() })

@@ -4,6 +4,7 @@ import { freePort } from "../../workshop/lib/ports.ts"
 import {
   client,
   commands,
+  failures,
   increment,
   inTurn,
   mayRepeat,
@@ -12,6 +13,7 @@ import {
   outcomeOf,
   startLeader,
   withEnoughPatience,
+  withSessions,
 } from "./clients.ts"
 import { TestCluster } from "./clusters.ts"
 import { bulk, integer, ok } from "./project.ts"
@@ -183,14 +185,25 @@ group("10e", "The client", () => {
     mayRepeat,
     async ({ after }) => {
       const run = (scenario: string, ...answers: readonly string[]) =>
-        withEnoughPatience(scenario, "INCR n to be sent", async (patience) => {
-          const server = await startLeader(after, inTurn(...answers))
+        withEnoughPatience(scenario, "all these attempts", async (patience) => {
+          const server = await startLeader(after, () => "silence")
+          server.script = withSessions(
+            inTurn(...answers.map((each) => (each === "MOVED" ? moved(server.address) : each))),
+          )
           const outcome = await outcomeOf(client(after, { addresses: [server.address], patience }).command("INCR", "n"))
-          if (commands(server).length === 0) return outcome
+          if (commands(server).length < answers.length) return outcome
           same(outcome, "OutcomeUnknown", `${scenario}; \`patience\` is ${patience} ms`)
           return null
         })
-      await Promise.all([run("a hang-up, then always CLUSTERDOWN", "hang up", noLeader), run("no reply", "silence")])
+      const sure = [...failures.filter(({ mayBeDone }) => !mayBeDone), { name: "MOVED", answer: "MOVED" }]
+      const runs = failures
+        .filter(({ mayBeDone }) => mayBeDone)
+        .flatMap((lost) =>
+          sure.map(({ name, answer }) =>
+            run(`${name}, ${lost.name}, then always ${name}`, answer, lost.answer, answer),
+          ),
+        )
+      await Promise.all([...runs, run("no reply", "silence")])
     },
   )
 
@@ -198,12 +211,13 @@ group("10e", "The client", () => {
     let name = 0
     const server = await ScriptedServer.start(after, (words) => {
       if (words[1] === "OPEN") return `$1\r\n${++name}\r\n`
-      return words[2] === "1" ? "-NOSESSION forgotten\r\n" : ":1\r\n"
+      return Number(words[2]) <= 2 ? "-NOSESSION forgotten\r\n" : ":1\r\n"
     })
     const it = client(after, { addresses: [server.address] })
-    await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], "session 1 was evicted; INCR n")
+    for (const evicted of ["session 1", "session 1, and then session 2,"])
+      await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], `${evicted} was evicted; INCR n`)
     matches(await increment(it), integer(1), "the next INCR n")
-    same(name, 2, "how many sessions were opened")
+    same(name, 3, "how many sessions were opened")
   })
 
   check("10e.12", [37], "the client sends one command at a time, in the order given", async ({ after }) => {

@@ -2,6 +2,8 @@
  * The client's pauses and deadlines. A busy machine must not make a correct client fail, so "too soon" is measured in real
  * time, which such a machine only stretches, and "too late" in ticks of a timer, which it only skips.
  */
+import { syncBuiltinESMExports } from "node:module"
+import timers, { setTimeout as wait } from "node:timers/promises"
 import { awaiting, check, countConnections, group, holds, matches, same, type After } from "#suite"
 import type { Address, ClusterClientOptions } from "../../projects/10-the-system/contract.ts"
 import { freePort } from "../../workshop/lib/ports.ts"
@@ -59,20 +61,42 @@ class Stopwatch {
 const gapsOf = (times: readonly Time[], way: keyof Time): readonly number[] =>
   times.slice(1).map((time, i) => time[way] - (times[i]?.[way] ?? 0))
 
-function requireGrowingPauses(attempts: readonly Time[], end: Time, scenario: string): void {
+/** @param pauses  how many pauses there may be between two of these attempts */
+function requireGrowingPauses(attempts: readonly Time[], end: Time, scenario: string, pauses: number): void {
   const real = gapsOf([...attempts, end], "real")
   const got = `${attempts.length} attempts, with pauses of ${real.slice(0, 12).join(", ")}${real.length > 12 ? ", …" : ""} ms`
   if (attempts.length === 0) return // the machine was too busy
   const isGrowing = attempts.length <= 35 && (attempts.length < 4 || Math.max(...real) >= 75)
   holds(isGrowing, scenario, "pauses that increase to about 200 ms", got)
-  holds(Math.max(...gapsOf([...attempts, end], "ticked")) <= 450, scenario, "no pause much longer than 200 ms", got)
-  requireShortFirstPause(attempts, scenario)
+  holds(
+    Math.max(...gapsOf([...attempts, end], "ticked")) <= 450 * pauses,
+    scenario,
+    "no pause much longer than 200 ms",
+    got,
+  )
+  if (pauses === 1) requireShortFirstPause(attempts, scenario)
 }
 
 function requireShortFirstPause(attempts: readonly Time[], scenario: string): void {
   const first = gapsOf(attempts.slice(0, 4), "ticked")
   const got = `pauses of at least ${first.join(", ")} ms`
   holds(first.length === 0 || Math.min(...first) <= 75, scenario, "a first pause of about 10 ms", got)
+}
+
+/** Until the check ends, a timer of less than half a second fires at once. */
+function skipPauses(after: After): void {
+  const [plain, promised] = [globalThis.setTimeout, timers.setTimeout]
+  const shortening = <F extends object>(start: F, at: number): F =>
+    new Proxy(start, {
+      apply: (target, self, args: unknown[]): unknown =>
+        typeof target === "function" && Reflect.apply(target, self, Number(args[at]) < 500 ? args.with(at, 0) : args),
+    })
+  const use = (...both: [typeof plain, typeof promised]): void => {
+    ;[globalThis.setTimeout, timers.setTimeout] = both
+    syncBuiltinESMExports()
+  }
+  after(() => use(plain, promised))
+  use(shortening(plain, 1), shortening(promised, 0))
 }
 
 group("10e", "The client", () => {
@@ -101,17 +125,24 @@ group("10e", "The client", () => {
       )
       const silent = await startLeader(after, () => "silence")
       const circle: ScriptedServer = await startLeader(after, () => moved(circle.address))
+      const gone = { ...dead, port: await freePort() }
+      const stale = await startLeader(after, () => moved(gone))
       const opening = withSessions(() => noLeader)
       const late = await ScriptedServer.start(after, (words) => (watch.now.real < 800 ? noLeader : opening(words)))
       const watch = new Stopwatch(after)
-      const run = async (what: string, { address }: Pick<ScriptedServer, "address">, count?: () => number) => {
+      const run = async (
+        what: string,
+        { address }: Pick<ScriptedServer, "address">,
+        count?: () => number,
+        pauses = 1,
+      ) => {
         const scenario = `INCR n, with a \`patience\` of 1,200 ms; ${what}`
         const attempts = count && watch.record(count)
         const outcome = await outcomeOf(client(after, { addresses: [address], patience }).command("INCR", "n"))
         const end = watch.now
         const isOnTime = outcome !== "a result" && end.real >= patience - 400 && end.ticked <= patience + 400
         holds(isOnTime, scenario, "a rejection after about 1,200 ms", `${outcome} after ${end.real} ms`)
-        if (attempts) requireGrowingPauses(attempts, end, scenario)
+        if (attempts) requireGrowingPauses(attempts, end, scenario, pauses)
       }
       const startsAgain = async (): Promise<void> => {
         const refused = (times: number) => [...Array<string>(times).fill(noLeader), ":1\r\n"]
@@ -127,6 +158,7 @@ group("10e", "The client", () => {
         run("no server is listening", { address: dead }, () => connections.count),
         run("it never gets a reply", silent),
         run("the server always redirects to itself", circle),
+        run("the server always redirects to a dead one", stale, () => commands(stale).length, 2),
         run("the session is opened after 800 ms; the command always gets CLUSTERDOWN", late),
       ])
       await awaiting("commands that keep failing to reject; `patience` is 1,200 ms", all)
@@ -186,9 +218,34 @@ group("10e", "The client", () => {
         run("the command", (words) => !isOpen(words), jump),
         run("SESSION OPEN", isOpen, jump),
       ])
-      await Promise.all([...runs, withoutSession()])
+      const keepsWaiting = async (): Promise<void> => {
+        const server = await ScriptedServer.start(after, () => "silence")
+        const it = client(after, { addresses: [server.address], once: false, patience: 60_000 })
+        const outcome = await Promise.race([outcomeOf(it.command("INCR", "n")), wait(1_100, "still waiting")])
+        same(outcome, "still waiting", "once: false; `patience` is a minute; INCR n has had no reply for 1,100 ms")
+      }
+      await Promise.all([...runs, withoutSession(), keepsWaiting()])
     },
   )
+
+  check("10e.31", [34], "only `patience` limits the number of attempts and redirects", async ({ after }) => {
+    skipPauses(after)
+    const run = async (what: string, answer: (server: ScriptedServer) => string): Promise<void> => {
+      const end = performance.now() + 300 // for a client that pauses in another way
+      const server: ScriptedServer = await startLeader(after, () =>
+        commands(server).length <= 35 && performance.now() < end ? answer(server) : ":1\r\n",
+      )
+      const it = client(after, { addresses: [server.address], patience: 60_000 })
+      const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(it.command("INCR", "n")))
+      const scenario = `\`patience\` is a minute; INCR n gets ${what} ${commands(server).length} times (the check skips the pauses)`
+      same(outcome, "a result", scenario)
+    }
+    await Promise.all([
+      run("CLUSTERDOWN", () => noLeader),
+      run("UNKNOWN", () => "-UNKNOWN not in time\r\n"),
+      run("MOVED", ({ address }) => moved(address)),
+    ])
+  })
 
   check("10e.28", [34], "the default `patience` is ten seconds", async ({ after }) => {
     const [date, precise] = [Date.now, performance.now.bind(performance)]

@@ -3,7 +3,7 @@ import type { Json, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Input, Request, RespValue } from "../../projects/10-the-system/contract.ts"
 import { appendEntries, leader } from "../raft/build.ts"
 import { formatValue } from "../01-kv-server/machine-rows.ts"
-import { natural, phrasesOf, positionOf } from "../raft/notation.ts"
+import { eventOf, natural, phrasesOf, positionOf } from "../raft/notation.ts"
 import { checksOf, claimOf, reader } from "../raft/rows.ts"
 import { once, open, plain } from "./project.ts"
 
@@ -117,6 +117,13 @@ function requireSaved(batch: Seen["batches"][number], scenario: string): void {
   const label = `${scenario}\noutputs: ${outputs.map(({ type }) => type).join(", ")}`
   same(savesIn(batch), 1, `${label}\nthe number of saves`)
   matches(outputs[0], { type: "save", before: exactly(before), after: exactly(after) }, `${label}\nthe first output`)
+}
+
+/** Parses any input of a row. */
+export function inputOf(text: string, node: RaftNode): Input<string> {
+  const event = clientInput(text, node) ?? eventOf(text, node)
+  if (event.type === "propose") throw new SyntaxError("the replica makes its own proposals; write a request instead")
+  return event
 }
 
 /** Parses a client input or a message containing requests. Returns undefined for any other text. */

@@ -47,7 +47,7 @@ export class WatchedEngine {
   #depth = 0
   readonly #slow = new Map<Ticket, string>()
   /** For each request, the reply that it should have by now, and those that it has. */
-  readonly #replies = new Map<string, { due: string | null; readonly got: string[] }>()
+  readonly #replies = new Map<string, { due: string | null; readonly got: string[]; readonly times: number }>()
 
   /** Only an engine that `canBeBusy` gets the option `isBusy`. */
   constructor(after: After, { patience = 60_000, canBeBusy = false } = {}) {
@@ -79,17 +79,21 @@ export class WatchedEngine {
     this.#call(`put ${type} ${name}`, () => this.engine.put({ type, name }))
   }
 
-  request(name: string, more?: object): void {
-    const replies = { due: this.#state === "closed" ? "an error" : null, got: new Array<string>() }
+  /** @param times  how often the same request is made, with the same callback */
+  request(name: string, { more, times = 1 }: { readonly more?: object; readonly times?: number } = {}): void {
+    const replies = { due: this.#state === "closed" ? "an error" : null, got: new Array<string>(), times }
     this.#replies.set(name, replies)
-    if (this.#state !== "closed") this.#queuedRequests.push(name)
     const answer = (reply: RespValue): void => {
       const word = reply.type === "error" ? (reply.value.split(" ")[0] ?? "") : "OK"
       replies.got.push(replies.due === "an error" && reply.type === "error" ? "an error" : word)
       if (word === "OK") replies.due ??= "OK"
       this.#note(`reply ${name} ${word}`)
     }
-    this.#call(`request ${name}`, () => this.engine.request(plain(name), answer, more))
+    const request = plain(name)
+    for (let i = 0; i < times; i++) {
+      if (this.#state !== "closed") this.#queuedRequests.push(name)
+      this.#call(`request ${name}`, () => this.engine.request(request, answer, more))
+    }
   }
 
   pause(): void {
@@ -127,10 +131,14 @@ export class WatchedEngine {
     const isRunning = this.#state === "running"
     const left = [...this.#queuedPuts.map(({ name }) => name), ...(this.isBusy ? [] : this.#queuedRequests)]
     if (isRunning) same(left, [], `${scenario}\nthe inputs that have not reached handleAll`)
-    for (const [name, { due, got }] of this.#replies) {
+    for (const [name, { due, got, times }] of this.#replies) {
       const isAnswered = isRunning && !name.startsWith("slow") && !this.#queuedRequests.includes(name)
       const expected = due ?? (isAnswered ? "OK" : null)
-      same(got, expected === null ? [] : [expected], `${scenario}\nthe replies to request ${name}`)
+      same(
+        got,
+        expected === null ? [] : Array<string>(times).fill(expected),
+        `${scenario}\nthe replies to request ${name}`,
+      )
     }
   }
 
@@ -145,7 +153,7 @@ export class WatchedEngine {
     this.#isInCall = true
     body()
     this.#isInCall = outer
-    this.#checkTimers()
+    if (this.#depth === 0) this.#checkTimers() // in a callback, the engine may be in the middle of closing
   }
 
   #checkTimers(): void {

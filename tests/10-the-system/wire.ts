@@ -24,22 +24,20 @@ export type Script = (words: readonly string[]) => string
 /** A fake server that follows a script and records the commands it receives. */
 export class ScriptedServer {
   readonly asked: (readonly string[])[] = []
+  readonly address: { readonly host: string; readonly port: number }
   script: Script
   readonly #server: Listener
 
-  static async start(after: After, script: Script, port = 0): Promise<ScriptedServer> {
-    const server = await listen(after, port, (socket) => scripted.#serve(socket))
-    const scripted: ScriptedServer = new ScriptedServer(server, script)
+  static async start(after: After, script: Script, port = 0, host = "127.0.0.1"): Promise<ScriptedServer> {
+    const server = await listen(after, port, (socket) => scripted.#serve(socket), host)
+    const scripted: ScriptedServer = new ScriptedServer(server, host, script)
     return scripted
   }
 
-  private constructor(server: Listener, script: Script) {
+  private constructor(server: Listener, host: string, script: Script) {
+    this.address = { host, port: server.port }
     this.#server = server
     this.script = script
-  }
-
-  get address(): { readonly host: string; readonly port: number } {
-    return { host: "127.0.0.1", port: this.#server.port }
   }
 
   /** How many connections are open. */

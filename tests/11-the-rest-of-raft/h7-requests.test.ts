@@ -15,6 +15,13 @@ group("11h", "Requests, as in project 10", () => {
             | AppendEntries, term 2, prevLog 2/1, leaderCommit 2                    | a OK, b 1
       leads | a: INCR n and b: INCR n and c: INCR n                                 | no replies
             | n2 leads 2: INCR n (commit 2, after 1/1)                              | a 1, b TRYAGAIN, c TRYAGAIN
+      leads | a: INCR n and b: INCR n and c: INCR n then n3 leads 2: SET n 5        | no replies
+            | electionTimeout then voteGranted true then d: INCR n                  | no replies
+            | b gives up and c gives up                                             | b UNKNOWN, c UNKNOWN
+            | success all                                                           | a TRYAGAIN, d 6
+      leads | a: INCR n and b: INCR n and c: INCR n then n3 leads 2: SET n 5        | no replies
+            | electionTimeout then voteGranted true then d: INCR n and d gives up   | d UNKNOWN
+            | success all                                                           | a TRYAGAIN, b TRYAGAIN, c TRYAGAIN
 
     11h.55 [51 52] a client may give up in the batch that brings its request, and the request is still applied
       leads | a: INCR n and a gives up | a UNKNOWN, appended INCR n
