@@ -21,6 +21,8 @@ export class StoreModel {
     const values = this.#values
     const value = values.get(key)
     switch (name.toUpperCase()) {
+      case "PING":
+        return args.length === 0 ? simple("PONG") : bulk(key)
       case "ECHO":
         return bulk(key)
       case "GET":

@@ -41,7 +41,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
 
   check("10b.25", [47], "in any role, any two kinds of input have the same results together as one by one", () => {
     const kinds = [
-      "a: INCR n and b: GET n",
+      "a: 1.1 INCR n and b: 1.1 INCR n",
       "w gives up and a gives up",
       "electionTimeout",
       "heartbeatTimeout",

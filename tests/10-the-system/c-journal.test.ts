@@ -74,9 +74,11 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     })
   })
 
-  check("10c.24", [22], "a thousand saves are restored, and so are thousands of entries in one save", () => {
+  check("10c.24", [22], "a thousand saves are restored, and so are a thousand entries in one save", () => {
     crashes.saveMany(new Random(1), randomNext)
-    crashesOf(history([both(newTerm(1), append(...new Array<number>(2_500).keys()))])).afterEachSave("killed")
+    const numbers = (count: number) => [...new Array<number>(count).keys()]
+    const changes = [both(newTerm(1), append(...numbers(1_500))), both(newTerm(2), replace(7, numbers(1_100)))]
+    crashesOf(history(changes)).afterEachSave("killed")
   })
 
   check("10c.13", [21, 22], "servers can share a folder on a real disk", ({ after: undo }) => {
@@ -100,6 +102,8 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     same(disk.closed, 0, "after a save: how many times the folder was closed")
     journal.close()
     same(disk.closed, 1, "after `close`: how many times the folder was closed")
+    openIn(disk.open()).close()
+    same(disk.closed, 2, "the journal is opened again, and closed without a save: how many times the folder was closed")
   })
 
   check("10c.6", [23], "a save writes only what is new, and looks only at the end of the log", () => {
@@ -135,6 +139,25 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
 
   check("10c.15", [22], "if a call to the folder fails, `save` throws or the state is saved", () => {
     crashes.failInSave()
+  })
+
+  check("10c.25", [22], "an error from the folder is let through, and the call is not tried again", () => {
+    for (let fails = 0; ; fails++) {
+      const disk = new Disk()
+      disk.failAt = fails
+      let got = "no error"
+      try {
+        const journal = openIn(disk.open())
+        journal.save(journal.node, newTerm(1)(journal.node))
+      } catch (failure) {
+        if (!disk.hasFailed) throw failure
+        got = ""
+        for (let error = failure; error instanceof Error; error = error.cause) got += `${error.message}\n`
+      }
+      if (!disk.hasFailed) return
+      const scenario = `a new journal is opened and saves a term; change ${fails + 1} to the folder fails once`
+      holds(got.includes("ENOSPC"), scenario, "the folder's error, ENOSPC", got)
+    }
   })
 
   check("10c.7", [24], "after a crash during a save, the old or new node is restored", () => {

@@ -32,7 +32,7 @@ const saved = history(
   ],
   server("n1", { voters }),
 )
-const [before = server("n1"), after = before, last = before] = saved.slice(-3)
+const [before = server("n1"), after = before] = saved.slice(-3)
 const crashes = crashesOf(saved)
 
 const diskWith = (text: string): Disk => crashes.disk(new Map([[fileName, Buffer.from(text)]]))
@@ -79,8 +79,8 @@ function forEachLine(body: (line: string, open: (other: string) => [RaftNode | n
       const scenario = `line ${at + 1} of ${lines.length} is changed from\n${line}\nto\n${other}`
       const [text, places] = [textOf(lines.with(at, other)), [at + 1, lines.length]] as const
       const node = openDamaged(text, places, scenario)
-      const followed = `${scenario}\nand another save follows it`
-      if (!node) requireHarmless(openDamaged(text + next, places, followed), last, followed)
+      const followed = `${scenario}\nand two more saves follow it`
+      if (!node) holds(!openDamaged(text + next + next, places, followed), followed, "an error", "none")
       return [node, scenario]
     })
   }

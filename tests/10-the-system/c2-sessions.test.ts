@@ -181,6 +181,17 @@ group("10a", "The machine, with sessions", () => {
     holds(one > two, scenario, "a larger `used` in session 1 than in session 2", `${one} and ${two}`)
   })
 
+  check("10a.25", [2, 7, 9], "a session is not evicted by age alone, and the counters have no limit", () => {
+    const machine = inSession()
+    machine.do(once("1", 1, "INCR n"))
+    const many = 2 ** 32
+    machine.state = { ...machine.state, applied: 2 * many, opened: many }
+    const scenario = `session 1 was last used by entry 2; now \`applied\` is ${2 * many} and \`opened\` is ${many}`
+    machine.answers(open, bulk(String(many + 1)), `${scenario}; a second session is opened`)
+    machine.answers(once("1", 1, "INCR n"), integer(1), `${scenario}; session 1 repeats its command`)
+    same(machine.state.applied, 2 * many + 2, `${scenario}; \`applied\` after two more entries`)
+  })
+
   check("10a.11", [8], "an entry that is not a request gets an error reply and changes nothing", () => {
     const machine = inSession()
     machine.do(plain("SET k v"))
@@ -249,8 +260,12 @@ group("10a", "The machine, with sessions", () => {
     for (const request of [plain(`SET k ${x}`), once("1", 1, "GET k"), plain(`SET k ${y}`)]) machine.do(request)
     const scenario = "session 1, number 1: GET k, with a long reply; another client sets k; number 1 again"
     machine.answers(once("1", 1, "GET k"), bulk(y), scenario)
-    machine.do(once("1", 1, "DEL k"))
-    machine.answers(plain("EXISTS k"), integer(1), `${scenario}; number 1 again, but with DEL k; EXISTS k`)
+    const { state } = machine
+    for (const write of ["DEL k", "SET k v", "INCR n", "INCRBY n 2", `CAS k ${y} v`]) {
+      machine.state = state
+      machine.do(once("1", 1, write))
+      same(machine.state.store, state.store, `${scenario}; number 1 again, but with ${write.slice(0, 12)}: the store`)
+    }
   })
 
   check("10a.21", [4, 45], "a reply of 700 bytes is still stored", () => {

@@ -10,6 +10,9 @@ export function client(after: After, options: ClusterClientOptions): ClusterClie
   return made
 }
 
+/** A client treats all commands alike, whether they read or write. */
+export const everyCommand = ["SET a 1", "GET a", "EXISTS a", "KEYS *", "DEL a", "CAS a 1 2", "INCR n", "PING"] as const
+
 export const increment = (it: ClusterClient) => awaiting("the reply to INCR n", it.command("INCR", "n"))
 
 /** The name of the error that a command has rejected with. Like `rejects`, it also accepts the name of the error's class. */

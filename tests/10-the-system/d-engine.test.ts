@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises"
-import { check, group, holds, matches, same, type After } from "#suite"
+import { check, group, holds, matches, same, turns, type After } from "#suite"
 import { plain } from "./project.ts"
 import { settle, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
 
@@ -78,24 +78,27 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     "Raft's inputs come before waiting requests; the event loop keeps running",
     async ({ after }) => {
       for (const isPaused of [false, true]) {
-        const watched = new WatchedEngine(after)
-        const puts = isPaused ? 1_100 : 300
+        const watched = new WatchedEngine(after, { canBeBusy: !isPaused })
+        watched.isBusy = !isPaused // until the first heartbeat has released some requests
+        const [requests, puts] = isPaused ? [1_000, 1_100] : [1_300, 300]
         if (isPaused) watched.pause()
-        for (let i = 1; i <= 1_100; i++) watched.request(`r${i}`)
+        for (let i = 1; i <= requests; i++) watched.request(`r${i}`)
         for (let i = 1; i <= puts; i++) watched.put(`m${i}`, types[i % 3])
         if (isPaused) watched.resume()
-        let [inThisTurn, most, turns] = [0, 0, 0]
+        let [inThisTurn, most, ticks] = [0, 0, 0]
         watched.onEvent = (_, input) => {
-          if (input?.type === "request") most = Math.max(most, ++inThisTurn)
+          if (input?.type !== "request") return
+          most = Math.max(most, ++inThisTurn)
+          watched.isBusy = false
         }
         const tick = (): void => {
           inThisTurn = 0
-          if (++turns <= 3 && !isPaused) watched.put(`late${turns}`, types[turns % 3])
+          if (++ticks <= 3 && !isPaused) watched.put(`late${ticks}`, types[ticks % 3])
           ticking = setImmediate(tick)
         }
         let ticking = setImmediate(tick)
         await watched.settle().finally(() => clearImmediate(ticking))
-        const scenario = `1,100 requests and ${puts} of Raft's inputs are waiting${isPaused ? " after a pause" : ""}`
+        const scenario = `${requests} requests and ${puts} of Raft's inputs are waiting${isPaused ? " after a pause" : ""}`
         holds(
           most < 1_000,
           scenario,
@@ -170,18 +173,29 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.29", [30, 31], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
-    const watched = new WatchedEngine(after, { patience: 1 })
-    watched.actions.push("patience is 1 ms")
-    watched.pause()
-    for (let i = 1; i <= 600; i++) watched.request(i % 100 === 1 ? `r${i}` : `slow${i}`)
-    await wait(3)
-    await watched.settle()
-    watched.resume()
-    await watched.settle()
-    await wait(3) // in case the deadlines were paused too
-    await watched.settle()
-    const count = watched.handled.filter((name) => name.startsWith("giveUp")).length
-    same(count, 594, `${watched.scenario}\nhow many of the 594 slow requests were followed by their giveUp`)
+    const run = async (patience: number, count: number, pauses: "before" | "after" | "never"): Promise<void> => {
+      const watched = new WatchedEngine(after, { patience })
+      watched.actions.push(`patience is ${patience} ms`)
+      if (pauses === "before") watched.pause()
+      for (let i = 1; i <= count; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)
+      if (pauses === "after") {
+        await turns()
+        watched.pause()
+      }
+      // The deadlines pass before the event loop gets a turn.
+      for (const end = performance.now() + 2; performance.now() < end;);
+      await wait(patience + 2)
+      await watched.settle()
+      watched.resume()
+      await watched.settle()
+      await wait(patience + 2) // in case the deadlines were paused too
+      await watched.settle()
+      const given = watched.handled.filter((name) => name.startsWith("giveUp")).length
+      const slow = count - Math.floor(count / 100)
+      same(given, slow, `${watched.scenario}\nhow many of the ${slow} slow requests were followed by their giveUp`)
+    }
+    await run(1, 600, "never")
+    await Promise.all([run(1, 100, "before"), run(20, 1, "after")])
   })
 
   check("10d.30", [32], "close is final, and every client gets exactly one reply", async ({ after }) => {
@@ -275,7 +289,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
 const types = ["message", "electionTimeout", "heartbeatTimeout"] as const
 
-/** `run` lets the event loop run. `inputs` are a message, a request that gets a reply, and one that does not. */
+/** `run` lets the event loop run. `inputs` are a message or timeout, a request that gets a reply, and one that does not. */
 type Action = "inputs" | "put" | "request" | "pause" | "resume" | "close" | "run"
 
 /** All sequences of that many actions. */
@@ -289,7 +303,7 @@ function act(watched: WatchedEngine, action: Exclude<Action, "run">): void {
   const n = watched.actions.length
   if (action === "put" || action === "request") return watched[action](`x${n}`)
   if (action !== "inputs") return watched[action]()
-  watched.put(`m${n}`)
+  watched.put(`m${n}`, types[n % 3])
   watched.request(`r${n}`)
   watched.request(`slow${n}`)
 }

@@ -38,9 +38,13 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         [["PING", "a", "b"], "-ERR "],
         [["READONLY"], "+OK\r\n"],
         [["cluster", "info"], "$"],
+        [["RAFT"], "$"],
         [["raft", "state"], `$${state.length}\r\n${state}\r\n`],
       ]
       for (const [words, reply] of replies) begins(await wire.ask(...words), reply, `a paused server; ${show(words)}`)
+      const nodes = await wire.ask("CLUSTER", "NODES")
+      const isAlone = !nodes.includes(`:${cluster.n2?.client.port}@`)
+      holds(isAlone, "n2 is not running; CLUSTER NODES at n1", "a list without n2, which is not connected", show(nodes))
     },
   )
 
@@ -186,8 +190,12 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     await (await startFirst(after, options)).close()
     same(reports(), 1, `it starts once more: ${mentions}`)
     appendFileSync(join(options.data, "n1.journal"), "{")
-    await startFirst(after, options)
+    await (await startFirst(after, options)).close()
     same(reports(), 2, `its journal ends after one byte of a save: ${mentions}`)
+    const journal = join(options.data, "n1.journal")
+    writeFileSync(journal, readFileSync(journal).subarray(0, 3))
+    await startFirst(after, options)
+    same(reports(), 3, `a new server's journal has only three bytes of its first save: ${mentions}`)
   })
 
   check("10d.36", [27, 29], "startWith uses the parts that it is given", async ({ after }) => {
@@ -208,6 +216,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       `$17\r\n${Buffer.from("hello You,all ☃").toString("latin1")}\r\n`,
       "RAFT greet You all, from `parts.commands`, which returns `hello You,all ☃`",
     )
+    for (const name of ["PINGS", "RAFTS"]) begins(await a.ask(name), ":", `${name}, which is for \`parts.ask\``)
     n1.engine.node = server("n1", { currentTerm: 3, leader: "n2", voters: ["n1", "n2"] })
     begins(await a.ask("CLUSTER", "SLOTS"), "*", "the engine's `node` now knows a leader; CLUSTER SLOTS")
     begins(await a.ask("WHO", "x".repeat(20_000)), ":", "a command of 20,000 bytes, with a `maxCommandBytes` of 30,000")

@@ -4,6 +4,7 @@ import { freePort } from "../../workshop/lib/ports.ts"
 import {
   client,
   commands,
+  everyCommand,
   failures,
   increment,
   inTurn,
@@ -40,25 +41,15 @@ group("10e", "The client", () => {
   check("10e.1", [35, 37], "all commands share one session and have increasing numbers", async ({ after }) => {
     const server = await startLeader(after, () => "+OK\r\n")
     const it = client(after, { addresses: [server.address] })
-    for (const key of ["a", "b", "c"])
-      matches(await awaiting("a command", it.command("SET", key, "1")), ok, `SET ${key} 1`)
+    for (const line of everyCommand) matches(await awaiting("a command", it.command(...line.split(" "))), ok, line)
     same(
-      server.asked.filter((words) => words.join(" ") === "SESSION OPEN").length,
-      1,
-      "three commands: how many times a session was opened",
+      server.asked.map((words) => words.toSpliced(3, 1).join(" ")),
+      ["SESSION OPEN", ...everyCommand.map((line) => `SESSION ONCE 7 ${line}`)],
+      `${everyCommand.length} commands: what was sent, without the numbers`,
     )
-    const numbers = server.asked.slice(1).map((words) => [words.slice(0, 3).join(" "), ...words.slice(4)].join(" "))
-    same(
-      numbers,
-      ["a", "b", "c"].map((key) => `SESSION ONCE 7 SET ${key} 1`),
-      "three commands: what was sent, without the numbers",
-    )
-    const [one = 0, two = 0, three = 0] = server.asked.slice(1).map((words) => Number(words[3]))
-    same(
-      [one >= 1, two > one, three > two],
-      [true, true, true],
-      `the numbers ${[one, two, three].join(", ")}: whether they are positive and increasing`,
-    )
+    const numbers = server.asked.slice(1).map((words) => Number(words[3]))
+    const isIncreasing = numbers.every((number, i) => number > (numbers[i - 1] ?? 0))
+    holds(isIncreasing, `${everyCommand.length} commands`, "positive, increasing numbers", numbers.join(", "))
   })
 
   check("10e.2", [36, 39], "without a session, commands and replies are passed on unchanged", async ({ after }) => {
@@ -170,10 +161,12 @@ group("10e", "The client", () => {
 
   check("10e.9", [36], "without a session, a lost reply causes OutcomeUnknown, not a retry", async ({ after }) => {
     for (const lost of ["hang up", "-UNKNOWN not in time\r\n"]) {
-      const server = await ScriptedServer.start(after, inTurn(lost, ":1\r\n"))
+      const server = await ScriptedServer.start(after, inTurn(...everyCommand.map(() => lost), ":1\r\n"))
       const it = client(after, { addresses: [server.address], once: false })
-      await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], `the reply to INCR n is ${show(lost)}`)
-      same(commands(server), ["INCR n"], `the reply is ${show(lost)}: the commands sent`)
+      for (const [i, line] of everyCommand.entries()) {
+        await rejects(it.command(...line.split(" ")), "OutcomeUnknown", [], `the reply to ${line} is ${show(lost)}`)
+        same(commands(server), everyCommand.slice(0, i + 1), `each reply is ${show(lost)}: the commands sent`)
+      }
       matches(await increment(it), integer(1), "the next command")
     }
   })
@@ -207,18 +200,28 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.11", [38], "NOSESSION causes OutcomeUnknown; the next command opens a new session", async ({ after }) => {
-    let name = 0
-    const server = await ScriptedServer.start(after, (words) => {
-      if (words[1] === "OPEN") return `$1\r\n${++name}\r\n`
-      return Number(words[2]) <= 2 ? "-NOSESSION forgotten\r\n" : ":1\r\n"
-    })
-    const it = client(after, { addresses: [server.address] })
-    for (const evicted of ["session 1", "session 1, and then session 2,"])
-      await rejects(it.command("INCR", "n"), "OutcomeUnknown", [], `${evicted} was evicted; INCR n`)
-    matches(await increment(it), integer(1), "the next INCR n")
-    same(name, 3, "how many sessions were opened")
-  })
+  check(
+    "10e.11",
+    [35, 38],
+    "NOSESSION causes OutcomeUnknown; the next command opens a new session",
+    async ({ after }) => {
+      let [name, attempts] = [0, 0]
+      const server = await ScriptedServer.start(after, (words) => {
+        if (words[1] === "OPEN") return ++attempts % 2 === 1 ? "-UNKNOWN not in time\r\n" : `$1\r\n${++name}\r\n`
+        return Number(words[2]) <= 2 ? "-NOSESSION forgotten\r\n" : ":1\r\n"
+      })
+      const it = client(after, { addresses: [server.address] })
+      for (const evicted of ["session 1", "session 1, and then session 2,"])
+        await rejects(
+          it.command("INCR", "n"),
+          "OutcomeUnknown",
+          [],
+          `${evicted} was evicted; INCR n; every other SESSION OPEN gets UNKNOWN`,
+        )
+      matches(await increment(it), integer(1), "the next INCR n")
+      same(name, 3, "how many sessions were opened")
+    },
+  )
 
   check("10e.12", [37], "the client sends one command at a time, in the order given", async ({ after }) => {
     let open = 0
@@ -240,13 +243,15 @@ group("10e", "The client", () => {
   })
 
   check("10e.13", [39], "close ends every connection; later commands are rejected", async ({ after }) => {
-    const server = await startLeader(after, () => "+OK\r\n")
-    const it = client(after, { addresses: [server.address] })
-    await it.command("SET", "k", "v")
-    same(server.connections > 0, true, "whether the client is connected after a command")
-    await awaiting("close", it.close())
-    await until("every connection to close", () => server.connections === 0)
-    await rejects(it.command("SET", "k", "w"), "NotDone", [], "a command after close")
+    for (const once of [true, false]) {
+      const server = await startLeader(after, () => "+OK\r\n")
+      const it = client(after, { addresses: [server.address], once })
+      await it.command("SET", "k", "v")
+      same(server.connections > 0, true, "whether the client is connected after a command")
+      await awaiting("close", it.close())
+      await until("every connection to close", () => server.connections === 0)
+      await rejects(it.command("SET", "k", "w"), "NotDone", [], `once: ${once}; a command after close`)
+    }
   })
 
   check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {

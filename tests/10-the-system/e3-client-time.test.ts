@@ -177,6 +177,7 @@ group("10e", "The client", () => {
        * @param jump  if not 0, the very first attempt is redirected to the server that is this many places further on
        */
       const run = async (what: string, isChosen: (words: readonly string[]) => boolean, jump: number) => {
+        const earlier = jump === 1 ? failures.slice(2) : []
         const leading = withSessions(() => ":1\r\n")
         const sent: string[] = []
         let silent: number | undefined
@@ -185,6 +186,8 @@ group("10e", "The client", () => {
           ScriptedServer.start(after, (words) => {
             const target = jump > 0 && ++attempts === 1 ? addresses[(i + jump) % 3] : undefined
             if (target) return moved(target)
+            const failure = isChosen(words) && earlier.shift()
+            if (failure) return failure.answer
             if (isChosen(words)) {
               silent ??= i
               sent.push(words.join(" "))
@@ -193,7 +196,8 @@ group("10e", "The client", () => {
           })
         const addresses: readonly Address[] = (await Promise.all([0, 1, 2].map(start))).map(({ address }) => address)
         const first = jump > 0 ? "the first server redirects to another of the three; " : ""
-        const scenario = `INCR n; ${first}the server that receives ${what} never replies; any other would reply`
+        const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
+        const scenario = `INCR n; ${first}${lost}the server that receives ${what} never replies; any other would reply`
         const begin = watch.now
         const reply = client(after, { addresses }).command("INCR", "n")
         matches(await awaiting(`the reply (${scenario})`, reply).catch(nameOf), integer(1), scenario)

@@ -13,8 +13,8 @@ const tour = [
   [0, "redirect to it"],
   [1, "reply CLUSTERDOWN"],
   [2, "are down"],
-  [0, "are down"],
-  [1, "reply CLUSTERDOWN"],
+  [1, "are down"],
+  [0, "reply CLUSTERDOWN"],
 ] as const
 
 group("10e", "The client", () => {

@@ -17,7 +17,7 @@ interface Known {
 
 const long = `ECHO ${"x".repeat(1_500)}`
 const writes = ["INCR n", "INCR n", "INCRBY n -1", "SET k 5", "SET k x", "INCR k", "DEL k n", "CAS k 5 6"]
-const lines = [...writes, "GET k", "GET n", "EXISTS k", "KEYS *", "NOPE", long]
+const lines = [...writes, "GET k", "GET n", "EXISTS k", "KEYS *", "PING", "SESSION OPEN", long]
 
 /** Steps from one sequence number to the next. They cross 9 and 10, and the limit of 32 bits. */
 const steps = [1, 1, 1, 1, 2, 8, 90, 2 ** 31, 10 ** 12]
