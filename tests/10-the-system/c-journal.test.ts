@@ -74,8 +74,9 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     })
   })
 
-  check("10c.24", [22], "a thousand saves are restored, and so are a thousand entries in one save", () => {
-    crashes.saveMany(new Random(1), randomNext)
+  check("10c.24", [22, 23], "a thousand saves are restored, and so are a thousand entries in one save", () => {
+    const { written, files } = crashes.saveMany(new Random(1), randomNext)
+    same(written, files.get(fileName)?.length, "1,100 saves, which may only append: the number of bytes written")
     const numbers = (count: number) => [...new Array<number>(count).keys()]
     const changes = [both(newTerm(1), append(...numbers(1_500))), both(newTerm(2), replace(7, numbers(1_100)))]
     crashesOf(history(changes)).afterEachSave("killed")

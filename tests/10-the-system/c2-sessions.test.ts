@@ -97,6 +97,7 @@ group("10a", "The machine, with sessions", () => {
 
     10a.5 [4] an error is stored like any other reply
       open | SET k abc | 1.1 INCR k = ERR value is not an integer | SET k 1 | 1.1 INCR k = ERR value is not an integer | GET k = "1"
+      open | 1.1 GET = ERR wrong number | 1.1 INCR n = ERR wrong number | 1.2 NOPE = ERR unknown | 1.2 INCR n = ERR unknown
 
     10a.6 [4] a null is stored like any other reply
       open | 1.1 GET k = null | SET k v | 1.1 GET k = null

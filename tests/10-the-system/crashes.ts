@@ -172,7 +172,7 @@ export class Crashes<S extends Vote> {
   }
 
   /** One process saves more than a thousand of the states that `next` returns. */
-  saveMany(random: Random, next: (random: Random, state: S) => S): void {
+  saveMany(random: Random, next: (random: Random, state: S) => S): Disk {
     const disk = this.disk()
     const opened = this.#store.open(disk)
     let { saved } = opened
@@ -182,6 +182,7 @@ export class Crashes<S extends Vote> {
       saved = after
     }
     this.checkDurable(disk, [saved], `${formatSaves(1_100)}; the power fails`)
+    return disk
   }
 
   /** A process is killed, with the power still on. What the next one reads, and what it saves, must survive a power failure. */

@@ -198,7 +198,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     await Promise.all([run(1, 100, "before"), run(20, 1, "after")])
   })
 
-  check("10d.30", [32], "close is final, and every client gets exactly one reply", async ({ after }) => {
+  check("10d.30", [26, 32], "close is final, and every client gets exactly one reply", async ({ after }) => {
     const all = sequences(["inputs", "pause", "resume", "run", "close"])
     await tryAll(
       after,
@@ -217,8 +217,10 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       }),
     )
     await settle(engines)
-    for (const watched of engines) watched.close()
-    await settle(engines)
+    for (const action of ["resume", "close"] as const) {
+      for (const watched of engines) watched[action]()
+      await settle(engines)
+    }
   })
 
   check("10d.31", [32], "a closed engine leaves no timer that keeps the process alive", async ({ after }) => {

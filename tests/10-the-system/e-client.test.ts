@@ -21,20 +21,19 @@ import { bulk, integer, ok } from "./project.ts"
 import { ScriptedServer, Wire } from "./wire.ts"
 
 /**
- * Counts a client's attempts while the suite's own client sends 300 requests with the shortest possible pauses. A busy
- * machine delays both. A client that backs off makes only a few attempts.
+ * Sends 300 requests with the shortest possible pauses. A busy machine delays them as much as the client under test, so a
+ * client that backs off makes only a few attempts meanwhile.
  */
-async function countTries(after: After, asked: () => number): Promise<number> {
+async function sendMany(after: After): Promise<void> {
   const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
   const wire = await Wire.open(server.address.port, after)
   for (let i = 0; i < 300; i++) {
     await wire.ask("PING")
     await wait(0)
   }
-  return asked()
 }
 
-/** On Windows, the shortest pause is 16 ms, so `countTries` takes five seconds. */
+/** On Windows, the shortest pause is 16 ms, so `sendMany` takes five seconds. */
 const countsTries = { timeFactor: 4 }
 
 group("10e", "The client", () => {
@@ -132,15 +131,22 @@ group("10e", "The client", () => {
     "the client pauses between attempts if servers redirect to each other",
     countsTries,
     async ({ after }) => {
-      const one = await ScriptedServer.start(after, () => "silence")
-      const other = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${one.address.port}\r\n`)
-      one.script = () => `-MOVED 0 127.0.0.1:${other.address.port}\r\n`
-      const it = client(after, { addresses: [one.address], once: false, patience: 5_000 })
-      it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
-      const tries = await countTries(after, () => one.asked.length + other.asked.length)
-      const got = `${tries} attempts in the time it takes to make 300 without pausing`
-      const expected = "a few attempts, with increasing pauses between them"
-      holds(tries >= 2 && tries <= 150, "two servers keep redirecting to each other", expected, got)
+      const startCircle = async (length: number): Promise<readonly ScriptedServer[]> => {
+        const circle = await Promise.all(Array.from({ length }, () => ScriptedServer.start(after, () => "silence")))
+        for (const [i, each] of circle.entries()) each.script = () => moved((circle.at(i - 1) ?? each).address)
+        const addresses = circle.slice(0, 1).map(({ address }) => address)
+        const it = client(after, { addresses, once: false, patience: 5_000 })
+        it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
+        return circle
+      }
+      const circles = [await startCircle(2), await startCircle(3)]
+      await sendMany(after)
+      for (const circle of circles) {
+        const tries = circle.flatMap(({ asked }) => asked).length
+        const got = `${tries} attempts in the time it takes to make 300 without pausing`
+        const expected = "a few attempts, with increasing pauses between them"
+        holds(tries >= 2 && tries <= 150, `${circle.length} servers keep redirecting in a circle`, expected, got)
+      }
     },
   )
 
@@ -252,6 +258,16 @@ group("10e", "The client", () => {
       await until("every connection to close", () => server.connections === 0)
       await rejects(it.command("SET", "k", "w"), "NotDone", [], `once: ${once}; a command after close`)
     }
+  })
+
+  check("10e.32", [34, 39], "a command that `close` ends while its session is opened is NotDone", async ({ after }) => {
+    const server = await ScriptedServer.start(after, () => "silence")
+    const it = client(after, { addresses: [server.address] })
+    const outcome = outcomeOf(it.command("INCR", "n"))
+    outcome.catch(() => undefined) // it is awaited below
+    await until("SESSION OPEN to be sent", () => server.asked.length > 0)
+    await awaiting("close", it.close())
+    same(await awaiting("INCR n to reject", outcome), "NotDone", "INCR n; SESSION OPEN gets no reply; close")
   })
 
   check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {

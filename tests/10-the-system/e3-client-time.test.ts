@@ -58,6 +58,8 @@ class Stopwatch {
   }
 }
 
+const at = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })
+
 const gapsOf = (times: readonly Time[], way: keyof Time): readonly number[] =>
   times.slice(1).map((time, i) => time[way] - (times[i]?.[way] ?? 0))
 
@@ -86,10 +88,10 @@ function requireShortFirstPause(attempts: readonly Time[], scenario: string): vo
 /** Until the check ends, a timer of less than half a second fires at once. */
 function skipPauses(after: After): void {
   const [plain, promised] = [globalThis.setTimeout, timers.setTimeout]
-  const shortening = <F extends object>(start: F, at: number): F =>
+  const shortening = <F extends object>(start: F, i: number): F =>
     new Proxy(start, {
       apply: (target, self, args: unknown[]): unknown =>
-        typeof target === "function" && Reflect.apply(target, self, Number(args[at]) < 500 ? args.with(at, 0) : args),
+        typeof target === "function" && Reflect.apply(target, self, Number(args[i]) < 500 ? args.with(i, 0) : args),
     })
   const use = (...both: [typeof plain, typeof promised]): void => {
     ;[globalThis.setTimeout, timers.setTimeout] = both
@@ -127,18 +129,15 @@ group("10e", "The client", () => {
       const circle: ScriptedServer = await startLeader(after, () => moved(circle.address))
       const gone = { ...dead, port: await freePort() }
       const stale = await startLeader(after, () => moved(gone))
+      const startLost = () => ScriptedServer.start(after, () => noLeader)
+      const lost = [await startLost(), await startLost(), await startLost()] as const
       const opening = withSessions(() => noLeader)
       const late = await ScriptedServer.start(after, (words) => (watch.now.real < 800 ? noLeader : opening(words)))
       const watch = new Stopwatch(after)
-      const run = async (
-        what: string,
-        { address }: Pick<ScriptedServer, "address">,
-        count?: () => number,
-        pauses = 1,
-      ) => {
+      const run = async (what: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
         const scenario = `INCR n, with a \`patience\` of 1,200 ms; ${what}`
         const attempts = count && watch.record(count)
-        const outcome = await outcomeOf(client(after, { addresses: [address], patience }).command("INCR", "n"))
+        const outcome = await outcomeOf(client(after, { ...options, patience }).command("INCR", "n"))
         const end = watch.now
         const isOnTime = outcome !== "a result" && end.real >= patience - 400 && end.ticked <= patience + 400
         holds(isOnTime, scenario, "a rejection after about 1,200 ms", `${outcome} after ${end.real} ms`)
@@ -154,12 +153,18 @@ group("10e", "The client", () => {
       }
       const all = Promise.all([
         startsAgain(),
-        ...failing.map(({ name, server }) => run(`it always gets ${name}`, server, () => commands(server).length)),
-        run("no server is listening", { address: dead }, () => connections.count),
-        run("it never gets a reply", silent),
-        run("the server always redirects to itself", circle),
-        run("the server always redirects to a dead one", stale, () => commands(stale).length, 2),
-        run("the session is opened after 800 ms; the command always gets CLUSTERDOWN", late),
+        ...failing.map(({ name, server }) => run(`it always gets ${name}`, at(server), () => commands(server).length)),
+        run("no server is listening", { addresses: [dead] }, () => connections.count),
+        run("it never gets a reply", at(silent)),
+        run("the server always redirects to itself", at(circle)),
+        run("the server always redirects to a dead one", at(stale), () => commands(stale).length, 2),
+        run(
+          "once: false; three servers reply CLUSTERDOWN",
+          { ...at(...lost), once: false },
+          () => lost[0].asked.length,
+          3,
+        ),
+        run("the session is opened after 800 ms; the command always gets CLUSTERDOWN", at(late)),
       ])
       await awaiting("commands that keep failing to reject; `patience` is 1,200 ms", all)
     },
@@ -232,22 +237,22 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.31", [34], "only `patience` limits the number of attempts and redirects", async ({ after }) => {
+  check("10e.31", [33, 34], "only `patience` limits the number of attempts and redirects", async ({ after }) => {
     skipPauses(after)
-    const run = async (what: string, answer: (server: ScriptedServer) => string): Promise<void> => {
+    const run = async (what: string, once: boolean, answer: (server: ScriptedServer) => string): Promise<void> => {
       const end = performance.now() + 300 // for a client that pauses in another way
       const server: ScriptedServer = await startLeader(after, () =>
         commands(server).length <= 35 && performance.now() < end ? answer(server) : ":1\r\n",
       )
-      const it = client(after, { addresses: [server.address], patience: 60_000 })
+      const it = client(after, { addresses: [server.address], once, patience: 60_000 })
       const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(it.command("INCR", "n")))
-      const scenario = `\`patience\` is a minute; INCR n gets ${what} ${commands(server).length} times (the check skips the pauses)`
+      const scenario = `once: ${once}; \`patience\` is a minute; INCR n gets ${what} ${commands(server).length} times (the check skips the pauses)`
       same(outcome, "a result", scenario)
     }
     await Promise.all([
-      run("CLUSTERDOWN", () => noLeader),
-      run("UNKNOWN", () => "-UNKNOWN not in time\r\n"),
-      run("MOVED", ({ address }) => moved(address)),
+      run("CLUSTERDOWN", true, () => noLeader),
+      run("UNKNOWN", true, () => "-UNKNOWN not in time\r\n"),
+      run("MOVED", false, ({ address }) => moved(address)),
     ])
   })
 

@@ -19,17 +19,18 @@ const tour = [
 
 group("10e", "The client", () => {
   check("10e.30", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
-    const run = async (given: number): Promise<void> => {
+    const run = async (given: number, once: boolean): Promise<void> => {
       const first = { host: "127.0.0.1", port: await freePort() }
       const host = await secondHost()
       const second = { host, port: host === first.host ? await freePort() : first.port }
       const addresses = [first, second, { ...first, port: await freePort() }] as const
-      const it = client(after, { addresses: addresses.slice(0, given) })
+      const it = client(after, { addresses: addresses.slice(0, given), once })
       const running = new Map<number, ScriptedServer>()
       let answer = ""
       const leading = withSessions(() => answer)
-      let scenario = `the servers are ${addresses.map(({ host, port }) => `${host}:${port}`).join(", ")}; the client is given the first ${given}`
+      let scenario = `once: ${once}; the servers are ${addresses.map(({ host, port }) => `${host}:${port}`).join(", ")}; the client is given the first ${given}`
       for (const [leader, others] of tour) {
+        if (!once && others === "are down") continue // the command could be sent just as its connection breaks
         let strays = 0
         const refuse = (): string => {
           strays++
@@ -55,6 +56,6 @@ group("10e", "The client", () => {
         same(strays, 0, `${scenario}\nhow often the second was sent to another server`)
       }
     }
-    await Promise.all([run(3), run(1)])
+    await Promise.all([run(3, true), run(1, true), run(1, false)])
   })
 })
