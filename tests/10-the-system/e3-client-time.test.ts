@@ -180,9 +180,10 @@ group("10e", "The client", () => {
       /**
        * Of three servers, the first to receive the chosen command never replies again.
        * @param jump  if not 0, the very first attempt is redirected to the server that is this many places further on
+       * @param losses  how many attempts end without a result before that
        */
-      const run = async (what: string, isChosen: (words: readonly string[]) => boolean, jump: number) => {
-        const earlier = jump === 1 ? failures.slice(2) : []
+      const run = async (what: string, isChosen: (words: readonly string[]) => boolean, jump: number, losses = 0) => {
+        const earlier = failures.filter(({ mayBeDone }) => mayBeDone).slice(0, losses)
         const leading = withSessions(() => ":1\r\n")
         const sent: string[] = []
         let silent: number | undefined
@@ -233,7 +234,12 @@ group("10e", "The client", () => {
         const outcome = await Promise.race([outcomeOf(it.command("INCR", "n")), wait(1_100, "still waiting")])
         same(outcome, "still waiting", "once: false; `patience` is a minute; INCR n has had no reply for 1,100 ms")
       }
-      await Promise.all([...runs, withoutSession(), keepsWaiting()])
+      await Promise.all([
+        ...runs,
+        run("the command", (words) => !isOpen(words), 0, 2),
+        withoutSession(),
+        keepsWaiting(),
+      ])
     },
   )
 

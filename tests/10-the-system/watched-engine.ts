@@ -228,3 +228,38 @@ export async function settle(all: readonly WatchedEngine[]): Promise<void> {
   }
   for (const each of all) each.verify()
 }
+
+export const types = ["message", "electionTimeout", "heartbeatTimeout"] as const
+
+/** `run` lets the event loop run. `inputs` are a message or timeout, a request that gets a reply, and one that does not. */
+type Action = "inputs" | "put" | "request" | "pause" | "resume" | "close" | "run"
+
+/** All sequences of that many actions. */
+export function sequences(actions: readonly Action[], length = 4): readonly (readonly Action[])[] {
+  return length === 0
+    ? [[]]
+    : sequences(actions, length - 1).flatMap((start) => actions.map((last) => [...start, last]))
+}
+
+export function act(watched: WatchedEngine, action: Exclude<Action, "run">): void {
+  const n = watched.actions.length
+  if (action === "put" || action === "request") return watched[action](`x${n}`)
+  if (action !== "inputs") return watched[action]()
+  watched.put(`m${n}`, types[n % 3])
+  watched.request(`r${n}`)
+  watched.request(`slow${n}`)
+}
+
+/** Tries each sequence on an engine of its own, followed by `resume`. The engines share the turns of the event loop. */
+export async function tryAll(after: After, all: readonly (readonly Action[])[]): Promise<void> {
+  let runs = all.map((actions) => ({
+    watched: new WatchedEngine(after),
+    left: [...actions, "run", "resume"] satisfies Action[],
+  }))
+  for (; runs.length > 0; runs = runs.filter(({ left }) => left.length > 0)) {
+    for (const { watched, left } of runs)
+      for (let action = left.shift(); action !== undefined && action !== "run"; action = left.shift())
+        act(watched, action)
+    await settle(runs.map(({ watched }) => watched))
+  }
+}
