@@ -1,5 +1,5 @@
 import { join } from "node:path"
-import { check, group, holds, same, show, type After } from "#suite"
+import { check, group, holds, refuses, same, show, type After } from "#suite"
 import type { Saved, Storage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { folder } from "../10-the-system/clusters.ts"
 import { servers } from "../raft/build.ts"
@@ -55,11 +55,11 @@ group("11a", "The disk", () => {
   })
 
   check("11a.7", [2], "commands, names and snapshots of any kind are restored", () => {
-    const base = { index: 9, term: 1 }
+    const base = { index: 5_000_000_000, term: 1 }
     const log = { base, entries: oddCommands.map((command) => ({ term: 1, command })) }
     for (const data of ["", "\ufeff\n\u0000☃ 𝄞\u2028\ud83d", '{"a":\n1}\n', "x".repeat(100_000)]) {
-      const configuration = { voters: ["n1", "ñ 2\n"], oldVoters: [""] }
-      const snapshot = { lastIncludedIndex: 9, lastIncludedTerm: 1, configuration, data }
+      const configuration = { voters: ["ñ 2\n", "n1"], oldVoters: [""] }
+      const snapshot = { lastIncludedIndex: base.index, lastIncludedTerm: 1, configuration, data }
       const saved: Saved = { currentTerm: 4_000_000_000, votedFor: "", log, snapshot }
       const disk = new Disk()
       const storage = openOn(disk)
@@ -75,7 +75,7 @@ group("11a", "The disk", () => {
     }
   })
 
-  check("11a.8", [3], "saving an entry costs the same, however long the log and the snapshot are", () => {
+  check("11a.8", [2, 3], "saving an entry costs the same, however long the log and the snapshot are", () => {
     const base = { index: 9, term: 1 }
     const withEntry = (saved: Saved, kept: number): Saved => {
       const entries = [...saved.log.entries.slice(0, kept), { term: saved.currentTerm, command: "new" }]
@@ -102,6 +102,10 @@ group("11a", "The disk", () => {
         saved = next
       }
       crashes.checkRestored(crashes.restoredFrom(disk.durable), [saved], `1,000 entries, then four saves ${how}`)
+      const others = saved.log.entries.map((entry, i) => (i < 5 ? entry : { ...entry, term: 3 }))
+      const replaced = { ...saved, currentTerm: 3, log: { base, entries: others } }
+      storage.save(saved, replaced)
+      crashes.checkRestored(crashes.restoredFrom(disk.durable), [replaced], `995 of 1,000 entries are replaced ${how}`)
     }
   })
 
@@ -123,13 +127,19 @@ group("11a", "The disk", () => {
     holds(late < 1.5 * early, scenario, `about ${early} bytes in the folder, as after the fifth time`, `${late} bytes`)
   })
 
-  check("11a.9", [6], "`close` closes the folder exactly once", () => {
+  check("11a.9", [4, 6], "`close` closes the folder exactly once, even after a save has failed", () => {
     const disk = new Disk()
     const storage = openOn(disk)
     for (const { before, after } of crashes.saves.slice(0, 3)) storage.save(before, after)
     same(disk.closed, 0, "after three saves: how many times the folder was closed")
     storage.close()
     same(disk.closed, 1, "after `close`: how many times the folder was closed")
+    const again = openOn(disk)
+    disk.isFull = true
+    refuses(() => again.save(again.saved, { ...again.saved, currentTerm: 9 }), "Error", ["ENOSPC"], "the disk is full")
+    disk.isFull = false
+    again.close()
+    holds(disk.closed > 1, "the storage is reopened; a save fails; `close`", "the folder is closed", "it is not")
   })
 
   check("11a.10", [1, 2, 4], "the storage works the same on a real disk", ({ after: undo }) => {

@@ -67,13 +67,15 @@ function randomNext(random: Random, { currentTerm, votedFor, log, snapshot }: Sa
   if (entries.length > 2 && random.chance(0.2)) {
     const count = 1 + random.below(entries.length)
     const [index, baseTerm] = [base.index + count, entries[count - 1]?.term ?? 0]
-    const place = { lastIncludedIndex: index, lastIncludedTerm: baseTerm, data: `up to ${index}` }
+    const data = random.pick([`up to ${index}`, snapshot.data]) // entries need not change the machine
+    const place = { lastIncludedIndex: index, lastIncludedTerm: baseTerm, data }
     const rest = { base: { index, term: baseTerm }, entries: entries.slice(count) }
     return { currentTerm: term, votedFor: vote, log: rest, snapshot: { ...snapshot, ...place } }
   }
-  // Only a later leader replaces entries, so an index and a term always stand for the same entry.
-  const isReplaced = term > currentTerm && random.chance(0.4)
+  // Only a later leader replaces entries, so an index and a term always stand for the same entry. Its term may be known already.
+  const isReplaced = term > (entries.at(-1)?.term ?? term) && random.chance(0.4)
   const kept = entries.slice(0, isReplaced ? random.below(entries.length + 1) : entries.length)
-  const more = Array.from({ length: random.below(3) }, () => ({ term, command: `Zoë ${random.next()}` }))
+  const command = () => random.pick([null, `Zoë ${random.next()}`])
+  const more = Array.from({ length: random.below(3) + (isReplaced ? 1 : 0) }, () => ({ term, command: command() }))
   return { currentTerm: term, votedFor: vote, log: { base, entries: [...kept, ...more] }, snapshot }
 }

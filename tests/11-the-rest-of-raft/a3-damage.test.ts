@@ -1,7 +1,8 @@
 import { check, group, holds } from "#suite"
+import { Disk } from "../10-the-system/disk.ts"
 import { formatSaves } from "../10-the-system/stores.ts"
 import { changed, refusesOr } from "./damage.ts"
-import { crashes } from "./saved-states.ts"
+import { crashes, openOn } from "./saved-states.ts"
 
 /** In a long file, only every fourth byte is tried. */
 const stride = (length: number): number => (length > 300 ? 4 : 1)
@@ -27,6 +28,38 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
             refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
           }
   })
+
+  check(
+    "11a.32",
+    [5],
+    "damage at the start or the end of an earlier save is noticed, however long that save is",
+    () => {
+      const disk = new Disk()
+      const storage = openOn(disk)
+      let { saved } = storage
+      const versions = [20, 70_000, 20, 20].map((length, i) => {
+        const { files } = disk
+        const entries = [...saved.log.entries, { term: 1, command: "x".repeat(length) }]
+        const next = { ...saved, currentTerm: i + 1, log: { ...saved.log, entries } }
+        storage.save(saved, next)
+        saved = next
+        return files
+      })
+      for (const [name, bytes] of disk.files) {
+        const ends = versions.map((files) => files.get(name) ?? new Uint8Array())
+        if (ends.some((old) => Buffer.compare(old, bytes.subarray(0, old.length)) !== 0)) continue // not appended to
+        const places = ends.flatMap(({ length }) => [length - 1, length, length + 5])
+        for (const at of places.filter((at) => at >= 0 && at < (ends.at(-1)?.length ?? 0))) {
+          const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
+          const refuses = (damaged: Uint8Array, what: string) =>
+            refusesOr(new Map([...disk.files, [name, damaged]]), [saved], name, `${scenario}, ${what}`)
+          refuses(changed(bytes, at, 0x40), "a bit has changed")
+          if (at + 32 < (ends.at(-1)?.length ?? 0))
+            refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
+        }
+      }
+    },
+  )
 
   check("11a.20", [5], "if a byte of the last save has changed, that save is discarded or opening fails", () => {
     for (const { before, after, count } of crashes.saves.filter(({ count }) => [1, 5, 7, 8].includes(count))) {

@@ -17,7 +17,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     })
   })
 
-  check("11a.25", [1, 2], "if a call to the folder fails while the storage is being opened, nothing is lost", () => {
+  check("11a.25", [1, 2, 4], "if a call to the folder fails while the storage is being opened, nothing is lost", () => {
     crashes.failInOpen([3])
   })
 })

@@ -36,7 +36,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         crashes.checkRestored(crashes.restoredFrom(disk.durable), isDone ? [after] : [before, after], scenario)
       }
       // Lengths at which a snapshot may exactly fill its last part, or just spill into another.
-      for (const length of [5 * mebibyte, mebibyte + 1]) {
+      for (const length of [6 * mebibyte, mebibyte + 1]) {
         const { disk, storage, after, scenario } = saveSnapshot("x".repeat(length))
         const expected = "at most about 4 MiB written between syncs"
         holds(disk.mostUnsynced <= 4.5 * mebibyte, scenario, expected, `${disk.mostUnsynced} bytes`)
@@ -59,8 +59,27 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.24", [2, 65], "a long snapshot is restored, even if a part ends in the middle of an emoji", () => {
     const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a part may end between them
     for (const data of [emojis, `x${emojis}`]) {
-      const isSame = crashes.restoredFrom(saveSnapshot(data).disk.durable).snapshot.data === data
-      same(isSame, true, `a snapshot of ${data.length} characters, all emojis: whether it is restored unchanged`)
+      const { disk, storage, after, scenario } = saveSnapshot(data)
+      storage.save(after, { ...after, currentTerm: 9 })
+      const { snapshot, currentTerm } = crashes.restoredFrom(disk.durable)
+      same([snapshot.data === data, currentTerm], [true, 9], `${scenario}, all emojis, then term 9: both are restored`)
+    }
+  })
+
+  check("11a.31", [2, 4], "a save with thousands of entries is restored either completely or not at all", () => {
+    const entries = Array.from({ length: 1_100 }, (_, i) => ({ term: 1, command: i < 3 ? "x".repeat(400_000) : i }))
+    for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
+      const disk = new Disk()
+      const storage = openOn(disk)
+      const before = storage.saved
+      const after = { ...before, currentTerm: 1, log: { ...before.log, entries } }
+      disk.crashAt = disk.changes + crashAt
+      until(disk, () => {
+        storage.save(before, after)
+        isDone = true
+      })
+      const scenario = `1,100 entries, some very long, are saved; the process is killed before change ${crashAt + 1}`
+      crashes.checkRestored(crashes.restoredFrom(disk.files), isDone ? [after] : [before, after], scenario)
     }
   })
 })

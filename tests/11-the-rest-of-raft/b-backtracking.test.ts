@@ -11,6 +11,7 @@ group("11b", "Fast backtracking", () => {
       log 1 1 2 2 2 3 | AppendEntries, prevLog 5/4 | success false, conflict 3/2
       log 1 1 2 2 2 3 | AppendEntries, prevLog 6/4 | success false, conflict 6/3
       log 1 1 2 2 2 3 | AppendEntries, prevLog 3/1 | success false, conflict 3/2
+      log 1 2 2 2 2, commitIndex 3 | AppendEntries, prevLog 5/4 | success false, conflict 2/2
 
     11b.2 [7] a refusal reports the term even if that term starts at the beginning of the log
       log 1 1 1 1 | AppendEntries, prevLog 4/4 | success false, conflict 1/1
@@ -26,7 +27,8 @@ group("11b", "Fast backtracking", () => {
       log (4/2)       | AppendEntries, prevLog 9/4 | success false, conflict 5/null
       log (4/2) 2 2 3 | AppendEntries, prevLog 6/4 | conflict 4-5/2
 
-    11b.5 [7] a refusal includes a conflict even if the leader has a newer term or the server was a candidate
+    11b.5 [7] a refusal includes a conflict even if the leader has a newer term or the server was a candidate or a leader
+      log 1 2 2, elected | AppendEntries, term 7, prevLog 3/6 | success false, conflict 2/2
       log 1 2 2 | AppendEntries, term 7, prevLog 3/6 | success false, conflict 2/2
       log 1 2 2 | electionTimeout                    | candidate
                 | AppendEntries, prevLog 3/6         | success false, conflict 2/2
@@ -49,6 +51,7 @@ group("11b", "Fast backtracking", () => {
       log 1 1 2 2 2 4 4 4, elected                | success false, conflict 1/1 | AppendEntries to n2 prevLogIndex 2
       log 1 4 4 4 4 5 5 7, currentTerm 8, elected | success false, conflict 6/5 | AppendEntries to n2 prevLogIndex 7
       log 1 1 4 4, elected                        | success false, conflict 1/1 | AppendEntries to n2 prevLogIndex 2
+      log 1 1 2 2 2 4 4 4, commitIndex 7, elected | success false, conflict 3/2 | AppendEntries to n2 prevLogIndex 5
 
     11b.10 [9] if the leader has no entries from the conflicting term, the next attempt starts at the reported index
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 5/3 | AppendEntries to n2 prevLogIndex 4
@@ -65,6 +68,10 @@ group("11b", "Fast backtracking", () => {
         | success 5 |
         | success false, conflict 2/null or success false, conflict 1/1 or success false, conflict 3/3 | prevLogIndex n2 >= 5
         | heartbeatTimeout | prevLogIndex n2 >= 5, matchIndex n2=5 n3=0, nextIndex above matchIndex
+
+    11b.23 [9] the leader also skips for a follower that has accepted entries before
+      log 1 1 2 2 4 4 4 4, elected | success 2 then success false, conflict 5/null | prevLogIndex n2 <= 4
+      log 1 2 2 2 2 4 4 4, elected | success 3 then success false, conflict 2/2    | prevLogIndex n2 <= 5
 
     11b.13 [9] a late refusal never makes the next attempt start at a higher index
       log 1 1 2 2 4 4 4 4, elected
@@ -140,7 +147,7 @@ group("11b", "Fast backtracking", () => {
   })
 
   schedules(`
-    11b.19 [7 9] random schedules
+    11b.19 [7 8 9] random schedules
       11200-11203 | voters 3, steps 150, chapters backtracking
       11204-11207 | voters 5, steps 150, chapters backtracking
       11220-11225 | voters 3, steps 150, chapters backtracking snapshots

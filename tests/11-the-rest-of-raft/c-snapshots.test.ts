@@ -1,5 +1,5 @@
-import { group } from "#suite"
-import { rowsWith } from "./rows.ts"
+import { check, group } from "#suite"
+import { rowsWith, rowWith } from "./rows.ts"
 
 group("11c", "Snapshots", () => {
   rowsWith(["snapshots"])(`
@@ -83,7 +83,7 @@ group("11c", "Installing a snapshot", () => {
          | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200   | snapshot 0/0
          | rest 7/4                                                   | snapshot 7/4, restore 7
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-150 then InstallSnapshot 7/4 150-200 |
-         | InstallSnapshot 7/4 100-150 or InstallSnapshot 7/4 150-200                                  | received 200 of 7
+         | InstallSnapshot 7/4 100-150 or InstallSnapshot 7/4 150-200 or InstallSnapshot 7/4 150-250   | received 200 of 7
 
     11c.50 [13 17] a transfer goes on if entries or heartbeats come between its parts
       log 1 1 | InstallSnapshot 7/4 0-100                                           |
@@ -95,7 +95,7 @@ group("11c", "Installing a snapshot", () => {
          | InstallSnapshot 9/4, voters n4 n5, oldVoters n2 n4    | snapshot 9/4 voters n4 n5 oldVoters n2 n4, installed 9
          | InstallSnapshot 10/4, voters n2                       | snapshot 10/4 voters n2, installed 10
 
-    11c.12 [14] entries after the snapshot are kept
+    11c.12 [13 14] entries after the snapshot are kept
       log 1 1 2 2 3                  | InstallSnapshot 3/2 | log (3/2) 2 3, commitIndex 3, lastApplied 3
       log 1 1 2 2 3, commitIndex 2   | InstallSnapshot 4/2 | log (4/2) 3, commitIndex 4, lastApplied 4
       log (3/2) 2 3 3, commitIndex 4 | InstallSnapshot 5/3 | log (5/3) 3, commitIndex 5, lastApplied 5
@@ -165,6 +165,11 @@ group("11c", "Installing a snapshot", () => {
          | InstallSnapshot 8/4 0-100 then InstallSnapshot 7/4 100-200 | snapshot 0/0
          | InstallSnapshot 8/4 100-200 then rest 8/4                  | snapshot 8/4
   `)
+
+  check("11c.57", [10, 14], "thousands of entries after a snapshot are kept", () => {
+    rowWith(["snapshots"])(`log ${"1 ".repeat(2_500)}2, commitIndex 1, voters n1 n2 n3
+      | compact 1 | end 2501 | InstallSnapshot 3/1 | snapshot 3/1, end 2501`)
+  })
 
   rowsWith(["snapshots", "membership"])(`
     11c.24 [13] the configuration comes from the snapshot, unless the remaining log has a later one

@@ -1,6 +1,7 @@
 import { check, group, holds, same } from "#suite"
 import { maxPart } from "./machines.ts"
 import { project } from "./project.ts"
+import { walksInReplication } from "./replication-walk.ts"
 import { rowsWith, rowWith } from "./rows.ts"
 import { schedules } from "./schedule.ts"
 import { led } from "./starts.ts"
@@ -29,7 +30,7 @@ group("11c", "Sending a snapshot", () => {
         | propose then success 8, from n3 then heartbeatTimeout | offset n2 0
         | received 1000, from n3 then heartbeatTimeout          | offset n2 0
 
-    11c.29 [12] once the snapshot is installed, the leader sends the entries after it
+    11c.29 [12 17] once the snapshot is installed, the leader sends the entries after it
       log (5/3) 4 4, elected | n2 has 0                        | offset n2 0
                              | installed then heartbeatTimeout | matchIndex n2=5 n3=0, entry 6 to n2, prevLogIndex n2 >= 5
                              | 2x heartbeatTimeout             | offset n2 none
@@ -40,7 +41,7 @@ group("11c", "Sending a snapshot", () => {
                          | propose then heartbeatTimeout      | prevLogIndex n2 >= 5, commitIndex 5
                          | success 6                          | commitIndex 6
 
-    11c.31 [12] two followers receive the snapshot independently of each other
+    11c.31 [12 17] two followers receive the snapshot independently of each other
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then received 1000 then lose then heartbeatTimeout |
         | heartbeatTimeout                                            | offset n2 1000
@@ -67,12 +68,12 @@ group("11c", "Sending a snapshot", () => {
         | received 131072 then heartbeatTimeout | offset n2 131072
         | heartbeatTimeout                      | offset n2 131072
 
-    11c.35 [17] a reply that arrives twice counts only once
+    11c.35 [12 17] a reply that arrives twice counts only once
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                                              |
         | 2x received 1000 then heartbeatTimeout                | offset n2 1000
         | installed then success 7                              |
-        | installed then received 1000 then 2x heartbeatTimeout | offset n2 none, matchIndex n2=7 n3=0, nextIndex n2=8 n3=8
+        | installed then received 2000 then 2x heartbeatTimeout | offset n2 none, matchIndex n2=7 n3=0, nextIndex n2=8 n3=8
 
     11c.52 [12 17] one part is sent for each heartbeat and for each reply that changes the position, and none for any other event
       log (5/3) 4 4, snapshotLength 200000, elected
@@ -152,7 +153,7 @@ group("11c", "Catching up from a snapshot", () => {
         | lose then heartbeatTimeout                        | offset n2 0
         | 8x beat                                           | n2 snapshot 2/1 voters n1, n2 voters n1 n2, n2 oldVoters none
 
-    11c.48 [12] a server that is no longer being added is not sent the snapshot
+    11c.48 [12 17] a server that is no longer being added is not sent the snapshot
       leads 4, voters n1 n2 n3
         | 3x propose then 3x beat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
         | changeMembership n1 n2 n3                                                            |
@@ -185,6 +186,11 @@ group("11c", "Catching up from a snapshot", () => {
     const most = new Set(offsets).size + heartbeats
     const expected = `at most ${most} parts: ${new Set(offsets).size} different ones, and one for each of ${heartbeats} heartbeats`
     holds(offsets.length <= most, scenario, expected, `${offsets.length} parts`)
+  })
+
+  check("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
+    walksInReplication(["snapshots"], 30)
+    walksInReplication(["snapshots", "membership"], 10)
   })
 
   schedules(`

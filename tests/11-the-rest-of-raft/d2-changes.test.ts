@@ -1,6 +1,7 @@
 import { check, group, same } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
 import { appendEntries, endOf, leader, logOf, servers } from "../raft/build.ts"
+import { walksInReplication } from "./replication-walk.ts"
 import { rowsWith } from "./rows.ts"
 import { schedules } from "./schedule.ts"
 import { led, startOf } from "./starts.ts"
@@ -13,6 +14,7 @@ group("11d", "Every kind of change", () => {
       leads 3 | changeMembership n1 n2 n3 or changeMembership n3 n1 n2 | not declined, configurations 1, oldVoters n1 n2 n3
               | 4x beat                                                | all configurations 2, all oldVoters none
       leads 1 | changeMembership n1                                    | not declined, configurations 2, commitIndex 4
+              | changeMembership n1 n2 n3 n4 n5 n6 n7 n8 n9 n10 n11    | not declined
 
     11d.41 [20 21] a request that is declined does not disturb the change that is waiting
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4                    | not declined
@@ -22,6 +24,7 @@ group("11d", "Every kind of change", () => {
     11d.42 [21] a new server need not have the entries that were appended after the request
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 3x propose then success 1, from n4 | configurations 0
                                | success 2, from n4                                                   | configurations 1
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose then success 3 then success 2, from n4 | configurations 1
 
     11d.43 [21] a change that is requested again replaces the first request, and starts anew
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose | not declined
@@ -49,6 +52,21 @@ group("11d", "Every kind of change", () => {
       voters none or voters n2 n3 | RequestVote, from n4, term 6             | voteGranted
                                   | AppendEntries, from n4, entries 6        | success 1, leader n4
       voters n1                   | RequestVote, from n4, term 6             | voteGranted
+  `)
+
+  rowsWith(["membership", "prevote"])(`
+    11d.56 [21] a waiting change is also declined if the leader steps down in its own term
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 2x timeout | follower, declined
+
+    11d.57 [27] a server that is not a voter still answers a PreVote
+      voters none, undisturbed or voters n2 n3, undisturbed | PreVote, from n4 | would vote
+  `)
+
+  rowsWith(["membership"])(`
+    11d.58 [19 20] a configuration that was removed from the log does not hold up the next change
+      leads 3 | 3x propose then changeMembership n1 n2 then lose       | configurations 1
+              | n2 elect then 3x n2 beat then elect then 3x beat       | configurations 0, leader, commitIndex 4
+              | changeMembership n1 n3                                 | not declined
   `)
 
   check("11d.47", [21, 22, 23, 24, 25], "any list of voters can be replaced by any other", () => {
@@ -87,6 +105,10 @@ group("11d", "Every kind of change", () => {
     overwrite(8, entries.length - 3, ["n2", "n3"])
     overwrite(9, 1, ["n1", "n2"])
     overwrite(10, 0, servers(3))
+    const more = [only("n3", "n4"), ...filler].map((command) => ({ term: 10, command }))
+    const log = { ...logOf(), entries: [...cluster.node("n1").log.entries, ...more] }
+    cluster.handle("n1", appendEntries(leader("n2", { currentTerm: 10, log }), "n1", 1))
+    same(cluster.node("n1").voters, ["n3", "n4"], `${cluster.story()}\nthe voters`)
   })
 
   rowsWith(["membership", "snapshots"])(`
@@ -104,6 +126,11 @@ group("11d", "Every kind of change", () => {
       leads 3 | compact then changeMembership n1 n2 | not declined, oldVoters n1 n2 n3
       voters n1 n2, oldVoters n1 n2 n3, log (4/2), elected | success all then success all | voters n1 n2, oldVoters none
   `)
+
+  check("11d.54", [18, 19, 20, 21, 22, 23, 24, 25, 27, 28], "random events on one server", { timeFactor: 3 }, () => {
+    walksInReplication(["membership", "transfer"], 20)
+    walksInReplication(["membership", "snapshots"], 20)
+  })
 
   schedules(`
     11d.51 [18 19 20 21 23 25 27 28] random schedules with membership changes and snapshots

@@ -107,9 +107,19 @@ group("11f", "Taking over", () => {
       leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | answered 1, told n2
                          | read 1010                                           | waiting 2
                          | electionTimeout then read 1020                      | waiting 3
+      leads 3, lease 100 | transferLeadership to n2                            | told n2
+                         | lose then deposed then elect then 2x beat           | leader
+                         | read 1000 then settle then transferLeadership to n2 | answered 1, told n2
+                         | electionTimeout then read 1010                      | waiting 2
 
     11f.64 [44] reads are still served during a transfer
       leads 3 | propose then lose then transferLeadership to n3 then read then ConfirmResponse | answered 1
+  `)
+
+  rowsWith(["transfer", "snapshots"])(`
+    11f.67 [43 44] during a transfer, the leader still compacts, and a successor may catch up from the snapshot
+      leads 3 | cut n2 then propose then 2x beat then transferLeadership to n2 then compact | snapshot 2/1
+              | heal then 4x heartbeatTimeout then all-but TimeoutNow                       | told n2, n2 end 2
   `)
 
   check("11f.50", [36, 43, 45], "the successor wins even though all servers have just heard from a leader", () => {

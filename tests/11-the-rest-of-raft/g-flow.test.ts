@@ -4,8 +4,9 @@ import type { FullEffect } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { accepted, endOf, logOf, sentOf } from "../raft/build.ts"
 import { sizeOf } from "./claims.ts"
 import { FullCluster } from "./full-cluster.ts"
-import { commandOf } from "./notation.ts"
+import { commandOf, handleText } from "./notation.ts"
 import { project, stepWith } from "./project.ts"
+import { walksInReplication } from "./replication-walk.ts"
 import { rowsWith, rowWith } from "./rows.ts"
 import { schedules } from "./schedule.ts"
 import { led, savedAs, startOf } from "./starts.ts"
@@ -19,6 +20,7 @@ group("11g", "Pipelining", () => {
     11g.2 [47] 500 small entries are sent without waiting for a reply
       log 1 2, voters n1 n2 n3, flowing n2 n3 | 499x propose | loaded n2 = 0
                                               | propose      | sent n2 = 503
+                                              | 3x propose   | loaded n2 = 0
 
     11g.3 [47] smaller batches are held back until a reply arrives
       log 1 2, voters n1 n2 n3, flowing n2 n3 | 490x propose then propose 40000 | loaded n2 = 0
@@ -28,6 +30,7 @@ group("11g", "Pipelining", () => {
     11g.4 [47] each follower is treated separately: one is sent several messages while another waits
       log 1 2, flowing n2 | 5x propose 70000                                            | sent n2 = 8, loaded n3 <= 1
                           | success 3, from n3 then heartbeatTimeout then propose 70000 | sent n3 = 9
+      voters n1 n2 n3, elected | propose then success 0 then 3x propose 70000 | sent n2 = 4
 
     11g.5 [47] a reply from an earlier term does not count
       log 1 2, flowing n2 n3 | deposed then lose then electionTimeout then voteGranted, from n2 n3 | leader
@@ -38,6 +41,8 @@ group("11g", "Pipelining", () => {
       log 1 2, flowing n2 n3 | propose 70000                       |
                              | success false then 5x propose 70000 | loaded n2 <= 1
                              | propose 70000                       | sent n3 = 10
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | propose 70000                                        |
+                                              | success false, conflict 3/null then 3x propose 70000 | loaded n2 <= 1
 
     11g.19 [48] each refusal is answered with at most one message
       log 1 2, flowing n2 n3 | 5x propose 70000 |
@@ -197,12 +202,33 @@ group("11g", "Bounds", () => {
     11g.14 [47 49] pipelining works in a compacted log, even if entries in flight were removed
       log (5/2) 3 4, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
                                    | 3x propose 70000                                                            | sent n3 = 12
+      log (5/2) 3 4, voters n1 n2 n3, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9 |
+                                                    | 16x propose 100000 | characters n2 <= 1214112
       log (5/2) 3 4, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
                                    | 3x propose 70000 then heartbeatTimeout then success 9 then heartbeatTimeout | sent n2 = 12
   `)
 
+  check("11g.25", [47, 48, 49, 64], "random events on one server", { timeFactor: 3 }, () => {
+    walksInReplication(["flow"], 12)
+    walksInReplication(["flow", "snapshots"], 8)
+    walksInReplication(["flow", "membership", "transfer"], 8)
+  })
+
+  check("11g.26", [64], "a message fits in a frame, whichever event makes the leader send it", () => {
+    const commands = Array.from({ length: 5 }, () => commandOf(900_000))
+    const cluster = startOf(["flow", "snapshots"], "log (5/2), servers 5, elected")
+    for (const event of ["success all, from n2 n3", "success false, from n4"]) handleText(cluster, "n1", event)
+    cluster.heartbeat("n1")
+    cluster.handle("n1", { type: "proposeAll", commands })
+    for (const event of ["installed, from n4", "success 5, from n5"]) handleText(cluster, "n1", event)
+    cluster.heartbeat("n1")
+    const most = Math.max(...cluster.inFlight.map((message) => ("entries" in message ? message.entries.length : 0)))
+    const scenario = `each entry has 900,000 characters\n${cluster.story()}`
+    holds(most <= 4, scenario, "at most 4 Mi characters in a message", `a message with ${most} entries`)
+  })
+
   schedules(`
-    11g.16 [47 48] random schedules, together with backtracking and snapshots
+    11g.16 [47 48 49] random schedules, together with backtracking and snapshots
       11700-11705 | voters 3, steps 150, chapters flow
       11706-11711 | voters 3, steps 150, chapters flow backtracking snapshots
       11712       | voters 1, steps 100, chapters flow

@@ -171,7 +171,7 @@ function votersOf({ voters, oldVoters }: Configuration): Configuration {
 export const maxPart = 65_536
 
 /** Checks that a snapshot part matches its sender's state (Figure 13). */
-function checkPart({ data, configuration, ...place }: Snapshot, message: InstallSnapshot): void {
+export function checkPart({ data, configuration, ...place }: Snapshot, message: InstallSnapshot): void {
   const { offset, data: part, done, lastIncludedIndex, lastIncludedTerm, from, to } = message
   const end = offset + part.length
   const isSameSnapshot = lastIncludedIndex === place.lastIncludedIndex && lastIncludedTerm === place.lastIncludedTerm
