@@ -3,7 +3,7 @@ import { endOf, sentOf, termIn } from "../raft/build.ts"
 import { broken } from "../raft/history.ts"
 import type { FullStepped } from "./configurations.ts"
 
-/** Chapter 2's rules, as conditions on a single step. They hold in every row and schedule that includes the chapter. */
+/** Chapter 2's rules, as conditions on a single step. They hold in all of the chapter's rows and schedules. */
 export function checkBacktracking(step: FullStepped): void {
   const { before, event } = step
   if (event.type === "AppendEntries" && event.term >= before.currentTerm) checkConflict(step, event)
@@ -36,7 +36,9 @@ function checkAttempt({ before, effects }: FullStepped, peer: ServerId, { term, 
   // Otherwise, the refusal is a late one, or the follower needs the snapshot.
   if (start >= (nextIndex[peer] ?? 0) || start <= Math.max(matchIndex[peer] ?? 0, log.base.index)) return
   const [attempt] = sentOf(effects, "AppendEntries", peer)
-  if (attempt?.prevLogIndex !== start - 1)
+  // Project 5 may go straight back to an entry that it knows to match.
+  const isKnown = attempt !== undefined && attempt.prevLogIndex > 0 && attempt.prevLogIndex === matchIndex[peer]
+  if (attempt?.prevLogIndex !== start - 1 && !isKnown)
     broken(
       `After ${format({ term, index })}, the next attempt has prevLogIndex ${start - 1} (rule 9)`,
       attempt ? `${id} sends prevLogIndex ${attempt.prevLogIndex} to ${peer}` : `${id} sends nothing to ${peer}`,

@@ -65,13 +65,14 @@ export class FlowModel {
       follower.loaded = 0
     }
     const match = after.matchIndex[peer] ?? 0
-    const [first, ...more] = messages.filter(({ entries }) => entries.length > 0)
+    const loaded = messages.filter(({ entries }) => entries.length > 0)
+    const [first] = loaded
     const wasSent = Math.max(follower.sent, match)
     follower.sent = messages.reduce(
       (sent, message) => (message.prevLogIndex <= sent || !follower.isSteady ? Math.max(sent, lastIn(message)) : sent),
       wasSent,
     )
-    if (first && event.type !== "heartbeatTimeout") follower.loaded += 1 + more.length
+    if (event.type !== "heartbeatTimeout") follower.loaded += new Set(loaded.map(lastIn)).size
     if (follower.reply === "none" || follower.reply === "refusal")
       walk.require(follower.loaded <= 1, `one message at a time for ${peer}, until one succeeds (rules 47 and 48)`)
     if (follower.reply !== "success") return
