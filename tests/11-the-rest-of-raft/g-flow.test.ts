@@ -41,8 +41,8 @@ group("11g", "Pipelining", () => {
       log 1 2, flowing n2 n3 | propose 70000                       |
                              | success false then 5x propose 70000 | loaded n2 <= 1
                              | propose 70000                       | sent n3 = 10
-      log 1 2, voters n1 n2 n3, flowing n2 n3 | propose 70000                                        |
-                                              | success false, conflict 3/null then 3x propose 70000 | loaded n2 <= 1
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | propose 70000 then success false, conflict 3/null |
+                                              | 3x propose 70000                                  | loaded n2 <= 1
 
     11g.19 [48] each refusal is answered with at most one message
       log 1 2, flowing n2 n3 | 5x propose 70000 |
@@ -203,7 +203,7 @@ group("11g", "Bounds", () => {
       log (5/2) 3 4, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
                                    | 3x propose 70000                                                            | sent n3 = 12
       log (5/2) 3 4, voters n1 n2 n3, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9 |
-                                                    | 16x propose 100000 | characters n2 <= 1214112
+                                                    | 16x propose 100000 | characters n2 <= 1214112, characters n2 >= 800000
       log (5/2) 3 4, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
                                    | 3x propose 70000 then heartbeatTimeout then success 9 then heartbeatTimeout | sent n2 = 12
   `)
