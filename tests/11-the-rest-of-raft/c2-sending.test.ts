@@ -189,7 +189,7 @@ group("11c", "Catching up from a snapshot", () => {
   })
 
   check("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
-    walksInReplication(["snapshots"], 30)
+    walksInReplication(["snapshots"], 50)
     walksInReplication(["snapshots", "membership"], 10)
   })
 

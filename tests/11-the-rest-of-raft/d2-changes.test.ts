@@ -128,8 +128,8 @@ group("11d", "Every kind of change", () => {
   `)
 
   check("11d.54", [18, 19, 20, 21, 22, 23, 24, 25, 27, 28], "random events on one server", { timeFactor: 3 }, () => {
-    walksInReplication(["membership", "transfer"], 20)
-    walksInReplication(["membership", "snapshots"], 20)
+    walksInReplication(["membership", "transfer"], 30)
+    walksInReplication(["membership", "snapshots"], 30)
   })
 
   schedules(`
