@@ -159,6 +159,11 @@ export class Disk {
     return new Map([...names].map(([name, { states }]) => [name, states[0] ?? nothing]))
   }
 
+  /** Another outcome: the changes to file names are on disk, but unsynced contents are lost. */
+  get namesOnly(): Files {
+    return new Map([...this.#now].map(([name, { states }]) => [name, states[0] ?? nothing]))
+  }
+
   get #now(): Names {
     return last(this.#names)
   }

@@ -34,6 +34,8 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         })
         const scenario = `a snapshot of ${data.length} characters is saved; the power fails before change ${crashAt + 1}`
         crashes.checkRestored(crashes.restoredFrom(disk.durable), isDone ? [after] : [before, after], scenario)
+        if (!isDone)
+          crashes.checkRestored(crashes.restoredFrom(disk.namesOnly), [before, after], `${scenario}; no name is lost`)
       }
       // Lengths at which a snapshot may exactly fill its last part, or just spill into another.
       for (const length of [6 * mebibyte, mebibyte + 1]) {

@@ -62,6 +62,7 @@ group("11b", "Fast backtracking", () => {
     11b.11 [9] if the follower had no entry at \`prevLogIndex\`, the next attempt starts at the end of the follower's log
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 4/null | AppendEntries to n2 prevLogIndex 3
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 1/null | AppendEntries to n2 prevLogIndex 0
+      log (6/3) 4 4 4, elected     | success false, conflict 7/null | AppendEntries to n2 prevLogIndex 6
 
     11b.12 [9] the next attempt never starts at or below \`matchIndex\`
       log 1 1 2 2 4 4 4 4, elected

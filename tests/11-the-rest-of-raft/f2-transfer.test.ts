@@ -24,6 +24,7 @@ group("11f", "Transfer", () => {
 
     11f.40 [43] a successor that has the whole log receives TimeoutNow
       leads 3 | transferLeadership to n2 | not declined, told n2
+      elected | success 0 then transferLeadership to n2 | told n2
 
     11f.41 [43] a successor that is missing entries receives them first, even if they are committed
       leads 3 | 2x propose then all-but n2 then lose then heartbeatTimeout then all-but n2 then lose | commitIndex 3
