@@ -49,6 +49,12 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     },
   )
 
+  check("11a.33", [65], "the size of a part is in bytes, not in characters", () => {
+    const { disk, scenario } = saveSnapshot("☃".repeat(1_600_000))
+    const [expected, got] = ["at most about 4 MiB written between syncs", `${disk.mostUnsynced} bytes`]
+    holds(disk.mostUnsynced <= 4.5 * mebibyte, `${scenario}, each of three bytes in UTF-8`, expected, got)
+  })
+
   check("11a.29", [5], "damage anywhere in a large snapshot is noticed", () => {
     const { disk, before, after, scenario } = saveSnapshot("x".repeat(1.1 * mebibyte))
     for (const [name, bytes] of disk.durable)

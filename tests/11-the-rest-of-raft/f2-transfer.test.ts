@@ -123,6 +123,12 @@ group("11f", "Taking over", () => {
               | heal then 4x heartbeatTimeout then all-but TimeoutNow                       | told n2, n2 end 2
   `)
 
+  rowsWith(["transfer", "membership"])(`
+    11f.68 [43] a successor also needs the entry that ends a membership change
+      leads 3 | changeMembership n1 n2 n3 then success 3                     | configurations 2
+              | transferLeadership to n2 then success 3 then heartbeatTimeout | not declined, no TimeoutNow, told n2
+  `)
+
   check("11f.50", [36, 43, 45], "the successor wins even though all servers have just heard from a leader", () => {
     const row = `leads 5 | propose then lose n2 then transferLeadership to n2 then 2x beat then n2 beat
         | all currentTerm 2, all leader n2, level | n2 propose | accepted 3/2`

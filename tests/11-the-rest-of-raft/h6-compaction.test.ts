@@ -147,14 +147,15 @@ const places = {
   "being added": { voters: servers(2) },
 }
 
-/** n1 leads with compactAt 8, and has a snapshot up to entry 10. n2 acknowledges every entry. */
+/** n1 leads with compactAt 8, and has a snapshot of `length` characters, up to entry 10. n2 acknowledges every entry. */
 class Leader {
   readonly #n1: Server
   readonly #story: string[]
 
-  constructor(length = maxPart, place: keyof typeof places = "a voter", more: readonly Chapter[] = []) {
+  constructor(length = maxPart + 1, place: keyof typeof places = "a voter", more: readonly Chapter[] = []) {
     const donor = alone()
-    donor.take([`a: SET long ${"x".repeat(length)}`])
+    donor.take(["a: SET long x"])
+    donor.take([`a: SET long ${"x".repeat(length + 1 - JSON.stringify(donor.machine).length)}`])
     const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...places[place] })
     const snapshot = { ...saved.snapshot, data: JSON.stringify(donor.machine) }
     // Without chapter 4, a joint configuration stays.
@@ -187,6 +188,14 @@ class Leader {
     return this.gets(1, `success ${this.#n1.node.lastApplied - count}, from n3`)
   }
 
+  keepsWhatN3Lacks(): this {
+    const { log, matchIndex } = this.gets(1, "heartbeatTimeout").#n1.node
+    const match = matchIndex["n3"] ?? 0
+    const [expected, got] = [`n1 keeps the entries after ${match}`, `its log starts after ${log.base.index}`]
+    holds(log.base.index <= match, this.#story.join("\n"), expected, got)
+    return this
+  }
+
   hasForgottenN3(): this {
     same(this.#n1.node.matchIndex["n3"], 0, `${this.#story.join("\n")}\nn3's matchIndex`)
     return this
@@ -214,11 +223,13 @@ group("11h", "Followers that are behind", () => {
   check("11h.52", [69], "compaction also waits for a follower that is catching up from the log, until it has", () => {
     const n1 = new Leader().gets(1, "success 10, from n3").gets(1, "a: DEL long").applies(12).hasCompacted(false)
     n1.n3Lacks(2).hasCompacted(true)
+    const slow = new Leader().gets(1, "success 10, from n3").applies(12)
+    for (let count = 8; count > 1; count--) slow.n3Lacks(count).keepsWhatN3Lacks()
   })
 
   check("11h.78", [54, 68, 69], "a server that is joining or leaving is a follower like any other", () => {
     for (const place of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
-      const n1 = new Leader(maxPart, place, ["flow"]).gets(1, "success 10, from n3")
+      const n1 = new Leader(maxPart + 1, place, ["flow"]).gets(1, "success 10, from n3")
       n1.gets(1, ...Array.from({ length: 12 }, () => "a: INCR n"))
         .applies(1)
         .hasCompacted(false)
@@ -227,11 +238,11 @@ group("11h", "Followers that are behind", () => {
   })
 
   check("11h.53", [54, 69], "compaction waits for nothing else", () => {
-    new Leader(100).n3NeedsSnapshot().applies(12).hasCompacted(true)
-    const busy = new Leader(100, "a voter", ["reads", "transfer"]).gets(1, "r: GET n", "o: RAFT transfer n3")
+    new Leader(maxPart).n3NeedsSnapshot().applies(12).hasCompacted(true)
+    const busy = new Leader(1_000, "a voter", ["reads", "transfer"]).gets(1, "r: GET n", "o: RAFT transfer n3")
     busy.applies(12).hasCompacted(true)
     new Leader().applies(12).hasCompacted(true)
-    const dropped = new Leader(maxPart, "being added").n3NeedsSnapshot().gets(1, "changeMembership n1 n2")
+    const dropped = new Leader(maxPart + 1, "being added").n3NeedsSnapshot().gets(1, "changeMembership n1 n2")
     dropped.gets(1, "received 20, from n3").applies(12).hasCompacted(true)
     new Leader().n3NeedsSnapshot().applies(12).gets(1, "success false, term 9").hasCompacted(true)
   })

@@ -1,7 +1,7 @@
 import { check, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../workshop/lib/random.ts"
 import { addresses } from "../10-the-system/project.ts"
-import { servers } from "../raft/build.ts"
+import { endOf, servers } from "../raft/build.ts"
 import { configurationsIn } from "./configurations.ts"
 import { Server } from "./replicas.ts"
 import { compactedAfter, inSession, leader3, snapshotOf } from "./requests.ts"
@@ -115,6 +115,19 @@ group("11h", "An operator's orders", () => {
     const leader = new Leader().order("transfer n3").gets(1, "a: INCR n", "b: INCR n", "b gives up").beats(1, "n2")
     same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
     leader.beats(2, "n2 n3").replies("a bulk string")
+  })
+
+  check("11h.84", [53, 67], "other requests on its connection do not put an order into the log, or the reverse", () => {
+    for (const [inputs, count] of [
+      [["a: INCR n (on 1)", "o: RAFT transfer n3 (on 1)"], 1],
+      [["o: RAFT transfer n3 (on 1)", "a: GET n (on 1)"], 0],
+    ] as const) {
+      const leader = new Leader()
+      const before = endOf(leader.n1.node.log)
+      leader.gets(1, ...inputs).beats(4, "n2 n3")
+      same(endOf(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
+      leader.replies("a bulk string")
+    }
   })
 
   check("11h.69", [67], "`constructor`, which every JavaScript object inherits, is not a server in `cluster`", () => {
