@@ -143,6 +143,10 @@ group("11c", "Catching up from a snapshot", () => {
   `)
 
   rowsWith(["snapshots", "membership"])(`
+    11c.60 [12] a leader that is no longer a voter still sends its snapshot
+      leads 4 | cut n4 then changeMembership n2 n3 n4 then success all, from n2 n3 | leader, oldVoters none
+              | compact then 3x success false, from n4 then heartbeatTimeout       | InstallSnapshot to n4
+
     11c.47 [12] a snapshot is sent with its own configuration, not with the leader's current one
       leads 4 | cut n4 then propose then 3x beat then compact then changeMembership n1 n2 n4 then 6x beat | voters n1 n2 n4
               | heal then 8x beat                                                                         | n4 voters n1 n2 n4

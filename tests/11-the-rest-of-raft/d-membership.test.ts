@@ -252,6 +252,7 @@ group("11d", "Starting an election", () => {
   rowsWith(["membership", "transfer"])(`
     11d.30 [27] a non-voter does not start an election even after TimeoutNow
       leads 4, voters n1 n2 n3 | n4 TimeoutNow, from n1, term 1 | n4 follower, no RequestVote
+      voters                   | TimeoutNow                     | follower, no RequestVote
 
     11d.55 [27 28] a server that is joining or leaving starts an election after TimeoutNow
       configured 3, voters n2 n3 or configured 3, voters n2 n3, oldVoters n1 n2 or configured 3, oldVoters n2 n3

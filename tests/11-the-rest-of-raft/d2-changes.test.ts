@@ -132,6 +132,10 @@ group("11d", "Every kind of change", () => {
     walksInReplication(["membership", "snapshots"], 30)
   })
 
+  check("11d.60", [21, 23, 24], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
+    walksInReplication(["membership"], 12, ["reads"])
+  })
+
   schedules(`
     11d.51 [18 19 20 21 23 25 27 28] random schedules with membership changes and snapshots
       71-82 | voters 3, spare 2, steps 250, chapters membership snapshots

@@ -3,11 +3,17 @@ import type { Chapter } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "./reads-model.ts"
 import { rowWith } from "./rows.ts"
 import { led } from "./starts.ts"
-import { walks } from "./walk.ts"
+import { walks, type Bystander } from "./walk.ts"
 
-function compareWithModel(chapters: readonly Chapter[], lease: number | null, count: number): void {
+function compareWithModel(
+  chapters: readonly Chapter[],
+  lease: number | null,
+  count: number,
+  meanwhile: readonly Bystander[] = [],
+): void {
   walks({
     chapters,
+    meanwhile,
     lease,
     count,
     begin: (walk) => {
@@ -47,5 +53,9 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   check("11e.48", [29, 30, 31, 32, 33, 34, 35], "random events, with leases", () => {
     compareWithModel(["reads"], 62.5, 25)
     compareWithModel(["reads", "membership", "prevote", "transfer"], 62.5, 30)
+  })
+
+  check("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
+    compareWithModel(["reads"], null, 10, ["snapshots"])
   })
 })

@@ -90,7 +90,7 @@ export class PreVoteModel {
     const isCurrent = "term" in event && event.term >= before.currentTerm
     if (event.type === "minimumElectionTimeout") this.#hears = false
     if (event.type === "PreVote" || event.type === "RequestVote") this.#request(taken)
-    if (["AppendEntries", "Confirm"].includes(event.type) && isCurrent) {
+    if (["AppendEntries", "InstallSnapshot", "Confirm"].includes(event.type) && isCurrent) {
       this.#hears = true
       this.#grants = countOf()
     }

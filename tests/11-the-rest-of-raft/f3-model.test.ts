@@ -1,11 +1,13 @@
 import { check, group } from "#suite"
 import type { Chapter } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { moveInElections, PreVoteModel, TransferModel } from "./elections-model.ts"
-import { walks } from "./walk.ts"
+import { rowWith } from "./rows.ts"
+import { walks, type Bystander } from "./walk.ts"
 
-function compareWithModel(chapters: readonly Chapter[], count: number): void {
+function compareWithModel(chapters: readonly Chapter[], count: number, meanwhile: readonly Bystander[] = []): void {
   walks({
     chapters,
+    meanwhile,
     count,
     begin: (walk) => {
       if (chapters.includes("prevote")) walk.models.push(new PreVoteModel(walk))
@@ -24,5 +26,11 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
   check("11f.62", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, with transfers", () => {
     compareWithModel(["transfer"], 20)
     compareWithModel(["prevote", "transfer", "membership"], 40)
+  })
+
+  check("11f.69", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, while other chapters are busy", () => {
+    compareWithModel(["prevote", "transfer", "flow"], 20, ["snapshots", "reads"])
+    const row = "leads 3 | read then 2x beat then electionTimeout | leader | electionTimeout | follower"
+    rowWith(["prevote", "reads"])(row)
   })
 })

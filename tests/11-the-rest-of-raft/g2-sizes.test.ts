@@ -3,6 +3,7 @@ import type { AppendEntries, Index } from "../../projects/03-planning/contract.t
 import { accepted, endOf, sentOf } from "../raft/build.ts"
 import { commandOf, handleText } from "./notation.ts"
 import { stepWith } from "./project.ts"
+import { rowsWith } from "./rows.ts"
 import { startOf } from "./starts.ts"
 
 const lastIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
@@ -53,6 +54,18 @@ group("11g", "Bounds", () => {
       ({ prevLogIndex, entries }) => entries.length > 0 && prevLogIndex < sent,
     )
     const scenario = `one entry is in flight to n3, none to n2; a proposeAll appends five entries of 839,000 characters`
-    same(again.length, 0, `${scenario}\nn2 repeats its last success: the messages to n3 with entries that are in flight`)
+    same(
+      again.length,
+      0,
+      `${scenario}\nn2 repeats its last success: the messages to n3 with entries that are in flight`,
+    )
   })
+})
+
+group("11g", "Pipelining", () => {
+  rowsWith(["flow", "reads"])(`
+    11g.33 [47] reads and their rounds do not affect pipelining
+      log 1 2, voters n1 n2 n3 n4 n5, flowing n2 | read then heartbeatTimeout then ConfirmResponse, from n3 |
+                                                 | 5x propose 70000 | sent n2 = 9, loaded n3 <= 1
+  `)
 })

@@ -234,13 +234,16 @@ group("11h", "Followers that are behind", () => {
         .applies(1)
         .hasCompacted(false)
       n1.n3NeedsSnapshot().hasForgottenN3().hasCompacted(false).n3Lacks(2).hasCompacted(true)
+      n1.gets(1, "a: INCR n", "success all, from n3").gets(1, "success false, from n3").hasForgottenN3()
     }
   })
 
   check("11h.53", [54, 69], "compaction waits for nothing else", () => {
     new Leader(maxPart).n3NeedsSnapshot().applies(12).hasCompacted(true)
-    const busy = new Leader(1_000, "a voter", ["reads", "transfer"]).gets(1, "r: GET n", "o: RAFT transfer n3")
+    const busy = new Leader(maxPart / 2, "a voter", ["reads", "transfer"]).gets(1, "r: GET n", "o: RAFT transfer n3")
     busy.applies(12).hasCompacted(true)
+    const leaving = new Leader(maxPart / 2, "a voter", ["transfer"]).gets(12, "a: INCR n")
+    leaving.gets(1, "transferLeadership to n3", "success all").hasCompacted(true)
     new Leader().applies(12).hasCompacted(true)
     const dropped = new Leader(maxPart + 1, "being added").n3NeedsSnapshot().gets(1, "changeMembership n1 n2")
     dropped.gets(1, "received 20, from n3").applies(12).hasCompacted(true)

@@ -149,6 +149,7 @@ group("11h", "An operator's orders", () => {
 
   check("11h.71", [63, 67], "a server that is not a voter yet cannot be the successor", () => {
     new Leader().order("members n4 n3 n5").beats(3, "n2 n3").replies("a bulk string").hasTold("n3")
+    new Leader().order("members n3").beats(3, "n2 n3").replies("a bulk string").hasTold("n3")
     new Leader().order("members n4 n3 n5").beats(12, "n2").replies("ERR").hasTold()
     const adding = new Leader().gets(1, "a: INCR n", "b: INCR n", "changeMembership n1 n2 n3 n4").order("members n3 n4")
     adding.gets(3, "heartbeatTimeout", "success 2, from n4", "success 1, from n3").replies("a bulk string")
@@ -180,6 +181,13 @@ group("11h", "An operator's orders", () => {
       const expected = [...first, ...second].map((request) => `${request[0]} error`)
       same(n1.replies.map(({ client, reply }) => `${client} ${reply.type}`).toSorted(), expected, scenario)
     }
+  })
+
+  check("11h.85", [52, 53], "clients are redirected to a leader even if it is not one of the voters", () => {
+    const n1 = new Server("n1", { chapters: ["reads"], voters: ["n1", "n3"] })
+    n1.take(["n2 leads 1: open (commit 1)", "a: SET k v", "b: GET k"])
+    const expected = ["a MOVED 0 10.0.0.2:8002", "b MOVED 0 10.0.0.2:8002"]
+    same(n1.answers, expected, "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies")
   })
 
   check("11h.82", [52, 67], "an order's effects are passed on: a transfer restarts the election timer", () => {

@@ -6,12 +6,17 @@ import { configurationUpTo } from "./configurations.ts"
 import { FlowModel } from "./flow-model.ts"
 import { checkPart, maxPart } from "./machines.ts"
 import { stepRules } from "./step-rules.ts"
-import { oneOf, someVoters, walks, type Taken, type Walk } from "./walk.ts"
+import { oneOf, someVoters, walks, type Bystander, type Taken, type Walk } from "./walk.ts"
 
 /** Walks for chapters 3, 4 and 7, in which n1 leads and follows in turn. They reach states that are rare in a schedule. */
-export function walksInReplication(chapters: readonly Chapter[], count: number): void {
+export function walksInReplication(
+  chapters: readonly Chapter[],
+  count: number,
+  meanwhile: readonly Bystander[] = [],
+): void {
   walks({
     chapters,
+    meanwhile,
     count,
     begin: (walk) => {
       const others = new Others(walk, chapters)

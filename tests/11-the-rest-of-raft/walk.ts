@@ -10,7 +10,7 @@ import type {
   FullStep,
 } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
-import { compacted, endOf, logOf, servers, termIn } from "../raft/build.ts"
+import { compacted, endOf, logOf, sentOf, servers, termIn } from "../raft/build.ts"
 import { obeyLaws } from "../raft/history.ts"
 import { configurationUpTo } from "./configurations.ts"
 import { formatFullEvent, formatFullNode } from "./format.ts"
@@ -56,6 +56,7 @@ export class Walk {
     const taken = { before, event, after, effects }
     this.node = after
     this.#taken.push(taken)
+    for (const { round } of sentOf(effects, "Confirm")) this.#context.rounds.add(round)
     obeyLaws({ before, after, effects: effects.flatMap(toHistoryEffects) })
     for (const model of this.models) model.observe(taken)
   }
@@ -167,15 +168,37 @@ export function someVoters(random: Random): readonly ServerId[] {
   return some.length > 0 ? some : ["n1"]
 }
 
+/** Moves that leave another chapter's work unfinished: a snapshot that is being sent or received, or a read that waits. */
+const bystanders = {
+  snapshots: (walk: Walk, random: Random): void => {
+    const { role, currentTerm, log, lastApplied, nextIndex } = walk.node
+    const term = currentTerm + (walk.hasLed ? 1 : 0)
+    if (role !== "leader") return walk.handle(`InstallSnapshot ${endOf(log) + 5}/${term} 0-100, term ${term}`)
+    walk.handle({ type: "compact", index: lastApplied, data: "a snapshot" })
+    const peer = random.pick([...Object.keys(nextIndex), "n2"])
+    for (let i = 0; i < 3; i++) walk.handle(`success false, from ${peer}`)
+  },
+  reads: (walk: Walk, random: Random): void => {
+    walk.handle({ type: "read", read: random.below(2 ** 30) })
+    const from = random.pick([...peersOf(walk.node), "n2"])
+    if (walk.node.role === "leader" && random.chance(0.5)) walk.handle(`ConfirmResponse, from ${from}`)
+  },
+}
+
+export type Bystander = keyof typeof bystanders
+
 interface Walks {
   readonly chapters: readonly Chapter[]
+  /** More chapters, which no model follows. Their events arrive between the moves, and must make no difference. */
+  readonly meanwhile?: readonly Bystander[]
   readonly lease?: number | null
   readonly count: number
   /** Adds the models to a new walk. @returns a function that makes one random move */
   readonly begin: (walk: Walk) => (random: Random) => void
 }
 
-export function walks({ chapters, lease = null, count, begin }: Walks): void {
+export function walks({ chapters: own, meanwhile = [], lease = null, count, begin }: Walks): void {
+  const chapters = [...own, ...meanwhile]
   const step = stepWith(chapters, lease)
   // Each move has its own seed, so that a move can be left out.
   const seed = fc.noShrink(fc.noBias(fc.nat()))
@@ -187,7 +210,9 @@ export function walks({ chapters, lease = null, count, begin }: Walks): void {
       const move = begin(walk)
       try {
         for (const each of seeds) {
-          move(new Random(each))
+          const random = new Random(each)
+          for (const chapter of meanwhile) if (random.chance(0.15)) bystanders[chapter](walk, random)
+          move(random)
           // A leader that has been removed may wait for a heartbeat before it steps down (rule 24).
           if (walk.node.role === "leader" && !mayStand(walk.node)) walk.handle({ type: "heartbeatTimeout" })
         }
