@@ -1,11 +1,11 @@
 import { check, forSeeds, group, same } from "#suite"
-import type { Message, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import type { Message, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../projects/10-the-system/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { endOf, sent, sentOf, server, servers } from "../raft/build.ts"
 import { formatNode } from "../raft/format.ts"
 import { serverOf } from "../raft/notation.ts"
-import { addresses, once, open, plain, project } from "./project.ts"
+import { addresses, once, open, plain, project, sampled } from "./project.ts"
 import { formatInput, ModelledReplica, repliesIn, requireSave } from "./replica-model.ts"
 import { inputOf } from "./replica-rows.ts"
 
@@ -41,20 +41,28 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
 
   check("10b.25", [47], "in any role, any two kinds of input have the same results together as one by one", () => {
     const kinds = [
-      "a: 1.1 INCR n and b: 1.1 INCR n",
-      "w gives up and a gives up",
+      "a: 1.1 INCR n and b: 1.1 INCR n and c: open and d: open and e: GET n and f: GET n",
+      "w gives up and z gives up and a gives up",
       "electionTimeout",
       "heartbeatTimeout",
       "voteGranted true",
       "success END",
       "RequestVote, term 9, lastLog 9/9",
       "AppendEntries, from n3, prevLog 1/1, entries 5",
-      "n3 leads 7: SET n 5 (commit 1)",
+      "n3 leads 8: SET n 5 (commit 1)",
     ]
     const pairs = kinds.flatMap((first) => kinds.filter((each) => each !== first).map((second) => [first, second]))
-    for (const role of ["leader", "candidate", "follower"]) {
-      const fresh = project.startReplica<string>(serverOf(`${role}, log 1 2`))
-      const before = project.handle(addresses, fresh, inputOf("w: INCR n", fresh.node)).replica
+    // A leader's log is cut back, and it is elected again. Its old clients wait inside the log, at its end, and beyond it.
+    const history = [
+      "v: INCR n and x: GET n and y: open and z: INCR n",
+      "AppendEntries, from n3, term 6, prevLog 2/2, entries 6",
+      "electionTimeout",
+      "voteGranted true and w: INCR n",
+    ]
+    let before = project.startReplica<string>(serverOf("leader, log 1 2"))
+    for (const texts of history) {
+      for (const text of texts.split(" and "))
+        before = project.handle(addresses, before, inputOf(text, before.node)).replica
       for (const pair of pairs) {
         const batch = new Batch(before)
         for (const text of pair.flatMap((kind) => kind.split(" and "))) {
@@ -136,7 +144,7 @@ class Batch {
   }
 
   add(input: Input<string>): void {
-    const { replica, outputs } = project.handle(addresses, this.replica, input)
+    const { replica, outputs } = sampled.handle(addresses, this.replica, input)
     this.inputs.push(input)
     this.replica = replica
     this.outputs.push(...outputs)
@@ -144,18 +152,21 @@ class Batch {
 
   handleTogether(): Handled<string> {
     const together = project.handleAll(addresses, this.#before, this.inputs)
-    compare(this.#before.node, this.inputs, together, this)
+    compare(this.#before, this.inputs, together, this)
     return together
   }
 }
 
 function compare(
-  before: RaftNode,
+  { node: before, service }: Replica<string>,
   inputs: readonly Input<string>[],
   together: Handled<string>,
   alone: Handled<string>,
 ): void {
-  const scenario = [formatNode(before), "handleAll with these inputs:", ...inputs.map(formatInput)].join("\n")
+  const waiting = service.waiting.map(({ proposal, index, term }) => `client ${proposal} waits for ${index}/${term}`)
+  const scenario = [formatNode(before), ...waiting, "handleAll with these inputs:", ...inputs.map(formatInput)].join(
+    "\n",
+  )
   requireSave(before, together, scenario)
   // A leader that proposes consecutive requests together sends their entries in other messages.
   const mayJoin = inputs.some(({ type }, i) => type === "request" && inputs[i + 1]?.type === "request")
@@ -168,6 +179,11 @@ function compare(
   }
   for (const [what, of] of Object.entries(aspects))
     same(of(together), of(alone), `${scenario}\n${what}, compared with calling handle for each input`)
+  const { currentTerm, log } = together.replica.node
+  for (const { term, to, prevLogIndex, entries } of sentOf(together.outputs, "AppendEntries")) {
+    const own = log.entries.slice(prevLogIndex, prevLogIndex + entries.length)
+    if (term === currentTerm) same(entries, own, `${scenario}\nthe entries after index ${prevLogIndex} that ${to} gets`)
+  }
   if (inputs.some(({ type }) => type === "AppendEntriesResponse")) return
   const receivers = ({ outputs }: Handled<string>) => sentOf(outputs, "AppendEntries").map(({ to }) => to)
   const forgotten = receivers(alone).filter((to) => !receivers(together).includes(to))

@@ -144,7 +144,7 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
         if (!(node && missing !== undefined && omits(missing, node))) requireHarmless(node, after, scenario)
       }
       for (const { 0: number, index } of line.matchAll(/\b\d+\b/g))
-        for (const other of [`"${number}"`, "-2", "1.5"]) {
+        for (const other of [`"${number}"`, "-2", "1.5", "null"]) {
           const [node, scenario] = open(line.slice(0, index) + other + line.slice(index + number.length))
           requireHarmless(node, after, scenario)
         }

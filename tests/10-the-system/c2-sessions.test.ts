@@ -135,6 +135,18 @@ group("10a", "The machine, with sessions", () => {
       requireReply(machine.do(request), error("ERR unknown command"), show(request))
   })
 
+  check("10a.26", [1, 3], "the reply and the store are exactly those of project 1's `apply`, even for an error", () => {
+    const machine = inSession()
+    const names = ["set", "Incr", "GET", "keys", "nope", "NoPe", " GET", "\xff\xb5", "a\r\nb"]
+    const commands = names.flatMap((name) => [[], ["k"], ["k", " V"]].map((args) => ({ name, args })))
+    for (const [i, command] of commands.entries())
+      for (const request of [{ type: "plain", command } as const, { ...once("1", i + 1, ""), command }]) {
+        const { state, result } = project.applyToStore(machine.state.store, command)
+        same(machine.do(request), result, `${show(request)}: the reply, compared with project 1's`)
+        same(machine.state.store, state, `${show(request)}: the store, compared with project 1's`)
+      }
+  })
+
   check("10a.19", [5], "a command with a lower number changes nothing, and is not a use of its session", () => {
     const machine = inSession()
     machine.do(once("1", 10, "INCR n"))

@@ -18,7 +18,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       for (const name of ["b", "slow-c", "d"]) watched.request(name)
       for (const [i, type] of [...types, ...types, "message" as const].entries()) watched.put(`m${i + 2}`, type)
       await watched.settle()
-      const inputs: unknown[] = []
+      const inputs: object[] = []
       watched.onEvent = (_, input) => void (input && inputs.push(input))
       watched.pause()
       watched.request("e", { more: { connection: 7, now: 0 } })
@@ -28,6 +28,12 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       matches(inputs, [input], "request e, with { connection: 7, now: 0 } as `more`: the input")
       for (const name of ["f", "slow-g"]) watched.request(name, { times: 3 })
       await watched.settle()
+      const stale = inputs.slice(1).filter((each) => "connection" in each)
+      same(
+        stale,
+        [],
+        "request e has { connection: 7 } as `more`, and later ones have none: their inputs with that field",
+      )
       watched.close()
       await watched.settle()
     },
@@ -254,7 +260,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         const watched = new WatchedEngine(after)
         watched.request("slow-a")
         await watched.settle()
-        const error = new Error("the disk is full")
+        // What is thrown need not be an instance of Error.
+        const error: Error =
+          trigger === "handle b" ? { name: "Odd", message: "no luck" } : new Error("the disk is full")
         let [saved, done] = [watched.engine.node, 0]
         let shown = saved
         watched.onEvent = (event) => {

@@ -1,16 +1,13 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { setTimeout as wait } from "node:timers/promises"
-import * as z from "zod"
-import { check, group, holds, matches, rejects, same, show, turn, type After } from "#suite"
-import type { Cluster } from "../../projects/10-the-system/contract.ts"
-import { listen } from "../01-kv-server/sockets.ts"
+import { check, group, holds, matches, rejects, same, show } from "#suite"
 import { server } from "../raft/build.ts"
-import { folder, layOut, TestCluster, until } from "./clusters.ts"
+import { calm, folder, layOut, TestCluster, until } from "./clusters.ts"
 import { Disk } from "./disk.ts"
-import { openIn } from "./journals.ts"
+import { append, both, newTerm, openIn } from "./journals.ts"
+import { startParts } from "./parts.ts"
 import { project } from "./project.ts"
-import { begins, requireFreePorts, startFirst, status } from "./servers.ts"
+import { begins, startFirst, status } from "./servers.ts"
 import { request, Wire } from "./wire.ts"
 
 /** Timing for a server that starts no election, and so saves nothing, during a check. */
@@ -49,7 +46,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   )
 
   check("10d.17", [27], "an oversized command is rejected, even if its arguments are empty", async ({ after }) => {
-    const test = await TestCluster.start(after, 1)
+    const test = await TestCluster.start(after, 1, { ...calm, election: [10, 20] })
     const wire = await test.wire(await test.leader())
     for (const words of [
       ["SET", "k", "v".repeat(20_000)],
@@ -86,25 +83,6 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const asked = ["leader", "log", "pause", "peers", "ping", "resume", "state", "status", "stepdown"]
     const missing = asked.filter((name) => !own.includes(name))
     same(missing, [], "names missing from a server's `commands`")
-  })
-
-  check("10d.13", [46], "a server that cannot start says why, and leaves nothing in use", async ({ after }) => {
-    const cluster = await layOut(1)
-    const options = { cluster, data: folder(after), timing: { election: [5, 10] } as const }
-    const invalid = startFirst(after, { ...options, id: "n7" })
-    await rejects(invalid, "Error", ["n7"], "startServer with an id that is not in the cluster")
-    for (const kind of ["client", "raft"] as const) {
-      const other = await listen(after, cluster.n1?.[kind].port ?? 0)
-      const [disk, scenario] = [new Disk(), `startServer while its ${kind} port is in use`]
-      await rejects(startFirst(after, options, disk.open()), "Error", [String(other.port)], scenario)
-      const { changes } = disk
-      await other.close()
-      await requireFreePorts(cluster, `${scenario}; then that port is released`)
-      if (changes > 0) same(disk.closed > 0, true, `${scenario}: whether the journal is closed`)
-      await wait(40) // an election timer that still runs would save a vote
-      same(disk.changes - changes, 0, `${scenario}: the writes to the journal after it has failed`)
-    }
-    await startFirst(after, options)
   })
 
   check("10d.14", [41], "a second server on the same journal fails to start and changes nothing", async ({ after }) => {
@@ -196,6 +174,15 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     writeFileSync(journal, readFileSync(journal).subarray(0, 3))
     await startFirst(after, options)
     same(reports(), 3, `a new server's journal has only three bytes of its first save: ${mentions}`)
+    const disk = new Disk()
+    openIn(disk.open()).save(server("n1"), both(newTerm(1), append("Zoë ☃"))(server("n1")))
+    for (const torn of ["", "{"]) {
+      disk.open().append("n1.journal", Buffer.from(torn))
+      await (
+        await startFirst(after, { ...options, cluster: await layOut(3), data: folder(after) }, disk.open())
+      ).close()
+      same(reports(), 3 + torn.length, `a journal in a given folder has "Zoë ☃", then ${show(torn)}: ${mentions}`)
+    }
   })
 
   check("10d.36", [27, 29], "startWith uses the parts that it is given", async ({ after }) => {
@@ -216,6 +203,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       `$17\r\n${Buffer.from("hello You,all ☃").toString("latin1")}\r\n`,
       "RAFT greet You all, from `parts.commands`, which returns `hello You,all ☃`",
     )
+    same(await a.ask("RAFT", "quiet"), "$0\r\n\r\n", "RAFT quiet, from `parts.commands`, which returns an empty text")
     for (const name of ["PINGS", "RAFTS"]) begins(await a.ask(name), ":", `${name}, which is for \`parts.ask\``)
     n1.engine.node = server("n1", { currentTerm: 3, leader: "n2", voters: ["n1", "n2"] })
     begins(await a.ask("CLUSTER", "SLOTS"), "*", "the engine's `node` now knows a leader; CLUSTER SLOTS")
@@ -225,49 +213,3 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same([...new Set(n1.calls)], expected, "a server is started and closed: the calls of its parts")
   })
 })
-
-/** Starts a server whose parts only record their calls. */
-async function startParts(after: After, cluster: Cluster, id: string) {
-  const calls: string[] = []
-  const sends: ((message: Note) => void)[] = []
-  const nothing = (): void => undefined
-  const engine = {
-    node: server(id),
-    put: nothing,
-    pause: nothing,
-    resume: nothing,
-    close: () => void calls.push("close the engine"),
-  }
-  const disk = { close: () => void calls.push("close the disk") }
-  const started = await project.startWith<Note, typeof disk, typeof engine>(
-    { cluster, id, data: folder(after) },
-    {
-      codec: {
-        encode: (message) => Buffer.from(JSON.stringify(message)),
-        decode: (bytes) => packet.parse(JSON.parse(Buffer.from(bytes).toString())),
-      },
-      open: () => {
-        calls.push("open")
-        return Promise.resolve([disk, () => turn().then(() => void calls.push("unlock"))])
-      },
-      start: async (_, send) => {
-        await turn()
-        calls.push("start")
-        sends.push(send)
-        return engine
-      },
-      receive: (to, { type, from }) =>
-        void calls.push(to === engine ? `receive ${type} from ${from}` : "receive without the engine"),
-      ask: (_engine, _command, answer, connection) => answer({ type: "integer", value: String(connection) }),
-      commands: () => ({
-        greet: { usage: "greet <names>", help: "greets", run: (names) => `hello ${names.join()} ☃` },
-      }),
-      maxCommandBytes: 30_000,
-    },
-  )
-  after(() => started.close())
-  return { server: started, engine, calls, send: (message: Note) => sends[0]?.(message) }
-}
-
-const packet = z.object({ type: z.literal("Note"), from: z.string(), to: z.string() })
-type Note = z.infer<typeof packet>

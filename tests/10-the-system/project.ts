@@ -52,9 +52,13 @@ export const project = subject<Project>({
   startServer: startsServer,
   startWith: startsServer,
   connectCluster: returns(objectWith("client", { command: returns(promiseOf(value)), close }, { keepsErrors: true })),
+  applyToStore: returns(z.object({ state: z.unknown(), result: value })),
   listen: returns(promiseOf(objectWith("listener", { close }))),
   consoleCommands: returns(commands),
 })
+
+/** `handle` for random runs. Examining the shape of each result would take a third of their time. */
+export const sampled = subject<Pick<Project, "handle">>({ handle: returns(handled, "sampled") })
 
 /** The addresses of up to five servers. */
 export const addresses: Cluster = Object.fromEntries(

@@ -4,7 +4,7 @@ import type { Handled, Input, Output, Replica, RespValue } from "../../projects/
 import { endOf } from "../raft/build.ts"
 import { formatEvent, formatNode } from "../raft/format.ts"
 import { brokenRule, figure2 } from "../raft/reference.ts"
-import { addresses, Machine, project } from "./project.ts"
+import { addresses, Machine, project, sampled } from "./project.ts"
 import { formatReply, jsonOf } from "./replica-rows.ts"
 
 /** One replica under test. After each input, its outputs and its state are compared with what rules 12 to 20 require. */
@@ -20,7 +20,7 @@ export class ModelledReplica {
 
   handle(input: Input<string>): readonly Output<string>[] {
     const before = this.replica.node
-    const handled = project.handle(addresses, this.replica, input)
+    const handled = sampled.handle(addresses, this.replica, input)
     const { replica, outputs } = handled
     this.replica = replica
     const scenario = `${formatNode(before)}\n${formatInput(input)}`

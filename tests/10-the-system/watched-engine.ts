@@ -54,7 +54,7 @@ export class WatchedEngine {
     this.engine = new project.ServerEngine<Counter, Put, string>({
       replica: { node: { calls: 0 } },
       handleAll: (replica, inputs) => this.#handleAll(replica, inputs),
-      ...(canBeBusy && { isBusy: () => this.isBusy }),
+      ...(canBeBusy && { isBusy: (replica: Counter) => this.#isBusy(replica) }),
       save: (before, next) => this.#note(`save ${before.calls} to ${next.calls}`),
       send: (message) => this.#note(`send ${message}`),
       timers: {
@@ -140,6 +140,11 @@ export class WatchedEngine {
         `${scenario}\nthe replies to request ${name}`,
       )
     }
+  }
+
+  #isBusy({ node }: Counter): boolean {
+    if (node.calls < this.#calls - 1) this.#problem ??= ["isBusy to get the current replica", "an older one"]
+    return this.isBusy
   }
 
   #end(): void {
