@@ -48,7 +48,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
       "voteGranted true",
       "success END",
       "RequestVote, term 9, lastLog 9/9",
-      "AppendEntries, from n3, prevLog 1/1, entries 5",
+      "AppendEntries, from n3, prevLog 1/1, entries 5 5",
       "n3 leads 8: SET n 5 (commit 1)",
     ]
     const pairs = kinds.flatMap((first) => kinds.filter((each) => each !== first).map((second) => [first, second]))

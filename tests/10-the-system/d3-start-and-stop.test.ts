@@ -104,6 +104,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.42", [26], "no message reaches `parts.receive` before there is an engine", async ({ after }) => {
+    await startFirst(after) // if the server is not written, say so first
     const cluster = await layOut(2)
     const n1 = await startParts(after, cluster, "n1")
     const sending = setInterval(() => n1.send({ type: "Note", from: "n1", to: "n2" }), 5)
@@ -118,6 +119,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     [32],
     "whatever `onBroken` is given, the server closes its parts before `ended` resolves",
     async ({ after }) => {
+      await startFirst(after) // if the server is not written, say so first
       const cluster = await layOut(1)
       for (const thrown of [new Error("no luck"), "no luck"]) {
         const { server, calls, breakWith } = await startParts(after, cluster, "n1")
