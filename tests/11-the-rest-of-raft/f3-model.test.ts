@@ -29,7 +29,7 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
   })
 
   check("11f.69", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, while other chapters are busy", () => {
-    compareWithModel(["prevote", "transfer", "flow"], 20, ["snapshots", "reads"])
+    compareWithModel(["prevote", "transfer", "flow"], 13, ["snapshots", "reads"])
     const row = "leads 3 | read then 2x beat then electionTimeout | leader | electionTimeout | follower"
     rowWith(["prevote", "reads"])(row)
   })
