@@ -9,7 +9,7 @@ export function withConflicts(step: FullStep): FullStep {
   return notImplemented("withConflicts", "11, rules 7 and 8")
 }
 
-/** The leader's side. A guard sees each refusal first. Then project 5's handler backs up by one index and retries. */
+/** The leader's side. A guard sees each refusal first. Then `given/retry.ts` backs up by one index and retries. */
 export const backtracking: Part<never> = {
   name: "backtracking",
   guards: {

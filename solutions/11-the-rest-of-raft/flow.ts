@@ -58,6 +58,7 @@ export function withRoom(step: FullStep): FullStep {
       if (effect.type !== "send" || effect.message.type !== "AppendEntries") return [effect]
       const { to, prevLogIndex, entries } = effect.message
       if (prevLogIndex >= (reached[to] ?? nextIndex[to] ?? 0)) return [] // this message follows a truncated one
+      if (prevLogIndex + entries.length < (reached[to] ?? 0)) return [] // project 5 may send a message twice
       const fitting = event.type === "heartbeatTimeout" ? [] : batch(entries, maxInFlight)
       reached[to] = prevLogIndex + fitting.length + 1
       return fitting.length === entries.length ? [effect] : [send({ ...effect.message, entries: fitting })]
@@ -82,7 +83,10 @@ function sendMore(node: FullNode, to: ServerId): Change<FullNode, FullEffect> | 
   const prevLogTerm = next > log.base.index ? termAt(log, next - 1) : null
   if (prevLogTerm === null || next > lastIndex(log)) return undefined
   const entries = batch(entriesFrom(log, next, maxBatch))
-  if (bytesOf(entries) < worthSending && entries.length < maxBatch) return undefined
+  // If nothing is in flight, no reply is due. Project 5 may be waiting for a heartbeat, but `withRoom` empties those.
+  if (next > (node.matchIndex[to] ?? 0) + 1) {
+    if (bytesOf(entries) < worthSending && entries.length < maxBatch) return undefined
+  }
   if (inFlight(node, to) >= maxInFlight) return undefined
   const message = {
     type: "AppendEntries",

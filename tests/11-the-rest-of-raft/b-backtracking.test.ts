@@ -34,7 +34,7 @@ group("11b", "Fast backtracking", () => {
                 | AppendEntries, prevLog 3/6         | success false, conflict 2/2
 
     11b.6 [8] apart from \`conflict\`, a refusal works as before: the reply, the log and the timer are unaffected
-      log 1 1 2
+      log 1 1 2, votedFor n2
         | AppendEntries, prevLog 3/4, entries 4, leaderCommit 4
           | success false 0, unchanged leader, leader n2, resetElectionTimer
 
@@ -76,12 +76,12 @@ group("11b", "Fast backtracking", () => {
 
     11b.13 [9] a late refusal never makes the next attempt start at a higher index
       log 1 1 2 2 4 4 4 4, elected
-        | success false, conflict 4/null                                                               |
-        | success false, conflict 9/null or success false, conflict 6/4 or success false, conflict 7/3 | prevLogIndex n2 <= 3
-        | heartbeatTimeout                                                                             | prevLogIndex n2 <= 3
+        | success false, conflict 4/null                                                               | prevLogIndex n2 = 3
+        | success false, conflict 9/null or success false, conflict 6/4 or success false, conflict 7/3 | behind n2
+        | heartbeatTimeout                                                                             | behind n2
 
     11b.14 [8 9] a refusal without a conflict still makes the leader backtrack
-      log 1 1 2 2 4 4 4 4, elected | success false then heartbeatTimeout | prevLogIndex n2 <= 7
+      log 1 1 2 2 4 4 4 4, elected | success false then heartbeatTimeout | earliest n2 <= 7
 
     11b.21 [9] each refusal is answered with a single message, and a refusal from an older term with none
       log 1 1 2 2 4 4 4 4, elected

@@ -36,9 +36,7 @@ function checkAttempt({ before, effects }: FullStepped, peer: ServerId, { term, 
   // Otherwise, the refusal is a late one, or the follower needs the snapshot.
   if (start >= (nextIndex[peer] ?? 0) || start <= Math.max(matchIndex[peer] ?? 0, log.base.index)) return
   const [attempt] = sentOf(effects, "AppendEntries", peer)
-  // Project 5 may go straight back to an entry that it knows to match.
-  const isKnown = attempt !== undefined && attempt.prevLogIndex > 0 && attempt.prevLogIndex === matchIndex[peer]
-  if (attempt?.prevLogIndex !== start - 1 && !isKnown)
+  if (attempt?.prevLogIndex !== start - 1)
     broken(
       `After ${format({ term, index })}, the next attempt has prevLogIndex ${start - 1} (rule 9)`,
       attempt ? `${id} sends prevLogIndex ${attempt.prevLogIndex} to ${peer}` : `${id} sends nothing to ${peer}`,

@@ -11,10 +11,15 @@ group("11c", "Sending a snapshot", () => {
   rowsWith(["snapshots"])(`
     11c.25 [12] if a follower needs compacted entries, it is sent the snapshot
       log (5/3) 4 4, elected | n2 has 0 | InstallSnapshot to n2 term 6 lastIncludedIndex 5 lastIncludedTerm 3 offset 0
+  `)
 
+  // Without chapter 2, project 5 may go back past the log's base after a single refusal.
+  rowsWith(["snapshots", "backtracking"])(`
     11c.26 [12] other followers are not sent the snapshot, not even one whose log ends with the last removed entry
-      log (5/3) 4 4, elected | n3 has 5 then 3x heartbeatTimeout | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 3
-                             | n2 has 0 then heartbeatTimeout    | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 1
+      log (5/3) 4 4, elected
+        | lose then success false, from n3, conflict 6/null | offset n3 none
+        | n3 has 5 then 3x heartbeatTimeout                 | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 3
+        | n2 has 0 then heartbeatTimeout                    | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 1
   `)
 
   check("11c.27", [12], "the parts have at most maxPart characters and together make up the snapshot", () => {

@@ -172,6 +172,11 @@ const claims: Readonly<Record<string, Check>> = {
     const of = (appends: readonly AppendEntries[]) => appends.map(({ prevLogIndex }) => prevLogIndex)
     return measure("prevLogIndex in the messages to", of)(place, values)
   },
+  /** No AppendEntries to the server starts after the `nextIndex` that it had before the events. */
+  behind: (place, [id = ""]) => claimOn(place, ["prevLogIndex", [id, "<=", `${(place.old.nextIndex[id] ?? 1) - 1}`]]),
+  earliest: measure("the lowest prevLogIndex in the messages to", (appends) => [
+    Math.min(...appends.map(({ prevLogIndex }) => prevLogIndex)),
+  ]),
 
   // ---- Chapter 2. `conflict 4-5/2`: a refusal reports term 2, starting at index 4 or 5.
   conflict: ({ effects }, [text]) => {

@@ -15,8 +15,8 @@ group("11d", "Configurations in the log", () => {
         |                                                       | all commitIndex 4, all end 4
 
     11d.2 [18] a configuration takes effect as soon as it is in the log
-      leads 3 | changeMembership n1 n2 | voters n1 n2, oldVoters n1 n2 n3
-              | all-but n2             | n3 voters n1 n2, n3 oldVoters n1 n2 n3, n3 commitIndex 2, n2 voters n1 n2 n3
+      leads 3 | changeMembership n1 n2           | voters n1 n2, oldVoters n1 n2 n3
+              | heartbeatTimeout then all-but n2 | n3 voters n1 n2, n3 oldVoters n1 n2 n3, n3 commitIndex 2, n2 voters n1 n2 n3
 
     11d.3 [19] when a configuration's entry is removed, the previous configuration takes effect again
       leads 3 | changeMembership n1 then lose | configurations 1
@@ -85,9 +85,9 @@ group("11d", "New servers", () => {
   rowsWith(["membership"])(`
     11d.12 [21] a new server receives the log first; the change is appended only once that server has caught up
       leads 5, voters n1 n2 n3
-        | 5x propose then 3x beat                                               | commitIndex 7
-        | changeMembership n1 n2 n3 n4 n5 then heartbeatTimeout then all-but n5 | configurations 0, n4 end 7
-        | settle then 3x beat                                                   | configurations 2, voters n1 n2 n3 n4 n5
+        | 5x propose then 3x beat                                   | commitIndex 7
+        | cut n5 then changeMembership n1 n2 n3 n4 n5 then 10x beat | configurations 0, n4 end 7
+        | heal then 13x beat                                        | configurations 2, voters n1 n2 n3 n4 n5
 
     11d.13 [21] a new server that has replied but is missing entries does not count as caught up
       leads 4, voters n1 n2 n3
@@ -102,8 +102,8 @@ group("11d", "New servers", () => {
 
     11d.14 [21] servers that are catching up do not count towards a majority
       leads 5, voters n1 n2 n3
-        | changeMembership n1 n2 n3 n4 n5 then heartbeatTimeout then all-but n2 n3 n5 | n4 end 2
-        | propose then heartbeatTimeout then all-but n2 n3 n5                         | commitIndex 2, n4 end 3
+        | cut n2 n3 n5 then changeMembership n1 n2 n3 n4 n5 then 4x beat | n4 end 2
+        | propose then beat                                              | commitIndex 2, n4 end 3
 
     11d.15 [21] if a new server never starts, the change that adds it can be replaced by another
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n9 then 3x beat | not declined

@@ -3,6 +3,7 @@ import * as z from "zod"
 import type { Chapter, FullStep, Limits, Project } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { startsServer } from "../10-the-system/project.ts"
 import { byteArray, id, log, natural } from "../raft/shapes.ts"
+import { withoutOwnEntry } from "./own-entry.ts"
 
 const snapshot = z.object({
   lastIncludedIndex: natural,
@@ -43,5 +44,6 @@ export const roomy: Limits = { maxState: 10_000_000, maxKeys: 10_000 }
 
 /** The step function from projects 4 to 7, with the given chapters (default: all). */
 export function stepWith(chapters: readonly Chapter[] = project.chapters, lease: number | null = null): FullStep {
-  return project.stepWith(chapters, lease)
+  const step = project.stepWith(chapters, lease)
+  return chapters.includes("membership") || chapters.includes("reads") ? step : withoutOwnEntry(step)
 }

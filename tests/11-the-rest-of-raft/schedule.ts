@@ -144,7 +144,10 @@ function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
 }
 
 function isDone(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
-  for (let round = 0; round < 60; round++) {
+  for (let round = 0, rounds = 60, lowest = Infinity; round < rounds; round++) {
+    // Project 5 may go back by only one entry for each heartbeat. Those rounds do not count.
+    const guesses = Object.values(cluster.node(id).nextIndex).reduce((sum, next) => sum + next, 0)
+    if (guesses < lowest) [lowest, rounds] = [guesses, rounds + 1]
     // The leader may be about to leave the cluster, so that another must be elected. A transfer may also still be pending.
     if (cluster.node(id).role !== "leader") return false
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })

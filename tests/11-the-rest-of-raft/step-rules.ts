@@ -7,8 +7,7 @@ import { checkSnapshots } from "./snapshot-rules.ts"
 
 /** Returns the functions that compare a step with the rules of chapters 2, 3 and 4, if they are included. */
 export const stepRules = (chapters: readonly Chapter[]): readonly ((step: FullStepped) => void)[] => [
-  // Chapter 7's checks may run our chapter 2 on a project 5 that it does not fit exactly.
-  ...(chapters.includes("backtracking") && !chapters.includes("flow") ? [checkBacktracking] : []),
+  ...(chapters.includes("backtracking") ? [checkBacktracking] : []),
   ...(chapters.includes("snapshots") ? [checkSnapshots] : []),
   ...(chapters.includes("membership") ? [checkMembership] : []),
 ]

@@ -1,5 +1,5 @@
 import { cpSync, existsSync, statSync } from "node:fs"
-import { basename, dirname, join, resolve } from "node:path"
+import { basename, dirname, join, posix, resolve } from "node:path"
 import { writeFiles, importedStages, filesIn, readFiles } from "../lib/files.ts"
 import { requireReference } from "../lib/sealed/kit-info.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
@@ -38,7 +38,7 @@ export function editsIn(folderOf: (file: string) => string, all: readonly Edit[]
   const edits: Record<string, Edit[]> = {}
   for (const edit of all) {
     const { file = "index.ts" } = edit
-    const path = `${folderOf(file)}/${file}`
+    const path = posix.join(folderOf(file), file)
     edits[path] = [...(edits[path] ?? []), edit]
   }
   return edits

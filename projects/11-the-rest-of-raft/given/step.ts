@@ -34,6 +34,7 @@ import type {
   TransferLeadership,
 } from "../contract.ts"
 import { ownEntry, type Part } from "./parts.ts"
+import { replicationWithRetry } from "./retry.ts"
 
 export const chapters: readonly Chapter[] = [
   "backtracking",
@@ -74,7 +75,7 @@ export function combine(parts: ChapterParts, wanted: readonly Chapter[], lease: 
     election,
     only(has("backtracking"), parts.backtracking),
     only(has("membership", "reads"), ownEntry),
-    replication,
+    has("backtracking") ? replicationWithRetry : replication,
     batches,
     only(has("flow"), parts.flow),
     commitment,

@@ -10,6 +10,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { withCatchers, type PlantedBug } from "./catchers.ts"
 import { coresOf, makeCoreTree, type Core } from "./cores.ts"
+import { earlierVariants } from "./earlier.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
 
 /** One run of one suite. */
@@ -18,7 +19,7 @@ export type Job = { readonly stage: Stage } & (
   | ({ readonly kind: "core" } & Core)
   | ({ readonly kind: "first step" } & FirstStep)
   | { readonly kind: "bug"; readonly bug: PlantedBug }
-  | { readonly kind: "variants"; readonly variants: readonly Variant[] }
+  | { readonly kind: "variants"; readonly variants: readonly Variant[]; readonly isEarlier?: true }
 )
 
 /** `4 reference`, `4 truncate-always`. */
@@ -31,10 +32,11 @@ export function jobName(job: Job): string {
 /** The jobs for a stage, longest first. If `apart` is set, each variant runs separately. */
 export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   const { bugs, variants } = loadMutants(stage)
-  const groups = apart ? variants.map((variant) => [variant]) : combine(stage, variants)
+  const groupsOf = (some: readonly Variant[]) => (apart ? some.map((variant) => [variant]) : combine(stage, some))
   return [
     { stage, kind: "reference" },
-    ...groups.map((group): Job => ({ stage, kind: "variants", variants: group })),
+    ...groupsOf(variants).map((group): Job => ({ stage, kind: "variants", variants: group })),
+    ...groupsOf(earlierVariants(stage)).map((group): Job => ({ stage, kind: "variants", variants: group, isEarlier: true })),
     ...coresOf(stage).map((core): Job => ({ ...core, kind: "core" })),
     { stage, kind: "skeleton" },
     ...firstStepsOf(stage).map((step): Job => ({ ...step, stage, kind: "first step" })),

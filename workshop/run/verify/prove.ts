@@ -5,6 +5,7 @@ import { reference, type CodeSource } from "../code-source.ts"
 import type { CheckOutcome } from "../outcome.ts"
 import { SuiteRunner, type ProjectOptions } from "../suite-runner.ts"
 import { checksOfCore } from "./cores.ts"
+import { checksOnEarlier } from "./earlier.ts"
 import { checksOfStep } from "./first-steps.ts"
 import { makeSkeletonTree, sourceOf, type Job } from "./jobs.ts"
 import { inParallel } from "../../lib/concurrency.ts"
@@ -70,11 +71,10 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
   }
   const patient = { config: { timeLimits: generousLimits }, retries: "all" } as const
   if (job.kind === "first step") return { ...patient, select: (all) => checksOfStep(job, all) }
-  if (job.kind === "core") {
-    // This is the reference's code again. The question is only what it needs, so a few seeds are enough.
-    const config = { ...patient.config, thoroughness: full ? 1 : 0.1 }
-    return { ...patient, config, select: (all) => checksOfCore(job, all) }
-  }
+  // These run the reference's code again. The question is only what it needs, so a few seeds are enough.
+  const brief = { ...patient, config: { ...patient.config, thoroughness: full ? 1 : 0.1 } }
+  if (job.kind === "core") return { ...brief, select: (all) => checksOfCore(job, all) }
+  if (job.kind === "variants" && job.isEarlier) return { ...brief, select: (all) => checksOnEarlier(job.variants, all) }
   const isVariant = job.kind === "variants"
   return {
     // Correct code passes with any seed, so variants need only a quarter of the seeds.

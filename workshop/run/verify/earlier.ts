@@ -1,0 +1,26 @@
+/** Project 11 runs on the student's own projects 4 to 7, so its suite must also pass on their variants. */
+import { folder, type Stage } from "../../lib/stages.ts"
+import type { Variant } from "../../suite/mutants.ts"
+import type { CheckInfo } from "../../suite/protocol.ts"
+import { nameOf, raftMutants } from "../load-mutants.ts"
+
+/** The variants of projects 4 to 7, as variants of `stage`. */
+export function earlierVariants(stage: Stage): readonly Variant[] {
+  if (stage.n !== 11) return []
+  return raftMutants().flatMap(({ stage: earlier, variants }) =>
+    variants.map((variant) => ({
+      ...variant,
+      id: nameOf(earlier, variant),
+      edit: variant.edit.map((edit) => ({
+        ...edit,
+        file: `../../${folder("solutions", earlier)}/${edit.file ?? "index.ts"}`,
+      })),
+    })),
+  )
+}
+
+/** The checks that use `step` and start no servers, except those that one of the variants is known to fail. */
+export function checksOnEarlier(variants: readonly Variant[], all: readonly CheckInfo[]): readonly CheckInfo[] {
+  const known = variants.flatMap(({ fails = [] }) => fails)
+  return all.filter(({ id, expensive }) => /^11[b-h]\./.test(id) && !expensive && !known.includes(id))
+}
