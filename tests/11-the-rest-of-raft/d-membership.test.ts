@@ -85,7 +85,7 @@ group("11d", "New servers", () => {
   rowsWith(["membership"])(`
     11d.12 [21] a new server receives the log first; the change is appended only once that server has caught up
       leads 5, voters n1 n2 n3
-        | 5x propose then 3x beat                                   | commitIndex 7
+        | 5x propose then 7x beat                                   | commitIndex 7
         | cut n5 then changeMembership n1 n2 n3 n4 n5 then 10x beat | configurations 0, n4 end 7
         | heal then 13x beat                                        | configurations 2, voters n1 n2 n3 n4 n5
 

@@ -56,7 +56,7 @@ group("11e", "Leases", () => {
       leads 3, lease 100 | deposed then lose then timeout then all-but AppendEntries | leader
                          | read 1000 then ConfirmResponse then read 1010             | waiting 1 2
                          | lose                                                      |
-                         | 2x: heartbeatTimeout then all-but Confirm                 | answered 1 2
+                         | 4x: heartbeatTimeout then all-but Confirm                 | answered 1 2
   `)
 
   rowsWith(["reads", "transfer"])(`

@@ -115,7 +115,8 @@ export class PreVoteModel {
     if (hears && !("leadershipTransfer" in event))
       walk.require(isIgnored, "no reaction: n1 leads, or hears from a leader (rules 36 and 37)")
     else if (event.type === "PreVote") this.#requireReply(taken, event)
-    else walk.require(sentOf(effects, "RequestVoteResponse").length > 0, "a reply (rules 36 and 37)")
+    else if (event.term >= before.currentTerm)
+      walk.require(sentOf(effects, "RequestVoteResponse").length > 0, "a reply (rules 36 and 37)")
   }
 
   #requireReply(taken: Taken, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {

@@ -27,7 +27,7 @@ group("11f", "Transfer", () => {
       elected | success 0 then transferLeadership to n2 | told n2
 
     11f.41 [43] a successor that is missing entries receives them first, even if they are committed
-      leads 3 | 2x propose then all-but n2 then lose then heartbeatTimeout then all-but n2 then lose | commitIndex 3
+      leads 3 | cut n2 then 2x propose then 3x beat then lose then heal                              | commitIndex 3
               | transferLeadership to n2                                                             | no TimeoutNow
               | lose then n2 AppendEntries, from n1, prevLog 1/1, entries 1 then success 3, from n3  |
               | all-but AppendEntries                                                                | untold, told n2

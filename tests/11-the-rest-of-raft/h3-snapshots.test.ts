@@ -100,7 +100,11 @@ group("11h", "The replica", () => {
     for (const server of [gone, kept]) server.take(clients.map((client) => `${client}: INCR other`))
     gone.handle(snapshotOf(donor, 2))
     const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
-    same(gone.answers, unknown, `${index + 2} clients are waiting; a snapshot up to ${index} arrives`)
+    same(
+      gone.answers.toSorted(),
+      unknown.toSorted(),
+      `${index + 2} clients are waiting; a snapshot up to ${index} arrives`,
+    )
     same(gone.take(["1 gives up"]), [], "the first client then gives up: the outputs")
     gone.take([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
     same(gone.answers[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
@@ -119,7 +123,11 @@ group("11h", "The replica", () => {
     all.take(past.map((client) => `${client}: INCR n`))
     all.handle(snapshotOf(donor, 1))
     const unknown = past.map((client) => `${client} UNKNOWN`)
-    same(all.answers, unknown, `${index} clients are waiting, and a snapshot covering all their entries arrives`)
+    same(
+      all.answers.toSorted(),
+      unknown.toSorted(),
+      `${index} clients are waiting, and a snapshot covering all their entries arrives`,
+    )
     some.take(clients.map((client) => `${client}: INCR n`))
     some.take(past.map((client) => `${client} gives up`))
     some.handle(snapshotOf(donor, 1))

@@ -69,7 +69,8 @@ export class SuiteRunner {
     let unloadable: Failure | undefined
     try {
       const editsEarlier = Object.keys(source.edits ?? {}).some((path) => !path.includes(`/${stage.name}/`))
-      const earlier = reuse && source.reference.includes(stage.n) && !editsEarlier ? await this.#earlier(stage) : undefined
+      const earlier =
+        reuse && source.reference.includes(stage.n) && !editsEarlier ? await this.#earlier(stage) : undefined
       builds = await bundleForChecks(stage, source, selected, place, {
         maps,
         hasSources: config?.inspect === true,

@@ -36,7 +36,12 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   return [
     { stage, kind: "reference" },
     ...groupsOf(variants).map((group): Job => ({ stage, kind: "variants", variants: group })),
-    ...groupsOf(earlierVariants(stage)).map((group): Job => ({ stage, kind: "variants", variants: group, isEarlier: true })),
+    ...groupsOf(earlierVariants(stage)).map((group): Job => ({
+      stage,
+      kind: "variants",
+      variants: group,
+      isEarlier: true,
+    })),
     ...coresOf(stage).map((core): Job => ({ ...core, kind: "core" })),
     { stage, kind: "skeleton" },
     ...firstStepsOf(stage).map((step): Job => ({ ...step, stage, kind: "first step" })),

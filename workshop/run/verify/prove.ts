@@ -74,7 +74,8 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
   // These run the reference's code again. The question is only what it needs, so a few seeds are enough.
   const brief = { ...patient, config: { ...patient.config, thoroughness: full ? 1 : 0.1 } }
   if (job.kind === "core") return { ...brief, select: (all) => checksOfCore(job, all) }
-  if (job.kind === "variants" && job.isEarlier) return { ...brief, select: (all) => checksOnEarlier(job.variants, all) }
+  if (job.kind === "variants" && job.isEarlier)
+    return { ...brief, select: (all) => checksOnEarlier(job.variants, full, all) }
   const isVariant = job.kind === "variants"
   return {
     // Correct code passes with any seed, so variants need only a quarter of the seeds.
