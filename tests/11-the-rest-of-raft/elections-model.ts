@@ -115,7 +115,7 @@ export class PreVoteModel {
     if (hears && !("leadershipTransfer" in event))
       walk.require(isIgnored, "no reaction: n1 leads, or hears from a leader (rules 36 and 37)")
     else if (event.type === "PreVote") this.#requireReply(taken, event)
-    else if (event.term >= before.currentTerm)
+    else if (event.type === "RequestVote" && event.term >= before.currentTerm)
       walk.require(sentOf(effects, "RequestVoteResponse").length > 0, "a reply (rules 36 and 37)")
   }
 
