@@ -6,7 +6,7 @@ import { endOf, sent, sentOf, server, servers } from "../raft/build.ts"
 import { formatNode } from "../raft/format.ts"
 import { serverOf } from "../raft/notation.ts"
 import { addresses, once, open, plain, project, sampled } from "./project.ts"
-import { formatInput, ModelledReplica, repliesIn, requireSave } from "./replica-model.ts"
+import { formatInput, ModelledReplica, repliesIn, requireSave, serviceOf } from "./replica-model.ts"
 import { inputOf } from "./replica-rows.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {
@@ -172,7 +172,7 @@ function compare(
   const mayJoin = inputs.some(({ type }, i) => type === "request" && inputs[i + 1]?.type === "request")
   const aspects: Readonly<Record<string, (handled: Handled<string>) => unknown>> = {
     "the node": ({ replica: { node } }) => (mayJoin ? { ...node, nextIndex: undefined } : node),
-    "the machine and the waiting clients": ({ replica }) => replica.service,
+    "the machine and the waiting clients": ({ replica }) => serviceOf(replica),
     "the replies": ({ outputs }) => repliesIn(outputs),
     "the messages": ({ outputs }) => sent(outputs).filter(({ type }) => !mayJoin || type !== "AppendEntries"),
     "whether the timer is restarted": ({ outputs }) => outputs.some(({ type }) => type === "resetElectionTimer"),

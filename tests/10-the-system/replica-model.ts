@@ -76,6 +76,12 @@ const failed = (client: string, value: string): Due => ({ client, reply: { type:
 export const repliesIn = (outputs: readonly Output<string>[]): readonly string[] =>
   outputs.flatMap((output) => (output.type === "reply" ? [formatReply(output)] : [])).toSorted()
 
+/** Project 6 may keep the waiting clients in any order. */
+export const serviceOf = ({ service }: Replica<string>): Replica<string>["service"] => ({
+  ...service,
+  waiting: service.waiting.toSorted((a, b) => a.index - b.index || a.term - b.term),
+})
+
 export function formatInput(input: Input<string>): string {
   if (input.type === "giveUp") return `client ${input.client} gives up`
   return input.type === "request" ? `client ${input.client} sends ${JSON.stringify(input.request)}` : formatEvent(input)
