@@ -125,7 +125,7 @@ group("11f", "Taking over", () => {
 
   rowsWith(["transfer", "membership"])(`
     11f.68 [43] a successor also needs the entry that ends a membership change
-      leads 3 | changeMembership n1 n2 n3 then success 3                     | configurations 2
+      leads 3 | changeMembership n1 n2 n3 then until 2 configurations         | configurations 2
               | transferLeadership to n2 then success 3 then heartbeatTimeout | not declined, no TimeoutNow, told n2
   `)
 
