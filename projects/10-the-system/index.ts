@@ -1,5 +1,4 @@
 export type { Listener } from "./contract.ts"
-export { apply as applyToStore } from "#01-kv-server"
 export { connectCluster } from "./client.ts"
 export { ServerEngine } from "./engine.ts"
 export { consoleCommands } from "./given/console.ts"

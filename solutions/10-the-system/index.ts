@@ -1,5 +1,4 @@
 export type { Listener } from "../../projects/10-the-system/contract.ts"
-export { apply as applyToStore } from "#01-kv-server"
 export { connectCluster } from "./client.ts"
 export { ServerEngine } from "./engine.ts"
 export { consoleCommands } from "../../projects/10-the-system/given/console.ts"

@@ -135,16 +135,28 @@ group("10a", "The machine, with sessions", () => {
       requireReply(machine.do(request), error("ERR unknown command"), show(request))
   })
 
-  check("10a.26", [1, 3], "the reply and the store are exactly those of project 1's `apply`, even for an error", () => {
+  check("10a.26", [1, 3], "a command reaches project 1's `apply` unchanged, whatever bytes it contains", () => {
     const machine = inSession()
-    const names = ["set", "Incr", "GET", "keys", "nope", "NoPe", " GET", "\xff\xb5", "a\r\nb"]
-    const commands = names.flatMap((name) => [[], ["k"], ["k", " V"]].map((args) => ({ name, args })))
-    for (const [i, command] of commands.entries())
-      for (const request of [{ type: "plain", command } as const, { ...once("1", i + 1, ""), command }]) {
-        const { state, result } = project.applyToStore(machine.state.store, command)
-        same(machine.do(request), result, `${show(request)}: the reply, compared with project 1's`)
-        same(machine.state.store, state, `${show(request)}: the store, compared with project 1's`)
-      }
+    let sequence = 0
+    const ways = [
+      (name: string, ...args: string[]): Request => ({ type: "plain", command: { name, args } }),
+      (name: string, ...args: string[]): Request => ({
+        type: "once",
+        session: "1",
+        sequence: ++sequence,
+        command: { name, args },
+      }),
+    ]
+    for (const [i, request] of ways.entries()) {
+      const [key, value] = [` Key ${i}`, " Value\xff "]
+      machine.answers(request("set", key, value), ok, `set ${show(key)} ${show(value)}`)
+      machine.answers(request("Get", key), bulk(value), `Get ${show(key)}`)
+      matches(machine.do(request(" GET", key)), { type: "error" }, "a command whose name starts with a space")
+      // In upper case, these bytes turn into characters that `encode` refuses.
+      const reply = machine.do(request("\xff\xb5"))
+      const isBytes = !/[\u0100-\uffff]/.test(JSON.stringify(reply))
+      holds(isBytes, "a command whose name is the bytes 255 and 181", "a reply that consists of bytes", show(reply))
+    }
   })
 
   check("10a.19", [5], "a command with a lower number changes nothing, and is not a use of its session", () => {

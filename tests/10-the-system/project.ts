@@ -52,7 +52,6 @@ export const project = subject<Project>({
   startServer: startsServer,
   startWith: startsServer,
   connectCluster: returns(objectWith("client", { command: returns(promiseOf(value)), close }, { keepsErrors: true })),
-  applyToStore: returns(z.object({ state: z.unknown(), result: value })),
   listen: returns(promiseOf(objectWith("listener", { close }))),
   consoleCommands: returns(commands),
 })
