@@ -61,7 +61,8 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
 
   check("10c.5", [22], "commands, names and terms of any kind are restored", () => {
     const voters = ["n1", "ñ 2\n", "null", ""]
-    const votes = voters.map((id, i) => newTerm(2 ** 32 + i, id))
+    // The cluster file may have changed since a vote, so the candidate need not be among the voters.
+    const votes = [...voters, "stranger"].map((id, i) => newTerm(2 ** 32 + i, id))
     // A new server votes for itself in term 0 (rule 42).
     const changes = [voteFor("n1"), newTerm(1), append(...oddCommands), ...votes, append("☃𝄞".repeat(20_000))]
     crashesOf(history(changes, server("n1", { voters }))).restartEachTime()
