@@ -2,7 +2,7 @@ import type { After } from "../../lib/clean-up.ts"
 import { createQueue } from "../../lib/concurrency.ts"
 import { freePorts, LocalCluster } from "../cluster/local-cluster.ts"
 import { encodeCommand, send } from "../cluster/status.ts"
-import { Violation } from "../cluster/violation.ts"
+import { until, Violation } from "../cluster/violation.ts"
 import { hideFiles, rejoin, setMembers } from "./recipes.ts"
 
 interface Context {
@@ -63,7 +63,8 @@ export const faults = {
   }),
   /** A follower misses thousands of entries. */
   "long absence": async ({ cluster, victims, lasting }) => {
-    const leader = await cluster.leader()
+    // Not `cluster.leader`, which needs every server: another fault may just have stopped one.
+    const leader = await until("a leader", () => cluster.currentLeader())
     const away = victims.filter((id) => id !== leader)
     for (const id of away) cluster.kill(id)
     const writes = encodeCommand("SET", " odd", "1").repeat(5_000)
