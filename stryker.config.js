@@ -13,7 +13,7 @@ const lowest = {
   "05-log-replication": 83, // 85
   "06-consensus": 95, // 98
   "07-leader-election": 90, // 93
-  "10-the-system": 75, // 88 without start.ts, measured file by file
+  "10-the-system": 80, // 87, measured file by file
   "11-the-rest-of-raft": 86, // 89
 }
 
