@@ -157,7 +157,8 @@ group("10e", "The client", () => {
       const run = (once: boolean, { name, answer, mayBeDone }: (typeof failures)[number]): Promise<void> => {
         const scenario = `once: ${once}; INCR n gets ${name}, then MOVED; after that, no server is listening`
         const expected = mayBeDone ? "OutcomeUnknown" : "NotDone"
-        return withEnoughPatience(scenario, expected, async (patience) => {
+        const both = `${expected}, and NotDone for the next command, which cannot be sent`
+        return withEnoughPatience(scenario, both, async (patience) => {
           const script = withSessions(() => {
             if (commands(server).length === 1) return answer
             setImmediate(() => void server.close())
@@ -169,8 +170,9 @@ group("10e", "The client", () => {
           const outcome = await outcomeOf(it.command("INCR", "n"))
           if (commands(server).length < 2) return `${outcome} before the second attempt`
           if (outcome !== expected) return outcome
-          await rejects(it.command("GET", "n"), "NotDone", [], `${scenario}; the next command, which cannot be sent`)
-          return null
+          // If `patience` has run out just after MOVED, the client may not know yet that its connection is closed.
+          const next = await outcomeOf(it.command("GET", "n"))
+          return next === "NotDone" ? null : `${outcome}, and ${next} for the next command`
         })
       }
       const withoutSession = failures.filter(({ mayBeDone }) => !mayBeDone).map((each) => run(false, each))

@@ -34,13 +34,15 @@ afterAll(() => {
 
 const commits = (): readonly string[] => git(student.path, ["log", "--format=%H"]).split("\n")
 
-/** Returns the lines that must not leak: long lines that do not also appear in the skeletons or the command's source. */
+/** Returns the lines that must not leak: long lines, other than imports, that do not also appear in the skeletons or the command's source. */
 function linesOf(kind: "solutions" | "tests"): readonly string[] {
   const given = new Set(Object.values(skeletons).flatMap(normal))
   const linesIn = (folder: string) =>
     sourcesIn(folder).flatMap((path) => normal(readFileSync(join(root, path), "utf8")))
   for (const line of linesIn("workshop")) given.add(line)
-  return [...new Set(linesIn(kind))].filter((line) => line.length >= 30 && !given.has(line))
+  return [...new Set(linesIn(kind))].filter(
+    (line) => line.length >= 30 && !given.has(line) && !line.startsWith("import "),
+  )
 }
 
 function normal(text: string): readonly string[] {
@@ -146,7 +148,7 @@ describe("a student", () => {
     const skeleton = student.read(framing)
     student.solve("01-kv-server")
     student.write(framing, skeleton)
-    await student.prints("test 1", 0, /core done · further 18 of 38.*Project 1 is done/)
+    await student.prints("test 1", 0, /core done · further 22 of 42.*Project 1 is done/)
     await student.prints("", 0, /✔ 1 .*core done/)
   })
 

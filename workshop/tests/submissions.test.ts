@@ -233,7 +233,8 @@ test("errors in a list of submissions include the line number", () => {
   expect(list("ada\tx\n")).toThrow("list.tsv:1: no such folder")
   expect(list("ada\t.\tyesterday\n")).toThrow('invalid time "yesterday"')
   expect(list("ada\t.\nada\t/tmp\n")).toThrow("ada appears twice")
-  expect(() => findSubmissions(root)).toThrow("this is a single submission; use its parent folder")
+  const one = makeFolder({ "projects/04-the-log/index.ts": "" })
+  expect(() => findSubmissions(one)).toThrow("this is a single submission; use its parent folder")
 })
 
 test("links inside a submission are not followed", () => {
