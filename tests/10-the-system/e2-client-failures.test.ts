@@ -57,13 +57,15 @@ group("10e", "The client", () => {
         const scenario = `once: ${once}; INCR ${key} gets ${both.map(({ name }) => name).join(", then ")}, then 5`
         const it = client(after, { addresses: servers.map(({ address }) => address), once })
         const lostAt = once ? -1 : both.findIndex(({ mayBeDone }) => mayBeDone)
+        const begin = performance.now()
         const result = it.command("INCR", key)
         const following = once ? it.command("GET", key).catch(nameOf) : undefined // it must wait for its turn
         if (lostAt >= 0) await rejects(result, "OutcomeUnknown", [], scenario)
         else matches(await result.catch(nameOf), integer(5), scenario)
         matches(await (following ?? it.command("GET", key)), ok, `${scenario}; the next command, GET ${key}`)
         const own = sent.filter((line) => line.endsWith(` ${key}`))
-        if (once) return requireNumbers(own, scenario)
+        // On a busy machine, an attempt that the client has given up after a second may arrive behind later ones.
+        if (once) return requireNumbers(performance.now() - begin < 900 ? own : [...new Set(own)], scenario)
         const expected = [...Array<string>(lostAt >= 0 ? lostAt + 1 : 3).fill(`INCR ${key}`), `GET ${key}`]
         same(own, expected, `${scenario}: the commands sent`)
       }

@@ -2,6 +2,7 @@
  * Detects whether anything is pending in this process. If a server and its clients all run in this process and nothing is pending, no
  * reply will ever arrive.
  */
+import { Socket } from "node:net"
 
 /** Resources that only react to events from elsewhere, so they do not count as pending. */
 const passive = /^(TCPSocketWrap|TCPServerWrap|PipeWrap|PipeServerWrap|UDPWrap|TTYWrap|SignalWrap|MessagePort)$/
@@ -18,13 +19,24 @@ prototype.unref = function (this: NodeJS.Timeout) {
   return unref.call(this)
 }
 
+/** Between two requests on a socket, nothing is pending either, so bytes that arrive also count as a sign of life. */
+let hasReceived = false
+const push: (this: Socket, ...args: Parameters<Socket["push"]>) => boolean = Reflect.get(Socket.prototype, "push")
+Socket.prototype.push = function (this: Socket, ...args) {
+  hasReceived = true
+  return push.apply(this, args)
+}
+
 /** An interval that `isIdle` ignores. */
 export function every(milliseconds: number, tick: () => void): NodeJS.Timeout {
   return unref.call(setInterval(tick, milliseconds))
 }
 
-/** Whether there are no pending timers or I/O. */
+/** Whether there are no pending timers or I/O, and no socket has received anything since the last call. */
 export function isIdle(): boolean {
+  const wasActive = hasReceived
+  hasReceived = false
+  if (wasActive) return false
   for (const timer of unlisted) if (Reflect.get(timer, "_destroyed") === true) unlisted.delete(timer)
   return unlisted.size === 0 && process.getActiveResourcesInfo().every((name) => passive.test(name))
 }

@@ -49,9 +49,11 @@ export function setUsedTime(milliseconds: number): void {
 /** Runs our own slow work, which must not count as the project's. On Windows, loading a large package can block for many seconds. */
 export async function ourOwn<T>(work: () => Promise<T>): Promise<T> {
   notifyParent((callLimit = 120_000))
+  const pending = setInterval(() => undefined, 60_000) // under Vitest, an import waits for another process, which looks idle
   try {
     return await work()
   } finally {
+    clearInterval(pending)
     notifyParent((callLimit = null))
   }
 }
