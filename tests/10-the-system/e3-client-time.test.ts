@@ -85,8 +85,9 @@ function requireShortFirstPause(attempts: readonly Time[], scenario: string): vo
   holds(first.length === 0 || Math.min(...first) <= 75, scenario, "a first pause of about 10 ms", got)
 }
 
-/** Until the check ends, a timer of less than half a second fires at once. */
-function skipPauses(after: After): void {
+/** Until the check ends, a timer of less than half a second fires at once. @returns false in `grade`'s cage, where timers are frozen */
+function skipPauses(after: After): boolean {
+  if (Object.isFrozen(timers) || !Reflect.set(globalThis, "setTimeout", setTimeout)) return false
   const [plain, promised] = [globalThis.setTimeout, timers.setTimeout]
   const shortening = <F extends object>(start: F, i: number): F =>
     new Proxy(start, {
@@ -99,6 +100,7 @@ function skipPauses(after: After): void {
   }
   after(() => use(plain, promised))
   use(shortening(plain, 1), shortening(promised, 0))
+  return true
 }
 
 group("10e", "The client", () => {
@@ -243,24 +245,30 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.31", [33, 34], "only `patience` limits the number of attempts and redirects", async ({ after }) => {
-    skipPauses(after)
-    const run = async (what: string, once: boolean, answer: (server: ScriptedServer) => string): Promise<void> => {
-      const end = performance.now() + 300 // for a client that pauses in another way
-      const server: ScriptedServer = await startLeader(after, () =>
-        commands(server).length <= 35 && performance.now() < end ? answer(server) : ":1\r\n",
-      )
-      const it = client(after, { addresses: [server.address], once, patience: 60_000 })
-      const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(it.command("INCR", "n")))
-      const scenario = `once: ${once}; \`patience\` is a minute; INCR n gets ${what} ${commands(server).length} times (the check skips the pauses)`
-      same(outcome, "a result", scenario)
-    }
-    await Promise.all([
-      run("CLUSTERDOWN", true, () => noLeader),
-      run("UNKNOWN", true, () => "-UNKNOWN not in time\r\n"),
-      run("MOVED", false, ({ address }) => moved(address)),
-    ])
-  })
+  check(
+    "10e.31",
+    [33, 34],
+    "only `patience` limits the number of attempts and redirects",
+    { timeFactor: 4 },
+    async ({ after }) => {
+      const time = skipPauses(after) ? 300 : 7_000 // enough for 35 attempts
+      const run = async (what: string, once: boolean, answer: (server: ScriptedServer) => string): Promise<void> => {
+        const end = performance.now() + time // a client may pause in another way
+        const server: ScriptedServer = await startLeader(after, () =>
+          commands(server).length <= 35 && performance.now() < end ? answer(server) : ":1\r\n",
+        )
+        const it = client(after, { addresses: [server.address], once, patience: 60_000 })
+        const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(it.command("INCR", "n")))
+        const scenario = `once: ${once}; \`patience\` is a minute; INCR n gets ${what} ${commands(server).length} times`
+        same(outcome, "a result", scenario)
+      }
+      await Promise.all([
+        run("CLUSTERDOWN", true, () => noLeader),
+        run("UNKNOWN", true, () => "-UNKNOWN not in time\r\n"),
+        run("MOVED", false, ({ address }) => moved(address)),
+      ])
+    },
+  )
 
   check("10e.28", [34], "the default `patience` is ten seconds", async ({ after }) => {
     const [date, precise] = [Date.now, performance.now.bind(performance)]

@@ -64,6 +64,11 @@ test.each(["1", "5"])("in the cage, our project %s passes a check from each grou
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
 
+test("in the cage, where built-ins are frozen, our client passes the checks that replace clocks and timers", async () => {
+  const checks = await makeJudge().judge(parseStage("10"), ourSubmission(undefined), only("10e.28", "10e.31"))
+  expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined])
+})
+
 test("a suite that links Rafts works in the cage", async () => {
   const checks = await makeJudge().judge(parseStage("8"), ourSubmission(undefined), only("8g.1"))
   expect(checks).toMatchObject([{ id: "8g.1", failure: undefined }])
