@@ -14,6 +14,11 @@ export async function limitBundler(): Promise<void> {
   spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${4 * limits.memory * 2 ** 20}:`])
 }
 
+/** Undoes `limitBundler`, for a process that goes on to other work. The limit applies to this process too, and threads need much of it. */
+export function unlimitBundler(): void {
+  spawnSync("prlimit", [`--pid=${process.pid}`, "--data=unlimited:"])
+}
+
 /** Waits for a build. If the bundler dies, or the result is `null`, the build fails as it would for a syntax error. */
 export async function orRestart<T>(build: Promise<T | null>): Promise<T> {
   const built = await build.catch(nullIfDied)
