@@ -59,7 +59,8 @@ export const failures = [
 
 /**
  * On a busy machine, a short `patience` may run out before a scenario has reached its point. `attempt` then returns what
- * happened instead, and is repeated with twice the patience. Otherwise it returns null.
+ * happened instead, and is repeated with twice the patience. Otherwise it returns null. The check fails at 1.6 seconds, or later
+ * if this process has missed many ticks of a timer, which shows that it was held up.
  */
 export async function withEnoughPatience(
   scenario: string,
@@ -67,9 +68,13 @@ export async function withEnoughPatience(
   attempt: (patience: number) => Promise<string | null>,
 ): Promise<void> {
   for (let patience = 100; ; patience *= 2) {
-    const instead = await attempt(patience)
+    const begin = performance.now()
+    let ticked = 0
+    const timer = setInterval(() => (ticked += 50), 50).unref()
+    const instead = await attempt(patience).finally(() => clearInterval(timer))
     if (instead === null) return
-    holds(patience < 1_600, `${scenario}; \`patience\` is ${patience} ms`, expected, instead)
+    const wasHeldUp = ticked + 100 < 0.7 * (performance.now() - begin)
+    holds(patience < (wasHeldUp ? 6_400 : 1_600), `${scenario}; \`patience\` is ${patience} ms`, expected, instead)
   }
 }
 
