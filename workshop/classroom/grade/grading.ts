@@ -40,8 +40,8 @@ export async function grade(
   onProgress: (progress: GradeProgress) => void,
 ): Promise<readonly CheckInfo[]> {
   const { submissions, stages, jobs, trusted } = options
-  if (trusted.length < submissions.length) await limitBundler()
   return await withCleanUp(async (after) => {
+    if (trusted.length < submissions.length) after(await limitBundler())
     after(() => {
       if (isInterrupted()) process.stderr.write("\ninterrupted: run the same command again to continue\n")
     })

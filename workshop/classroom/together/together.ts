@@ -34,23 +34,25 @@ export async function tryTogether(
   schedules: number,
   onOutcome: (outcome: Outcome) => void,
 ): Promise<{ readonly members: readonly string[]; readonly verdict: Outcome["verdict"] }> {
-  await limitBundler()
-  const folder = makeTree("together")
-  const program = join(folder, "trial.mjs")
-  const { outputFiles } = await bundleText(reference, 'import "./workshop/classroom/together/trial.ts"', {})
-  writeFileSync(program, outputFiles[0]?.text ?? "")
-  const passed: { student: string; module: string }[] = []
-  for (const [i, submission] of submissions.entries()) {
-    const { student } = submission
-    const { module, problem } = await bundleRaft(submission, join(folder, String(i)))
-    const verdict = problem ?? (await runTrial(program, { modules: [module, null, null], schedules }))
-    onOutcome({ student, verdict })
-    if (module !== null && verdict === null) passed.push({ student, module })
-  }
-  const members = passed.slice(0, maxServers)
-  const modules = members.map(({ module }) => module)
-  const verdict = members.length < 2 ? null : await runTrial(program, { modules, schedules })
-  return { members: members.map(({ student }) => student), verdict }
+  return await withCleanUp(async (after) => {
+    after(await limitBundler())
+    const folder = makeTree("together")
+    const program = join(folder, "trial.mjs")
+    const { outputFiles } = await bundleText(reference, 'import "./workshop/classroom/together/trial.ts"', {})
+    writeFileSync(program, outputFiles[0]?.text ?? "")
+    const passed: { student: string; module: string }[] = []
+    for (const [i, submission] of submissions.entries()) {
+      const { student } = submission
+      const { module, problem } = await bundleRaft(submission, join(folder, String(i)))
+      const verdict = problem ?? (await runTrial(program, { modules: [module, null, null], schedules }))
+      onOutcome({ student, verdict })
+      if (module !== null && verdict === null) passed.push({ student, module })
+    }
+    const members = passed.slice(0, maxServers)
+    const modules = members.map(({ module }) => module)
+    const verdict = members.length < 2 ? null : await runTrial(program, { modules, schedules })
+    return { members: members.map(({ student }) => student), verdict }
+  })
 }
 
 /** Bundles a student's projects 3 to 7 as `grade` does, but fills in all unwritten functions. */

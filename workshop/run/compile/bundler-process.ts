@@ -8,15 +8,17 @@ import { between, Stopwatch } from "../time/stopwatch.ts"
 /** CPU time in milliseconds, and memory in MiB. */
 const limits = { computed: 15_000, memory: 1024 }
 
-/** A backstop for memory that grows between two samples. On Linux, the bundler inherits this limit from us. It is a soft limit, so a cage can set a higher one. */
-export async function limitBundler(): Promise<void> {
+/**
+ * A backstop for memory that grows between two samples. On Linux, the bundler inherits this limit from us. It is a soft limit, so a cage can
+ * set a higher one.
+ * @returns a function that lifts the limit. It applies to this process too, and every thread uses up a large part of it
+ */
+export async function limitBundler(): Promise<() => void> {
+  const setLimit = (bytes: number | "unlimited"): void =>
+    void spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${bytes}:`])
   await stopBundler() // the bundler may already be running
-  spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${4 * limits.memory * 2 ** 20}:`])
-}
-
-/** Undoes `limitBundler`, for a process that goes on to other work. The limit applies to this process too, and threads need much of it. */
-export function unlimitBundler(): void {
-  spawnSync("prlimit", [`--pid=${process.pid}`, "--data=unlimited:"])
+  setLimit(4 * limits.memory * 2 ** 20)
+  return () => setLimit("unlimited")
 }
 
 /** Waits for a build. If the bundler dies, or the result is `null`, the build fails as it would for a syntax error. */
