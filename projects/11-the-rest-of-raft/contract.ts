@@ -218,6 +218,7 @@ export type FullMessage =
 /** Chapter 3: remove the entries up to `index`. `data` is the state machine's state after exactly these entries. */
 export interface Compact {
   readonly type: "compact"
+  /** A natural number, like every index. */
   readonly index: Index
   readonly data: string
 }

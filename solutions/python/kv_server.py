@@ -51,10 +51,10 @@ def serve(client, stream, answer):
         talk(client, stream, answer)
     except ValueError as error:
         client.sendall(b"-ERR Protocol error: %s\r\n" % str(error).encode())
-        client.shutdown(socket.SHUT_WR)
-        client.settimeout(1)
-        while client.recv(65536):  # closing with unread bytes would reset the connection and lose the error reply
-            pass
+    client.shutdown(socket.SHUT_WR)
+    client.settimeout(1)
+    while client.recv(65536):  # closing with unread bytes would reset the connection and lose the last reply
+        pass
 
 
 def talk(client, stream, answer):

@@ -1,20 +1,9 @@
 import { once } from "node:events"
-import { createConnection, type Socket } from "node:net"
-import { awaiting, check, group, same, type After } from "#suite"
+import { createConnection } from "node:net"
+import { awaiting, check, group, same } from "#suite"
 import { project } from "./project.ts"
-import { secondHost } from "./sockets.ts"
+import { endOf, openHalves, secondHost } from "./sockets.ts"
 import { request, startServer, Wire } from "./wire.ts"
-
-/** Opens a connection whose two directions end separately. */
-function openHalves(after: After, port: number, host = "127.0.0.1"): Socket {
-  const socket = createConnection({ port, host, allowHalfOpen: true }).on("error", () => undefined)
-  after(() => socket.destroy())
-  return socket
-}
-
-/** Resolves when the server has ended its side of the connection, or has reset it. */
-const endOf = (socket: Socket): Promise<unknown> =>
-  awaiting("the server to end the connection", new Promise((resolve) => socket.on("end", resolve).on("close", resolve)))
 
 group("1d", "The server", () => {
   check(

@@ -16,6 +16,17 @@ export async function openSocket(after: After, port: number): Promise<Socket> {
   return socket.on("error", () => undefined)
 }
 
+/** Opens a connection whose two directions end separately. */
+export function openHalves(after: After, port: number, host = "127.0.0.1"): Socket {
+  const socket = createConnection({ port, host, allowHalfOpen: true }).on("error", () => undefined)
+  after(() => socket.destroy())
+  return socket
+}
+
+/** Resolves when the server has ended its side of the connection, or has reset it. */
+export const endOf = (socket: Socket): Promise<unknown> =>
+  awaiting("the server to end the connection", new Promise((resolve) => socket.on("end", resolve).on("close", resolve)))
+
 export interface Listener {
   readonly port: number
   /** All connections so far, including closed ones. */

@@ -222,6 +222,17 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         return watched
       }),
     )
+    const impatient = new WatchedEngine(after, { patience: 1 })
+    impatient.actions.push("patience is 1 ms")
+    impatient.onEvent = (event) => {
+      if (event !== "reply slow-a UNKNOWN") return
+      impatient.actions.push(event)
+      impatient.close()
+    }
+    impatient.pause() // so that both are given up in one batch
+    for (const name of ["slow-a", "slow-b"]) impatient.request(name)
+    await wait(3)
+    engines.push(impatient)
     await settle(engines)
     for (const action of ["resume", "close"] as const) {
       for (const watched of engines) watched[action]()

@@ -115,6 +115,26 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check(
+    "10d.45",
+    [32],
+    "an engine that breaks while the server is starting leaves nothing in use",
+    async ({ after }) => {
+      await startFirst(after) // if the server is not written, say so first
+      const cluster = await layOut(1)
+      const calls: string[] = []
+      const scenario = "startWith; onBroken is called right after `parts.start` has resolved"
+      // The server may fail to start, or start and then end.
+      const why = await startParts(after, cluster, "n1", { calls, breaksAtOnce: true }).then(
+        ({ server }) => awaiting("`ended`", server.ended),
+        (error: unknown) => error,
+      )
+      holds(String(why).includes("no luck"), scenario, "that error, from `ended` or from startWith", show(why))
+      same([...new Set(calls)].slice(-2), ["close the disk", "unlock"], `${scenario}: the last calls of its parts`)
+      await requireFreePorts(cluster, scenario)
+    },
+  )
+
+  check(
     "10d.40",
     [32],
     "whatever `onBroken` is given, the server closes its parts before `ended` resolves",

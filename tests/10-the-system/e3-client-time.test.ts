@@ -2,9 +2,8 @@
  * The client's pauses and deadlines. A busy machine must not make a correct client fail, so "too soon" is measured in real
  * time, which such a machine only stretches, and "too late" in ticks of a timer, which it only skips.
  */
-import { syncBuiltinESMExports } from "node:module"
-import timers, { setTimeout as wait } from "node:timers/promises"
-import { awaiting, check, countConnections, group, holds, matches, same, type After } from "#suite"
+import { setTimeout as wait } from "node:timers/promises"
+import { awaiting, check, countConnections, group, holds, hurryTimers, matches, same, type After } from "#suite"
 import type { Address, ClusterClientOptions } from "../../projects/10-the-system/contract.ts"
 import { freePort } from "../../workshop/lib/ports.ts"
 import {
@@ -83,24 +82,6 @@ function requireShortFirstPause(attempts: readonly Time[], scenario: string): vo
   const first = gapsOf(attempts.slice(0, 4), "ticked")
   const got = `pauses of at least ${first.join(", ")} ms`
   holds(first.length === 0 || Math.min(...first) <= 75, scenario, "a first pause of about 10 ms", got)
-}
-
-/** Until the check ends, a timer of less than half a second fires at once. @returns false in `grade`'s cage, where timers are frozen */
-function skipPauses(after: After): boolean {
-  if (Object.isFrozen(timers) || !Reflect.set(globalThis, "setTimeout", setTimeout)) return false
-  const [plain, promised] = [globalThis.setTimeout, timers.setTimeout]
-  const shortening = <F extends object>(start: F, i: number): F =>
-    new Proxy(start, {
-      apply: (target, self, args: unknown[]): unknown =>
-        typeof target === "function" && Reflect.apply(target, self, Number(args[i]) < 500 ? args.with(i, 0) : args),
-    })
-  const use = (...both: [typeof plain, typeof promised]): void => {
-    ;[globalThis.setTimeout, timers.setTimeout] = both
-    syncBuiltinESMExports()
-  }
-  after(() => use(plain, promised))
-  use(shortening(plain, 1), shortening(promised, 0))
-  return true
 }
 
 group("10e", "The client", () => {
@@ -251,9 +232,9 @@ group("10e", "The client", () => {
     "only `patience` limits the number of attempts and redirects",
     { timeFactor: 4 },
     async ({ after }) => {
-      const time = skipPauses(after) ? 300 : 7_000 // enough for 35 attempts
+      hurryTimers(after, 500)
       const run = async (what: string, once: boolean, answer: (server: ScriptedServer) => string): Promise<void> => {
-        const end = performance.now() + time // a client may pause in another way
+        const end = performance.now() + 300 // a client may pause in another way
         const server: ScriptedServer = await startLeader(after, () =>
           commands(server).length <= 35 && performance.now() < end ? answer(server) : ":1\r\n",
         )

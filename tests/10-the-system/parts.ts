@@ -13,6 +13,8 @@ interface Options {
   readonly fails?: "open rejects" | "start rejects" | "start throws"
   /** Whether `start` waits a while for a message to be decoded. */
   readonly isSlow?: boolean
+  /** Whether the engine calls `onBroken` as soon as the caller of `start` has got it. */
+  readonly breaksAtOnce?: boolean
 }
 
 /** Starts a server whose parts only record their calls. */
@@ -20,7 +22,7 @@ export async function startParts(
   after: After,
   cluster: Cluster,
   id: string,
-  { calls = [], fails, isSlow = false }: Options = {},
+  { calls = [], fails, isSlow = false, breaksAtOnce = false }: Options = {},
 ) {
   const breaks: ((error: unknown) => void)[] = []
   const sends: ((message: Note) => void)[] = []
@@ -57,6 +59,7 @@ export async function startParts(
           calls.push("start")
           sends.push(send)
           breaks.push(onBroken)
+          if (breaksAtOnce) process.nextTick(onBroken, new Error("no luck"))
           return engine
         })
       },

@@ -65,7 +65,14 @@ async function run(subject: Subject, ...ids: readonly string[]): Promise<Readonl
 
 test.skipIf(!hasPython)("our Python solutions pass and buggy versions fail", async () => {
   const right = solved("python")
-  for (const ids of [["1d.1"], ["2a.2", "2c.5"], ["5d.6"], ["6a.8", "6g.6"], ["10f.1", "10f.5"], ["7b.2", "7b.7"]])
+  for (const ids of [
+    ["1d.1", "1d.20"],
+    ["2a.2", "2c.5"],
+    ["5d.6"],
+    ["6a.8", "6g.6"],
+    ["10f.1", "10f.5"],
+    ["7b.2", "7b.7"],
+  ])
     expect(await run(right, ...ids)).toEqual(Object.fromEntries(ids.map((id) => [id, true])))
   const bad = solved(
     "python",

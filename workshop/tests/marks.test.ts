@@ -69,6 +69,11 @@ test("in the cage, where built-ins are frozen, our client passes the checks that
   expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined])
 })
 
+test("in the cage, a server that hangs up properly passes the checks that hurry its timers and hold its writes", async () => {
+  const checks = await makeJudge().judge(parseStage("1"), ourSubmission(undefined), only("1d.20", "1d.25", "1d.26"))
+  expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
+})
+
 test("a suite that links Rafts works in the cage", async () => {
   const checks = await makeJudge().judge(parseStage("8"), ourSubmission(undefined), only("8g.1"))
   expect(checks).toMatchObject([{ id: "8g.1", failure: undefined }])

@@ -60,7 +60,10 @@ export class Connections {
   async #drop(name: string): Promise<void> {
     const connection = this.#open.get(name)
     this.#open.delete(name)
-    await connection?.then((open) => open.close()).catch(() => undefined)
+    if (!connection) return
+    // An attempt to connect cannot be cancelled, and may take minutes to fail. If it succeeds after all, it is closed then.
+    const closed = connection.then((open) => open.close())
+    await before(Date.now() + 1_000, closed).catch(() => undefined)
   }
 }
 

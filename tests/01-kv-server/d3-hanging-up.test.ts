@@ -1,0 +1,101 @@
+/** The second between the server's last reply and the end of the connection. */
+import { subscribe, unsubscribe } from "node:diagnostics_channel"
+import { Socket } from "node:net"
+import { awaiting, check, group, holds, hurryTimers, same, show, type After } from "#suite"
+import { endOf, openHalves } from "./sockets.ts"
+import { startServer, Wire } from "./wire.ts"
+
+/** Lines after which the server ends the connection. */
+const lastLines = ["$oops", "QUIT"]
+
+/** Sends `last` and waits for the server to end its side. The client's side stays open. */
+async function provoke(after: After, port: number, last: string): Promise<Socket> {
+  const socket = openHalves(after, port)
+  socket.resume().write(`${last}\r\n`)
+  await endOf(socket)
+  return socket
+}
+
+/** Whether the server has destroyed its socket. A client can tell only by writing: the first write causes a reset, and a later one fails. */
+async function isReset(socket: Socket, other: Wire): Promise<boolean> {
+  for (let i = 0; i < 3 && !socket.destroyed; i++) {
+    socket.write("more")
+    await other.ask("PING")
+  }
+  return socket.destroyed
+}
+
+/**
+ * From now on, writes to connections that this process accepts do not finish, as if the client had stopped reading and every
+ * buffer on the way were full. @returns a function that lets them finish
+ */
+function holdWrites(after: After): () => void {
+  let release = (): void => undefined
+  const released = new Promise<void>((resolve) => (release = resolve))
+  const hold = (message: unknown): void => {
+    const socket = typeof message === "object" && message !== null && "socket" in message && message.socket
+    if (!(socket instanceof Socket)) return
+    for (const name of ["_write", "_writev"]) {
+      const write: unknown = Reflect.get(socket, name)
+      if (typeof write !== "function") continue
+      const value = (...args: unknown[]): void => void released.then(() => void Reflect.apply(write, socket, args))
+      Object.defineProperty(socket, name, { value })
+    }
+  }
+  subscribe("net.server.socket", hold)
+  after(() => unsubscribe("net.server.socket", hold))
+  return release
+}
+
+group("1d", "The server", () => {
+  check("1d.20", [30, 41], "after its last reply, the server keeps reading for a short time", async ({ after }) => {
+    const { port } = await startServer(after)
+    const other = await Wire.open(port, after)
+    const wait = hurryTimers(after, 250)
+    const listensAfter = async (last: string): Promise<void> => {
+      // On a busy machine, the second may be over before the suite has sent everything, so the suite tries three times.
+      for (let attempt = 1; ; attempt++) {
+        const socket = await provoke(after, port, last)
+        await wait(2)
+        if (!(await isReset(socket, other))) return
+        const scenario = `a client sends ${last}, and more bytes a quarter of a second after the reply (the check hurries your timers)`
+        holds(attempt < 3, scenario, "the server to discard them", "a connection reset")
+      }
+    }
+    for (const last of lastLines) await listensAfter(last)
+  })
+
+  check("1d.25", [30, 41], "about a second after its last reply, the server destroys the socket", async ({ after }) => {
+    const { port } = await startServer(after)
+    const other = await Wire.open(port, after)
+    const wait = hurryTimers(after, 3_000)
+    const open = new Map<string, Socket>()
+    for (const last of lastLines) open.set(last, await provoke(after, port, last))
+    // The longer pauses are for a server whose timers cannot be hurried. Its second may start again with each write.
+    for (const pause of [2, 20, 1_200, 2_500]) {
+      if (open.size > 0) await awaiting("the server to destroy its socket", wait(pause))
+      for (const [last, socket] of open) if (await isReset(socket, other)) open.delete(last)
+    }
+    for (const last of open.keys()) {
+      const scenario = `a client sends ${last}, reads the reply, and never closes its half of the connection`
+      holds(false, scenario, "the server to destroy its socket after about a second", "it is still open after three")
+    }
+  })
+
+  check("1d.26", [30, 41], "that second begins only when the last reply has been sent", async ({ after }) => {
+    const { port } = await startServer(after)
+    const other = await Wire.open(port, after)
+    await other.ask("PING")
+    const [wait, release] = [hurryTimers(after, 3_000), holdWrites(after)]
+    const [garbage, quit] = [await Wire.open(port, after), await Wire.open(port, after)]
+    garbage.send("$oops\r\n")
+    quit.send("ECHO bye\r\nQUIT\r\n")
+    for (let i = 0; i < 3; i++) await other.ask("PING")
+    await wait(2)
+    release()
+    const slow = "over a network that takes three seconds to accept the server's writes (the check hurries your timers)"
+    const error = await garbage.untilEnd()
+    holds(error.startsWith("-ERR Protocol error"), `garbage, ${slow}`, "the error reply", show(error))
+    same(await quit.untilEnd(), "$3\r\nbye\r\n+OK\r\n", `ECHO bye and QUIT, ${slow}: the replies`)
+  })
+})

@@ -1,0 +1,27 @@
+import { createHook } from "node:async_hooks"
+import { setTimeout as sleep } from "node:timers/promises"
+import type { After } from "../lib/clean-up.ts"
+
+/**
+ * Until the check ends, a new timer of less than `limit` milliseconds fires after one millisecond. A check can then see what
+ * happens after a second without waiting for one. Code in another process, or code that reads the clock, is not hurried.
+ *
+ * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s cage. A hook sees every timer before it starts.
+ * @returns a function that waits for the given milliseconds, in real time
+ */
+export function hurryTimers(after: After, limit: number): (milliseconds: number) => Promise<void> {
+  let isOurs = false
+  const hook = createHook({
+    init: (_id, type, _trigger, timer) => {
+      if (type !== "Timeout" || isOurs) return
+      if (Number(Reflect.get(timer, "_idleTimeout")) < limit) Reflect.set(timer, "_idleTimeout", 1)
+    },
+  }).enable()
+  after(() => hook.disable())
+  return (milliseconds) => {
+    isOurs = true
+    const waited = sleep(milliseconds)
+    isOurs = false
+    return waited
+  }
+}

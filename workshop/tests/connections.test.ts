@@ -1,0 +1,31 @@
+import { afterEach, expect, test, vi } from "vitest"
+import { Connections } from "../../projects/10-the-system/given/connections.ts"
+
+/** A machine that is switched off neither accepts nor refuses a connection. No address behaves like that on every laptop. */
+const { attempts } = vi.hoisted(() => ({ attempts: new Array<(connection: object) => void>() }))
+vi.mock("#01-kv-server", () => ({ connect: () => new Promise((resolve) => attempts.push(resolve)) }))
+
+const address = { host: "192.0.2.1", port: 8001 }
+
+afterEach(() => vi.useRealTimers())
+
+test("a command for a machine that does not respond is not sent, even if the connection is made later", async () => {
+  vi.useFakeTimers()
+  const sent = new Connections().send(address, ["INCR", "n"], Date.now() + 500)
+  await vi.advanceTimersByTimeAsync(500)
+  expect(await sent).toMatchObject({ type: "not-sent", why: expect.stringContaining("192.0.2.1:8001") as unknown })
+  const late = { command: vi.fn(), close: vi.fn() }
+  attempts.at(-1)?.(late)
+  await vi.runAllTimersAsync()
+  expect([late.command.mock.calls.length, late.close.mock.calls.length]).toEqual([0, 1])
+})
+
+test("`close` does not wait for a machine that does not respond", async () => {
+  vi.useFakeTimers()
+  const connections = new Connections()
+  void connections.send(address, ["INCR", "n"], Date.now() + 60_000)
+  const closed = vi.fn()
+  void connections.close().then(closed)
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect(closed).toHaveBeenCalled()
+})
