@@ -13,9 +13,9 @@ export function compose<S extends object, E>(...features: readonly AnyFeature<S,
   const guards = named(features, ({ guards }) => guards)
   const rules = named(features, ({ rules }) => rules)
   const handlers = new Map<string, Named<Handler<S, E>>[]>()
-  for (const [name, handler] of named(features, ({ handlers }) => handlers)) {
-    const type = name.slice(name.indexOf(".") + 1)
-    handlers.set(type, [...(handlers.get(type) ?? []), [name, handler]])
+  for (const handler of named(features, ({ handlers }) => handlers)) {
+    const type = handler.name.slice(handler.name.indexOf(".") + 1)
+    handlers.set(type, [...(handlers.get(type) ?? []), handler])
   }
 
   return (before, event) => {
@@ -32,15 +32,15 @@ export function compose<S extends object, E>(...features: readonly AnyFeature<S,
     }
 
     let stopped = false
-    for (const [name, guard] of guards) {
+    for (const { name, part: guard } of guards) {
       const verdict = guard(state, event)
       act(name, verdict)
       if ((stopped = verdict?.stop === true)) break
     }
-    if (!stopped) for (const [name, handle] of handlers.get(event.type) ?? []) act(name, handle(state, event))
+    if (!stopped) for (const { name, part: handle } of handlers.get(event.type) ?? []) act(name, handle(state, event))
     for (let rounds = 1, acted = true; acted; rounds++) {
       acted = false
-      for (const [name, rule] of rules) acted = act(name, rule(state)) || acted
+      for (const { name, part: rule } of rules) acted = act(name, rule(state)) || acted
       if (rounds > manyRounds) throw new Error(endless(because))
     }
     return { state, effects, because }
@@ -62,7 +62,11 @@ interface AnyFeature<S, E> {
   readonly rules?: Readonly<Record<string, (state: S) => Change<S, E> | undefined>>
 }
 
-type Named<T> = readonly [name: string, part: T]
+/** Not a pair: taking an array apart creates an iterator, which is slow until Node has optimized the code. */
+interface Named<T> {
+  readonly name: string
+  readonly part: T
+}
 
 /** Returns all parts of one kind, in feature order, each with the name that appears in `because`. */
 function named<F extends { readonly name: string }, T>(
@@ -70,7 +74,7 @@ function named<F extends { readonly name: string }, T>(
   parts: (feature: F) => Readonly<Record<string, T>> | undefined,
 ): readonly Named<T>[] {
   return features.flatMap((feature) =>
-    Object.entries(parts(feature) ?? {}).map(([name, part]): Named<T> => [`${feature.name}.${name}`, part]),
+    Object.entries(parts(feature) ?? {}).map(([name, part]): Named<T> => ({ name: `${feature.name}.${name}`, part })),
   )
 }
 

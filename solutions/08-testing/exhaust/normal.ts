@@ -11,8 +11,9 @@ export function normal(value: unknown, names: ReadonlyMap<string, string>): unkn
     const isSet = value.every((each) => typeof each === "string" && names.has(each))
     return isSet ? list.toSorted() : list
   }
-  const entries = Object.entries(value).map(
-    ([key, each]: [string, unknown]) => [names.get(key) ?? key, normal(each, names)] as const,
-  )
-  return Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)))
+  const keys = Object.keys(value).map((old) => ({ old, now: names.get(old) ?? old }))
+  const sorted: Record<string, unknown> = {}
+  for (const { old, now } of keys.sort((a, b) => (a.now < b.now ? -1 : 1)))
+    sorted[now] = normal(Reflect.get(value, old), names)
+  return sorted
 }
