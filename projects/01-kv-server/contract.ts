@@ -30,7 +30,7 @@ export interface DecoderLimits {
   readonly maxLineBytes: number
   /** Maximum length of a bulk string. Default 16,777,216. */
   readonly maxBulkBytes: number
-  /** Maximum number of items in an array. Default 65,536. */
+  /** Maximum number of items in an array; it need not apply to an inline command. Default 65,536. */
   readonly maxItems: number
   /** How deeply arrays may be nested; 1 means no nesting. Default 8. */
   readonly maxDepth: number

@@ -41,6 +41,7 @@ export const snapshots: Part<SnapshotEvent> = {
     InstallSnapshot: (node, message) => (node.role === "leader" ? undefined : receive(node, message)),
 
     InstallSnapshotResponse: (node, answer) => {
+      if (!Object.hasOwn(node.nextIndex, answer.from)) return undefined // it has been removed since
       const installing = node.installing[answer.from]
       if (!isUnderWay(node, installing, answer.lastIncludedIndex)) return undefined
       if (answer.installed) return installed(node, answer.from, answer.lastIncludedIndex)

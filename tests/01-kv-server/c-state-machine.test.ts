@@ -1,4 +1,4 @@
-import { check, forSeeds, group, matches, same, show } from "#suite"
+import { check, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { machineRow, machineRows } from "./machine-rows.ts"
@@ -68,6 +68,7 @@ group("1c", "The state machine", () => {
     1c.19 [18] KEYS * lists all keys, sorted
       KEYS * = [] | SET b 1 | SET a 1 | INCR c | SET b 2 | KEYS * = [a b c] | DEL b | KEYS * = [a c]
       SET 9 x | SET 10 x | KEYS * = [10 9]
+      SET *a x | SET ? x | KEYS * = [*a ?]
   `)
 
   check("1c.20", [19], "INCR and INCRBY refuse a value that is not a whole number", () => {
@@ -154,6 +155,14 @@ group("1c", "The state machine", () => {
     const exact = { GET: 1, SET: 2, INCR: 1, INCRBY: 2, CAS: 3, KEYS: 1, ECHO: 1 }
     const wrong = Object.entries(exact).flatMap(([name, n]) => [n - 1, n + 1].map((count) => name + " x".repeat(count)))
     for (const line of [...wrong, "DEL", "EXISTS", "PING x x"]) row(`${line} = ERR wrong number of arguments`)
+  })
+
+  check("1c.24", [23], "an error that quotes a command's name is a byte string, so that it can be sent", () => {
+    const name = "\u00b5\u00ff"
+    const { result } = project.apply(project.emptyState, { name, args: [] })
+    const isBytes = result.type === "error" && Buffer.from(result.value, "latin1").toString("latin1") === result.value
+    const scenario = `the unknown command ${show(name)} (\`toUpperCase\` turns both bytes into characters above U+00FF)`
+    holds(isBytes, scenario, "an error with no character above U+00FF", show(result))
   })
 
   rows(`

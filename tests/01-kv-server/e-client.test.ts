@@ -92,7 +92,7 @@ group("1e", "The client", () => {
     same(second.connections(), 1, "B, C, D concurrently, after the server was restarted: new connections")
   })
 
-  check("1e.8", [38], "a command rejects with NotConnected when no server is listening", async ({ after }) => {
+  check("1e.8", [38, 39], "a command rejects with NotConnected when no server is listening", async ({ after }) => {
     const server = await fakeServer(after, (socket) => socket.write("+OK\r\n"))
     const client = await connect(server.port, after)
     await client.command("A")
@@ -100,8 +100,13 @@ group("1e", "The client", () => {
     await turns() // wait until the client detects that the connection is lost
     await rejects(client.command("B"), "NotConnected", [], "A; the server stops; B")
     await rejects(client.command("C"), "NotConnected", [], "A; the server stops; B; C")
-    await fakeServer(after, (socket) => socket.write("+back\r\n"), server.port)
+    const back = await fakeServer(after, (socket) => socket.write("+back\r\n"), server.port)
     matches(await client.command("D"), simple("back"), "A; the server stops; B; C; the server is restarted; D")
+    await back.close()
+    await turns()
+    await rejects(client.command("E"), "NotConnected", [], "the server stops for the second time; E")
+    const closed = await client.close().then(() => "it resolves", String)
+    same(closed, "it resolves", "a command has failed to reconnect; close")
   })
 
   check("1e.9", [39], "`connect` rejects with NotConnected when no server is listening", async ({ after }) => {
@@ -194,12 +199,19 @@ group("1e", "The client", () => {
     },
   )
 
-  check("1e.17", [35, 39], "the client connects to the given host", async ({ after }) => {
+  check("1e.17", [35, 38, 39], "the client connects and reconnects to the given host", async ({ after }) => {
     const host = await secondHost()
-    const { port } = await listen(after, 0, (socket) => socket.on("data", () => socket.write("+OK\r\n")), host)
+    const { port } = await listen(
+      after,
+      0,
+      (socket) => socket.on("data", (data) => (data.includes("B") ? socket.destroy() : socket.write("+OK\r\n"))),
+      host,
+    )
     const client = await project.connect({ port, host })
     after(() => client.close())
     matches(await client.command("A"), ok, `A, to a server at ${host}`)
+    await rejects(client.command("B"), "ConnectionLost", [], "A; B; the server disconnects")
+    matches(await client.command("C").catch(String), ok, `A, to a server at ${host}; B; the server disconnects; C`)
   })
 })
 

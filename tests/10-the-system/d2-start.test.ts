@@ -199,9 +199,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const isRight = numbers.every((each) => /^:\d/.test(each)) && numbers[0] === numbers[1] && numbers[0] !== numbers[2]
     holds(isRight, scenario, "the same number twice, then another", show(numbers))
     same(
-      await a.ask("RAFT", "greet", "You", "all"),
-      `$17\r\n${Buffer.from("hello You,all ☃").toString("latin1")}\r\n`,
-      "RAFT greet You all, from `parts.commands`, which returns `hello You,all ☃`",
+      await a.ask("RAFT", "greet", "You", Buffer.from("Zoë").toString("latin1")),
+      `$18\r\n${Buffer.from("hello You,Zoë ☃").toString("latin1")}\r\n`,
+      "RAFT greet You Zoë, in UTF-8; `greet`, from `parts.commands`, returns `hello You,Zoë ☃`",
     )
     same(await a.ask("RAFT", "quiet"), "$0\r\n\r\n", "RAFT quiet, from `parts.commands`, which returns an empty text")
     for (const name of ["PINGS", "RAFTS"]) begins(await a.ask(name), ":", `${name}, which is for \`parts.ask\``)

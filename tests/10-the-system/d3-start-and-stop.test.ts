@@ -71,11 +71,15 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const unknown = "startWith with the id n7, which is not in the cluster"
     await rejects(startParts(after, cluster, "n7", { calls: seen }), "Error", ["n7"], unknown)
     same(seen.includes("open") && !seen.includes("unlock"), false, `${unknown}: whether the disk is left locked`)
-    for (const fails of ["open rejects", "start rejects", "start throws"] as const) {
+    for (const [fails, expected] of [
+      ["open rejects", []],
+      ["start rejects", ["open", "close the disk", "unlock"]],
+      ["start throws", ["open", "close the disk", "unlock"]],
+      ["commands throws", ["open", "start", "close the engine", "close the disk", "unlock"]],
+    ] as const) {
       const calls: string[] = []
       const scenario = `startWith, when \`parts.${fails.replace(" ", "` ")} (the message is "no luck")`
       await rejects(startParts(after, cluster, "n1", { calls, fails }), "Error", ["no luck"], scenario)
-      const expected = fails === "open rejects" ? [] : ["open", "close the disk", "unlock"]
       same([...new Set(calls)], expected, `${scenario}: the calls of its parts`)
       await requireFreePorts(cluster, scenario)
     }
@@ -133,6 +137,16 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await requireFreePorts(cluster, scenario)
     },
   )
+
+  check("10d.46", [32], "a server ends, and releases its lock, even if closing its disk throws", async ({ after }) => {
+    await startFirst(after) // if the server is not written, say so first
+    const { server, calls } = await startParts(after, await layOut(1), "n1", { fails: "close throws" })
+    const scenario = 'startWith; the server is closed, and the disk\'s `close` throws (the message is "no luck")'
+    await server.close().catch(() => undefined) // it may report the error too
+    same(calls.at(-1), "unlock", `${scenario}: the last call of its parts`)
+    const ended = await awaiting("`ended`", server.ended)
+    holds(String(ended).includes("no luck"), `${scenario}: the result of \`ended\``, "that error", show(ended))
+  })
 
   check(
     "10d.40",

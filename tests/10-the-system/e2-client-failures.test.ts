@@ -229,6 +229,28 @@ group("10e", "The client", () => {
   )
 
   check(
+    "10e.33",
+    [38],
+    "an evicted session is not used again, even if no new one can be opened at first",
+    mayRepeat,
+    async ({ after }) => {
+      const scenario = "INCR a gets NOSESSION; SESSION OPEN gets CLUSTERDOWN until INCR b has failed; INCR c"
+      await withEnoughPatience(scenario, "INCR c to be sent in a new session", async (patience) => {
+        const leading = withSessions((words) => (words[2] === "7" ? "-NOSESSION forgotten\r\n" : ":1\r\n"))
+        let isDown = false
+        const server = await ScriptedServer.start(after, (words) => (isDown ? noLeader : leading(words)))
+        const it = client(after, { addresses: [server.address], patience })
+        await outcomeOf(it.command("INCR", "a"))
+        isDown = true
+        await outcomeOf(it.command("INCR", "b"))
+        isDown = false
+        const outcome = await outcomeOf(it.command("INCR", "c"))
+        return outcome === "a result" ? null : `${outcome}, after ${commands(server).join("; ")}`
+      })
+    },
+  )
+
+  check(
     "10e.24",
     [39],
     "any other reply is the result, even if it looks like one that means more",

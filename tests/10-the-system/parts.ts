@@ -10,7 +10,7 @@ interface Options {
   /** Receives the calls of the parts. */
   readonly calls?: string[]
   /** The part that fails, with the message `no luck`. */
-  readonly fails?: "open rejects" | "start rejects" | "start throws"
+  readonly fails?: "open rejects" | "start rejects" | "start throws" | "commands throws" | "close throws"
   /** Whether `start` waits a while for a message to be decoded. */
   readonly isSlow?: boolean
   /** Whether the engine calls `onBroken` as soon as the caller of `start` has got it. */
@@ -35,7 +35,12 @@ export async function startParts(
     resume: nothing,
     close: () => void calls.push("close the engine"),
   }
-  const disk = { close: () => void calls.push("close the disk") }
+  const disk = {
+    close: () => {
+      calls.push("close the disk")
+      if (fails === "close throws") throw new Error("no luck")
+    },
+  }
   const started = await project.startWith<Note, typeof disk, typeof engine>(
     { cluster, id, data: folder(after) },
     {
@@ -66,10 +71,13 @@ export async function startParts(
       receive: (to, { type, from }) =>
         void calls.push(to === engine ? `receive ${type} from ${from}` : "receive without the engine"),
       ask: (_engine, _command, answer, connection) => answer({ type: "integer", value: String(connection) }),
-      commands: () => ({
-        quiet: { usage: "quiet", help: "says nothing", run: () => "" },
-        greet: { usage: "greet <names>", help: "greets", run: (names) => `hello ${names.join()} ☃` },
-      }),
+      commands: () => {
+        if (fails === "commands throws") throw new Error("no luck")
+        return {
+          quiet: { usage: "quiet", help: "says nothing", run: () => "" },
+          greet: { usage: "greet <names>", help: "greets", run: (names) => `hello ${names.join()} ☃` },
+        }
+      },
       maxCommandBytes: 30_000,
     },
   )

@@ -167,6 +167,10 @@ group("11c", "Catching up from a snapshot", () => {
         | 3x propose then 3x beat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
         | changeMembership n1 n2 n3                                                            |
         | 3x heartbeatTimeout                                                                  | offset n4 none
+      leads 4, voters n1 n2 n3, snapshotLength 70000
+        | 3x propose then 3x beat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
+        | changeMembership n1 n2 n3                                                            |
+        | received 1000, from n4                                                               | offset n4 none
   `)
 
   check("11c.41", [12, 13, 17], "a multi-part snapshot arrives, even if every other message is lost", () => {

@@ -182,7 +182,7 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
     return undefined
   }
   if (!needs(after, peer)) {
-    if (position === undefined || !(peer in before.nextIndex || isReply)) {
+    if (position === undefined || !(peer in before.nextIndex)) {
       if (!needs(before, peer)) expect([], "it does not need the snapshot (rule 12)")
     }
     return position === undefined ? undefined : "open"

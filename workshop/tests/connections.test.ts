@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest"
 import { Connections } from "../../projects/10-the-system/given/connections.ts"
+import { encode } from "../../solutions/01-kv-server/resp.ts"
 
 /** A machine that is switched off neither accepts nor refuses a connection. No address behaves like that on every laptop. */
 const { attempts } = vi.hoisted(() => ({ attempts: new Array<(connection: object) => void>() }))
@@ -28,4 +29,13 @@ test("`close` does not wait for a machine that does not respond", async () => {
   void connections.close().then(closed)
   await vi.advanceTimersByTimeAsync(1_000)
   expect(closed).toHaveBeenCalled()
+})
+
+test("a command that cannot be encoded gets an error reply, so that a client does not retry it", async () => {
+  const sent = new Connections().send(address, ["SET", "k", "€"], Date.now() + 60_000)
+  attempts.at(-1)?.({ command: (...words: string[]) => encode({ type: "bulk", value: words.join(" ") }) })
+  expect(await sent).toEqual({
+    type: "reply",
+    reply: { type: "error", value: expect.stringMatching(/^ERR .*€/) as unknown },
+  })
 })

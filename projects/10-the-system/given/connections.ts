@@ -2,11 +2,12 @@
 import { connect } from "#01-kv-server"
 import type { Address } from "../../03-planning/contract.ts"
 import type { RespValue } from "../contract.ts"
+import { error as errorReply } from "./error-reply.ts"
 
 type Connection = Awaited<ReturnType<typeof connect>>
 
 export type Sent =
-  /** The server replied, perhaps with an error such as `MOVED`. */
+  /** The server replied, perhaps with an error such as `MOVED`. A command that cannot be encoded also gets an error reply. */
   | { readonly type: "reply"; readonly reply: RespValue }
   /** No server is listening at the address, or `close` has been called. Nothing was sent. */
   | { readonly type: "not-sent"; readonly why: string }
@@ -44,6 +45,9 @@ export class Connections {
       isConnected = true
       return { type: "reply", reply: await before(until, open.command(...words)) }
     } catch (error) {
+      // A word is not a byte string (project 1, rule 3). No server would be sent it, so there is no point in trying another.
+      if (isConnected && error instanceof RangeError)
+        return { type: "reply", reply: errorReply(`ERR ${error.message}`) }
       void this.#drop(name) // a late reply must not be taken for the next command's
       const why = `${name}: ${error instanceof Error ? error.message : String(error)}`
       const isSent = isConnected && !(error instanceof Error && error.name === "NotConnected")
