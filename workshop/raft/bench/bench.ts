@@ -4,12 +4,13 @@
  */
 import { measureLab } from "./lab-speed.ts"
 import { measureSearch } from "./search-speed.ts"
-import { measureServers } from "./server-speed.ts"
+import { measureServers, measureSnapshots } from "./server-speed.ts"
 
 const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
   search: measureSearch,
   lab: measureLab,
   servers: measureServers,
+  snapshots: measureSnapshots,
 }
 
 const names = process.argv.slice(2)
