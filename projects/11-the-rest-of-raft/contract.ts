@@ -324,7 +324,7 @@ export interface FullReplica<C> {
   readonly checkpoint: { readonly index: Index; readonly machine: MachineState }
   /** How many `heartbeatTimeout`s there have been. This is the replica's only clock. */
   readonly beats: number
-  /** On leaders: the value of `beats` when the last message from each server arrived. */
+  /** On leaders: the value of `beats` when the last reply from each server arrived. */
   readonly heardAt: Readonly<Record<ServerId, number>>
   /** An operator's order that waits for servers to respond. */
   readonly order: PendingOrder<C> | null

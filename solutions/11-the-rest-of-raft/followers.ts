@@ -15,6 +15,8 @@ export function notice<C>(replica: FullReplica<C>, event: FullEvent): FullReplic
   const { node, beats, heardAt } = replica
   if (event.type === "heartbeatTimeout") return { ...replica, beats: beats + 1 }
   if (!isMessage(event) || node.role !== "leader") return replica
+  // A server that can send but not receive keeps asking for votes, so only a reply shows that it hears the leader.
+  if (!event.type.endsWith("Response")) return replica
   const heard = heardAt[event.from] === beats ? replica : { ...replica, heardAt: { ...heardAt, [event.from]: beats } }
   const isRefusal = event.type === "AppendEntriesResponse" && !event.success && event.term === node.currentTerm
   if (!isRefusal || !Object.hasOwn(node.matchIndex, event.from)) return heard
@@ -22,7 +24,7 @@ export function notice<C>(replica: FullReplica<C>, event: FullEvent): FullReplic
   return { ...heard, node: { ...node, matchIndex: { ...node.matchIndex, [event.from]: 0 } } }
 }
 
-/** Whether a message from `server` has arrived since the heartbeat with the number `beat`. */
+/** Whether a reply from `server` has arrived since the heartbeat with the number `beat`. */
 export function isHeardSince<C>({ heardAt }: FullReplica<C>, server: ServerId, beat: number): boolean {
   return (heardAt[server] ?? Number.NEGATIVE_INFINITY) >= beat
 }

@@ -88,6 +88,11 @@ group("11h", "An operator's orders", () => {
     n1.beats(12, "n2").replies("ERR").hasTold()
   })
 
+  check("11h.86", [67], "a server that only sends requests does not count as responding", () => {
+    for (const request of ["PreVote, from n3, term 2", "RequestVote, from n3, term 1"])
+      new Leader().order("members n1 n3").gets(12, "heartbeatTimeout", "success all, from n2", request).replies("ERR")
+  })
+
   check("11h.66", [67], "an order is refused if Raft would decline it by the time it can be carried out", () => {
     for (const line of ["members", "members n2 n2"])
       new Leader().order(line).beats(12, "n2 n3").replies("ERR").hasTold()

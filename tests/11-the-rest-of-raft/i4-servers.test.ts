@@ -4,6 +4,7 @@ import { createConnection } from "node:net"
 import { join } from "node:path"
 import { awaiting, check, group, holds, same, rejects, show, type After } from "#suite"
 import { fullCodec } from "../../projects/11-the-rest-of-raft/given/codec.ts"
+import { logEndName } from "../../projects/11-the-rest-of-raft/given/log-end.ts"
 import type { FullServerOptions } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { askStatus, type Status } from "../../workshop/raft/cluster/status.ts"
 import { frame } from "../03-planning/wire.ts"
@@ -139,6 +140,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const sizes = new Map(files.list().map((name) => [name, files.read(name).length]))
     await set("2")
     await cluster.stop("n1")
+    rmSync(join(cluster.data, "n1", logEndName)) // as if it had crashed
     for (const [name, size] of sizes)
       if (files.list().includes(name) && files.read(name).length > size + 3) files.truncate(name, size + 3)
     await cluster.start("n1")

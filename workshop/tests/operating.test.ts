@@ -12,9 +12,10 @@ import { createConnection } from "node:net"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { adviceFor } from "../../projects/11-the-rest-of-raft/given/advice.ts"
+import { isFree } from "../lib/ports.ts"
 import { makeTree } from "../lib/trees.ts"
 import { LocalCluster } from "../raft/cluster/local-cluster.ts"
-import { pipeline } from "../raft/cluster/status.ts"
+import { pipeline, send } from "../raft/cluster/status.ts"
 import { until } from "../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, restore, setMembers, stop } from "../raft/soak/recipes.ts"
 import {
@@ -60,11 +61,18 @@ test(
     for (const id of ["n2", "n1"]) await stop(cluster, id)
     cluster.start("n3")
     const [folder, advice] = [pathIn(cluster, "n1"), adviceFor("n1")]
+    const wal = readFileSync(join(folder, "wal"))
     damage(join(folder, "wal"), "acknowledged") // the last write
+    expect(await refusal(cluster, "n1")).toContain(`${folder} has lost the end of its log`)
+    writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, wal.length - 512)) // a bad sector
+    expect(await refusal(cluster, "n1")).toContain(advice)
+    writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, 200, 210))
     expect(await refusal(cluster, "n1")).toMatch(/n1.wal is damaged at byte \d+/)
     expect(await refusal(cluster, "n1", "--new")).toContain(advice)
     writeFileSync(join(folder, ".identity"), "{")
     expect(await refusal(cluster, "n1")).toContain(`${join(folder, ".identity")} is damaged. ${advice}`)
+    rmSync(join(folder, ".identity")) // `cp n1/* elsewhere` leaves it behind
+    expect(await refusal(cluster, "n1")).toContain("move its hidden files too")
     hideFiles(cluster, "n1")
     mkdirSync(join(folder, "lost+found"), { recursive: true })
     expect(await refusal(cluster, "n1")).toContain(advice)
@@ -109,15 +117,36 @@ test("backup and restore: every write is there, and no session's name is given o
   rmSync(pathIn(cluster, "n3"), { recursive: true })
   expect(await refusal(cluster, "n3", "--restore", file)).toContain("n1 is still running")
   renameSync(pathIn(cluster, "away-n3", "n3"), pathIn(cluster, "n3"))
-  cluster.start("n3")
-  expect(await waitForLine(cluster, "n3", "restored from a backup")).toContain(adviceFor("n3"))
+  expect(await refusal(cluster, "n3")).toContain(`restored from a backup. ${adviceFor("n3")}`)
+  hideFiles(cluster, "n3")
+  expect(await refusal(cluster, "n3", "--new")).toContain(`restored from a backup. ${adviceFor("n3")}`)
 
   // Upgrading: all servers stop and start again.
   for (const id of cluster.ids) await stop(cluster, id)
+  expect(await refusal(cluster, "n1", "--restore", pathIn(cluster, "n2"))).toContain(pathIn(cluster, "n2"))
   damage(file, "acknowledged")
   expect(await refusal(cluster, "n1", "--restore", file)).toContain(`${file} is damaged`)
   for (const id of ["n1", "n2"]) cluster.start(id)
   await expectAllWrites(cluster)
+})
+
+test("a joining server does not vote, even for a server that never knew its old folder", long, async () => {
+  const cluster = await LocalCluster.open(afterTest, await programOf(11), makeTree("operator-data"), { canBeCut: true })
+  for (const id of ["n1", "n2"]) cluster.start(id)
+  await write(cluster)
+  for (const id of ["n1", "n2"]) await stop(cluster, id)
+  hideFiles(cluster, "n1")
+  let asked = 0
+  cluster.connection("n3", "n1").onData = (bytes) => (asked += Number(bytes.includes("PreVote")))
+  cluster.start("n1", ["--join"])
+  await cluster.ready("n1")
+  cluster.start("n3") // its first start, so it is new
+  await until("n3 to ask n1 five times, or to lead", async () => asked >= 5 || (await cluster.currentLeader()))
+  await stop(cluster, "n1")
+  expect(await refusal(cluster, "n1", "--backup", pathIn(cluster, "empty.backup"))).toContain("has no entries")
+  cluster.start("n2")
+  await expectAllWrites(cluster)
+  expect(asked).toBeGreaterThanOrEqual(5)
 })
 
 test("a server that loses its folder while it is joining gets the log again", long, async () => {
@@ -148,7 +177,8 @@ test.for([
   cpSync(file, pathIn(cluster, "old"))
   await write(cluster)
   await catchUp(cluster, id)
-  await stop(cluster, id)
+  cluster.kill(id)
+  await until(`${id} to be gone`, () => isFree(cluster.port(id)).then((free) => free || null))
   cpSync(pathIn(cluster, "old"), file)
   appendFileSync(file, "torn")
   cluster.start(id)
@@ -180,6 +210,17 @@ test.for([10, 11] as const)("project %i: followers reply to PING and ECHO themse
   for (const id of cluster.ids)
     expect(await pipeline(cluster.port(id), [["PING"], ["ECHO", "hi"]])).toEqual(["+PONG\r\n", "$2\r\nhi\r\n"])
 })
+
+test.for([10, 11] as const)(
+  "project %i: HELLO and RESET do not change the replies to earlier commands",
+  long,
+  async (project) => {
+    const cluster = await startCluster(project, 1)
+    await write(cluster)
+    const replies = await send(cluster.port("n1"), "GET none\r\nHELLO 3\r\nGET none\r\nRESET\r\nQUIT\r\n")
+    expect(replies).toMatch(/^\$-1\r\n%[^]*\n_\r\n\+RESET\r\n\+OK\r\n$/)
+  },
+)
 
 test("with a secret, recorded packets are refused, also after their sender has restarted", long, async () => {
   const secret = join(makeTree("operator-secret"), "secret")

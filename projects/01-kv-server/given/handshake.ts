@@ -74,7 +74,12 @@ export class Handshake {
 
   /** Encodes a reply in the protocol version that this client has chosen. */
   encode(reply: RespValue): Uint8Array {
-    return this.#protocol === 3 && reply.type === "null" ? Buffer.from("_\r\n") : encode(reply)
+    return this.encoder(reply)
+  }
+
+  /** The same, for a reply that is not ready yet (project 10). By then, a later command may have chosen another version. */
+  get encoder(): (reply: RespValue) => Uint8Array {
+    return this.#protocol === 3 ? encodeAs3 : encode
   }
 
   /** Clients send a whole transaction without waiting for replies, so refuse every command in it rather than execute them individually. */
@@ -116,6 +121,8 @@ export class Handshake {
       .join("")
   }
 }
+
+const encodeAs3 = (reply: RespValue): Uint8Array => (reply.type === "null" ? Buffer.from("_\r\n") : encode(reply))
 
 /** The Redis version that these commands and replies correspond to. Clients use it to decide what to send. */
 const redisVersion = "7.0.0"

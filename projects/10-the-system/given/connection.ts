@@ -47,6 +47,7 @@ const isQuick = (command: Command): boolean =>
 /** A command's place in the queue. Replies are sent in command order, regardless of which is ready first. */
 interface Place {
   reply: RespValue | Uint8Array | null
+  readonly encode: Handshake["encoder"]
 }
 
 /** A connection to one client. */
@@ -146,7 +147,7 @@ export class Connection {
 
   /** Sends an error after all outstanding replies, then closes the connection. */
   #hangUp(why: string): void {
-    this.#line.push({ reply: error(why) })
+    this.#line.push({ reply: error(why), encode: this.#handshake.encoder })
     this.#isEnded = true
     this.#forget()
     this.#flushSoon()
@@ -184,7 +185,7 @@ export class Connection {
     if (value.type === "array" && value.items.length === 0) return true // Redis also ignores empty commands
     const command = toCommand(value)
     const bytes = command ? sizeOf(command) : 0
-    const place: Place = { reply: command && this.#handshake.answer(command) }
+    const place: Place = { reply: command && this.#handshake.answer(command), encode: this.#handshake.encoder }
     if (this.#handshake.isOver) {
       this.#isEnded = true
       this.#forget()
@@ -240,9 +241,9 @@ export class Connection {
   #piece(): Uint8Array {
     const piece: Uint8Array[] = []
     let bytes = 0
-    for (const { reply } of this.#line) {
+    for (const { reply, encode } of this.#line) {
       if (!reply || bytes >= pieceBytes) break
-      const encoded = reply instanceof Uint8Array ? reply : this.#handshake.encode(reply)
+      const encoded = reply instanceof Uint8Array ? reply : encode(reply)
       bytes += encoded.length
       piece.push(encoded)
     }

@@ -22,3 +22,13 @@ export function makeFolder(path: string): void {
   if (first === undefined) return
   for (let made = whole; made.length >= first.length; made = dirname(made)) syncFolder(dirname(made))
 }
+
+/** Given. Node names the file only if opening it fails. This adds it to errors from reading, writing and syncing too. */
+export function naming<T>(path: string, work: () => T): T {
+  try {
+    return work()
+  } catch (error) {
+    if (error instanceof Error && "syscall" in error && !("path" in error)) error.message += ` '${path}'`
+    throw error
+  }
+}

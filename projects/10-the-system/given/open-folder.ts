@@ -13,7 +13,7 @@ import {
 } from "node:fs"
 import { join } from "node:path"
 import type { Folder } from "../contract.ts"
-import { makeFolder, syncFolder } from "./folders.ts"
+import { makeFolder, naming, syncFolder } from "./folders.ts"
 import { isLock } from "./lock.ts"
 
 export interface Listeners {
@@ -46,7 +46,9 @@ export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Fo
   }
   const append = (name: string, bytes: Uint8Array): void => {
     const handle = handleOf(name)
-    for (let at = 0; at < bytes.length;) at += writeSync(handle, bytes, at)
+    naming(join(path, name), () => {
+      for (let at = 0; at < bytes.length;) at += writeSync(handle, bytes, at)
+    })
   }
   const truncate = (name: string, length: number): void => {
     handleOf(name) // creates the file
@@ -57,7 +59,7 @@ export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Fo
       readdirSync(path, { withFileTypes: true })
         .filter((entry) => !entry.isDirectory() && !isLock(entry.name))
         .map(({ name }) => name),
-    read: (name) => readFileSync(join(path, name)),
+    read: (name) => naming(join(path, name), () => readFileSync(join(path, name))),
     write: (name, bytes) => {
       truncate(name, 0)
       append(name, bytes)
@@ -83,7 +85,9 @@ export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Fo
       rmSync(join(path, name), { force: true })
     },
     sync: (name) => {
-      fdatasyncSync(handleOf(name))
+      naming(join(path, name), () => {
+        fdatasyncSync(handleOf(name))
+      })
       onSync?.()
     },
     syncFolder: () => {

@@ -1,13 +1,11 @@
-import { lastIndex } from "#04-the-log"
+import { lastIndex, lastTerm } from "#04-the-log"
 import { createHash } from "node:crypto"
 import { once } from "node:events"
-import { existsSync, readFileSync } from "node:fs"
+import { existsSync } from "node:fs"
 import { connect } from "node:net"
-import { dirname } from "node:path"
 import type { Address, ServerOptions } from "../../10-the-system/contract.ts"
-import { syncFolder } from "../../10-the-system/given/folders.ts"
 import type { ServerCode } from "../contract.ts"
-import { writeSynced } from "./identity.ts"
+import { readText, replaceText } from "./files.ts"
 import { limits, read, write } from "./machine.ts"
 import { firstSaved, startNode } from "./node.ts"
 import { openOwnDisk, type Beginning } from "./own-disk.ts"
@@ -21,7 +19,7 @@ const heading = (data: string): string => `raft backup ${createHash("sha256").up
 
 /**
  * Writes the state after the last entry in a stopped server's log to `file`.
- * @throws Error if the server is running, its folder is lost or damaged, or the file exists
+ * @throws Error if the server is running, its folder is lost or damaged, its log is empty, or the file exists
  */
 export async function backUp(code: ServerCode, options: ServerOptions, file: string): Promise<void> {
   const { cluster, id, data, log = () => undefined } = options
@@ -29,14 +27,17 @@ export async function backUp(code: ServerCode, options: ServerOptions, file: str
   const [disk, unlock] = await openOwnDisk({ openStorage: code.openStorage, data, id, beginning: null, log })
   disk.close()
   await unlock()
+  if (lastIndex(disk.saved.log) === 0)
+    throw new Error(`${id} has no entries yet, so a backup would be empty. Back up the leader`)
   // The server does not know which of its entries are committed. Any of them may have been acknowledged, so all are applied.
   const node = { ...startNode(id, disk.saved), commitIndex: lastIndex(disk.saved.log) }
   const means = { ...limits, step: code.stepWith([]), cluster, compactAt: Number.POSITIVE_INFINITY }
   const { replica } = code.handleAll(means, code.startFullReplica(node), [{ type: "heartbeatTimeout" }])
   const state = write(replica.service.machine)
-  writeSynced(file, heading(state) + state)
-  syncFolder(dirname(file))
-  log(`${file} has ${id}'s state up to entry ${String(node.commitIndex)}, in term ${String(node.currentTerm)}`)
+  replaceText(file, heading(state) + state)
+  log(
+    `${file} has ${id}'s state up to entry ${String(node.commitIndex)}, which is from term ${String(lastTerm(node.log))}`,
+  )
 }
 
 /**
@@ -49,7 +50,7 @@ export async function restoreFrom(file: string, { cluster, id }: ServerOptions):
       throw new Error(
         `${other} is still running. Stop all servers first: see "Backup and restore" in docs/operating.md`,
       )
-  const text = readFileSync(file, "utf8")
+  const text = readText(file)
   const state = text.slice(text.indexOf("\n") + 1)
   if (!text.startsWith(heading(state))) throw new Error(`${file} is damaged, or was not written by --backup`)
   const machine = read(state)

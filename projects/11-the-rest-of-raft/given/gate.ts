@@ -33,8 +33,8 @@ interface GateOptions {
 /**
  * Given. Raft assumes that a server never forgets what it has saved. A voter that is started on an empty folder has the right
  * id but has forgotten everything, and its vote could elect a leader that lacks acknowledged writes. Raft's messages do not
- * show this, so every packet names its sender's folder, and the gate keeps such a server's messages from Raft. It does the same
- * for a server that is left over from before a restore.
+ * show this, so every packet names its sender's folder, and the gate keeps such a server's messages from Raft. A server that
+ * is left over from before a restore is stopped.
  */
 export class Gate {
   readonly #options: GateOptions
@@ -80,6 +80,9 @@ export class Gate {
       default:
         // A server that the sender has not admitted yet takes no entries. With entries, it would look like any other.
         if (isForOther) return null
+        // A joining server may have lost its folder, and a candidate that never knew that folder cannot tell.
+        if (this.#isJoining && this.#isBlank && (message.type === "PreVote" || message.type === "RequestVote"))
+          return null
         if (cluster === null && (message.type === "AppendEntries" || message.type === "InstallSnapshot"))
           this.#update({ cluster: stamp.cluster })
         return message
@@ -89,8 +92,10 @@ export class Gate {
   #admits(from: ServerId, stamp: Stamp): boolean {
     const { id, cluster } = this.#identity
     if (cluster !== null && stamp.cluster !== null && stamp.cluster !== cluster) {
-      const old = stamp.cluster < cluster ? from : id
-      this.#report(stamp, `${old} is not part of the cluster that was restored from a backup. ${adviceFor(old)}`)
+      // The servers that are left over may be a majority of the old cluster. If they kept running, they would acknowledge writes.
+      if (cluster < stamp.cluster) throw new Error(leftOver(id))
+      this.#report(stamp, leftOver(from))
+      this.send({ type: "Refusal", from: id, to: from })
       return false
     }
     // A new folder that has entries was admitted by a leader, which may know of changes that this server has missed.
@@ -106,8 +111,12 @@ export class Gate {
   #turnedAway(by: ServerId): void {
     const { id } = this.#identity
     const why = `${by} counts ${id} as a voter, but this is not the folder that ${id} had. ${adviceFor(id)}`
-    if (this.#options.node().voters.length > 0) throw new Error(why)
+    if (!this.#isJoining) throw new Error(why)
     this.#report(this.#identity, why)
+  }
+
+  get #isJoining(): boolean {
+    return this.#options.node().voters.length === 0
   }
 
   get #isBlank(): boolean {
@@ -129,3 +138,6 @@ export class Gate {
     this.#reported.add(folder)
   }
 }
+
+const leftOver = (id: ServerId): string =>
+  `${id} is not part of the cluster that was restored from a backup. ${adviceFor(id)}`

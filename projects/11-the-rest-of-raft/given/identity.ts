@@ -1,8 +1,8 @@
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs"
+import { existsSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
 import type { ServerId } from "../../03-planning/contract.ts"
-import { syncFolder } from "../../10-the-system/given/folders.ts"
+import { readText, replaceText } from "./files.ts"
 
 /** Given. Whose folder this is. It is stored next to the log, in a file that a `Folder` does not list. */
 export interface Identity {
@@ -30,7 +30,7 @@ const shape = z.object({
 export function readIdentity(where: string): Identity | null {
   const file = join(where, name)
   if (!existsSync(file)) return null
-  const text = readFileSync(file, "utf8")
+  const text = readText(file)
   try {
     return shape.parse(JSON.parse(text))
   } catch (cause) {
@@ -40,18 +40,5 @@ export function readIdentity(where: string): Identity | null {
 
 /** Returns once the identity is on disk. A crash leaves the old one or the new one. */
 export function writeIdentity(where: string, identity: Identity): void {
-  const file = join(where, name)
-  writeSynced(`${file}.new`, `${JSON.stringify(identity)}\n`)
-  renameSync(`${file}.new`, file)
-  syncFolder(where)
-}
-
-export function writeSynced(file: string, text: string): void {
-  const handle = openSync(file, "w")
-  try {
-    writeFileSync(handle, text)
-    fsyncSync(handle)
-  } finally {
-    closeSync(handle)
-  }
+  replaceText(join(where, name), `${JSON.stringify(identity)}\n`)
 }

@@ -7,6 +7,7 @@ import type { Folder, Project, Saved, Storage } from "../contract.ts"
 import { adviceFor } from "./advice.ts"
 import { openFolder } from "./folder.ts"
 import { readIdentity, writeIdentity, type Identity } from "./identity.ts"
+import { noteEnd, requireEnd } from "./log-end.ts"
 
 /** How a server begins if its folder has never been used. */
 export interface Beginning {
@@ -50,7 +51,7 @@ export async function openOwnDisk(options: OwnDiskOptions): ReturnType<typeof op
   return await openLocked(where, () => {
     try {
       const identity = withAdvice(id, () => readIdentity(where))
-      return withClosingSave(identity ? reopen(options, folder, identity) : begin(options, folder), log)
+      return withNotedEnd(identity ? reopen(options, folder, identity) : begin(options, folder), log)
     } catch (error) {
       folder.close()
       throw error
@@ -70,6 +71,7 @@ function reopen({ openStorage, data, id, beginning }: OwnDiskOptions, folder: Fo
     const storage = folder.list().length === 0 ? null : openStorage({ folder, where, voters: [] })
     if (!storage || (storage.saved.currentTerm === 0 && storage.saved.votedFor === null))
       throw new Error(`${where} has lost its log`)
+    requireEnd(where, storage.saved)
     return toDisk(storage, storage.saved, where, identity)
   })
 }
@@ -77,10 +79,9 @@ function reopen({ openStorage, data, id, beginning }: OwnDiskOptions, folder: Fo
 function begin(options: OwnDiskOptions, folder: Folder): OwnDisk {
   const { openStorage, data, id, beginning } = options
   const where = join(data, id)
-  if (!beginning) throw noLog(options)
+  if (!beginning) throw folder.list().length > 0 ? noIdentity(options) : noLog(options)
   const storage = withAdvice(id, () => openStorage({ folder, where, voters: beginning.voters }))
-  if (storage.saved.currentTerm > 0)
-    throw new Error(`${where} has a log, but nothing that says whose it is. ${adviceFor(id)}`)
+  if (storage.saved.currentTerm > 0) throw noIdentity(options)
   // A vote in term 0 has no effect. It tells this log from one that `openStorage` has just created because the files are gone.
   const saved = beginning.restored ?? { ...storage.saved, votedFor: id }
   storage.save(storage.saved, saved)
@@ -93,24 +94,21 @@ function toDisk(storage: Storage, saved: Saved, where: string, identity: Identit
   return { saved, where, identity, save: storage.save.bind(storage), close: storage.close.bind(storage) }
 }
 
-/**
- * A damaged last save looks like one that a crash interrupted, and is dropped (rule 5). So a server that stops cleanly saves once
- * more, with nothing new. Then no save that it has acknowledged is the last one.
- */
-function withClosingSave(disk: OwnDisk, log: (line: string) => void): OwnDisk {
+/** When the disk is closed, notes where its log ends, unless a save has failed. */
+function withNotedEnd(disk: OwnDisk, log: (line: string) => void): OwnDisk {
   let last: Saved | null = disk.saved
   return {
     ...disk,
     save: (before, after) => {
-      last = null // nothing may follow a save that fails
+      last = null // a save that fails may or may not be on disk
       disk.save(before, after)
       last = after
     },
     close: () => {
       try {
-        if (last) disk.save(last, last)
+        if (last) noteEnd(disk.where, last)
       } catch (error) {
-        log(`${disk.where}: cannot mark the end of the log: ${String(error)}`)
+        log(`${disk.where}: cannot note the end of the log: ${String(error)}`)
       }
       disk.close()
     },
@@ -126,14 +124,21 @@ function noLog({ data, id }: OwnDiskOptions): Error {
   )
 }
 
+function noIdentity({ data, id }: OwnDiskOptions): Error {
+  return new Error(
+    `${join(data, id)} has files, but no .identity that says whose they are. If you have moved the folder, move its hidden files too. Otherwise: ${adviceFor(id)}`,
+  )
+}
+
 const mistakes = ["NotImplemented", "ReferenceError", "TypeError"]
 
-/** Adds advice to errors about the files' contents. Other errors, such as a full disk or a mistake in the code, are left as they are. */
+/** Adds advice to errors about the files' contents, and to EIO, which a bad sector causes. Other errors, such as a full disk or a mistake in the code, are left as they are. */
 function withAdvice<T>(id: ServerId, read: () => T): T {
   try {
     return read()
   } catch (cause) {
-    if (!(cause instanceof Error) || "code" in cause || mistakes.includes(cause.name)) throw cause
+    if (!(cause instanceof Error) || mistakes.includes(cause.name)) throw cause
+    if ("code" in cause && cause.code !== "EIO") throw cause
     throw new Error(`${cause.message}. ${adviceFor(id)}`, { cause })
   }
 }

@@ -1,9 +1,9 @@
 /** Given: runs one of the cluster's servers as a process. */
 import * as code from "#11-the-rest-of-raft"
-import { readFileSync } from "node:fs"
 import { UsageError } from "../../03-planning/given/terminal.ts"
 import { runServer } from "../../10-the-system/given/attend.ts"
 import { backUp } from "./backup.ts"
+import { readText } from "./files.ts"
 
 const usage =
   "npx workshop run 11 --id <server> [--cluster <file>] [--data <folder>] [--new | --join | --restore <file> | --backup <file>] [--voters <server>,...] [--lease] [--secret-file <file>] [--compact-at <entries>]"
@@ -40,7 +40,7 @@ await runServer(usage, more, async (options, typed) => {
 
 /** The secret is read from a file because anyone on the machine can see a command line. */
 function readSecret(file: string): string {
-  const secret = readFileSync(file, "utf8").trim()
+  const secret = readText(file).trim()
   if (secret.length < 16) throw new UsageError(`--secret-file ${file}: a secret must have at least 16 characters`)
   return secret
 }
