@@ -3,7 +3,7 @@ import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts
 import { Random } from "../../workshop/lib/random.ts"
 import { machineRow, machineRows } from "./machine-rows.ts"
 import { array, bulk, command, integer, nothing, project, run } from "./project.ts"
-import { error, requireReply, StoreModel } from "./store-model.ts"
+import { error, isBytes, requireReply, StoreModel } from "./store-model.ts"
 
 /** Starts a state machine and returns a function that runs commands on it. */
 const start = () => {
@@ -160,9 +160,8 @@ group("1c", "The state machine", () => {
   check("1c.24", [23], "an error that quotes a command's name is a byte string, so that it can be sent", () => {
     const name = "\u00b5\u00ff"
     const { result } = project.apply(project.emptyState, { name, args: [] })
-    const isBytes = result.type === "error" && Buffer.from(result.value, "latin1").toString("latin1") === result.value
     const scenario = `the unknown command ${show(name)} (\`toUpperCase\` turns both bytes into characters above U+00FF)`
-    holds(isBytes, scenario, "an error with no character above U+00FF", show(result))
+    holds(result.type === "error" && isBytes(result), scenario, "an error with no character above U+00FF", show(result))
   })
 
   rows(`

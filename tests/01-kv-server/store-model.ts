@@ -56,3 +56,6 @@ export class StoreModel {
     return integer(sum)
   }
 }
+
+/** Whether every character in a reply is a byte, so that `encode` accepts it. */
+export const isBytes = (reply: RespValue): boolean => !/[\u0100-\uffff]/.test(JSON.stringify(reply))

@@ -3,7 +3,7 @@ import type { Json } from "../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../projects/10-the-system/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { array } from "../01-kv-server/project.ts"
-import { error, requireReply } from "../01-kv-server/store-model.ts"
+import { error, isBytes, requireReply } from "../01-kv-server/store-model.ts"
 import { ComparedMachine } from "./machine-model.ts"
 import { rows } from "./machine-rows.ts"
 import { bulk, integer, isError, Machine, ok, once, open, plain, project } from "./project.ts"
@@ -154,8 +154,12 @@ group("10a", "The machine, with sessions", () => {
       matches(machine.do(request(" GET", key)), { type: "error" }, "a command whose name starts with a space")
       // In upper case, these bytes turn into characters that `encode` refuses.
       const reply = machine.do(request("\xff\xb5"))
-      const isBytes = !/[\u0100-\uffff]/.test(JSON.stringify(reply))
-      holds(isBytes, "a command whose name is the bytes 255 and 181", "a reply that consists of bytes", show(reply))
+      holds(
+        isBytes(reply),
+        "a command whose name is the bytes 255 and 181",
+        "a reply that consists of bytes",
+        show(reply),
+      )
     }
   })
 
