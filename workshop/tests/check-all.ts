@@ -1,14 +1,15 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { constants, setPriority } from "node:os"
 import { root } from "../lib/stages.ts"
 import { bold, mark, red } from "../lib/text/style.ts"
 
 /** `npm run check`: runs all of these scripts, even after a failure, then prints the tail of each failed script's output and a table. */
-const scripts = [
-  "verify", // this uses all cores, and its output is shown live
-  ...["tidy", "lint", "typecheck", "format:check", "docs"], // these run at low priority, on idle cores
-]
+const quick = ["tidy", "lint", "typecheck", "format:check", "docs"]
+/**
+ * This keeps all cores busy for minutes, so it runs last and alone, and its output is shown live. Running the others beside
+ * it at a low priority does not work: they get so little time that Vitest gives up waiting for its own workers to start.
+ */
+const slow = "verify"
 
 interface Result {
   readonly passed: boolean
@@ -18,15 +19,13 @@ interface Result {
 
 async function run(script: string): Promise<Result> {
   const start = performance.now()
-  const isFirst = script === scripts[0]
   const env = { ...process.env, ...(process.stdout.isTTY && { FORCE_COLOR: "1" }) }
   const child = spawn(`npm run --silent ${script} 2>&1`, { cwd: root, shell: true, env })
   child.stdin.end()
-  if (!isFirst && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW)
   let output = ""
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
     output += text
-    if (isFirst) process.stdout.write(text)
+    if (script === slow) process.stdout.write(text)
   })
   const [code] = (await once(child, "close")) as [number | null]
   const seconds = ((performance.now() - start) / 1000).toFixed(1)
@@ -36,7 +35,7 @@ async function run(script: string): Promise<Result> {
   return { passed: code === 0, line, report: `\n${bold(red(`npm run ${script} failed`))}\n${end}\n` }
 }
 
-const results = await Promise.all(scripts.map(run))
+const results = [...(await Promise.all(quick.map(run))), await run(slow)]
 const failed = results.filter(({ passed }) => !passed)
 process.stdout.write([...failed.map(({ report }) => report), "\n", ...results.map(({ line }) => line)].join(""))
 process.exitCode = failed.length === 0 ? 0 : 1
