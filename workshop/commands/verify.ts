@@ -31,18 +31,23 @@ export async function verify(stageText: string | undefined, options: VerifyOptio
   await withCleanUp((after) =>
     prove(after, jobs, full, (job, checks) => {
       results.set(job, checks)
-      line.show(() => `${results.size} of ${count(jobs.length, "run")}`)
+      line.show(() => `${runsIn(results.keys())} of ${count(runsIn(jobs), "run")}`)
     }),
   )
   line.clear()
   const verdicts = wanted.map((stage) => judge(stage, results))
   const isGood = verdicts.every(({ problems }) => problems.length === 0)
-  const effort = `${count(results.size, "run")} in ${((performance.now() - start) / 1000).toFixed(1)} s`
+  const effort = `${count(runsIn(jobs), "run")} in ${((performance.now() - start) / 1000).toFixed(1)} s`
   print(dim("project  reference   skeleton   planted bugs  variants   cores    first steps"))
   verdicts.forEach(printVerdict)
   if (json !== undefined) writeFileSync(json, formatJson(verdicts))
   print(`\n${isGood ? green("Verification passed.") : red("Verification failed.")} ${dim(effort)}`)
   return isGood
+}
+
+/** Each variant counts as one run, so the total stays the same when variants that ran together are run again one by one. */
+function runsIn(jobs: Iterable<Job>): number {
+  return [...jobs].reduce((runs, job) => runs + (job.kind === "variants" ? job.variants.length : 1), 0)
 }
 
 function printVerdict({ stage, reference, skeleton, bugs, variants, cores, firstSteps, problems }: StageVerdict): void {
