@@ -17,7 +17,7 @@ const maxBatch = 500
 const maxMessage = 4 * 1_048_576
 
 /**
- * Section 10.2.1 of the dissertation: a leader need not wait for a reply before sending more entries. Project 5 keeps
+ * Section 10.2.1 of the dissertation: a leader need not wait for a reply before sending more entries. The given code keeps
  * one batch in flight per follower. This part sends more, as long as the follower accepts them.
  */
 export const flow: Part<AppendEntriesResponse> = {
@@ -83,10 +83,7 @@ function sendMore(node: FullNode, to: ServerId): Change<FullNode, FullEffect> | 
   const prevLogTerm = next > log.base.index ? termAt(log, next - 1) : null
   if (prevLogTerm === null || next > lastIndex(log)) return undefined
   const entries = batch(entriesFrom(log, next, maxBatch))
-  // If nothing is in flight, no reply is due. Project 5 may be waiting for a heartbeat, but `withRoom` empties those.
-  if (next > (node.matchIndex[to] ?? 0) + 1) {
-    if (bytesOf(entries) < worthSending && entries.length < maxBatch) return undefined
-  }
+  if (bytesOf(entries) < worthSending && entries.length < maxBatch) return undefined
   if (inFlight(node, to) >= maxInFlight) return undefined
   const message = {
     type: "AppendEntries",

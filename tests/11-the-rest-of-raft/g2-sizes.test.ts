@@ -2,7 +2,6 @@ import { check, group, holds, same } from "#suite"
 import type { AppendEntries, Index } from "../../projects/03-planning/contract.ts"
 import { accepted, endOf, sentOf } from "../raft/build.ts"
 import { commandOf, handleText } from "./notation.ts"
-import { stepWith } from "./project.ts"
 import { rowsWith } from "./rows.ts"
 import { startOf } from "./starts.ts"
 
@@ -47,9 +46,7 @@ group("11g", "Bounds", () => {
     handleText(cluster, "n1", "success all, from n2")
     const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
     const sent = Math.max(3, ...sentOf(effects, "AppendEntries", "n3").map(lastIn))
-    const [before, success] = [cluster.node("n1"), accepted("n2", "n1", 6, 3)]
-    // Project 5 may send the entries again by itself.
-    if (sentOf(stepWith([])(before, success).effects, "AppendEntries", "n3").length > 0) return
+    const success = accepted("n2", "n1", 6, 3)
     const again = sentOf(cluster.handle("n1", success), "AppendEntries", "n3").filter(
       ({ prevLogIndex, entries }) => entries.length > 0 && prevLogIndex < sent,
     )

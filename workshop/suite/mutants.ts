@@ -14,8 +14,6 @@ export interface Variant {
   /** Why a variant is correct, or where a bug comes from. May be empty. */
   readonly why: string
   readonly edit: readonly Edit[]
-  /** For a variant of projects 4 to 7: the checks that our project 11 fails when it runs on this variant. */
-  readonly fails?: readonly string[]
 }
 
 /** A planted bug: the suite must fail. */
@@ -51,7 +49,6 @@ interface Draft extends Variant {
   readonly edit: { readonly file: string; find: string; replace: string }[]
   aliases?: readonly string[]
   unsafe?: number
-  fails?: readonly string[]
 }
 
 /** Parses `bugs.diff` and `variants.diff`; see CONTRIBUTING.md. `swap` handles `<< FILE` lines, which replace a whole file. */
@@ -68,7 +65,6 @@ export function parseMutants(text: string, where: string, swap?: Swap): readonly
     else if (!mutant || !edit) throw new Error(`${where}:${i + 1}: expected "name [rules] what it does"`)
     else if (/^# unsafe with \d+ servers$/.test(line)) mutant.unsafe = Number(line.split(" ")[3])
     else if (line.startsWith("# also known as ")) mutant.aliases = line.slice(16).split(", ")
-    else if (line.startsWith("# our project 11 fails ")) mutant.fails = line.slice(23).split(", ")
     else if (line.startsWith("# ")) mutant.why = `${mutant.why} ${line.slice(2)}`.trim()
     else if (line.startsWith("@@ ")) mutant.edit.push({ file: line.slice(3), find: "", replace: "" })
     else if (swap && line.startsWith("<< ")) Object.assign(edit, swap(edit.file, line.slice(3)))

@@ -33,6 +33,7 @@ import type {
   TimeoutNow,
   TransferLeadership,
 } from "../contract.ts"
+import { oneBatchAtATime } from "./one-batch.ts"
 import { ownEntry, type Part } from "./parts.ts"
 import { replicationWithRetry } from "./retry.ts"
 
@@ -75,7 +76,7 @@ export function combine(parts: ChapterParts, wanted: readonly Chapter[], lease: 
     election,
     only(has("backtracking"), parts.backtracking),
     only(has("membership", "reads"), ownEntry),
-    has("backtracking") ? replicationWithRetry : replication,
+    has("flow") ? oneBatchAtATime : has("backtracking") ? replicationWithRetry : replication,
     batches,
     only(has("flow"), parts.flow),
     commitment,

@@ -20,8 +20,8 @@ export function earlierVariants(stage: Stage): readonly Variant[] {
 }
 
 /**
- * The checks that use `step` and start no servers, except those that one of the variants is known to fail. Several variants
- * of project 5 cannot be combined. To save time, they run only the two chapters that depend on it most, unless `full` is set.
+ * The checks that use `step` and start no servers. Several variants of project 5 cannot be combined. To save time, they run
+ * only the two chapters that depend on it most, unless `full` is set.
  */
 export function checksOnEarlier(
   variants: readonly Variant[],
@@ -29,6 +29,5 @@ export function checksOnEarlier(
   all: readonly CheckInfo[],
 ): readonly CheckInfo[] {
   const groups = !full && variants.every(({ id }) => id.startsWith("5/")) ? /^11[bg]\./ : /^11[b-h]\./
-  const known = variants.flatMap(({ fails = [] }) => fails)
-  return all.filter(({ id, expensive }) => groups.test(id) && !expensive && !known.includes(id))
+  return all.filter(({ id, expensive }) => groups.test(id) && !expensive)
 }
