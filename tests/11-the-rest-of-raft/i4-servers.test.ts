@@ -65,7 +65,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
       from: other,
       to: leader,
       term: 99,
-      stamp: { cluster: 0, folder: "a", isBlank: false, yours: null },
+      stamp: { cluster: 0, folder: "a", yours: null },
     }
     for (const message of [
       { type: "RequestVote", ...forged, lastLogIndex: 99, lastLogTerm: 99 },

@@ -42,6 +42,7 @@ test("with a secret, a packet is accepted only once and only by the intended pro
     expect(later?.decode(packet)).toEqual(isPing) // n2 was restarted
     expect(() => stranger?.decode(packet)).toThrow("not signed")
   }
+  expect(() => fullCodec().decode(send(n1, "n1", "n2", 8))).toThrow("--secret-file")
   expect(n1?.decode(send(later, "n2", "n1", 5))).toMatchObject({ nonce: 5 })
   expect(later?.decode(send(n1, "n1", "n2", 6))).toMatchObject({ nonce: 6 })
 })

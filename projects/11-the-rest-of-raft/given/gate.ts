@@ -1,22 +1,22 @@
-import { lastIndex } from "#04-the-log"
-import type { ServerId } from "../../03-planning/contract.ts"
+import type { Log, ServerId } from "../../03-planning/contract.ts"
 import type { Addressed } from "../../10-the-system/contract.ts"
 import type { FullMessage, FullNode } from "../contract.ts"
 import { adviceFor } from "./advice.ts"
 import type { Identity } from "./identity.ts"
+import { folderOf, isTooEarly, objection, type Introduction } from "./introduction.ts"
 
 /** Who sent a packet, and whom the sender takes the receiver for. See `Identity`. */
 export interface Stamp {
   readonly cluster: number | null
   readonly folder: string
-  /** Whether the sender's log has never had an entry. */
-  readonly isBlank: boolean
   /** The name of the receiver's folder, as far as the sender knows. */
   readonly yours: string | null
 }
 
-/** `Hello` asks for a `Welcome`, so that two servers learn each other's stamps. `Refusal` turns a server away. */
-type Greeting = Addressed & ({ readonly type: "Hello" } | { readonly type: "Welcome" } | { readonly type: "Refusal" })
+/** `Hello` asks for a `Welcome`, so that two servers learn about each other. */
+type Greeting = Addressed & { readonly sender: Introduction } & (
+    { readonly type: "Hello" } | { readonly type: "Welcome" }
+  )
 
 export type Stamped = (FullMessage | Greeting) & { readonly stamp: Stamp }
 
@@ -25,21 +25,21 @@ interface GateOptions {
   /** Returns once the identity is on disk. */
   readonly save: (identity: Identity) => void
   readonly servers: readonly ServerId[]
-  readonly node: () => Pick<FullNode, "log" | "voters" | "oldVoters">
+  readonly node: () => Pick<FullNode, "log" | "voters" | "oldVoters" | "role" | "nextIndex">
   readonly send: (packet: Stamped) => void
   readonly log: (line: string) => void
 }
 
 /**
- * Given. Raft assumes that a server never forgets what it has saved. A voter that is started on an empty folder has the right
- * id but has forgotten everything, and its vote could elect a leader that lacks acknowledged writes. Raft's messages do not
- * show this, so every packet names its sender's folder, and the gate keeps such a server's messages from Raft. A server that
- * is left over from before a restore is stopped.
+ * Given. Raft assumes that a server never forgets what it has saved. A voter that is started on an empty folder, or on one from
+ * another cluster, has the right id but the wrong log, and could help to overwrite acknowledged writes. Raft's messages do not
+ * show this. So every packet names its sender's folder, and reaches Raft only if that folder was introduced without an
+ * `objection`. A server that is left over from before a restore is stopped.
  */
 export class Gate {
   readonly #options: GateOptions
   #identity: Identity
-  /** The operator hears about each folder that is turned away only once. */
+  /** The operator hears about each problem only once. */
   readonly #reported = new Set<string>()
 
   constructor(options: GateOptions) {
@@ -49,83 +49,80 @@ export class Gate {
 
   send(message: FullMessage | Greeting): void {
     const { cluster, folder } = this.#identity
-    const stamp = { cluster, folder, isBlank: this.#isBlank, yours: this.#folderOf(message.to) }
+    const stamp = { cluster, folder, yours: folderOf(this.#identity, message.to) }
     this.#options.send({ stamp, ...message }) // several times faster than with the spread first
   }
 
   /** Call this regularly. Followers send each other nothing, but each must know the others before one of them loses its folder. */
   greet(): void {
-    const from = this.#identity.id
-    for (const to of this.#options.servers)
-      if (to !== from && (this.#isBlank || this.#folderOf(to) === null)) this.send({ type: "Hello", from, to })
+    const { servers } = this.#options
+    const own = this.#introduction
+    for (const to of servers) if (to !== own.id && (own.isBlank || folderOf(own, to) === null)) this.#say("Hello", to)
+    for (const voter of own.voters.filter((id) => !servers.includes(id)))
+      this.#report(
+        `${voter} is a voter, but was not in the cluster file when ${own.id} started. Add it, and restart ${own.id}`,
+      )
   }
 
   /** @returns the message for Raft, if there is one  @throws Error if this server must stop */
   receive({ stamp, ...message }: Stamped): FullMessage | null {
-    const { id, folder, cluster } = this.#identity
-    const { from } = message
-    if (!this.#admits(from, stamp)) return null
-    if (stamp.folder !== this.#folderOf(from))
-      this.#update({ peers: { ...this.#identity.peers, [from]: stamp.folder } })
-    const isForOther = this.#isBlank && stamp.yours !== null && stamp.yours !== folder
-    switch (message.type) {
-      case "Hello":
-        this.send({ type: "Welcome", from: id, to: from })
-        return null
-      case "Welcome":
-        return null
-      case "Refusal":
-        if (isForOther) this.#turnedAway(from)
-        return null
-      default:
-        // A server that the sender has not admitted yet takes no entries. With entries, it would look like any other.
-        if (isForOther) return null
-        // A joining server may have lost its folder, and a candidate that never knew that folder cannot tell.
-        if (this.#isJoining && this.#isBlank && (message.type === "PreVote" || message.type === "RequestVote"))
-          return null
-        if (cluster === null && (message.type === "AppendEntries" || message.type === "InstallSnapshot"))
-          this.#update({ cluster: stamp.cluster })
-        return message
+    const { folder, cluster } = this.#identity
+    const isOfCluster = this.#isOfCluster(message.from, stamp)
+    if (message.type === "Hello" || message.type === "Welcome") {
+      if (message.type === "Hello") this.#say("Welcome", message.from)
+      if (isOfCluster) this.#meet(message.sender)
+      return null
     }
+    if (!isOfCluster || stamp.folder !== folderOf(this.#identity, message.from)) {
+      this.#say("Hello", message.from)
+      return null
+    }
+    const { log, voters } = this.#options.node()
+    if (isBlank(log)) {
+      // A server that the sender has not admitted yet takes no entries. With entries, it would look like any other.
+      if (stamp.yours !== folder) return null
+      // A joining server may have lost its folder, and a candidate that never knew that folder cannot tell.
+      if (voters.length === 0 && (message.type === "PreVote" || message.type === "RequestVote")) return null
+    }
+    if (cluster === null && (message.type === "AppendEntries" || message.type === "InstallSnapshot"))
+      this.#update({ cluster: stamp.cluster })
+    return message
   }
 
-  #admits(from: ServerId, stamp: Stamp): boolean {
+  #isOfCluster(from: ServerId, stamp: Stamp): boolean {
     const { id, cluster } = this.#identity
-    if (cluster !== null && stamp.cluster !== null && stamp.cluster !== cluster) {
-      // The servers that are left over may be a majority of the old cluster. If they kept running, they would acknowledge writes.
-      if (cluster < stamp.cluster) throw new Error(leftOver(id))
-      this.#report(stamp, leftOver(from))
-      this.send({ type: "Refusal", from: id, to: from })
-      return false
-    }
-    // A new folder that has entries was admitted by a leader, which may know of changes that this server has missed.
-    if (!stamp.isBlank || (this.#folderOf(from) ?? stamp.folder) === stamp.folder) return true
-    const { voters, oldVoters } = this.#options.node()
-    if (!voters.includes(from) && !oldVoters.includes(from)) return true
-    this.#report(stamp, `${from} has a new folder, so it is ignored as long as it is a voter. ${adviceFor(from)}`)
-    this.send({ type: "Refusal", from: id, to: from })
+    if (cluster === null || stamp.cluster === null || stamp.cluster === cluster) return true
+    // The servers that are left over may be a majority of the old cluster. If they kept running, they would acknowledge writes.
+    if (cluster < stamp.cluster) throw new Error(leftOver(id))
+    this.#report(leftOver(from))
     return false
   }
 
-  /** A joining server waits: the sender may not have heard yet that it was removed. */
-  #turnedAway(by: ServerId): void {
-    const { id } = this.#identity
-    const why = `${by} counts ${id} as a voter, but this is not the folder that ${id} had. ${adviceFor(id)}`
-    if (!this.#isJoining) throw new Error(why)
-    this.#report(this.#identity, why)
+  /** Remembers the sender's folder, unless one of the two servers objects to the other. */
+  #meet(sender: Introduction): void {
+    const own = this.#introduction
+    const before = folderOf(own, sender.id)
+    if (before === sender.folder) return
+    const [toOwn, toSender] = [objection(sender, own), objection(own, sender)]
+    // A joining server waits instead: the sender may not have heard yet that it was removed.
+    if (toOwn !== null && own.isBlank && own.voters.includes(own.id)) throw new Error(toOwn)
+    const why = toOwn ?? toSender
+    if (why !== null) this.#report(why)
+    else if (!isTooEarly(own, sender) && !isTooEarly(sender, own))
+      this.#update({
+        peers: { ...own.peers, [sender.id]: sender.folder },
+        replaced: before === null ? own.replaced : [...own.replaced, before],
+      })
   }
 
-  get #isJoining(): boolean {
-    return this.#options.node().voters.length === 0
+  #say(type: Greeting["type"], to: ServerId): void {
+    this.send({ type, from: this.#identity.id, to, sender: this.#introduction })
   }
 
-  get #isBlank(): boolean {
-    return lastIndex(this.#options.node().log) === 0
-  }
-
-  #folderOf(server: ServerId): string | null {
-    const { peers } = this.#identity
-    return Object.hasOwn(peers, server) ? (peers[server] ?? null) : null
+  get #introduction(): Introduction {
+    const { log, voters, oldVoters, role, nextIndex } = this.#options.node()
+    const followers = role === "leader" ? Object.keys(nextIndex) : []
+    return { ...this.#identity, isBlank: isBlank(log), voters: [...voters, ...oldVoters], followers }
   }
 
   #update(change: Partial<Identity>): void {
@@ -133,11 +130,13 @@ export class Gate {
     this.#options.save(this.#identity)
   }
 
-  #report({ folder }: Pick<Stamp, "folder">, line: string): void {
-    if (!this.#reported.has(folder)) this.#options.log(line)
-    this.#reported.add(folder)
+  #report(line: string): void {
+    if (!this.#reported.has(line)) this.#options.log(line)
+    this.#reported.add(line)
   }
 }
+
+const isBlank = ({ base, entries }: Log): boolean => base.index + entries.length === 0
 
 const leftOver = (id: ServerId): string =>
   `${id} is not part of the cluster that was restored from a backup. ${adviceFor(id)}`

@@ -13,17 +13,20 @@ export interface Identity {
   readonly cluster: number | null
   /** The names of the other servers' folders. */
   readonly peers: Readonly<Record<ServerId, string>>
+  /** The names of folders that those servers had before. */
+  readonly replaced: readonly string[]
 }
 
 const name = ".identity"
 
 export const isIdentity = (file: string): boolean => file.startsWith(name)
 
-const shape = z.object({
+export const identityShape = z.object({
   id: z.string(),
   folder: z.string(),
   cluster: z.int().nullable(),
   peers: z.record(z.string(), z.string()),
+  replaced: z.array(z.string()).default([]),
 })
 
 /** @returns null if the folder has no identity  @throws Error if the file is damaged */
@@ -32,7 +35,7 @@ export function readIdentity(where: string): Identity | null {
   if (!existsSync(file)) return null
   const text = readText(file)
   try {
-    return shape.parse(JSON.parse(text))
+    return identityShape.parse(JSON.parse(text))
   } catch (cause) {
     throw new Error(`${file} is damaged`, { cause })
   }

@@ -85,7 +85,7 @@ function begin(options: OwnDiskOptions, folder: Folder): OwnDisk {
   // A vote in term 0 has no effect. It tells this log from one that `openStorage` has just created because the files are gone.
   const saved = beginning.restored ?? { ...storage.saved, votedFor: id }
   storage.save(storage.saved, saved)
-  const identity = { id, folder: randomBytes(6).toString("hex"), cluster: beginning.cluster, peers: {} }
+  const identity = { id, folder: randomBytes(6).toString("hex"), cluster: beginning.cluster, peers: {}, replaced: [] }
   writeIdentity(where, identity)
   return toDisk(storage, saved, where, identity)
 }
