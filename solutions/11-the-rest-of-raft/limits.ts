@@ -3,9 +3,10 @@ import type { MachineState, Request, RespValue } from "../../projects/10-the-sys
 import type { Limits } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { fullMachine, hasCommand, toEntry } from "../../projects/11-the-rest-of-raft/given/machine.ts"
 import { error } from "../../projects/11-the-rest-of-raft/given/replies.ts"
-import { keysIn, sizeOf } from "../../projects/11-the-rest-of-raft/given/sizes.ts"
+import { isSlowSearch, keysIn, sizeOf } from "../../projects/11-the-rest-of-raft/given/sizes.ts"
 
 const tooLarge = error("ERR the state is too large: delete some keys")
+const tooSlow = error("ERR this search would take too long: use fewer characters after the first *")
 const tooMany = (most: number): RespValue =>
   error(`ERR KEYS searches at most ${String(most)} keys, and the store has more than that`)
 
@@ -20,6 +21,8 @@ export function limited({ maxState, maxKeys }: Limits): StateMachine<MachineStat
       const request = hasCommand(command) ? command : null
       if (request?.command.name.toUpperCase() === "KEYS" && keysIn(state.store) > maxKeys)
         return { state: { ...state, applied: state.applied + 1 }, result: tooMany(maxKeys) }
+      if (request && isSlowSearch(state, request.command, maxState))
+        return { state: { ...state, applied: state.applied + 1 }, result: tooSlow }
       const done = fullMachine.apply(state, command)
       const size = sizeOf(done.state.store)
       if (size <= maxState || size <= sizeOf(state.store)) return done

@@ -26,8 +26,9 @@ export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pend
   if (why !== undefined) return refuse(why)
   // A message that arrives before the next heartbeat may have been sent long before the order.
   const responds = (server: ServerId): boolean => server === node.id || isHeardSince(replica, server, since + 1)
-  // The leader sends nothing to a new server yet. That server gets no vote until it has caught up (rule 21).
-  const counts = (server: ServerId): boolean => responds(server) || !node.voters.includes(server)
+  // A new server gets no vote until it has caught up (rule 21). One that caught up for an earlier change would get it at once.
+  const isAwaited = (server: ServerId): boolean => !node.voters.includes(server) && !node.matchIndex[server]
+  const counts = (server: ServerId): boolean => responds(server) || isAwaited(server)
   const needed = order.type === "transferLeadership" ? [order.to] : order.voters
   if (!isQuorum({ ...node, voters: needed, oldVoters: [] }, counts)) {
     const silent = needed.filter((server) => !counts(server)).join(", ")
@@ -52,7 +53,7 @@ function whyNot<C>({ step, cluster }: ReplicaOptions, { node }: FullReplica<C>, 
   const named = order.type === "transferLeadership" ? [order.to] : order.voters
   const stranger = named.find((server) => !Object.hasOwn(cluster, server))
   if (stranger !== undefined)
-    return `${stranger} is not in the cluster file, which lists ${Object.keys(cluster).join(", ")}`
+    return `${stranger} is not in the cluster file, which listed ${Object.keys(cluster).join(", ")} when ${node.id} started. After editing the file, restart every server`
   // A change that replaces an earlier one causes a `declined` for that one (rule 21), so leave it out.
   const { effects } = step({ ...node, change: null }, order)
   return effects.find((effect) => effect.type === "declined")?.why

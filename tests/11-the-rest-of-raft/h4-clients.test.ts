@@ -132,4 +132,15 @@ group("11h", "Limits", () => {
     const scenario = "maxKeys 1; SET j v, KEYS *, SET k v, keys j, KEYS * in a session, DEL j, KEYS *"
     same(n1.answers.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
   })
+
+  check("11h.88", [66], "KEYS is refused if the keys and the pattern are both long", () => {
+    const maxState = JSON.stringify(alone().machine.store).length + 2_000
+    const n1 = alone({ chapters: ["reads"], limits: { maxState } })
+    const [key, end] = ["k".repeat(1_000), "b".repeat(Math.ceil(maxState / 1_000) + 1)]
+    const inputs = ["o: open", `a: SET j ${key}`, `b: KEYS *${end}`, "c: DEL j", `d: SET ${key} v`]
+    inputs.push(`e: KEYS *${end}`, `f: 1.1 keys *${end}`, `g: KEYS ${end}*`)
+    for (const input of inputs) n1.take([input, "heartbeatTimeout"])
+    const scenario = `maxState ${maxState}; … is 1,000 characters\n${inputs.join("\n").replaceAll(key, "…")}\nthe replies`
+    same(n1.answers.slice(1), ["a OK", "b []", "c 1", "d OK", "e ERR", "f ERR", "g []"], scenario)
+  })
 })

@@ -116,6 +116,13 @@ group("11h", "An operator's orders", () => {
     )
   })
 
+  check("11h.87", [67], "a server that has acknowledged entries for an earlier change must respond", () => {
+    const adding = () => new Leader().order("members n1 n4 n5").beats(3, "n2 n3").replies("a bulk string")
+    adding().beats(2, "n2 n4").order("members n1 n4").beats(12, "n2 n3").replies("ERR").hasConfigurations(0)
+    adding().beats(2, "n2 n4").order("members n1 n4").beats(3, "n2 n4").replies("a bulk string")
+    adding().beats(2, "n2 n4").order("members n1 n5").beats(3, "n2 n3").replies("a bulk string")
+  })
+
   check("11h.68", [52, 67], "clients are served while an order waits, and can give up without ending it", () => {
     const leader = new Leader().order("transfer n3").gets(1, "a: INCR n", "b: INCR n", "b gives up").beats(1, "n2")
     same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)

@@ -1,3 +1,6 @@
+import { machine } from "#10-the-system"
+import type { Command, MachineState } from "../../10-the-system/contract.ts"
+
 /**
  * Given. Measures a store, whatever its structure. A state never changes, and a new state shares most of its parts with the
  * one before. So each function here looks only at what differs from the value that it measured last, and measuring after a
@@ -18,6 +21,20 @@ const stringsIn = measure(
 /** Returns the number of keys in a store. Each key and each value is one string. */
 export function keysIn(store: unknown): number {
   return Math.floor(stringsIn(store) / 2)
+}
+
+/**
+ * Whether a command is a `KEYS` that may need more than `maxState` comparisons. Whatever follows the first `*` of its pattern may be
+ * tried at every position of every key.
+ */
+export function isSlowSearch(state: MachineState, { name, args }: Command, maxState: number): boolean {
+  const [pattern = ""] = args
+  if (name.toUpperCase() !== "KEYS" || !pattern.includes("*")) return false
+  const tries = pattern.length - pattern.indexOf("*") - 1
+  if (tries * sizeOf(state.store) <= maxState) return false // this saves listing the keys
+  const { result } = machine.apply(state, { type: "plain", command: { name, args: ["*"] } })
+  const keys = result?.type === "array" ? result.items : []
+  return tries * keys.reduce((sum, key) => sum + (key.type === "bulk" ? key.value.length : 0), 0) > maxState
 }
 
 /**
