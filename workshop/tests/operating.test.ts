@@ -1,3 +1,4 @@
+import { once } from "node:events"
 import {
   appendFileSync,
   cpSync,
@@ -100,9 +101,12 @@ test("backup and restore: every write is there, and no session's name is given o
   const file = pathIn(cluster, "store.backup")
   const open = async (): Promise<string> => (await ask(cluster, ["SESSION", "OPEN"]))[0]?.split("\r\n")[1] ?? ""
   expect(await refusal(cluster, "n2", "--backup", file)).toContain("is in use")
+  writeFileSync(pathIn(cluster, "other.new"), "somebody's file")
+  expect(await refusal(cluster, "n3", "--backup", pathIn(cluster, "other"))).toContain("other.new already exists")
   let old = ""
   await followRecipe(cluster, "Backup and restore", async () => {
     await backUp(cluster, "n2", file)
+    expect(cluster.linesOf("n2").join()).toMatch(/up to entry \d\d+, which is from term [1-9]/)
     cluster.start("n2")
     old = await open()
     await restore(cluster, file)
@@ -115,7 +119,7 @@ test("backup and restore: every write is there, and no session's name is given o
 
   await stop(cluster, "n3")
   rmSync(pathIn(cluster, "n3"), { recursive: true })
-  expect(await refusal(cluster, "n3", "--restore", file)).toContain("n1 is still running")
+  expect(await refusal(cluster, "n3", "--restore", file)).toContain(`do not restore. ${adviceFor("n3")}`)
   renameSync(pathIn(cluster, "away-n3", "n3"), pathIn(cluster, "n3"))
   expect(await refusal(cluster, "n3")).toContain(`restored from a backup. ${adviceFor("n3")}`)
   hideFiles(cluster, "n3")
@@ -221,6 +225,21 @@ test.for([10, 11] as const)(
     expect(replies).toMatch(/^\$-1\r\n%[^]*\n_\r\n\+RESET\r\n\+OK\r\n$/)
   },
 )
+
+test.for([10, 11] as const)("project %i: a server that stops answers its waiting clients", long, async (project) => {
+  const cluster = await startCluster(project, 1)
+  const socket = createConnection(cluster.port("n1"), "127.0.0.1").setEncoding("latin1")
+  afterTest(() => socket.destroy())
+  let replies = ""
+  socket.on("data", (text) => (replies += String(text)))
+  const closed = once(socket, "close")
+  await cluster.console("n1", "pause")
+  socket.write("PING\r\nSET k v\r\n") // one packet, so the PONG shows that the SET has arrived
+  await until("the PONG", () => replies.includes("PONG") || null)
+  cluster.stop("n1")
+  await closed
+  expect(replies).toContain("-UNKNOWN this server is stopping")
+})
 
 test("with a secret, recorded packets are refused, also after their sender has restarted", long, async () => {
   const secret = join(makeTree("operator-secret"), "secret")

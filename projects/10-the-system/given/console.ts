@@ -54,7 +54,7 @@ function stepDown(engine: Operated): string {
   if (other === undefined) return "there is no other server that could lead"
   const term = currentTerm + 1
   engine.put({ type: "RequestVoteResponse", from: other, to: id, term, voteGranted: false })
-  return describe(engine.node)
+  return `${id} is stepping down; run \`leader\` to see the current leader`
 }
 
 function status({ id, role, currentTerm, leader, log, commitIndex, lastApplied }: RaftNode): string {

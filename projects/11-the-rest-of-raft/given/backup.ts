@@ -5,7 +5,8 @@ import { existsSync } from "node:fs"
 import { connect } from "node:net"
 import type { Address, ServerOptions } from "../../10-the-system/contract.ts"
 import type { ServerCode } from "../contract.ts"
-import { readText, replaceText } from "./files.ts"
+import { adviceFor } from "./advice.ts"
+import { draftOf, readText, replaceText } from "./files.ts"
 import { limits, read, write } from "./machine.ts"
 import { firstSaved, startNode } from "./node.ts"
 import { openOwnDisk, type Beginning } from "./own-disk.ts"
@@ -23,7 +24,8 @@ const heading = (data: string): string => `raft backup ${createHash("sha256").up
  */
 export async function backUp(code: ServerCode, options: ServerOptions, file: string): Promise<void> {
   const { cluster, id, data, log = () => undefined } = options
-  if (existsSync(file)) throw new Error(`${file} already exists: choose another name for the backup`)
+  const taken = [file, draftOf(file)].find((path) => existsSync(path))
+  if (taken !== undefined) throw new Error(`${taken} already exists: choose another name for the backup`)
   const [disk, unlock] = await openOwnDisk({ openStorage: code.openStorage, data, id, beginning: null, log })
   disk.close()
   await unlock()
@@ -48,7 +50,7 @@ export async function restoreFrom(file: string, { cluster, id }: ServerOptions):
   for (const [other, { client }] of Object.entries(cluster))
     if (other !== id && (await isListening(client)))
       throw new Error(
-        `${other} is still running. Stop all servers first: see "Backup and restore" in docs/operating.md`,
+        `${other} is still running, so the cluster may still have writes that the backup lacks. If only ${id}'s folder is lost, do not restore. ${adviceFor(id)} To discard everything since the backup, stop all servers first: see "Backup and restore".`,
       )
   const text = readText(file)
   const state = text.slice(text.indexOf("\n") + 1)

@@ -7,9 +7,12 @@ export function readText(file: string): string {
   return naming(file, () => readFileSync(file, "utf8"))
 }
 
+/** The file that `replaceText` writes first. */
+export const draftOf = (file: string): string => `${file}.new`
+
 /** Returns once the text is on disk. A crash or a full disk leaves the old file or the new one. */
 export function replaceText(file: string, text: string): void {
-  const draft = `${file}.new`
+  const draft = draftOf(file)
   const handle = openSync(draft, "w")
   try {
     naming(draft, () => {
