@@ -1,6 +1,6 @@
 import { lastIndex, termAt } from "#04-the-log"
-import { replication } from "#05-log-replication"
-import type { AppendEntriesResponse, Change, Effect, RaftNode } from "../../03-planning/contract.ts"
+import { replication, step } from "#05-log-replication"
+import type { AppendEntriesResponse, Change, Effect, HeartbeatTimeout, RaftNode } from "../../03-planning/contract.ts"
 import { batchTo, retry } from "./retry.ts"
 
 /**
@@ -13,6 +13,7 @@ export const oneBatchAtATime: typeof replication = {
   handlers: {
     ...replication.handlers,
     propose: (node, event) => heldBack(replication.handlers.propose(node, event), node.nextIndex),
+    heartbeatTimeout: heartbeats,
     AppendEntriesResponse: (node, reply) => (reply.success ? afterSuccess(node, reply) : retry(node, reply.from, {})),
   },
   rules: { sendNewEntries },
@@ -32,6 +33,14 @@ function sendNewEntries(node: RaftNode): Result {
   const moved = { ...nextIndex }
   for (const { to, prevLogIndex, entries } of messages) moved[to] = prevLogIndex + entries.length + 1
   return { set: { nextIndex: moved }, effects: messages.map((message) => ({ type: "send", message })) }
+}
+
+/** A project 5 whose handler sends nothing leaves the heartbeats to its rules. */
+function heartbeats(node: RaftNode, event: HeartbeatTimeout): Result {
+  const change = replication.handlers.heartbeatTimeout(node, event)
+  if (!change || (change.effects ?? []).length > 0) return change
+  const { state, effects } = step(node, event)
+  return { set: state, effects }
 }
 
 /** Project 5 updates `matchIndex`. Entries that are still in flight stay in flight. */
