@@ -101,14 +101,14 @@ export class Gate {
   /** Remembers the sender's folder, unless one of the two servers objects to the other. */
   #meet(sender: Introduction): void {
     const own = this.#introduction
-    const before = folderOf(own, sender.id)
-    if (before === sender.folder) return
-    const [toOwn, toSender] = [objection(sender, own), objection(own, sender)]
+    const toOwn = objection(sender, own)
     // A joining server waits instead: the sender may not have heard yet that it was removed.
     if (toOwn !== null && own.isBlank && own.voters.includes(own.id)) throw new Error(toOwn)
-    const why = toOwn ?? toSender
+    const before = folderOf(own, sender.id)
+    const isNew = before !== sender.folder
+    const why = toOwn ?? (isNew ? objection(own, sender) : null)
     if (why !== null) this.#report(why)
-    else if (!isTooEarly(own, sender) && !isTooEarly(sender, own))
+    else if (isNew && !isTooEarly(own, sender) && !isTooEarly(sender, own))
       this.#update({
         peers: { ...own.peers, [sender.id]: sender.folder },
         replaced: before === null ? own.replaced : [...own.replaced, before],
