@@ -66,6 +66,13 @@ const acts: Readonly<Record<string, Act>> = {
       cluster.machines.readResults.has(cluster.reads) || cluster.inFlight.some(({ type }) => type === "Confirm")
     return isAsked ? effects : [...effects, ...cluster.heartbeat(id)]
   },
+  /** `answered heartbeat`, as in project 5: a heartbeat may be empty, so that the entries follow only on the reply. */
+  answered: (cluster, id) => {
+    const effects = cluster.heartbeat(id)
+    const empty = sentOf(effects, "AppendEntries").filter(({ entries }) => entries.length === 0)
+    const replies = empty.map(({ to, term, prevLogIndex }) => accepted(to, id, term, prevLogIndex))
+    return [...effects, ...replies.flatMap((reply) => cluster.handle(id, reply))]
+  },
   /** The server learns that another server is in a newer term. */
   deposed: (cluster, id) => cluster.handle(id, vote("n3", id, cluster.node(id).currentTerm + 1, false)),
   compact: (cluster, id, [index]) => cluster.compact(id, index === undefined ? undefined : natural(index)),

@@ -16,7 +16,7 @@ group("11c", "Snapshots", () => {
     11c.3 [10] after compaction, a leader's entry indexes continue where they left off
       log 1 1 2, elected
         | propose then success 4, from n2 n3 then compact 4 | log (4/6)
-        | propose then heartbeatTimeout                     | accepted 5/6, entry 5 to n2, no InstallSnapshot
+        | propose then answered heartbeat                   | accepted 5/6, entry 5 to n2, no InstallSnapshot
       leads 1 | propose then compact | log (2/1)
               | propose then compact | log (3/1), commitIndex 3, no InstallSnapshot
   `)

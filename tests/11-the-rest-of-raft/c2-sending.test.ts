@@ -37,8 +37,10 @@ group("11c", "Sending a snapshot", () => {
 
     11c.29 [12 17] once the snapshot is installed, the leader sends the entries after it
       log (5/3) 4 4, elected | n2 has 0                        | offset n2 0
-                             | installed then heartbeatTimeout | matchIndex n2=5 n3=0, entry 6 to n2, prevLogIndex n2 >= 5
+                             | installed then heartbeatTimeout | matchIndex n2=5 n3=0, prevLogIndex n2 >= 5
                              | 2x heartbeatTimeout             | offset n2 none
+      log (5/3) 4 4, elected | n2 has 0                          |
+                             | installed then answered heartbeat | entry 6 to n2
 
     11c.30 [12] a follower that has installed the snapshot counts towards a majority
       log (5/3), elected | n2 has 0                           | offset n2 0

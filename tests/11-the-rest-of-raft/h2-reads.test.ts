@@ -5,9 +5,10 @@ import { leader3, startWith } from "./requests.ts"
 group("11h", "Reads", () => {
   replicaRows(startWith(["reads"]))(`
     11h.16 [53] a read-only command is not appended to the log
-      alone | w: SET k v                                                            | w OK
-            | a: GET k then b: get k then c: EXISTS k then d: ECHO hi then e: GET x | a "v", b "v", c 1, d "hi", e null, not saved
-            | f: KEYS * then g: GET                                                 | f [k], g ERR, same machine, not saved
+      alone | w: SET k v                                                    | w OK
+            | a: GET k then b: get k then c: EXISTS k then heartbeatTimeout | a "v", b "v", c 1, not saved
+            | d: ECHO hi then e: GET x then heartbeatTimeout                | d "hi", e null, not saved
+            | f: KEYS * then g: GET then heartbeatTimeout                   | f [k], g ERR, same machine, not saved
 
     11h.17 [53] all other commands are appended to the log, including unknown commands and reads in a session
       alone | o: open      |
