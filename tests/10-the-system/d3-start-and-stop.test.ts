@@ -146,6 +146,11 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(calls.at(-1), "unlock", `${scenario}: the last call of its parts`)
     const ended = await awaiting("`ended`", server.ended)
     holds(String(ended).includes("no luck"), `${scenario}: the result of \`ended\``, "that error", show(ended))
+    const broken = await startParts(after, await layOut(1), "n1", { fails: "close throws" })
+    broken.breakWith(new Error("disk full"))
+    const cause = await awaiting("`ended`", broken.server.ended)
+    const twice = 'startWith; onBroken is called ("disk full"), and then the disk\'s `close` throws too ("no luck")'
+    holds(String(cause).includes("disk full"), `${twice}: the result of \`ended\``, "the first error", show(cause))
   })
 
   check(
