@@ -91,7 +91,8 @@ function parse(json: Json): Request | undefined {
 const usage = "ERR usage: SESSION OPEN or SESSION ONCE <session> <sequence> <command...>"
 
 export function toRequest(command: Command): Request | (RespValue & { type: "error" }) {
-  if (command.name.toUpperCase() !== "SESSION") return { type: "plain", command }
+  // Not `toUpperCase`, which turns the byte DF (ß) into SS.
+  if (!/^session$/i.test(command.name)) return { type: "plain", command }
   const [what = "", session, number, name, ...args] = command.args
   if (what.toUpperCase() === "OPEN" && command.args.length === 1) return { type: "open" }
   if (what.toUpperCase() !== "ONCE" || session === undefined || number === undefined || name === undefined)
