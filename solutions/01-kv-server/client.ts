@@ -46,6 +46,9 @@ export async function connect({ port, host = "127.0.0.1" }: ClientOptions): Prom
   }
 }
 
+/** The default limits are meant for requests. `KEYS` may list any number of keys, and an error may quote a long name. */
+const replyLimits = { maxItems: Number.MAX_SAFE_INTEGER, maxLineBytes: Number.MAX_SAFE_INTEGER }
+
 interface Pending {
   readonly resolve: (reply: RespValue) => void
   readonly reject: (error: Error) => void
@@ -72,7 +75,7 @@ class Connection {
 
   private constructor(socket: Socket) {
     this.#socket = socket
-    const decoder = new RespDecoder()
+    const decoder = new RespDecoder(replyLimits)
     socket.on("data", (chunk) => {
       const { values, error } = decoder.push(chunk)
       for (const value of values) this.#pending.shift()?.resolve(value)

@@ -80,8 +80,8 @@ async function serve(socket: Socket, execute: Execute): Promise<void> {
       bytes = 0
     }
     await send(socket, batch)
-    if (error !== null) hangUp(socket, encode({ type: "error", value: `ERR ${error}` }))
-    else if (handshake.isOver) hangUp(socket)
+    if (handshake.isOver) hangUp(socket)
+    else if (error !== null) hangUp(socket, encode({ type: "error", value: `ERR ${error}` }))
   }
   socket.end()
 }

@@ -193,6 +193,7 @@ group("1a", "Framing", () => {
     matches(decode([bytes("\r\n\n  \r\nPING\r\n")]).values, [array(bulk("PING"))], "empty lines, then “PING”")
     const signs = array(bulk("INCRBY"), bulk("*"), bulk("-1"))
     matches(decode([bytes(" \t\nINCRBY * -1\n")]).values, [signs], "a space and a tab, then “INCRBY * -1\\n”")
+    matches(decode([bytes("\u00a0\n")]).values, [array(bulk("\u00a0"))], "a line with only the byte A0, a word")
   })
 
   const malformed = [
@@ -214,7 +215,6 @@ group("1a", "Framing", () => {
     ["$1e1\r\n", "a length with an exponent"],
     ["$3\nabc\r\n", "a length that ends without \\r"],
     ["$3\r\nabc\rX", "a bulk string followed by \\r and no \\n"],
-    ["PI\u0001NG\r\n", "a control byte in an inline command"],
     [":9223372036854775808\r\n", "an integer that needs more than 64 bits"],
     ["+OK\n", "a line that ends without \\r"],
     ["-ERR\n", "an error that ends without \\r"],
@@ -224,14 +224,16 @@ group("1a", "Framing", () => {
     ["$3x\r\nabc\r\n", "a length followed by a letter"],
     ["*1x\r\n:1\r\n", "an array length followed by a letter"],
     [":1.5\r\n", "a fractional integer"],
-    ["PING\u001f\r\n", "the last control byte, at the end of an inline command"],
-    ["\u0000PING\r\n", "the first control byte, at the start of an inline command"],
+    ["$3\r\r\nabc\r\n", "a length followed by an extra \\r"],
     ["*2\r\n$1\r\na\r\nhello\r\n", "an inline command inside an array"],
     ["\u0016\u0003\u0001\u0002\u0000\r\n", "unprintable bytes: the start of a TLS connection"],
   ] as const
 
   check("1a.15", [9], "`push` reports garbage as a protocol error instead of throwing", () => {
     for (const [wire, what] of malformed) requireProtocolError(wire, `${show(wire)}: ${what}`)
+    for (const byte of Array.from({ length: 32 }, (_, i) => String.fromCharCode(i)).filter((it) => !/[\t\n]/.test(it)))
+      for (const wire of [`${byte}\r\n`, `${byte}PING\r\n`, `PI${byte}NG\r\n`, `PING${byte}\r\n`])
+        requireProtocolError(wire, `${show(wire)}: a control byte in an inline command`)
   })
 
   check("1a.16", [9], "messages before the garbage are still returned", () => {
