@@ -17,6 +17,12 @@ const commands: Readonly<Record<string, readonly [arity: number, firstKey: numbe
   keys: [2, 0, 0],
 }
 
+/** These commands end or reset the connection, even in the middle of a transaction. */
+const neverRefused = ["QUIT", "RESET", "POST", "HOST:"]
+
+/** A name stays in memory for as long as its connection, so its length is limited. */
+const maxNameBytes = 1_000
+
 /**
  * Given. Handles the setup commands that Redis clients send on connecting, as well as queries about the server. Each
  * connection has its own `Handshake`. These commands concern databases, passwords and protocol versions, none
@@ -25,6 +31,8 @@ const commands: Readonly<Record<string, readonly [arity: number, firstKey: numbe
 export class Handshake {
   readonly #isCluster: boolean
   #protocol = 2
+  /** What the client calls itself. Empty if it has not said. */
+  #name = ""
   #isOver = false
   /** True between a MULTI (which is always refused) and the matching EXEC. */
   #isRefused = false
@@ -40,24 +48,26 @@ export class Handshake {
 
   /** Returns the reply as bytes, or null if the state machine should handle the command. */
   answer({ name, args }: Command): Uint8Array | null {
-    const [first = "", second = ""] = args.slice(0, 2).map((arg) => arg.slice(0, 40).toUpperCase()) // values may be long
+    const first = keyword(args[0])
     const word = name.toUpperCase()
-    if (word === "MULTI" || this.#isRefused) return this.#refuse(word)
+    if (word === "MULTI" || (this.#isRefused && !neverRefused.includes(word))) return this.#refuse(word)
     switch (word) {
       case "HELLO":
-        return this.#hello(first)
+        return this.#hello(first, args)
       case "AUTH":
         return encode(error("ERR AUTH called without any password configured: this server has none"))
       case "SELECT":
         return encode(first === "0" ? ok : error("ERR DB index is out of range: there is only database 0"))
       case "CLIENT":
-        return encode(client(first, args[0] ?? ""))
+        return this.encode(this.#client(first, args))
       case "COMMAND":
-        return encode(describe(first, second))
+        return this.encode(describe(first, args))
       case "INFO":
         return encode({ type: "bulk", value: this.#info() })
       case "RESET":
         this.#protocol = 2
+        this.#name = ""
+        this.#isRefused = false
         return encode({ type: "simple", value: "RESET" })
       case "QUIT":
         this.#isOver = true
@@ -84,13 +94,34 @@ export class Handshake {
 
   /** Clients send a whole transaction without waiting for replies, so refuse every command in it rather than execute them individually. */
   #refuse(word: string): Uint8Array {
-    this.#isRefused = !["EXEC", "DISCARD", "RESET"].includes(word)
+    this.#isRefused = word !== "EXEC" && word !== "DISCARD"
     return encode(error("ERR MULTI is not supported: commands are ignored until EXEC or DISCARD"))
   }
 
-  #hello(version: string): Uint8Array {
+  #client(what: string, args: readonly string[]): RespValue {
+    if (["SETINFO", "NO-EVICT", "NO-TOUCH"].includes(what)) return ok
+    if (what === "ID") return integer(1)
+    if (what === "GETNAME") return this.#name === "" ? nothing : bulk(this.#name)
+    if (what !== "SETNAME") return unknown("CLIENT", args)
+    return args.length === 2
+      ? this.#setName(args[1])
+      : error("ERR wrong number of arguments for 'client|setname' command")
+  }
+
+  #setName(name = ""): RespValue {
+    if (name.length > maxNameBytes) return error(`ERR a client's name must not exceed ${String(maxNameBytes)} bytes`)
+    if (/[^!-~]/.test(name)) return error("ERR Client names cannot contain spaces, newlines or special characters.")
+    this.#name = name
+    return ok
+  }
+
+  /** `HELLO [version [AUTH user password] [SETNAME name]]` */
+  #hello(version: string, args: readonly string[]): Uint8Array {
     if (version !== "" && version !== "2" && version !== "3")
       return encode(error("NOPROTO unsupported protocol version: use 2 or 3"))
+    const [option, name] = args.slice(keyword(args[1]) === "AUTH" ? 4 : 1)
+    const named = keyword(option) === "SETNAME" ? this.#setName(name) : ok
+    if (named !== ok) return encode(named)
     if (version !== "") this.#protocol = Number(version)
     const fields: readonly (readonly [string, RespValue])[] = [
       ["server", bulk("redis")],
@@ -122,33 +153,57 @@ export class Handshake {
   }
 }
 
-const encodeAs3 = (reply: RespValue): Uint8Array => (reply.type === "null" ? Buffer.from("_\r\n") : encode(reply))
+/** For the replies that this server gives, version 3 differs only in how it writes null. */
+function encodeAs3(reply: RespValue): Uint8Array {
+  if (reply.type === "null") return Buffer.from("_\r\n")
+  if (reply.type !== "array" || reply.items.every(({ type }) => type !== "null")) return encode(reply)
+  return Buffer.concat([Buffer.from(`*${String(reply.items.length)}\r\n`), ...reply.items.map(encodeAs3)])
+}
 
 /** The Redis version that these commands and replies correspond to. Clients use it to decide what to send. */
 const redisVersion = "7.0.0"
 
-/** @param typed  `what` as the client sent it. In upper case, some bytes turn into characters that cannot be sent back */
-function client(what: string, typed: string): RespValue {
-  if (["SETINFO", "SETNAME", "NO-EVICT", "NO-TOUCH"].includes(what)) return ok
-  if (what === "ID") return integer(1)
-  if (what === "GETNAME") return { type: "null" }
-  return error(`ERR unknown subcommand 'CLIENT ${typed.slice(0, 40)}'`)
+/** An argument in upper case, for comparing. It is cut short, because it may be a long value. */
+const keyword = (arg = ""): string => arg.slice(0, 40).toUpperCase()
+
+/** Quotes the subcommand as the client sent it. In upper case, some bytes turn into characters that cannot be sent back. */
+const unknown = (command: string, [typed = ""]: readonly string[]): RespValue =>
+  error(`ERR unknown subcommand '${command} ${typed.slice(0, 40)}'`)
+
+const lookUp = (name: string) => (Object.hasOwn(commands, name) ? commands[name] : undefined)
+
+/** Replies to `COMMAND`. */
+function describe(what: string, args: readonly string[]): RespValue {
+  const [all, words] = [Object.keys(commands), args.slice(1)]
+  if (args.length === 0 || what === "INFO") return array((words.length === 0 ? all : words).map(infoOf))
+  if (what === "COUNT") return integer(all.length)
+  if (what === "LIST") return array(all.map(bulk))
+  if (what === "DOCS") return array([])
+  return what === "GETKEYS" ? keysOf(words) : unknown("COMMAND", args)
 }
 
-function describe(what: string, name: string): RespValue {
-  const all = Object.entries(commands)
-  if (what === "COUNT") return integer(all.length)
-  if (what === "DOCS") return { type: "array", items: [] }
-  const wanted = what === "INFO" && name !== "" ? all.filter(([each]) => each === name.toLowerCase()) : all
-  const items = wanted.map(([each, [arity, first, last]]): RespValue => {
-    const flags: RespValue = { type: "array", items: [] }
-    const step = first === 0 ? 0 : 1
-    return { type: "array", items: [bulk(each), integer(arity), flags, integer(first), integer(last), integer(step)] }
-  })
-  return { type: "array", items }
+function infoOf(typed: string): RespValue {
+  const name = typed.toLowerCase()
+  const found = lookUp(name)
+  if (!found) return nothing
+  const [arity, first, last] = found
+  const [flags, step] = [array([]), first === 0 ? 0 : 1]
+  return array([bulk(name), integer(arity), flags, integer(first), integer(last), integer(step)])
+}
+
+function keysOf(words: readonly string[]): RespValue {
+  const found = lookUp(words[0]?.toLowerCase() ?? "")
+  if (!found) return error("ERR Invalid command specified")
+  const [arity, first, last] = found
+  if (first === 0) return error("ERR The command has no key arguments")
+  if (arity < 0 ? words.length < -arity : words.length !== arity)
+    return error("ERR Invalid number of arguments specified for command")
+  return array(words.slice(first, last < 0 ? undefined : last + 1).map(bulk))
 }
 
 const ok: RespValue = { type: "simple", value: "OK" }
+const nothing: RespValue = { type: "null" }
+const array = (items: readonly RespValue[]): RespValue => ({ type: "array", items })
 const error = (value: string): RespValue => ({ type: "error", value })
 const bulk = (value: string): RespValue => ({ type: "bulk", value })
 const integer = (value: number): RespValue => ({ type: "integer", value: String(value) })
