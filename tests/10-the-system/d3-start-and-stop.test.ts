@@ -102,7 +102,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     })
     const scenario = `only n5 of five servers is running, and has reached term ${currentTerm}`
     same(role, "candidate", `${scenario}: its role`)
-    const saved = openIn(new Disk(disk.durable).open(), "n5", Object.keys(cluster)).node
+    const saved = openIn(new Disk(disk.namesOnly).open(), "n5", Object.keys(cluster)).node
     const isSaved = saved.currentTerm >= currentTerm && saved.votedFor === "n5"
     holds(isSaved, `${scenario}; the power fails`, "that term and its vote on disk", show(saved))
   })

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
+import { furtherRules } from "../lib/core.ts"
+import { readSpec } from "../lib/spec.ts"
 import { parseStage, root } from "../lib/stages.ts"
 import { codeSourceOf, findBug } from "../run/load-mutants.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
@@ -75,4 +77,20 @@ test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with a
     config: { seedShift: 4711 },
   })
   expect(checks.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
+})
+
+// `verify` proves that the core needs no optional export. These two rules are optional parts of exports that the core does need.
+test("project 10's core passes without rules 48 and 50", async () => {
+  const stage = parseStage("10")
+  const further = furtherRules(readSpec(stage))
+  const edit = ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"].flatMap(
+    (id) => findBug(id).bug.edit,
+  )
+  const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
+    retries: "all",
+    select: (all) => all.filter(({ rules }) => !rules.some((rule) => further.has(rule))),
+    config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
+  })
+  expect(checks.length).toBeGreaterThan(100)
+  expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
