@@ -11,7 +11,7 @@ export const machine: StateMachine<MachineState, RespValue> = {
   // The store must be project 1's `emptyState`.
   initial: { store: {}, applied: 0, opened: 0, sessions: {} },
   // An entry's command may be any JSON, so first check whether it is a request.
-  apply: (state, json) => notImplemented("machine.apply", "10, rules 1 to 9"),
+  apply: (state, json) => notImplemented("machine.apply", "10, rules 1 to 9 and 45"),
 }
 
 export function toRequest(command: Command): Request | (RespValue & { type: "error" }) {

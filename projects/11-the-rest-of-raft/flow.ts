@@ -8,7 +8,7 @@ export const maxInFlight = 1_048_576
 
 // 11g: keeps several messages in flight, up to a limit, as long as the follower accepts them.
 
-/** Wraps `step` so that a follower that has reached the in-flight limit receives only empty heartbeats. */
+/** Wraps `step` to limit the messages that other parts create: heartbeats (rule 49) and long batches (rule 64). */
 export function withRoom(step: FullStep): FullStep {
   return notImplemented("withRoom", "11, rules 49 and 64")
 }
