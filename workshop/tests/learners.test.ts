@@ -84,7 +84,7 @@ test("project 10's core passes without rules 48 and 50", async () => {
   const stage = parseStage("10")
   const further = furtherRules(readSpec(stage))
   const edit = ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"].flatMap(
-    (id) => findBug(id).bug.edit,
+    (id) => findBug(id, [stage]).bug.edit,
   )
   const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
     retries: "all",
