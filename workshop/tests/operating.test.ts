@@ -121,9 +121,9 @@ test("backup and restore: every write is there, and no session's name is given o
   rmSync(pathIn(cluster, "n3"), { recursive: true })
   expect(await refusal(cluster, "n3", "--restore", file)).toContain(`do not restore. ${adviceFor("n3")}`)
   renameSync(pathIn(cluster, "away-n3", "n3"), pathIn(cluster, "n3"))
-  expect(await refusal(cluster, "n3")).toContain(`restored from a backup. ${adviceFor("n3")}`)
+  expect(await refusal(cluster, "n3")).toContain(`start n3 again as it is. Otherwise: ${adviceFor("n3")}`)
   hideFiles(cluster, "n3")
-  expect(await refusal(cluster, "n3", "--new")).toContain(`restored from a backup. ${adviceFor("n3")}`)
+  expect(await refusal(cluster, "n3", "--new")).toContain(`start n3 again as it is. Otherwise: ${adviceFor("n3")}`)
 
   // Upgrading: all servers stop and start again.
   for (const id of cluster.ids) await stop(cluster, id)

@@ -2,8 +2,8 @@ import type { Log, ServerId } from "../../03-planning/contract.ts"
 import type { Addressed } from "../../10-the-system/contract.ts"
 import type { FullMessage, FullNode } from "../contract.ts"
 import { adviceFor } from "./advice.ts"
-import type { Identity } from "./identity.ts"
-import { folderOf, isTooEarly, objection, type Introduction } from "./introduction.ts"
+import { folderOf, type Identity, type Position } from "./identity.ts"
+import { isTooEarly, learned, objection, type Introduction } from "./introduction.ts"
 
 /** Who sent a packet, and whom the sender takes the receiver for. See `Identity`. */
 export interface Stamp {
@@ -13,10 +13,8 @@ export interface Stamp {
   readonly yours: string | null
 }
 
-/** `Hello` asks for a `Welcome`, so that two servers learn about each other. */
-type Greeting = Addressed & { readonly sender: Introduction } & (
-    { readonly type: "Hello" } | { readonly type: "Welcome" }
-  )
+/** `Hello` asks a server to introduce itself. It says nothing itself, since it may have waited for a long time to be sent. */
+type Greeting = Addressed & ({ readonly type: "Hello" } | { readonly type: "Welcome"; readonly sender: Introduction })
 
 export type Stamped = (FullMessage | Greeting) & { readonly stamp: Stamp }
 
@@ -25,7 +23,7 @@ interface GateOptions {
   /** Returns once the identity is on disk. */
   readonly save: (identity: Identity) => void
   readonly servers: readonly ServerId[]
-  readonly node: () => Pick<FullNode, "log" | "voters" | "oldVoters" | "role" | "nextIndex">
+  readonly node: () => Pick<FullNode, "log" | "commitIndex" | "voters" | "oldVoters" | "role" | "nextIndex">
   readonly send: (packet: Stamped) => void
   readonly log: (line: string) => void
 }
@@ -39,12 +37,19 @@ interface GateOptions {
 export class Gate {
   readonly #options: GateOptions
   #identity: Identity
+  /** The servers that this process has admitted, with the folders that they have now. */
+  readonly #met = new Set<ServerId>()
   /** The operator hears about each problem only once. */
   readonly #reported = new Set<string>()
 
   constructor(options: GateOptions) {
     this.#options = options
     this.#identity = options.identity
+  }
+
+  /** Whether this server has joined, but still lacks entries that were committed by then. It must not start an election. */
+  get isCatchingUp(): boolean {
+    return isBefore(positionIn(this.#options.node().log), this.#identity.joinedAt)
   }
 
   send(message: FullMessage | Greeting): void {
@@ -55,35 +60,35 @@ export class Gate {
 
   /** Call this regularly. Followers send each other nothing, but each must know the others before one of them loses its folder. */
   greet(): void {
-    const { servers } = this.#options
-    const own = this.#introduction
-    for (const to of servers) if (to !== own.id && (own.isBlank || folderOf(own, to) === null)) this.#say("Hello", to)
-    for (const voter of own.voters.filter((id) => !servers.includes(id)))
-      this.#report(
-        `${voter} is a voter, but was not in the cluster file when ${own.id} started. Add it, and restart ${own.id}`,
-      )
+    const { servers, node } = this.#options
+    const [{ id }, { voters }] = [this.#identity, node()]
+    for (const to of servers) if (to !== id && !this.#met.has(to)) this.send({ type: "Hello", from: id, to })
+    if (this.isCatchingUp) return // its configuration is from the past
+    for (const voter of voters.filter((each) => !servers.includes(each)))
+      this.#report(`${voter} is a voter, but was not in the cluster file when ${id} started. Add it, and restart ${id}`)
   }
 
   /** @returns the message for Raft, if there is one  @throws Error if this server must stop */
   receive({ stamp, ...message }: Stamped): FullMessage | null {
-    const { folder, cluster } = this.#identity
+    const back = { from: this.#identity.id, to: message.from }
     const isOfCluster = this.#isOfCluster(message.from, stamp)
-    if (message.type === "Hello" || message.type === "Welcome") {
-      if (message.type === "Hello") this.#say("Welcome", message.from)
+    const isKnown = isOfCluster && stamp.folder === folderOf(this.#identity, message.from)
+    if (!isKnown) this.#met.delete(message.from)
+    if (message.type === "Hello") this.send({ type: "Welcome", ...back, sender: this.#introduction })
+    else if (message.type === "Welcome") {
       if (isOfCluster) this.#meet(message.sender)
-      return null
-    }
-    if (!isOfCluster || stamp.folder !== folderOf(this.#identity, message.from)) {
-      this.#say("Hello", message.from)
-      return null
-    }
-    const { log, voters } = this.#options.node()
-    if (isBlank(log)) {
-      // A server that the sender has not admitted yet takes no entries. With entries, it would look like any other.
-      if (stamp.yours !== folder) return null
-      // A joining server may have lost its folder, and a candidate that never knew that folder cannot tell.
-      if (voters.length === 0 && (message.type === "PreVote" || message.type === "RequestVote")) return null
-    }
+    } else if (!isKnown) this.send({ type: "Hello", ...back })
+    else return this.#pass(message, stamp)
+    return null
+  }
+
+  #pass(message: FullMessage, stamp: Stamp): FullMessage | null {
+    const { folder, cluster, joinedAt } = this.#identity
+    // A server that the sender has not admitted yet takes no entries. With entries, it would look like any other.
+    if (stamp.yours !== folder && positionIn(this.#options.node().log).index === 0) return null
+    // A candidate that has missed this server's removal takes it for the voter that it was, whose log would have refused it.
+    const isAsking = message.type === "PreVote" || message.type === "RequestVote"
+    if (isAsking && isBefore({ index: message.lastLogIndex, term: message.lastLogTerm }, joinedAt)) return null
     if (cluster === null && (message.type === "AppendEntries" || message.type === "InstallSnapshot"))
       this.#update({ cluster: stamp.cluster })
     return message
@@ -93,8 +98,8 @@ export class Gate {
     const { id, cluster } = this.#identity
     if (cluster === null || stamp.cluster === null || stamp.cluster === cluster) return true
     // The servers that are left over may be a majority of the old cluster. If they kept running, they would acknowledge writes.
-    if (cluster < stamp.cluster) throw new Error(leftOver(id))
-    this.#report(leftOver(from))
+    if (cluster < stamp.cluster) throw new Error(leftOver(id, from))
+    this.#report(leftOver(from, id))
     return false
   }
 
@@ -104,25 +109,28 @@ export class Gate {
     const toOwn = objection(sender, own)
     // A joining server waits instead: the sender may not have heard yet that it was removed.
     if (toOwn !== null && own.isBlank && own.voters.includes(own.id)) throw new Error(toOwn)
-    const before = folderOf(own, sender.id)
-    const isNew = before !== sender.folder
-    const why = toOwn ?? (isNew ? objection(own, sender) : null)
-    if (why !== null) this.#report(why)
-    else if (isNew && !isTooEarly(own, sender) && !isTooEarly(sender, own))
-      this.#update({
-        peers: { ...own.peers, [sender.id]: sender.folder },
-        replaced: before === null ? own.replaced : [...own.replaced, before],
-      })
-  }
-
-  #say(type: Greeting["type"], to: ServerId): void {
-    this.send({ type, from: this.#identity.id, to, sender: this.#introduction })
+    const isKnown = folderOf(own, sender.id) === sender.folder
+    const why = toOwn ?? (isKnown ? null : objection(own, sender))
+    if (why !== null) {
+      this.#report(why)
+      return
+    }
+    if (!isKnown) {
+      if (isTooEarly(own, sender) || isTooEarly(sender, own)) return
+      this.#update(learned(own, sender))
+    }
+    this.#met.add(sender.id)
   }
 
   get #introduction(): Introduction {
-    const { log, voters, oldVoters, role, nextIndex } = this.#options.node()
-    const followers = role === "leader" ? Object.keys(nextIndex) : []
-    return { ...this.#identity, isBlank: isBlank(log), voters: [...voters, ...oldVoters], followers }
+    const { log, commitIndex, voters, oldVoters, role, nextIndex } = this.#options.node()
+    return {
+      ...this.#identity,
+      isBlank: positionIn(log).index === 0,
+      voters: [...voters, ...oldVoters],
+      followers: role === "leader" ? Object.keys(nextIndex) : [],
+      committed: positionIn(log, commitIndex),
+    }
   }
 
   #update(change: Partial<Identity>): void {
@@ -136,7 +144,13 @@ export class Gate {
   }
 }
 
-const isBlank = ({ base, entries }: Log): boolean => base.index + entries.length === 0
+/** The position of an entry that is in the log or at its base. By default, of the last one. */
+function positionIn({ base, entries }: Log, index = base.index + entries.length): Position {
+  return { index, term: (entries[index - base.index - 1] ?? base).term }
+}
 
-const leftOver = (id: ServerId): string =>
-  `${id} is not part of the cluster that was restored from a backup. ${adviceFor(id)}`
+/** Whether a log that ends at `a` is less up to date than one that ends at `b` (section 5.4.1). */
+const isBefore = (a: Position, b: Position): boolean => (a.term === b.term ? a.index < b.index : a.term < b.term)
+
+const leftOver = (id: ServerId, restored: ServerId): string =>
+  `${id} is not part of the cluster of ${restored}, which was restored from a backup. If you did not mean to restore, check the --data of ${restored}, and start ${id} again as it is. Otherwise: ${adviceFor(id)}`

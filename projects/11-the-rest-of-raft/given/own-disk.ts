@@ -6,7 +6,7 @@ import { openLocked } from "../../10-the-system/given/lock.ts"
 import type { Folder, Project, Saved, Storage } from "../contract.ts"
 import { adviceFor } from "./advice.ts"
 import { openFolder } from "./folder.ts"
-import { readIdentity, writeIdentity, type Identity } from "./identity.ts"
+import { newIdentity, readIdentity, writeIdentity, type Identity } from "./identity.ts"
 import { noteEnd, requireEnd } from "./log-end.ts"
 
 /** How a server begins if its folder has never been used. */
@@ -85,7 +85,7 @@ function begin(options: OwnDiskOptions, folder: Folder): OwnDisk {
   // A vote in term 0 has no effect. It tells this log from one that `openStorage` has just created because the files are gone.
   const saved = beginning.restored ?? { ...storage.saved, votedFor: id }
   storage.save(storage.saved, saved)
-  const identity = { id, folder: randomBytes(6).toString("hex"), cluster: beginning.cluster, peers: {}, replaced: [] }
+  const identity = newIdentity(id, randomBytes(6).toString("hex"), beginning.cluster, beginning.voters)
   writeIdentity(where, identity)
   return toDisk(storage, saved, where, identity)
 }
