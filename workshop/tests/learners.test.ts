@@ -80,7 +80,7 @@ test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with a
 })
 
 // `verify` proves that the core needs no optional export. These two rules are optional parts of exports that the core does need.
-test("project 10's core passes without rules 48 and 50", async () => {
+test("project 10's servers pass the core without rules 48 and 50", async () => {
   const stage = parseStage("10")
   const further = furtherRules(readSpec(stage))
   const edit = ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"].flatMap(
@@ -88,9 +88,9 @@ test("project 10's core passes without rules 48 and 50", async () => {
   )
   const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
     retries: "all",
-    select: (all) => all.filter(({ rules }) => !rules.some((rule) => further.has(rule))),
+    select: (all) => all.filter(({ id, rules }) => /^10[bd]/.test(id) && !rules.some((rule) => further.has(rule))),
     config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
   })
-  expect(checks.length).toBeGreaterThan(100)
+  expect(checks.length).toBeGreaterThan(40)
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })

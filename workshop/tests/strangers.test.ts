@@ -2,6 +2,7 @@ import { renameSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { adviceFor } from "../../projects/11-the-rest-of-raft/given/advice.ts"
+import { readIdentity, writeIdentity } from "../../projects/11-the-rest-of-raft/given/identity.ts"
 import { makeTree } from "../lib/trees.ts"
 import { freePorts, LocalCluster, serverNames } from "../raft/cluster/local-cluster.ts"
 import { until } from "../raft/cluster/violation.ts"
@@ -88,4 +89,23 @@ test("adding a server: the cluster then survives the loss of its leader", long, 
   await catchUp(cluster, "n4")
   await stop(cluster, await until("a leader", () => cluster.currentLeader()))
   await expectAllWrites(cluster)
+})
+
+test("a server that has not caught up since it was added neither votes nor stands", long, async () => {
+  const cluster = await LocalCluster.open(afterTest, await programOf(11), makeTree("operator-data"), { canBeCut: true })
+  cluster.heal()
+  await write(cluster)
+  for (const id of cluster.ids) await catchUp(cluster, id)
+  for (const id of cluster.ids) await stop(cluster, id)
+  // Killing the leader at the right moment would take luck, so tell n1 that it was added at an entry that it lacks.
+  const folder = join(cluster.options.folder, "n1")
+  writeIdentity(folder, { ...(readIdentity(folder) ?? expect.unreachable()), joinedAt: { index: 1_000, term: 1_000 } })
+  let [asked, sent] = [0, 0]
+  cluster.connection("n3", "n1").onData = (bytes) => (asked += Number(bytes.includes("PreVote")))
+  cluster.connection("n1", "n3").onData = (bytes) => (sent += Number(bytes.includes("PreVote")))
+  cluster.start("n1")
+  await cluster.ready("n1")
+  cluster.start("n3")
+  await until("n3 to ask n1 five times", () => asked >= 5 || sent > 0 || null)
+  expect(sent).toBe(0)
 })

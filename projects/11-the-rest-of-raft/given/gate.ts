@@ -98,7 +98,7 @@ export class Gate {
     const { id, cluster } = this.#identity
     if (cluster === null || stamp.cluster === null || stamp.cluster === cluster) return true
     // The servers that are left over may be a majority of the old cluster. If they kept running, they would acknowledge writes.
-    if (cluster < stamp.cluster) throw new Error(leftOver(id, from))
+    if (cluster < stamp.cluster) throw forOperator(leftOver(id, from))
     this.#report(leftOver(from, id))
     return false
   }
@@ -108,7 +108,7 @@ export class Gate {
     const own = this.#introduction
     const toOwn = objection(sender, own)
     // A joining server waits instead: the sender may not have heard yet that it was removed.
-    if (toOwn !== null && own.isBlank && own.voters.includes(own.id)) throw new Error(toOwn)
+    if (toOwn !== null && own.isBlank && own.voters.includes(own.id)) throw forOperator(toOwn)
     const isKnown = folderOf(own, sender.id) === sender.folder
     const why = toOwn ?? (isKnown ? null : objection(own, sender))
     if (why !== null) {
@@ -151,6 +151,9 @@ function positionIn({ base, entries }: Log, index = base.index + entries.length)
 
 /** Whether a log that ends at `a` is less up to date than one that ends at `b` (section 5.4.1). */
 const isBefore = (a: Position, b: Position): boolean => (a.term === b.term ? a.index < b.index : a.term < b.term)
+
+/** A server that stops prints the error's stack, in which the advice would get lost. */
+const forOperator = (why: string): Error => Object.assign(new Error(why), { stack: why })
 
 const leftOver = (id: ServerId, restored: ServerId): string =>
   `${id} is not part of the cluster of ${restored}, which was restored from a backup. If you did not mean to restore, check the --data of ${restored}, and start ${id} again as it is. Otherwise: ${adviceFor(id)}`
