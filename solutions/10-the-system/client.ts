@@ -66,6 +66,8 @@ interface Attempt {
 class Route {
   readonly #known: Address[]
   readonly #connections = new Connections()
+  /** The positions of the servers whose redirects were followed. */
+  readonly #redirecting = new Set<number>()
   #next = 0
 
   constructor(addresses: readonly Address[]) {
@@ -98,8 +100,12 @@ class Route {
     const address = this.#known[this.#next % this.#known.length]
     if (!address) return { type: "not-done", why: "no server is known" }
     const outcome = judge(await this.#connections.send(address, words, until))
+    if (outcome.type === "moved") this.#redirecting.add(this.#known.indexOf(address))
+    if (outcome.type === "done") this.#redirecting.clear()
     if (outcome.type === "moved") this.#turnTo(outcome.to)
     else if (outcome.type !== "done") this.#next++
+    // A server that is cut off keeps redirecting to a leader that is gone, so pass over it once (rule 51).
+    if (outcome.type !== "moved") while (this.#redirecting.delete(this.#next % this.#known.length)) this.#next++
     return outcome
   }
 

@@ -79,7 +79,7 @@ test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with a
   expect(checks.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
 })
 
-// `verify` proves that the core needs no optional export. These two rules are optional parts of exports that the core does need.
+// `verify` proves that the core needs no optional export. These rules are optional parts of exports that the core does need.
 test("project 10's servers pass the core without rules 48 and 50", async () => {
   const stage = parseStage("10")
   const further = furtherRules(readSpec(stage))
