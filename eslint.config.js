@@ -31,5 +31,14 @@ export default defineConfig(
       "@typescript-eslint/no-useless-constructor": "off",
     },
   },
+  {
+    files: ["workshop/tests/**/*.ts"],
+    rules: {
+      "no-restricted-properties": [
+        "error",
+        { object: "vi", property: "mock", message: "Test files share modules, so a mock depends on their order." },
+      ],
+    },
+  },
   { files: ["**/*.js", "**/*.cjs"], languageOptions: { globals: { process: "readonly" } } },
 )

@@ -1,10 +1,16 @@
 import { afterEach, expect, test, vi } from "vitest"
+import type { Client } from "../../projects/01-kv-server/contract.ts"
 import { Connections } from "../../projects/10-the-system/given/connections.ts"
 import { encode } from "../../solutions/01-kv-server/resp.ts"
 
 /** A machine that is switched off neither accepts nor refuses a connection. No address behaves like that on every laptop. */
-const { attempts } = vi.hoisted(() => ({ attempts: new Array<(connection: object) => void>() }))
-vi.mock("#01-kv-server", () => ({ connect: () => new Promise((resolve) => attempts.push(resolve)) }))
+function switchedOff(): { readonly connections: Connections; readonly accept: (client: Client) => void } {
+  const attempts: ((client: Client) => void)[] = []
+  return {
+    connections: new Connections(() => new Promise((resolve) => attempts.push(resolve))),
+    accept: (client) => attempts.at(-1)?.(client),
+  }
+}
 
 const address = { host: "192.0.2.1", port: 8001 }
 
@@ -12,18 +18,19 @@ afterEach(() => vi.useRealTimers())
 
 test("a command for a machine that does not respond is not sent, even if the connection is made later", async () => {
   vi.useFakeTimers()
-  const sent = new Connections().send(address, ["INCR", "n"], Date.now() + 500)
+  const { connections, accept } = switchedOff()
+  const sent = connections.send(address, ["INCR", "n"], Date.now() + 500)
   await vi.advanceTimersByTimeAsync(500)
   expect(await sent).toMatchObject({ type: "not-sent", why: expect.stringContaining("192.0.2.1:8001") as unknown })
   const late = { command: vi.fn(), close: vi.fn() }
-  attempts.at(-1)?.(late)
+  accept(late)
   await vi.runAllTimersAsync()
   expect([late.command.mock.calls.length, late.close.mock.calls.length]).toEqual([0, 1])
 })
 
 test("`close` does not wait for a machine that does not respond", async () => {
   vi.useFakeTimers()
-  const connections = new Connections()
+  const { connections } = switchedOff()
   void connections.send(address, ["INCR", "n"], Date.now() + 60_000)
   const closed = vi.fn()
   void connections.close().then(closed)
@@ -32,8 +39,12 @@ test("`close` does not wait for a machine that does not respond", async () => {
 })
 
 test("a command that cannot be encoded gets an error reply, so that a client does not retry it", async () => {
-  const sent = new Connections().send(address, ["SET", "k", "€"], Date.now() + 60_000)
-  attempts.at(-1)?.({ command: (...words: string[]) => encode({ type: "bulk", value: words.join(" ") }) })
+  const { connections, accept } = switchedOff()
+  const sent = connections.send(address, ["SET", "k", "€"], Date.now() + 60_000)
+  accept({
+    command: vi.fn().mockImplementation((...words: string[]) => encode({ type: "bulk", value: words.join(" ") })),
+    close: vi.fn(),
+  })
   expect(await sent).toEqual({
     type: "reply",
     reply: { type: "error", value: expect.stringMatching(/^ERR .*€/) as unknown },

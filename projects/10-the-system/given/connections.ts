@@ -24,7 +24,13 @@ export function movedTo(reply: RespValue): Address | null {
 
 export class Connections {
   readonly #open = new Map<string, Promise<Connection>>()
+  readonly #connect: typeof connect
   #isClosed = false
+
+  /** @param open  makes a connection. Only tests need another than project 1's */
+  constructor(open = connect) {
+    this.#connect = open
+  }
 
   get isClosed(): boolean {
     return this.#isClosed
@@ -37,7 +43,7 @@ export class Connections {
   async send(address: Address, words: readonly string[], until: number): Promise<Sent> {
     if (this.#isClosed) return { type: "not-sent", why: "the client is closed" }
     const name = nameOf(address)
-    const connection = this.#open.get(name) ?? connect(address)
+    const connection = this.#open.get(name) ?? this.#connect(address)
     this.#open.set(name, connection)
     let isConnected = false
     try {
