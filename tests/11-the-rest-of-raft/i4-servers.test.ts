@@ -4,6 +4,7 @@ import { createConnection } from "node:net"
 import { join } from "node:path"
 import { awaiting, check, group, holds, same, rejects, show, type After } from "#suite"
 import { fullCodec } from "../../projects/11-the-rest-of-raft/given/codec.ts"
+import { readIdentity } from "../../projects/11-the-rest-of-raft/given/identity.ts"
 import { logEndName } from "../../projects/11-the-rest-of-raft/given/log-end.ts"
 import type { FullServerOptions } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { askStatus, type Status } from "../../workshop/raft/cluster/status.ts"
@@ -61,11 +62,13 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const cluster = await start(after, { secret: "a secret of this cluster" })
     const leader = await cluster.leader()
     const other = cluster.ids.find((id) => id !== leader) ?? ""
+    // Packets are not encrypted, so an outsider can read the name of a server's folder.
+    const folder = readIdentity(join(cluster.data, other))?.folder ?? ""
     const forged = {
       from: other,
       to: leader,
       term: 99,
-      stamp: { cluster: 0, folder: "a", yours: null },
+      stamp: { cluster: 0, folder, yours: null },
     }
     for (const message of [
       { type: "RequestVote", ...forged, lastLogIndex: 99, lastLogTerm: 99 },
