@@ -1,5 +1,4 @@
 import { awaiting, check, group, matches, rejects, same, turn, turns, until } from "#suite"
-import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { bulk, integer, nothing, project, simple } from "./project.ts"
 import { listen, secondHost } from "./sockets.ts"
 import { connect, fakeServer, request, startServer } from "./wire.ts"
@@ -22,14 +21,6 @@ group("1e", "The client", () => {
     matches(await client.command("INCR", "n"), integer(1), "INCR n")
     const error = await client.command("NOPE")
     same(error.type, "error", "the type of the reply to NOPE")
-  })
-
-  check("1e.18", [35], "a reply may have more items than a decoder accepts by default", async ({ after }) => {
-    const server = await fakeServer(after, (socket) => socket.write(`*65537\r\n${"$1\r\nk\r\n".repeat(65_537)}`))
-    const client = await connect(server.port, after)
-    const count = (reply: RespValue) => (reply.type === "array" ? reply.items.length : reply)
-    const got = await client.command("KEYS", "*").then(count, String)
-    same(got, 65_537, "KEYS *; the server lists 65,537 keys: the number of items in the reply")
   })
 
   check("1e.3", [36], "commands are pipelined, and each gets its own reply", async ({ after }) => {

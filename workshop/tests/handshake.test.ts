@@ -1,4 +1,6 @@
-import { beforeAll, describe, expect, test } from "vitest"
+import { once } from "node:events"
+import { createServer } from "node:net"
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest"
 import type { Project as KvServer } from "../../projects/01-kv-server/contract.ts"
 import type { Project as System } from "../../projects/10-the-system/contract.ts"
 import { freePort } from "../lib/ports.ts"
@@ -80,4 +82,16 @@ test("a name that is SESSION only in Unicode's upper case is a plain command", a
   const { toRequest } = (await load("10")) as Pick<System, "toRequest">
   const command = { name: "SE\u00dfION", args: ["OPEN"] }
   expect(toRequest(command)).toEqual({ type: "plain", command })
+})
+
+test("our client takes a reply with more items than a decoder accepts by default", async () => {
+  const port = await freePort()
+  const server = createServer((socket) =>
+    socket.once("data", () => socket.end(`*65537\r\n${"$1\r\nk\r\n".repeat(65_537)}`)),
+  )
+  await once(server.listen(port, "127.0.0.1"), "listening")
+  onTestFinished(() => void server.close())
+  const client = await ((await load("1")) as KvServer).connect({ port })
+  onTestFinished(() => client.close())
+  expect(await client.command("KEYS", "*")).toHaveProperty("items.length", 65_537)
 })

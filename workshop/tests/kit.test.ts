@@ -148,7 +148,7 @@ describe("a student", () => {
     const skeleton = student.read(framing)
     student.solve("01-kv-server")
     student.write(framing, skeleton)
-    await student.prints("test 1", 0, /core done · further 23 of 43.*Project 1 is done/)
+    await student.prints("test 1", 0, /core done · further 22 of 42.*Project 1 is done/)
     await student.prints("", 0, /✔ 1 .*core done/)
   })
 
