@@ -71,7 +71,8 @@ function requireProtocolError(wire: string, what: string, limits?: Parameters<ty
   for (const [chunks, how] of arrivals(wire)) {
     const { values, error } = decode(chunks, limits)
     const isRefused = values.length === 0 && error?.startsWith("Protocol error") === true
-    holds(isRefused, what + how, "no values, and an error starting with “Protocol error”", show({ values, error }))
+    if (isRefused) continue // describing a result takes longer than decoding it
+    holds(false, what + how, "no values, and an error starting with “Protocol error”", show({ values, error }))
   }
 }
 
@@ -233,7 +234,7 @@ group("1a", "Framing", () => {
     for (const [wire, what] of malformed) requireProtocolError(wire, `${show(wire)}: ${what}`)
     for (const byte of Array.from({ length: 32 }, (_, i) => String.fromCharCode(i)).filter((it) => !/[\t\n]/.test(it)))
       for (const wire of [`${byte}\r\n`, `${byte}PING\r\n`, `PI${byte}NG\r\n`, `PING${byte}\r\n`])
-        requireProtocolError(wire, `${show(wire)}: a control byte in an inline command`)
+        requireProtocolError(wire, `${JSON.stringify(wire)}: a control byte in an inline command`)
   })
 
   check("1a.16", [9], "messages before the garbage are still returned", () => {
