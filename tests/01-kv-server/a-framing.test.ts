@@ -150,7 +150,8 @@ group("1a", "Framing", () => {
     })
     const roundTrip = ({ values, at }: { values: readonly RespValue[]; at: readonly number[] }) => {
       const chunks = cut(bytes(values.map(wireOf).join("")), at)
-      matches(decode(chunks), { values, error: null }, chunks.map(format).join(", then "))
+      const scenario = chunks.map((chunk) => JSON.stringify(latin1(chunk))).join(", then ") // `format` is too slow for so many
+      matches(decode(chunks), { values, error: null }, scenario)
     }
     forAll(example, roundTrip, () => "messages in chunks", 100)
   })

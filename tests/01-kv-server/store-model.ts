@@ -8,8 +8,8 @@ export const error = (start: string): RespValue => ({ type: "error", value: star
 /** Fails unless the reply is the expected one. An error reply only has to start with the expected text. */
 export function requireReply(got: RespValue, expected: RespValue, scenario: string): void {
   if (expected.type !== "error") return matches(got, expected, scenario)
-  const isRight = got.type === "error" && got.value.startsWith(expected.value)
-  holds(isRight, scenario, `an error reply starting with ${show(expected.value)}`, show(got))
+  if (got.type === "error" && got.value.startsWith(expected.value)) return
+  holds(false, scenario, `an error reply starting with ${show(expected.value)}`, show(got))
 }
 
 /** It expects the right number of arguments, small integers, and no pattern but `*`. */
