@@ -1,6 +1,5 @@
 import { join } from "node:path"
 import { notWritableCodes, diskFullCodes, hasCode, version, writeAtomically } from "../lib/files.ts"
-import { keepSkeletons } from "../lib/skeletons.ts"
 import { Command, CommanderError, Option } from "commander"
 import { routes } from "../lib/routes.ts"
 import { framesOf, withoutOurFrames } from "../lib/text/stack.ts"
@@ -247,7 +246,6 @@ program.addHelpText(
 /** @param args  the arguments after `workshop` */
 export async function main(args: readonly string[]): Promise<void> {
   try {
-    keepSkeletons()
     if (args.length > 0) await program.parseAsync(args, { from: "user" })
     else print((await import("./board.ts")).board())
   } catch (error) {

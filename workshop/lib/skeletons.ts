@@ -1,63 +1,45 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+/** The projects as they were shipped. Learners edit `projects/` in place, and may have no git, so we ship a copy: see ADR 3. */
+import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { filesIn, notWritableCodes, hasCode, sourcesIn } from "./files.ts"
-import { folder, root, scratch, stages, type Stage } from "./stages.ts"
+import { brotliCompressSync, brotliDecompressSync } from "node:zlib"
+import { sourcesIn } from "./files.ts"
+import { folder, root, stages, type Stage } from "./stages.ts"
 import { git } from "./git.ts"
 import { memoize } from "./memoize.ts"
 
 const shared = "projects/not-implemented.ts"
 
-/** Git's hashes of the original projects. `npm run skeletons` writes this list, and a test compares it with `projects/`. */
-const list = join(root, "workshop/lib/skeletons.txt")
+/** One line for each file: its path, and its text, which is compressed so that a search does not find everything twice. */
+const record = "workshop/lib/skeletons.txt"
 
 export type Skeletons = Readonly<Record<string, string>>
 
-/** A folder with the original project. Without git, this is a copy made the first time a command runs. */
-const shippedFolder = memoize((stage: Stage): string => {
-  const own = folder("projects", stage)
-  const hash = new RegExp(`^(\\w+) ${own}$`, "m").exec(readFileSync(list, "utf8"))?.[1] ?? ""
-  const copy = join(scratch, "skeletons", `${stage.name}-${hash}`)
-  if (existsSync(copy)) return copy
-  const fresh = `${copy}-${process.pid}` // another command may be making this copy too
-  try {
-    mkdirSync(fresh, { recursive: true })
-    try {
-      git(root, ["read-tree", hash], { index: `${fresh}.index` })
-      git(root, ["checkout-index", "--all", `--prefix=${fresh}/`], { index: `${fresh}.index` })
-    } catch {
-      cpSync(join(root, own), fresh, { recursive: true })
-    }
-    if (!existsSync(copy)) renameSync(fresh, copy)
-    for (const left of [fresh, `${fresh}.index`]) rmSync(left, { recursive: true, force: true })
-    return copy
-  } catch (error) {
-    if (!hasCode(error, notWritableCodes)) throw error
-    return join(root, own) // this folder is read-only
-  }
+/** The compressed texts, by path. */
+const recordedIn = memoize((tree: string): ReadonlyMap<string, string> => {
+  const lines = readFileSync(join(tree, record), "utf8").matchAll(/^(projects\/.+) (\S+)$/gm)
+  return new Map([...lines].map(([, path = "", packed = ""]) => [path, packed]))
 })
 
-/** Backs up the skeletons. Call this before the student edits anything, since without git there is no other copy. */
-export function keepSkeletons(): void {
-  stages.forEach(shippedFolder)
-}
+const pack = (text: string): string => brotliCompressSync(text).toString("base64")
+const unpack = memoize((packed: string): string => brotliDecompressSync(Buffer.from(packed, "base64")).toString())
 
 /** The names of a project's original files, relative to its folder. */
-export const skeletonFiles = (stage: Stage): readonly string[] => filesIn(".", shippedFolder(stage))
+export function skeletonFiles(stage: Stage): readonly string[] {
+  const own = `${folder("projects", stage)}/`
+  return [...recordedIn(root).keys()].filter((path) => path.startsWith(own)).map((path) => path.slice(own.length))
+}
 
 /** The original files of one stage, or of all of `projects/`. */
 export function readSkeletons(below = "projects"): Skeletons {
-  const paths = stages.flatMap((stage) => skeletonFiles(stage).map((file) => `${folder("projects", stage)}/${file}`))
-  return Object.fromEntries(
-    [shared, ...paths].filter((path) => path.startsWith(below)).map((path) => [path, skeletonOf(path)]),
-  )
+  const paths = [shared, ...recordedIn(root).keys()].filter((path) => path.startsWith(below))
+  return Object.fromEntries(paths.map((path) => [path, skeletonOf(path)]))
 }
 
 /** Returns a file's original text, or an empty string if the file did not exist. */
 export function skeletonOf(path: string): string {
   if (path === shared) return readFileSync(join(root, path), "utf8")
-  const stage = stages.find((each) => path.startsWith(`${folder("projects", each)}/`))
-  const copy = stage && join(shippedFolder(stage), path.slice(folder("projects", stage).length))
-  return copy !== undefined && existsSync(copy) ? readFileSync(copy, "utf8") : ""
+  const packed = recordedIn(root).get(path)
+  return packed === undefined ? "" : unpack(packed)
 }
 
 export const isShipped = (path: string, text: string): boolean =>
@@ -72,15 +54,17 @@ export function changedFiles(stage: Stage, tree = root): readonly string[] {
   )
 }
 
-export function currentList(): string {
-  const index = join(scratch, "skeletons.index")
-  mkdirSync(scratch, { recursive: true })
-  git(root, ["read-tree", "--empty"], { index })
-  git(root, ["add", "projects"], { index })
-  const paths = stages.map((stage) => folder("projects", stage))
-  const lines = paths.map((path) => `${git(root, ["write-tree", `--prefix=${path}/`], { index })} ${path}\n`)
-  rmSync(index)
+/** What the record must contain for the projects in a repository. An unchanged file keeps its line, whichever Node compressed it. */
+export function currentRecord(tree = root): string {
+  const folders = stages.map((stage) => folder("projects", stage))
+  const listed = git(tree, ["ls-files", "-z", "--cached", "--others", "--exclude-standard", ...folders]).split("\0")
+  const paths = [...new Set(listed)].filter((path) => path !== "" && existsSync(join(tree, path)))
+  const lines = paths.toSorted().map((path) => {
+    const text = withUnixLines(readFileSync(join(tree, path), "utf8"))
+    const before = recordedIn(tree).get(path)
+    return `${path} ${before !== undefined && unpack(before) === text ? before : pack(text)}\n`
+  })
   return lines.join("")
 }
 
-if (process.argv[1] === import.meta.filename) writeFileSync(list, currentList())
+if (process.argv[1] === import.meta.filename) writeFileSync(join(root, record), currentRecord())

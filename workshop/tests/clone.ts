@@ -16,7 +16,7 @@ import { stripVTControlCharacters } from "node:util"
 import { afterAll, expect, vi, onTestFinished } from "vitest"
 import { main } from "../commands/main.ts"
 import { writeFiles } from "../lib/files.ts"
-import { keepSkeletons, readSkeletons } from "../lib/skeletons.ts"
+import { readSkeletons } from "../lib/skeletons.ts"
 import { root } from "../lib/stages.ts"
 
 /** In milliseconds. Even on a busy machine, only a hung process takes this long. */
@@ -125,7 +125,7 @@ export function environment(): NodeJS.ProcessEnv {
 
 /** From `.workshop`, only bundles are copied, since they are still valid. */
 const leftOut =
-  /^(\.git|node_modules|projects|data|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|skeletons|suites|zod)(\/|$)).*)$/
+  /^(\.git|node_modules|projects|data|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|suites|zod)(\/|$)).*)$/
 
 /**
  * A copy of this repository, including uncommitted changes, but with the skeletons in place of what a learner has written. Create it at
@@ -134,7 +134,6 @@ const leftOut =
 export class Clone extends Repository {
   /** @param name  by default, a little of everything that causes trouble in a path */
   constructor(name = "C# (raft) 100%") {
-    keepSkeletons()
     const path = mkdtempSync(join(realpathSync(tmpdir()), `${name}-`))
     const filter = (from: string): boolean => !leftOut.test(relative(root, from).replaceAll("\\", "/"))
     cpSync(root, path, { recursive: true, preserveTimestamps: true, filter })

@@ -164,6 +164,16 @@ test("reset asks for confirmation, saves the student's work, and removes added f
   expect(projectFiles()).toEqual(skeleton)
 })
 
+const downloaded = new Clone()
+
+test("without git, work that was done before the first command counts as work, and reset removes it", async () => {
+  const index = "projects/04-the-log/index.ts"
+  downloaded.solve("04-the-log")
+  await downloaded.prints("", 0, "The log started, not tested yet")
+  await downloaded.prints("reset 4 --yes", 0, /Your work is saved .* has been reset/)
+  expect(downloaded.read(index)).toBe(skeletonOf(index))
+})
+
 test("start adds a skeleton in another language, and reset restores it; both save existing work", async () => {
   const [file, index] = ["projects/python/the_log.py", "projects/04-the-log/index.ts"]
   clone.solve("04-the-log")

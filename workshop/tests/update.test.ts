@@ -5,7 +5,8 @@ import { join } from "node:path"
 import { afterAll, beforeAll, expect, test, vi } from "vitest"
 import { writeFiles } from "../lib/files.ts"
 import { git } from "../lib/git.ts"
-import { root, stages } from "../lib/stages.ts"
+import { currentRecord } from "../lib/skeletons.ts"
+import { root } from "../lib/stages.ts"
 import { addShared } from "../run/language.ts"
 import { Clone, Repository } from "./clone.ts"
 import { wordsOf } from "./documents/shell.ts"
@@ -104,11 +105,7 @@ test("an update brings specs, contracts and given files, and keeps what people w
   rmSync(join(instructor.path, "docs/scenes/matching.json"))
   // As `npm run skeletons` would.
   git(instructor.path, ["init", "--quiet"])
-  git(instructor.path, ["add", "projects"])
-  const list = stages.map(
-    ({ name }) => `${git(instructor.path, ["write-tree", `--prefix=projects/${name}/`])} projects/${name}\n`,
-  )
-  instructor.write("workshop/lib/skeletons.txt", list.join(""))
+  instructor.write("workshop/lib/skeletons.txt", currentRecord(instructor.path))
   writeFiles(course, [
     ["notes.md", "the instructor's"],
     ["projects/04-the-log/HINTS.md", "the instructor's"],

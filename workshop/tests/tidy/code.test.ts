@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { expect, test } from "vitest"
 import { sourcesIn } from "../../lib/files.ts"
-import { currentList } from "../../lib/skeletons.ts"
+import { currentRecord } from "../../lib/skeletons.ts"
 import { root } from "../../lib/stages.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
@@ -14,7 +14,7 @@ function imports(path: string): readonly string[] {
 }
 
 test("the recorded skeletons match projects/ (to update them: npm run skeletons; to test your own work: npx workshop test)", () => {
-  expect(currentList()).toBe(read("workshop/lib/skeletons.txt"))
+  expect(currentRecord()).toBe(read("workshop/lib/skeletons.txt"))
 })
 
 /** The folders in `workshop/`. Each may import from those before it. */
