@@ -29,6 +29,7 @@ const copied = [
   "package-lock.json",
   "tsconfig.json",
   "docs/introduction.md",
+  "docs/raft-first.md",
   "docs/pictures/",
   "docs/diagrams/",
   "docs/prepare.md",
