@@ -1,5 +1,5 @@
 /**
- * Types for project 3, also used by all later projects. The names come from the Raft paper's Figure 2; sections are also the paper's. All Raft state and messages
+ * Types for project 3, also used by all later projects. The names are those of the Raft paper. All Raft state and messages
  * are plain, read-only JSON data.
  */
 
@@ -12,7 +12,7 @@ export type { Entry, Index, Log, Term } from "../04-the-log/contract.ts"
 /** A server's name, such as `n1`. */
 export type ServerId = string
 
-// ---- Messages (Figure 2). Each contains its sender, its receiver, and the sender's current term. ----------------------
+// ---- Messages. Each contains its sender, its receiver, and the sender's current term. ---------------------------------
 
 export interface Envelope {
   readonly type: string
@@ -109,7 +109,7 @@ export type Effect =
   /** The entries that server `to` needs are no longer in the log. That server needs a snapshot instead (project 11). */
   | { readonly type: "needSnapshot"; readonly to: ServerId }
 
-// ---- One server's state (Figure 2, "State"). --------------------------------------------------------------------------
+// ---- One server's state. ----------------------------------------------------------------------------------------------
 
 export type Role = "follower" | "candidate" | "leader"
 
@@ -117,7 +117,7 @@ export interface RaftNode {
   readonly id: ServerId
   /** All voting servers, including this server. */
   readonly voters: readonly ServerId[]
-  /** The previous voters during a membership change (section 6; project 11). Otherwise empty. */
+  /** The previous voters during a membership change (project 11). Otherwise empty. */
   readonly oldVoters: readonly ServerId[]
 
   // Persistent: survives a crash.
@@ -141,7 +141,7 @@ export interface RaftNode {
   readonly matchIndex: Readonly<Record<ServerId, Index>>
 }
 
-// ---- The kernel. ------------------------------------------------------------------------------------------------------
+// ---- Features. --------------------------------------------------------------------------------------------------------
 
 export interface Typed {
   readonly type: string

@@ -4,10 +4,10 @@ import type { Json } from "../01-kv-server/contract.ts"
 
 export type { Json } from "../01-kv-server/contract.ts"
 
-/** A term number: 0 before the first election, then 1, 2 and so on (section 5.1). */
+/** A term number: 0 before the first election, then 1, 2 and so on. */
 export type Term = number
 
-/** The position of an entry in the log. The first entry has index 1 (Figure 2); 0 is the position before it. */
+/** The position of an entry in the log. The first entry has index 1; 0 is the position before it. */
 export type Index = number
 
 export interface Entry {
@@ -64,7 +64,7 @@ export interface Project {
   appendNewCommand(log: Log, term: Term, command: Json): Log
 
   /**
-   * Adds the leader's entries to a follower's log: steps 2 to 4 of the AppendEntries receiver in Figure 2.
+   * Adds the leader's entries to a follower's log, if they fit. (The paper describes this in section 5.3.)
    * @param prevIndex  index of the entry just before the new ones; 0 if the new ones start the log
    * @param prevTerm   that entry's term in the leader's log; 0 when `prevIndex` is 0
    * @param entries    the new entries, in order; may be empty

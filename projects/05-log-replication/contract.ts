@@ -1,4 +1,4 @@
-/** Types for project 5. Messages, events, effects and node state are defined in project 3. */
+/** Types for project 5. Messages, events, effects and node state are defined in `../03-planning/contract.ts`. */
 
 import type {
   AppendEntries,

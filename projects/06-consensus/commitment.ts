@@ -18,12 +18,12 @@ export const commitment: Feature<RaftNode, AppendEntries, Effect> = {
 /** Given: handles one event on one server. */
 export const step: Step<RaftNode, ReplicationEvent, Effect> = compose(replication, commitment)
 
-/** Implements the last rule for leaders in Figure 2, "Rules for Servers". Why does that rule check the entry's term? */
+/** 6a. What may a leader commit? Why is it not enough that a majority has the entry? */
 function advanceCommitIndex(node: RaftNode): Change<RaftNode, Effect> | undefined {
   return notImplemented("step (advanceCommitIndex)", "6, rules 1 to 4")
 }
 
-/** Implements the first rule for all servers in Figure 2, "Rules for Servers". */
+/** 6c. Which entries are committed, but have not been applied yet? Add this to `rules` above when you write it. */
 function applyCommitted(node: RaftNode): Change<RaftNode, Effect> | undefined {
   return notImplemented("step (applyCommitted)", "6, rules 8 to 10")
 }

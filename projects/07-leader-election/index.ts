@@ -27,7 +27,7 @@ export const election: Feature<RaftNode, ElectionEvent, Effect> = {
     RequestVoteResponse: (node, message) => undefined, // 7d, rules 14 and 15
   },
   rules: {
-    // 7d. When has a candidate won? Project 5 already has a function that sets up a new leader.
+    // 7d. When has a candidate won? `lead(node)` returns the change that sets up a new leader.
   },
 }
 

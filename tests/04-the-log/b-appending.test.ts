@@ -17,7 +17,7 @@ import {
 import { figure7 } from "../raft/two-logs.ts"
 
 group("4c", "A follower refuses messages that do not match its log", () => {
-  check("4c.1", [9], "a message with prevIndex 0 and prevTerm 0 always matches the log", () => {
+  check("4c.1", [9, 12], "a message with prevIndex 0 and prevTerm 0 always matches the log", () => {
     accepts(logOf(), 0, 0, [1], logOf(1))
     accepts(logOf(), 0, 0, [1, 1, 2], logOf(1, 1, 2))
     accepts(logOf(1), 0, 0, [1, 1], logOf(1, 1))
@@ -42,7 +42,7 @@ group("4c", "A follower refuses messages that do not match its log", () => {
     declines(logOf(1, 1), 0, 1, [1])
   })
 
-  check("4c.5", [10], "a refusal changes nothing, even if the new entries conflict with old ones", () => {
+  check("4c.5", [10, 18], "a refusal changes nothing, even if the new entries conflict with old ones", () => {
     declines(logOf(1, 1, 2, 2, 2), 3, 1, [4, 4])
     declines(logOf(1, 1, 2, 2, 2), 6, 2, [4])
     const log = logOf(1, 1, 2)

@@ -65,7 +65,7 @@ group("5c", "What a leader sends", () => {
     5c.5 [8] a follower receives the entries starting at its nextIndex
       leader, log 1 1 2, nextIndex n2=2 n3=1 | answered heartbeat | entry 2 to n2, entry 1 to n3
 
-    5c.6 [8] a new command is sent by the time the follower has replied to the next heartbeat
+    5c.6 [8 14] a new command is sent by the time the follower has replied to the next heartbeat
       leader, log 1, matchIndex n2=1 n3=1 | propose then answered heartbeat | entry 2 to n2 n3
 
     5c.7 [9] if the entries a follower needs have been discarded, the leader returns needSnapshot

@@ -12,19 +12,17 @@ import { inputOf } from "./replica-rows.ts"
 group("10b", "The replica", { timeFactor: 5 }, () => {
   const rules = [11, 12, 13, 14, 15, 16, 17, 18, 19, 20]
   check("10b.15", rules, "in random runs, every input has the outputs that the rules require", () => {
-    forSeeds(1, 12, (seed) => {
-      const run = new Run(seed)
-      const all = new Map(run.ids.map((id) => [id, new ModelledReplica(server(id, { voters: run.ids }))]))
-      for (let i = 0; i < 300; i++) {
-        const at = all.get(run.nextServer())
-        if (at) run.carryOut(at.handle(run.inputFor(at.replica)))
-      }
-    })
+    followsModel(1, 12, false)
+  })
+
+  // This one waits for step 3 of the spec, which has the sessions.
+  check("10b.30", [2, 3, 12, 13, 18], "in random runs, requests of sessions take the same path as all others", () => {
+    followsModel(13, 4, true)
   })
 
   check("10b.23", [47], "in random runs, a batch has the same results as its inputs one by one", () => {
     forSeeds(1, 8, (seed) => {
-      const run = new Run(seed)
+      const run = new Run(seed, true)
       const all = new Map(run.ids.map((id) => [id, project.startReplica<string>(server(id, { voters: run.ids }))]))
       for (let i = 0; i < 70; i++) {
         const before = all.get(run.nextServer())
@@ -76,15 +74,28 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
   })
 })
 
+function followsModel(first: number, count: number, hasSessions: boolean): void {
+  forSeeds(first, count, (seed) => {
+    const run = new Run(seed, hasSessions)
+    const all = new Map(run.ids.map((id) => [id, new ModelledReplica(server(id, { voters: run.ids }))]))
+    for (let i = 0; i < 300; i++) {
+      const at = all.get(run.nextServer())
+      if (at) run.carryOut(at.handle(run.inputFor(at.replica)))
+    }
+  })
+}
+
 /** Chooses inputs for a cluster of one, three or five servers. Messages are lost and reordered, and leaders are cut off. */
 class Run {
   readonly random: Random
   readonly ids: readonly ServerId[]
+  readonly #hasSessions: boolean
   #inFlight: Message[] = []
   #cutOff: ServerId | null = null
   #clients = 0
 
-  constructor(seed: number) {
+  constructor(seed: number, hasSessions: boolean) {
+    this.#hasSessions = hasSessions
     this.random = new Random(seed)
     this.ids = servers(seed % 8 === 0 ? 1 : seed % 4 === 0 ? 5 : 3)
   }
@@ -127,7 +138,10 @@ class Run {
     const client = `c${++this.#clients}`
     const odd = { type: "plain", command: { name: "set", args: ["", "Zo\xeb \r\n"] } } as const
     const lines = ["INCR n", "INCR n", "GET n", "GET none", `SET n ${client}`, "SET n 0", "DEL n", "NOPE"]
-    const requests: readonly Request[] = [...lines.map(plain), odd, open, once("1", this.#clients >> 2 || 1, "INCR m")]
+    const last = this.#hasSessions
+      ? [open, once("1", this.#clients >> 2 || 1, "INCR m")]
+      : ["INCR m", "GET m"].map(plain)
+    const requests: readonly Request[] = [...lines.map(plain), odd, ...last]
     return { type: "request", client, request: this.random.pick(requests) }
   }
 }

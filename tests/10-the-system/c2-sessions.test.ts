@@ -229,7 +229,7 @@ group("10a", "The machine, with sessions", () => {
     machine.answers(plain("GET k"), bulk("v"), "GET k afterwards")
   })
 
-  check("10a.12", [9], "two servers that apply the same entries have identical states", () => {
+  check("10a.12", [2, 3, 9], "two servers that apply the same entries have identical states", () => {
     const lines = ["SET a 1", "INCR a", "DEL b", "CAS a 2 9", "KEYS *", "NOPE", "GET a"]
     const requests = Array.from({ length: 300 }, (_, i): Request => {
       const line = lines[i % lines.length] ?? ""
@@ -247,15 +247,22 @@ group("10a", "The machine, with sessions", () => {
   })
 
   check("10a.13", [9], "`applied` counts every entry", () => {
-    const machine = new Machine()
+    countsEach([plain("SET k v"), plain("GET k"), plain("GET k"), plain("NOPE")])
+  })
+
+  check("10a.41", [4, 6, 9], "`applied` also counts the entries of sessions, whatever their result", () => {
     const repeated = once("1", 1, "INCR n")
-    const requests = [plain("GET k"), open, repeated, repeated, once("9", 1, "GET k"), plain("NOPE")]
+    countsEach([plain("GET k"), open, repeated, repeated, once("9", 1, "GET k"), plain("NOPE")])
+  })
+
+  function countsEach(requests: readonly Request[]): void {
+    const machine = new Machine()
     for (const [i, request] of requests.entries()) {
       machine.do(request)
       const scenario = `after ${i + 1} requests, ending with ${show(request)}: \`applied\``
       same(machine.state.applied, i + 1, scenario)
     }
-  })
+  }
 
   check("10a.17", [45], "a long reply is not stored; its command is rerun", () => {
     const [x, y] = ["x".repeat(750), "y".repeat(750)]

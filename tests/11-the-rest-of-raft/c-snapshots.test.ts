@@ -130,11 +130,11 @@ group("11c", "Installing a snapshot", () => {
         | InstallSnapshot 3/2 100-200                                               | unchanged, same snapshot, installed 3
         | InstallSnapshot 3/2 200-300                                               | unchanged, same snapshot, installed 3
 
-    11c.18 [16] a server that receives a snapshot part follows the sender and restarts its timer
+    11c.18 [15 16] a server that receives a snapshot part follows the sender and restarts its timer
       log (2/1) 2 | InstallSnapshot 7/4 or InstallSnapshot 1/1 or InstallSnapshot 1/1 0-3 | leader n2, resetElectionTimer
       log (2/1) 2 | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200              | leader n2, resetElectionTimer
 
-    11c.19 [16] a candidate that receives a snapshot part from its own term becomes a follower
+    11c.19 [15 16] a candidate that receives a snapshot part from its own term becomes a follower
       log 1 1 | electionTimeout                                                               | candidate
               | InstallSnapshot 7/4 or InstallSnapshot 7/4 0-3 or InstallSnapshot 7/4 250-300 | follower, leader n2
       log (2/1) 2 | electionTimeout     | candidate
@@ -172,7 +172,7 @@ group("11c", "Installing a snapshot", () => {
   })
 
   rowsWith(["snapshots", "membership"])(`
-    11c.24 [13] the configuration comes from the snapshot, unless the remaining log has a later one
+    11c.24 [13 14] the configuration comes from the snapshot, unless the remaining log has a later one
       n1 | InstallSnapshot 7/4, voters n1 n2 n3 n4 n5 | voters n1 n2 n3 n4 n5, oldVoters none
       configured 3, voters n1 n2 n3 n4 n5, oldVoters n1 n2 n3
         | InstallSnapshot 1/1                             | voters n1 n2 n3 n4 n5, oldVoters n1 n2 n3

@@ -132,12 +132,12 @@ group("11c", "Sending a snapshot", () => {
 
 group("11c", "Catching up from a snapshot", () => {
   rowsWith(["snapshots"])(`
-    11c.40 [12 13] a server that was cut off catches up from the snapshot
+    11c.40 [12 13 15] a server that was cut off catches up from the snapshot
       leads 3 | cut n3 then 3x propose then 3x beat then compact then n2 compact then heal | n3 end 1
               | 8x beat                                                                    | all commitIndex 4, n3 snapshot 4/1
               | propose then 3x beat                                                       | all commitIndex 5, all end 5
 
-    11c.53 [12 13] a server that falls behind again is sent the next snapshot
+    11c.53 [12 13 17] a server that falls behind again is sent the next snapshot
       leads 3, snapshotLength 70000
         | cut n3 then 2x propose then 2x beat then compact then heal then 6x beat | n3 snapshot 3/1
         | cut n3 then 2x propose then 2x beat then compact then heal then 6x beat | n3 snapshot 5/1

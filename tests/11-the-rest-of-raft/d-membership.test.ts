@@ -1,12 +1,36 @@
 import { check, group, rethrow, same } from "#suite"
-import { appendEntries, endOf, leader, servers } from "../raft/build.ts"
+import type { Entry } from "../../projects/03-planning/contract.ts"
+import type { Configuration } from "../../projects/11-the-rest-of-raft/contract.ts"
+import { appendEntries, endOf, leader, logOf, servers } from "../raft/build.ts"
 import { FullCluster } from "./full-cluster.ts"
 import { project, stepWith } from "./project.ts"
 import { rowsWith } from "./rows.ts"
 import { schedules } from "./schedule.ts"
 import { led, startOf } from "./starts.ts"
 
+/** Sends n1 the whole log of n2, the leader of `term`. @returns n1's two lists of voters afterwards */
+function votersAfter(cluster: FullCluster, term: number, entries: readonly Entry[]): Configuration {
+  const log = { ...logOf(), entries }
+  cluster.handle("n1", appendEntries(leader("n2", { currentTerm: term, log }), "n1", 0))
+  const { voters, oldVoters } = cluster.node("n1")
+  return { voters, oldVoters }
+}
+
+const joint = { voters: ["n1", "n2", "n4"], oldVoters: servers(3) }
+const jointEntry = { term: 5, command: { type: "configuration", ...joint } }
+
 group("11d", "Configurations in the log", () => {
+  check("11d.2", [18], "a configuration takes effect as soon as it is in the log", () => {
+    const cluster = startOf(["membership"], "n1")
+    same(votersAfter(cluster, 5, [jointEntry]), joint, cluster.story())
+  })
+
+  check("11d.3", [19], "when a configuration's entry is removed, the previous configuration takes effect again", () => {
+    const cluster = startOf(["membership"], "n1")
+    same(votersAfter(cluster, 5, [jointEntry]), joint, cluster.story())
+    same(votersAfter(cluster, 6, [{ term: 6, command: null }]), { voters: servers(3), oldVoters: [] }, cluster.story())
+  })
+
   rowsWith(["membership"])(`
     11d.1 [21 23] adding a server appends the joint configuration first, then the new configuration
       leads 3, voters n1 n2
@@ -14,15 +38,15 @@ group("11d", "Configurations in the log", () => {
         | settle then 6x beat                                   | all configurations 2, all voters n1 n2 n3, all oldVoters none
         |                                                       | all commitIndex 4, all end 4
 
-    11d.2 [18] a configuration takes effect as soon as it is in the log
+    11d.72 [18 21 23] a leader's configuration takes effect as soon as it is in a log
       leads 3 | changeMembership n1 n2           | voters n1 n2, oldVoters n1 n2 n3
               | heartbeatTimeout then all-but n2 | n3 voters n1 n2, n3 oldVoters n1 n2 n3, n3 commitIndex 2, n2 voters n1 n2 n3
 
-    11d.3 [19] when a configuration's entry is removed, the previous configuration takes effect again
+    11d.73 [19 21 23] when a former leader loses its change, the previous configuration takes effect again
       leads 3 | changeMembership n1 then lose | configurations 1
               | n2 elect then 3x n2 beat      | configurations 0, voters n1 n2 n3, oldVoters none
 
-    11d.4 [18 19] the last configuration left in the log is in effect, even after a crash
+    11d.4 [18 19 21 25] the last configuration left in the log is in effect, even after a crash
       leads 4, voters n1 n2 n3
         | changeMembership n1 n2 n3 n4 then 6x beat  | configurations 2
         | changeMembership n1 then lose then restart | voters n1, oldVoters n1 n2 n3 n4

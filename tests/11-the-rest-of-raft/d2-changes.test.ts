@@ -112,7 +112,7 @@ group("11d", "Every kind of change", () => {
   })
 
   rowsWith(["membership", "snapshots"])(`
-    11d.49 [19] if no configuration is left in the log, the snapshot's is in effect
+    11d.49 [19 21 27] if no configuration is left in the log, the snapshot's is in effect
       n1 | InstallSnapshot 7/4, voters n2 n4, oldVoters n1 n2 | voters n2 n4, oldVoters n1 n2
          | InstallSnapshot 9/4, voters n2 n4                  | voters n2 n4, oldVoters none
          | timeout                                            | follower, no RequestVote
@@ -132,7 +132,7 @@ group("11d", "Every kind of change", () => {
     walksInReplication(["membership", "snapshots"], 30)
   })
 
-  check("11d.60", [21, 23, 24], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
+  check("11d.60", [21, 23, 24, 27], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
     walksInReplication(["membership"], 12, ["reads"])
   })
 

@@ -39,12 +39,12 @@ function formatState(stage: Stage, started: boolean): string {
   if (!started && (!result || result.stale)) return ""
   if (!result) return yellow("started, not tested yet")
   const on = result.on === "reference" ? dim(" with our earlier projects") : ""
-  const stale = !result.stale
-    ? ""
-    : yellow(result.fingerprint === "" ? " (some checks not run yet)" : " (changed since last run)")
   const standing = splitCore(readSpec(stage), result.checks)
-  const { core } = standing
-  if (isComplete(core)) return green(formatProgress(standing)) + on + stale
+  if (isDone(stage))
+    return green(formatProgress(standing)) + on + (result.stale ? dim(" (before your last changes)") : "")
+  const isMixed = result.fingerprint === "" && !result.isEdited
+  const stale = !result.stale ? "" : yellow(isMixed ? " (some checks not run yet)" : " (changed since last run)")
+  if (isComplete(standing.core)) return green(formatProgress(standing)) + on + stale
   if (!started && passedOf(result.checks) === 0) return ""
   return `${formatProgress(standing)}${on}${stale}`
 }
@@ -56,7 +56,10 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   if (!started && languageFor(stage))
     return `Next: ${cyan(`npx workshop start ${n}`)} ${dim(`starts this project in ${languageFor(stage) ?? ""}`)}`
   if (!started) return `${bold(`Your first step in project ${n}`)}\n\n${formatFirstStep(stage)}`
-  if (!result || result.stale) return `Next: ${cyan(`npx workshop test ${n}`)} ${dim("shows your progress")}`
-  const check = result.next === undefined ? "" : `make this check pass: ${bold(clip(result.next, 90))}`
-  return wrap(`Next: ${check}`, 6) + `\n      in ${placeOf(stage)}/, with ${cyan(`npx workshop test ${n} --watch`)}`
+  // After a run of some checks, their failure is still the next thing to mend.
+  const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
+  if (!isCurrent || !result.next) return `Next: ${cyan(`npx workshop test ${n}`)} ${dim("shows your progress")}`
+  const { id, title, doesNotLoad } = result.next
+  const task = doesNotLoad ? "make your files load" : `make this check pass: ${bold(clip(`${id} ${title}`, 90))}`
+  return wrap(`Next: ${task}`, 6) + `\n      in ${placeOf(stage)}/, with ${cyan(`npx workshop test ${n} --watch`)}`
 }

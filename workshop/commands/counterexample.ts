@@ -1,9 +1,12 @@
 import type { Project as Testing, Raft } from "../../projects/08-testing/contract.ts"
+import { stagesOf, type Stage } from "../lib/stages.ts"
 import { isDeterministic, saveSchedule } from "../raft/lab/saved-scenes.ts"
 import { chooseRaft, type Choice } from "../raft/link/choose.ts"
 import { linkTesting } from "../raft/link/link.ts"
 import { reference, type EarlierProjects } from "../run/code-source.ts"
 import { nextToFix, type Outcome } from "../run/outcome.ts"
+import { isDone, isStarted } from "../run/progress.ts"
+import { laterProjects } from "../run/stand-ins.ts"
 import { runWithin } from "../suite/time-limit.ts"
 
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
@@ -17,6 +20,10 @@ export async function counterexample(outcome: Outcome, on: EarlierProjects): Pro
   const next = nextToFix(outcome)
   if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind))
     return []
+  // The search runs all of the student's Raft, so it would find the faults of a project that these checks did not use.
+  const isUsed = (stage: Stage): boolean =>
+    stage === outcome.stage || (stage.n < outcome.stage.n && !laterProjects(outcome.stage).includes(stage))
+  if (stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !isDone(stage) && !isUsed(stage))) return []
   console.log = () => undefined // the student's code now runs thousands of times in this process
   const choice = { subject: undefined, on: on === "reference" ? on : undefined, bug: undefined, servers: 3 }
   const [{ raft }, testing] = [await chooseRaft(choice), await linkTesting(reference)]

@@ -1,27 +1,58 @@
-import { hintsSeen, savedResult, saveHintsSeen } from "../run/saved-results.ts"
+import { hintsSeen, savedResult, saveHintSeen } from "../run/saved-results.ts"
 import { namedStage } from "../run/progress.ts"
-import { hintsPath, readSpec } from "../lib/spec.ts"
+import { hintsFor } from "../lib/page-order.ts"
+import { hintsPath, readSpec, type Hint } from "../lib/spec.ts"
 import { type Stage, titleOf } from "../lib/stages.ts"
-import { bold, dim, wrap } from "../lib/text/style.ts"
+import { bold, dim, formatList, wrap } from "../lib/text/style.ts"
+import type { CheckInfo } from "../suite/protocol.ts"
+
+type Failing = Pick<CheckInfo, "id" | "rules">
+
+const doesNotLoad = "Your files do not load, so no hint can help yet. Fix the error that the test shows first."
 
 export function hint(stageText: string | undefined): string {
   const stage = namedStage(stageText)
-  return `${dim(titleOf(stage))}\n\n${nextHint(stage)}`
+  const { next, checks = [] } = savedResult(stage) ?? {}
+  const failing = next?.doesNotLoad ? "load" : checks.find(({ id }) => id === next?.id)
+  return `${dim(titleOf(stage))}\n\n${nextHint(stage, failing, `npx workshop hint ${stage.n}`)}`
 }
 
-/** Returns a hint for the failing checks if possible, otherwise the next one in order. Once all have been shown, the last one repeats. */
-export function nextHint(stage: Stage, failing = savedResult(stage)?.next): string {
-  const { hints } = readSpec(stage)
-  const group = failing?.split(".")[0]
-  const last = hintsSeen(stage)
-  const fitting = hints.findIndex((hint, i) => hint.group === group && i >= last) + 1
-  const seen = fitting || Math.min(last + 1, hints.length)
-  const hint = hints[seen - 1]
-  if (!hint) return `The project ${stage.n} spec has no hints.`
-  saveHintsSeen(stage, seen)
-  const more = seen < hints.length ? `npx workshop hint ${stage.n} shows the next one` : `that was the last one`
-  const title = bold(hint.title[0]?.toUpperCase() + hint.title.slice(1))
+/**
+ * Returns a hint for the rules of the failing check, or says that there is none. If no check fails, any hint will do. A hint is
+ * repeated only when the others that fit have been shown.
+ * @param again  what the learner types to get another one
+ */
+export function nextHint(stage: Stage, failing: Failing | "load" | undefined, again: string): string {
+  if (failing === "load") return wrap(doesNotLoad, 0)
+  const spec = readSpec(stage)
+  const fitting = failing ? hintsFor(spec, failing) : spec.hints
+  const seen = hintsSeen(stage)
+  const shownAt = (hint: Hint): number => seen.indexOf(spec.hints.indexOf(hint) + 1)
+  const [hint, ...others] = fitting.toSorted((a, b) => shownAt(a) - shownAt(b))
+  if (!hint) return failing ? describeNoHint(stage, failing) : `The project ${stage.n} spec has no hints.`
+  saveHintSeen(stage, spec.hints.indexOf(hint) + 1)
+  const place = `hint ${fitting.indexOf(hint) + 1} of ${fitting.length}${failing ? ` for ${failing.id}` : ""}`
+  const title = bold(hint.title.charAt(0).toUpperCase() + hint.title.slice(1))
   const paragraphs = hint.body.split(/\n{2,}/).map((paragraph) => wrap(paragraph.replaceAll("\n", " "), 0))
-  const others = dim(wrap(`${more}; all of them are in ${hintsPath(stage)}`, 0))
-  return [`${title} ${dim(`(hint ${seen} of ${hints.length})`)}`, ...paragraphs, others].join("\n\n")
+  const last = failing ? "There is no other hint for this check." : "That was the last one."
+  const more = others.some((each) => shownAt(each) === -1)
+    ? `For the next one: ${again}.`
+    : others.length > 0
+      ? `To see the others again: ${again}.`
+      : last
+  return [
+    `${title} ${dim(`(${place})`)}`,
+    ...paragraphs,
+    dim(wrap(`${more} All hints are in ${hintsPath(stage)}`, 0)),
+  ].join("\n\n")
+}
+
+function describeNoHint(stage: Stage, { id, rules }: Failing): string {
+  const cited = readSpec(stage).rules.filter(({ number }) => rules.includes(number))
+  const names = `${cited.length === 1 ? "rule" : "rules"} ${formatList(cited.map(({ number }) => String(number)))}`
+  const [{ path, line } = { path: readSpec(stage).path, line: 1 }] = cited
+  return wrap(
+    `There is no hint for ${id}. It checks ${names}, at ${path}:${line}. Work through its scenario on paper, with the rule beside you: npx workshop test ${id}`,
+    0,
+  )
 }

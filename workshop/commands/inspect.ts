@@ -12,7 +12,7 @@ export async function checkToInspect(session: Session, only: readonly string[]):
   if (language !== undefined)
     throw new UsageError(`--inspect debugs TypeScript, but this project is in ${language}: print, and run one check`)
   const asked = await session.checksIn(only)
-  const next = savedResult(stage)?.next?.split(" ")[0]
+  const next = savedResult(stage)?.next?.id
   const check = asked.find(({ id }) => id === next) ?? asked.find(({ id }) => !session.passed?.has(id)) ?? asked[0]
   if (!check) throw new UsageError(`project ${stage.n} has no checks`)
   if (check.startsPrograms)

@@ -9,14 +9,15 @@ import {
   isWrong,
 } from "../run/outcome.ts"
 import { bold, count, cyan, dim, green, wrap, yellow } from "../lib/text/style.ts"
-import type { EarlierProjects } from "../run/code-source.ts"
 import { importedStages, languageOf, placeOf } from "../lib/files.ts"
-import { isDone } from "../run/progress.ts"
+import { isDone, isStarted, stageAfter } from "../run/progress.ts"
+import { savedResult } from "../run/saved-results.ts"
+import { laterProjects } from "../run/stand-ins.ts"
 import type { Session } from "../run/test-session.ts"
-import { chosenRoute, stagesOnRoute, type Route } from "../lib/routes.ts"
+import { chosenRoute, skippedProjects, stagesOnRoute, type Route } from "../lib/routes.ts"
 import { type Stage, titleOf } from "../lib/stages.ts"
 import type { RunRecord } from "./results/run-record.ts"
-import { describeFallback } from "./start.ts"
+import { describeWhoseCode, formatProjects } from "./whose-code.ts"
 
 /** `45 of 55 checks pass` */
 export function formatShare(checks: Parameters<typeof passedOf>[0]): string {
@@ -30,25 +31,19 @@ export function formatSummary(outcome: Outcome): string {
 }
 
 /** Shows the project under test, and whether it and the earlier projects are the student's or the reference. */
-export function formatHeading({ stage, subject, on, groups }: Session): string {
+export async function formatHeading(session: Session): Promise<string> {
+  const { stage, subject, on, groups } = session
   const whose = { projects: "yours", solutions: "the reference" }[subject.name] ?? subject.name
-  const title = bold(titleOf(stage))
   const below = subject.kind === "projects" && on === "reference" ? ", with our earlier projects" : ""
-  return `${title} ${dim(`(${whose}${below})`)}${describeEarlierProjects(stage, subject.name, on)}${describeSkippedGroups(groups)}`
+  const others =
+    subject.name === "projects" && on === "mine" ? await describeWhoseCode(await session.source(), stage) : []
+  return [`${bold(titleOf(stage))} ${dim(`(${whose}${below})`)}`, ...others].join("\n") + describeSkippedGroups(groups)
 }
 
 function describeSkippedGroups(groups: readonly string[] | undefined): string {
   if (!groups) return ""
   const why = "The other groups are skipped because they test parts that only a TypeScript server has."
   return `\n${yellow("!")} ${wrap(`Your server is tested as a black box by groups ${groups.join(" and ")}. ${why}`, 2)}`
-}
-
-function describeEarlierProjects(stage: Stage, subject: string, on: EarlierProjects): string {
-  if (subject !== "projects" || on === "reference") return ""
-  const unfinished = importedStages(stage).filter((each) => !isDone(each))
-  if (unfinished.length === 0) return ""
-  const lines = describeFallback(stage, unfinished).map((line) => wrap(line, 2))
-  return `\n${yellow("!")} ${lines.join("\n  ")}`
 }
 
 /** What to do after a run, the most important line first. Empty if the code is not the student's own. */
@@ -69,7 +64,8 @@ export function formatNextStep({ outcome, session, part, printed }: RunRecord, m
   }
   const isAlone = outcome.checks.length === 1
   const canInspect = isWrong(first) && !part.inspect && !first.startsPrograms && languageOf(stage) === undefined
-  const canBlame = on === "mine" && isWrong(first) && importedStages(stage).length > 0
+  const isUsed = (each: Stage): boolean => isStarted(each) && !laterProjects(stage).includes(each)
+  const canBlame = on === "mine" && isWrong(first) && importedStages(stage).some(isUsed)
   const offers = [
     [mode === "once" && !isAlone && (isWrong(first) || printed.has(first.id)), "only this check:", command(first.id)],
     [mode === "once", "rerun on save:", command(`${isAlone ? first.id : n} --watch`)],
@@ -95,9 +91,7 @@ const milestones: Readonly<Record<Route, Readonly<Record<number, string>>>> = {
 /** @param further  the next optional check that does not pass yet, if any */
 function formatCompletion(stage: Stage, further: CheckOutcome | undefined): string {
   const n = String(stage.n)
-  const route = stagesOnRoute()
-  const open = route.filter((each) => each !== stage && !isDone(each))
-  const after = open.find((later) => route.indexOf(later) > route.indexOf(stage)) ?? open[0]
+  const after = stageAfter(stage)
   const next = after && `Next: ${cyan(`npx workshop start ${after.n}`)}`
   const done = green(`Project ${n} is done${next ? "." : ", and so are all the others in this version."}`)
   const achieved = milestones[chosenRoute() ?? "whole"][stage.n]
@@ -105,5 +99,18 @@ function formatCompletion(stage: Stage, further: CheckOutcome | undefined): stri
   const until = further?.failure?.kind === "not-written" ? " Until you write them, our code is used." : ""
   const rest =
     further && `\nTo go further, try ${further.id} and the other parts that the spec marks as _Further_.${until}`
-  return (done + milestone + (next ?? "")).trimEnd() + (rest ?? "")
+  return (done + milestone + (next ?? "")).trimEnd() + (rest ?? "") + describeRerun(stage)
+}
+
+/** Points to a project that was done on our code, once all that it waited for is the learner's own. */
+function describeRerun(done: Stage): string {
+  const route = stagesOnRoute()
+  const waited = route
+    .slice(0, route.indexOf(done))
+    .findLast((each) => isDone(each) && importedStages(each).includes(done))
+  const result = waited && savedResult(waited)
+  if (!waited || result?.on !== "mine" || !result.ours.includes(done.n)) return ""
+  const ours = importedStages(waited).filter(({ n }) => result.ours.includes(n) && !skippedProjects().includes(n))
+  if (!ours.includes(done) || !ours.every(isDone)) return ""
+  return `\nProject ${waited.n} now uses your ${formatProjects(ours)}. Try them together: ${cyan(`npx workshop test ${waited.n}`)}`
 }

@@ -83,7 +83,7 @@ async function show(record: RunRecord): Promise<Outcome> {
       for (const group of groups) say(`\n${group}`)
     },
   }
-  print(formatHeading(record.session))
+  print(await formatHeading(record.session))
   const isLive = process.stdout.isTTY && record.part.inspect !== true // elsewhere, the groups show the progress
   const ticks = setInterval(() => isLive && progress.show(() => formatRunning(record)), 120)
   await record.fill(listener).finally(() => {

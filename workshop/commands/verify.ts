@@ -18,7 +18,7 @@ interface VerifyOptions {
 
 /**
  * `workshop verify`: checks that the reference and the variants pass each suite, that the skeleton and the planted bugs fail it,
- * and that cores and first steps are as the spec says.
+ * and that cores and steps are as the spec says.
  */
 export async function verify(stageText: string | undefined, options: VerifyOptions): Promise<boolean> {
   const { json, full = false, bug } = options
@@ -38,7 +38,7 @@ export async function verify(stageText: string | undefined, options: VerifyOptio
   const verdicts = wanted.map((stage) => judge(stage, results))
   const isGood = verdicts.every(({ problems }) => problems.length === 0)
   const effort = `${count(runsIn(jobs), "run")} in ${((performance.now() - start) / 1000).toFixed(1)} s`
-  print(dim("project  reference   skeleton   planted bugs  variants   cores    first steps"))
+  print(dim("project  reference   skeleton   planted bugs  variants   cores     steps"))
   verdicts.forEach(printVerdict)
   if (json !== undefined) writeFileSync(json, formatJson(verdicts))
   print(`\n${isGood ? green("Verification passed.") : red("Verification failed.")} ${dim(effort)}`)
@@ -50,7 +50,8 @@ function runsIn(jobs: Iterable<Job>): number {
   return [...jobs].reduce((runs, job) => runs + (job.kind === "variants" ? job.variants.length : 1), 0)
 }
 
-function printVerdict({ stage, reference, skeleton, bugs, variants, cores, firstSteps, problems }: StageVerdict): void {
+function printVerdict(verdict: StageVerdict): void {
+  const { stage, reference, skeleton, bugs, variants, cores, firstSteps, steps, problems } = verdict
   const share = ({ passed, failed }: Tally): string => `${passed} of ${passed + failed}`
   const cells = [
     String(stage).padStart(5).padEnd(7),
@@ -58,8 +59,8 @@ function printVerdict({ stage, reference, skeleton, bugs, variants, cores, first
     share(skeleton).padEnd(11),
     `${bugs.killed} of ${bugs.total}`.padEnd(14),
     `${variants.passed} of ${variants.total}`.padEnd(11),
-    share(cores).padEnd(9),
-    share(firstSteps),
+    share(cores).padEnd(10),
+    share({ passed: firstSteps.passed + steps.passed, failed: firstSteps.failed + steps.failed }),
   ]
   print(`${problems.length === 0 ? mark.pass : mark.fail} ${cells.join("").trimEnd()}`)
   for (const problem of problems) print(`  ${mark.fail} ${wrap(problem, 4)}`)

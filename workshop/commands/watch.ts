@@ -6,7 +6,7 @@ import { block, fit, gap, linesOf } from "../lib/text/fit.ts"
 import { handleKeys } from "../lib/text/keys.ts"
 import { Screen } from "../lib/text/screen.ts"
 import { columns, dim } from "../lib/text/style.ts"
-import { passes } from "../run/outcome.ts"
+import { doesNotLoad, passes } from "../run/outcome.ts"
 import type { Part, Session } from "../run/test-session.ts"
 import { nextHint } from "./hint.ts"
 import { formatHeading, formatNextStep } from "./report.ts"
@@ -73,12 +73,19 @@ class Watcher {
     if (key === "\r" || key === "\n") this.#seen = undefined
     else if (key === "f") this.#view = pages(fit(summaryBlocks(this.#record, Infinity), Infinity).lines.join("\n"))
     else if (key === "l") this.#view = pages(formatGroups(this.#record).join("\n\n") || "No group has finished.")
-    else if (key === "h") this.#view = pages(nextHint(this.#record.session.stage, firstFailure(this.#record)?.id))
+    else if (key === "h") this.#view = pages(this.#hint())
     else if (key === "s") this.#view = { kind: "summary" }
     else if (key === " " && view.kind === "pages") view.page = Math.min(view.page + 1, this.#pagesIn(view.lines) - 1)
     else if (key === "b" && view.kind === "pages") view.page = Math.max(view.page - 1, 0)
     else return
     if (this.#seen !== undefined) this.#draw()
+  }
+
+  #hint(): string {
+    const record = this.#record
+    const failing = doesNotLoad(record.outcome) ? "load" : firstFailure(record)
+    if (!failing && !record.isOver) return "No check has failed so far. The others are still running."
+    return nextHint(record.session.stage, failing, "press h")
   }
 
   /** Starts a run. One that is still going is dropped, since it is about older files. */
@@ -104,7 +111,7 @@ class Watcher {
 
   async #readHeading(): Promise<void> {
     await wait(0) // the run comes first
-    this.#heading = formatHeading(this.#record.session).split("\n")
+    this.#heading = (await formatHeading(this.#record.session)).split("\n")
   }
 
   #pagesIn(lines: readonly string[]): number {

@@ -24,18 +24,19 @@ export function splitCore<C extends Checked>(
   const further = furtherRules(spec)
   const open = checks.filter(({ rules }) => !rules.some((rule) => further.has(rule)))
   const chapter = spec.isChoice ? mostDone(open) : undefined
-  const core = new Set(chapter === undefined ? open : open.filter((check) => chapterOf(check) === chapter))
+  const core = new Set(chapter === undefined ? open : open.filter((check) => groupOf(check) === chapter))
   return { core: [...core], further: checks.filter((check) => !core.has(check)) }
 }
 
-const chapterOf = ({ id }: Checked): string => id.slice(0, id.indexOf("."))
+/** `11c` for check 11c.4. */
+export const groupOf = ({ id }: Pick<Checked, "id">): string => id.slice(0, id.indexOf("."))
 
 function mostDone(checks: readonly Checked[]): string | undefined {
   const share = (chapter: string): number => {
-    const own = checks.filter((check) => chapterOf(check) === chapter)
+    const own = checks.filter((check) => groupOf(check) === chapter)
     return passedOf(own) / own.length
   }
-  return [...new Set(checks.map(chapterOf))].toSorted((a, b) => share(b) - share(a))[0]
+  return [...new Set(checks.map(groupOf))].toSorted((a, b) => share(b) - share(a))[0]
 }
 
 export const passedOf = (checks: readonly Checked[]): number => checks.filter(({ passed }) => passed).length

@@ -92,6 +92,15 @@ export function projectFiles(stage: Stage, tree = root): readonly string[] {
   return [...new Set(files)].filter((file) => /\.(?!md$|pyc$)/.test(file))
 }
 
+/** The source files that belong to this project alone. In another language, several projects share a folder. */
+export function ownFiles(stage: Stage): readonly string[] {
+  const foreign = ownFileOf(stage)
+  return projectFiles(stage).filter((path) => path === foreign || path.startsWith(`${folder("projects", stage)}/`))
+}
+
+/** In milliseconds; 0 if there is no such file. */
+export const modifiedAt = (path: string): number => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0
+
 /** A string that changes whenever a file in this stage or an earlier one does. */
 export function stampOf(tree: string, stage: Stage): string {
   return stages
@@ -110,10 +119,10 @@ function modified(path: string): string {
  * The earlier stages that the student's project may import, directly or indirectly: those whose `#NN-name` it has in quotes.
  * One too many is harmless. This decides only which projects a message names, and when a saved result is out of date.
  */
-export function importedStages(stage: Stage): readonly Stage[] {
+export function importedStages(stage: Stage, tree = root): readonly Stage[] {
   const found = new Set([stage])
   for (const from of found) {
-    const texts = sourcesIn(folder("projects", from)).map((path) => readFileSync(join(root, path), "utf8"))
+    const texts = sourcesIn(folder("projects", from), tree).map((path) => readFileSync(join(tree, path), "utf8"))
     const isNamed = ({ name }: Stage): boolean =>
       texts.some((text) => text.includes(`"#${name}"`) || text.includes(`'#${name}'`))
     for (const earlier of stages.slice(0, stage.n - 1).filter(isNamed)) found.add(earlier)

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { writeAtomically } from "./files.ts"
-import { scratch, stagesOf, type Stage } from "./stages.ts"
+import { languageOf, writeAtomically } from "./files.ts"
+import { scratch, stages, stagesOf, type Stage } from "./stages.ts"
 
 /**
  * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own code elects a
- * leader early. Any order works, because our code fills in what is not written yet.
+ * leader early. Our code stands in for what comes later: see `run/stand-ins.ts`.
  */
 const orders = {
   whole: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11],
@@ -28,7 +28,21 @@ export function chooseRoute(route: Route): void {
   writeAtomically(file, route)
 }
 
-/** All projects, in the order of the learner's route. */
-export function stagesOnRoute(): readonly Stage[] {
-  return orders[chosenRoute() ?? "whole"].flatMap((n) => stagesOf([n]))
+/** All projects, in the order of a route. Default: the learner's. */
+export function stagesOnRoute(route = chosenRoute() ?? "whole"): readonly Stage[] {
+  // In another language, project 7 is one program with 5 and 6, so ours cannot stand in for them.
+  const isForeign = route === "raft-first" && stagesOf([4, 5, 6, 7]).some((stage) => languageOf(stage) !== undefined)
+  return (isForeign ? [4, 5, 6, 7, ...orders[route].slice(4)] : orders[route]).flatMap((n) => stagesOf([n]))
+}
+
+/** The projects that the learner's route leaves until after the last one. No one is expected to have written them. */
+export function skippedProjects(): readonly number[] {
+  const order: readonly number[] = orders[chosenRoute() ?? "whole"]
+  return order.slice(order.indexOf(stages.length) + 1)
+}
+
+/** A page to read before a project, if the learner's route has skipped something that the project's spec assumes. */
+export function preparationFor(stage: Stage): { readonly path: string; readonly why: string } | undefined {
+  if (chosenRoute() !== "raft-first" || stage.n !== 7 || languageOf(stage) !== undefined) return undefined
+  return { path: "docs/raft-first.md", why: "it shows, by one example, how this project is written" }
 }

@@ -9,6 +9,8 @@ export interface Rule {
   readonly text: string
   /** The group of checks, such as `11c`, that the nearest heading above the rule names; empty if none does. */
   readonly group: string
+  /** The place in the spec of the heading above the rule, counting from 0 the headings that have rules. A learner takes one step at a time. */
+  readonly step: number
   /** The page that has the rule, relative to the root. */
   readonly path: string
   readonly line: number
@@ -22,8 +24,8 @@ export interface Rule {
 
 export interface Hint {
   readonly title: string
-  /** The group of checks that the hint is for, such as `4c`. */
-  readonly group: string
+  /** The rules that it helps with. */
+  readonly rules: readonly number[]
   readonly body: string
 }
 
@@ -70,7 +72,7 @@ function parseSpec(stage: Stage): Spec {
     path: readme.path,
     pages,
     firstStep: readme.firstStep,
-    rules: pages.flatMap(({ text, path }) => parseRules(text, path)),
+    rules: pages.reduce<readonly Rule[]>((before, { text, path }) => parseRules(text, path, before), []),
     isChoice: /^_One chapter/m.test(readme.text),
     hints: parseHints(read(hintsPath(stage))),
   }
@@ -78,9 +80,13 @@ function parseSpec(stage: Stage): Spec {
 
 export const specOf = (n: number): Spec => readSpec(parseStage(String(n)))
 
-/** Returns the numbered items of every section whose heading starts with "Rules". A page told in steps has one in each step. */
-export function parseRules(markdown: string, path = "README.md"): readonly Rule[] {
-  const rules: (Rule & { text: string })[] = []
+/**
+ * Returns the numbered items of every section whose heading starts with "Rules". A page told in steps has one in each step.
+ * @param before  the rules of the earlier pages. The result begins with them
+ */
+export function parseRules(markdown: string, path = "README.md", before: readonly Rule[] = []): readonly Rule[] {
+  const rules: (Rule & { text: string })[] = [...before]
+  let step = 0
   let rulesLevel = 0 // the level of the "Rules" heading that we are under, or 0
   let group = ""
   let isFirst = true
@@ -90,6 +96,7 @@ export function parseRules(markdown: string, path = "README.md"): readonly Rule[
     if (level !== undefined && (rulesLevel === 0 || level <= rulesLevel))
       rulesLevel = /^#+ Rules\b/.test(line) ? level : 0
     if (level !== undefined) group = /\b\d+[a-z]\b/.exec(line)?.[0] ?? group
+    if (level !== undefined) step = (rules.at(-1)?.step ?? -1) + 1
     if (rulesLevel === 0) continue
     if (level !== undefined || line.startsWith("_Further")) isFurther = line.startsWith("_")
     const item = /^(\d+)\. (.*)$/.exec(line)
@@ -101,6 +108,7 @@ export function parseRules(markdown: string, path = "README.md"): readonly Rule[
         number: Number(item[1]),
         text: plain(text),
         group,
+        step,
         path,
         line: index + 1,
         isFirst,
@@ -118,9 +126,16 @@ export function parseRules(markdown: string, path = "README.md"): readonly Rule[
 export function parseHints(markdown: string): readonly Hint[] {
   const folded = /<details>\s*<summary>([\s\S]*?)<\/summary>([\s\S]*?)<\/details>/g
   return [...markdown.matchAll(folded)].map(([, summary = "", body = ""]) => {
-    const [, group = "", title = summary] = /^Hint \d+ \((\w+)\): (.*)$/.exec(plain(summary).trim()) ?? []
-    return { title, group, body: body.trim() }
+    const [, rules = "", title = summary] = /^Hint \d+ \((rules? [^)]*)\): (.*)$/.exec(plain(summary).trim()) ?? []
+    return { title, rules: rulesIn(rules), body: body.trim() }
   })
+}
+
+/** The rules in a text such as `5, rules 1 to 4 and 7`. */
+export function rulesIn(where: string): readonly number[] {
+  return [...where.matchAll(/ (\d+)(?: to (\d+))?/g)].flatMap(([, from, to = from]) =>
+    Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => Number(from) + i),
+  )
 }
 
 function plain(markdown: string): string {

@@ -1,20 +1,24 @@
 /**
  * Chooses the code that each check runs. A part is the optional exports of one file. Until it is finished, its own checks run it
- * as it stands, and all other checks use ours: see ADR 27.
+ * as it stands, and all other checks use ours: see ADR 27. The checks of a core or a chapter use ours even after that, so that
+ * beginning something else cannot turn them red: see ADR 34.
  */
 import { join } from "node:path"
-import { memoize } from "../lib/memoize.ts"
-import type { Stage } from "../lib/stages.ts"
-import type { Build, Builds, CheckInfo, Failure } from "../suite/protocol.ts"
+import { furtherRules } from "../lib/core.ts"
+import { languageOf } from "../lib/files.ts"
+import { readSpec } from "../lib/spec.ts"
+import { folder, type Stage } from "../lib/stages.ts"
+import type { Build, Builds, CheckInfo, Failure, MixedBuild } from "../suite/protocol.ts"
 import { bundleProject, toLoadFailure, type BundleOptions } from "./bundle.ts"
 import type { CodeSource } from "./code-source.ts"
-import type { FilledIn } from "./compile/fill-in.ts"
-import { optionalRules, promisedBy, rulesOf } from "./compile/promises.ts"
+import { mayFillIn, type FilledIn } from "./compile/fill-in.ts"
+import { partsOf, type Part } from "./compile/parts.ts"
+import { StudentFiles } from "./compile/student-files.ts"
 
 type Checks = readonly Pick<CheckInfo, "id" | "rules">[]
 
 /**
- * Bundles a project once for most checks, and once more for each part that is half written.
+ * Bundles a project once, and once more for each other choice of parts that a check needs.
  * @param checks  awaited after the first bundle is made, so that the suite can load meanwhile
  * @throws BuildFailure
  */
@@ -22,37 +26,57 @@ export async function bundleForChecks(
   stage: Stage,
   source: CodeSource,
   checks: Checks | Promise<Checks>,
-  folder: string,
+  place: string,
   options: BundleOptions,
 ): Promise<Builds> {
-  const { filledIn, ...usual } = await bundleProject(stage, source, folder, options)
+  const { filledIn, ...usual } = await bundleProject(stage, source, place, options)
+  const byCheck: Record<string, MixedBuild | Failure> = {}
+  if (source.fillIn !== stage.n) return { ...usual, byCheck }
+  const finished = await finishedParts(stage, source)
   const unfinished = filledIn.filter(({ project }) => project === stage.n)
-  const byCheck: Record<string, Build | Failure> = {}
-  if (unfinished.length === 0) return { ...usual, byCheck }
-  const filesUnderTest = await partsByRules(stage)
-  let count = 0
-  const asItStands = memoize((files: string): Promise<Build | Failure> => {
-    const own = { ...source, asItStands: files.split(",") }
-    const bundled = bundleProject(stage, own, join(folder, `as-it-stands-${++count}`), options)
-    return bundled.then(({ module, server }) => ({ module, server }), toLoadFailure)
-  })
+  const parts = await partsOf(stage)
+  const made = new Map<string, Build | Failure>()
+  const bundle = async (asItStands: readonly string[], ours: readonly string[]): Promise<Build | Failure> => {
+    const key = JSON.stringify([asItStands, ours])
+    const heldBack = [...(source.heldBack ?? []), ...ours.map((file) => `${folder("projects", stage)}/${file}`)]
+    const make = () => bundleProject(stage, { ...source, asItStands, heldBack }, join(place, `${made.size}`), options)
+    const build = made.get(key) ?? (await make().then(({ module, server }) => ({ module, server }), toLoadFailure))
+    made.set(key, build)
+    return build
+  }
   for (const { id, rules } of await checks) {
-    const own = unfinished.filter(({ file }) => filesUnderTest(rules).includes(file))
+    const tested = parts.filter((part) => part.rules.some((rule) => rules.includes(rule)))
+    const own = unfinished.filter(({ file }) => tested.some((part) => part.file === file))
     const untouched = own.filter(({ isUntouched }) => isUntouched)
+    const ours = partsKeptOut(stage, parts, tested, rules).filter((file) => finished.includes(file))
     if (untouched.length > 0) byCheck[id] = notWritten(stage, untouched, rules)
-    else if (own.length > 0) byCheck[id] = await asItStands([...new Set(own.map(({ file }) => file))].join(","))
+    else if (own.length > 0 || ours.length > 0) {
+      const build = await bundle([...new Set(own.map(({ file }) => file))], ours)
+      // Chapters are independent by their spec. A core and its optional parts are not, so ours may be unable to stand in.
+      if (ours.length === 0 || readSpec(stage).isChoice) byCheck[id] = build
+      else if ("module" in build) byCheck[id] = { ...build, mayNotFit: true }
+    }
   }
   return { ...usual, byCheck }
 }
 
-/** Returns a function from a check's rules to the parts that it tests. An optional rule that no stub lists is about all parts together. */
-async function partsByRules(stage: Stage): Promise<(rules: readonly number[]) => readonly string[]> {
-  const promised = await promisedBy(stage)
-  const listed = new Set(promised.flatMap(rulesOf))
-  const aboutAll = [...optionalRules(stage)].filter((rule) => !listed.has(rule))
-  const parts = promised.filter(({ isOptional }) => isOptional)
-  return (rules) =>
-    parts.flatMap((part) => ([...rulesOf(part), ...aboutAll].some((rule) => rules.includes(rule)) ? [part.file] : []))
+/** The files with an optional export that is finished, and that we could replace. */
+async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly string[]> {
+  if (languageOf(stage, source.tree) !== undefined) return []
+  const attempts = await new StudentFiles(source.tree, source.edits).attempts(stage)
+  return attempts.filter((each) => each.state === "finished" && mayFillIn(source, stage, each)).map(({ file }) => file)
+}
+
+/** The files whose parts must have no effect on a check: other chapters, or for a check of the core, all of them. */
+function partsKeptOut(
+  stage: Stage,
+  parts: readonly Part[],
+  tested: readonly Part[],
+  rules: readonly number[],
+): readonly string[] {
+  const spec = readSpec(stage)
+  if (!spec.isChoice && rules.some((rule) => furtherRules(spec).has(rule))) return []
+  return parts.filter(({ group }) => !tested.some((part) => part.group === group)).map(({ file }) => file)
 }
 
 /** What a skeleton would throw. Saying so at once saves a bundle for each part that the student has not touched. */

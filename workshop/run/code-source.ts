@@ -21,6 +21,8 @@ export interface CodeSource {
   readonly fillIn?: FillInScope
   /** Files of the project under test in which nothing is filled in, relative to its folder. */
   readonly asItStands?: readonly string[]
+  /** Files whose optional exports are filled in even if they are finished, relative to the tree: see `stand-ins.ts`. */
+  readonly heldBack?: readonly string[]
   /** Edits to apply to files before they are used, by path relative to the tree. */
   readonly edits?: Edits
 }

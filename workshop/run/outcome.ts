@@ -1,4 +1,5 @@
-import { pointsOf, splitCore, type CoreAndFurther } from "../lib/core.ts"
+import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../lib/core.ts"
+import { inPageOrder } from "../lib/page-order.ts"
 import { readSpec } from "../lib/spec.ts"
 import type { Stage } from "../lib/stages.ts"
 import type { CheckInfo, Failure } from "../suite/protocol.ts"
@@ -32,16 +33,33 @@ export const passes = (outcome: Outcome): boolean => failuresOf(outcome).length 
 /** The failures that make a run fail. Optional parts may be unwritten, and a student's core function may break its optional rules. */
 export function failuresOf(outcome: Outcome): readonly CheckOutcome[] {
   const { core, further } = splitOutcome(outcome)
-  const inCore = readSpec(outcome.stage).rules.filter(({ isInCore }) => isInCore && outcome.subject !== "solutions")
-  const counts = (check: CheckOutcome): boolean =>
-    isWrong(check) && !inCore.some(({ number }) => check.rules.includes(number))
-  return [...core.filter(({ passed }) => !passed), ...further.filter(counts)]
+  return [
+    ...core.filter(({ passed }) => !passed),
+    ...further.filter((check) => isWrong(check) && isDue(outcome, check)),
+  ]
 }
 
-/** The failure to fix next: core before optional parts, and incorrect code before unwritten code. */
+/** False for a check of an optional rule in a core function: to write that function is not to begin the rule. */
+function isDue({ stage, subject }: Outcome, { rules }: CheckOutcome): boolean {
+  return subject === "solutions" || !readSpec(stage).rules.some((rule) => rule.isInCore && rules.includes(rule.number))
+}
+
+/**
+ * The failure to fix next. The core comes first, in the order of its page, since code that is right so far also fails the checks of
+ * later steps. Optional parts can be written in any order, so of those, one that has been begun comes first.
+ */
 export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   const { core, further } = splitOutcome(outcome)
-  return [core, further].flatMap((part) => part.find(isWrong) ?? part.find(({ passed }) => !passed) ?? [])[0]
+  const spec = readSpec(outcome.stage)
+  const failed = (checks: readonly CheckOutcome[]) =>
+    inPageOrder(
+      spec,
+      checks.filter(({ failure }) => failure),
+    )
+  const [first] = failed(core)
+  if (first) return first
+  const begun = new Set(failuresOf(outcome).map(groupOf))
+  return failed(further).find((check) => begun.has(groupOf(check)) && isDue(outcome, check)) ?? failed(further)[0]
 }
 
 export type OutcomeJson = ReturnType<typeof toJson>

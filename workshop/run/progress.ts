@@ -1,21 +1,22 @@
-import { savedResult } from "./saved-results.ts"
+import { passingWork, savedResult } from "./saved-results.ts"
 import { isComplete, splitCore } from "../lib/core.ts"
+import { modifiedAt, ownFiles } from "../lib/files.ts"
 import { stagesOnRoute } from "../lib/routes.ts"
 import { readSpec } from "../lib/spec.ts"
 import { changedFiles } from "../lib/skeletons.ts"
 import { parseStage, stages, UsageError, type Stage } from "../lib/stages.ts"
 import { formatList } from "../lib/text/style.ts"
 
-/** Whether all core checks passed on the current files. */
+/** Whether the core has passed with the project's files as they are. Work on other projects and optional parts does not change that. */
 export function isDone(stage: Stage): boolean {
-  return wasDone(stage) === "as it is"
+  return passingWork(stage).some(({ kind }) => kind === "core")
 }
 
 /** Whether the core passed in the last run: on the current files, or on an earlier version of them. */
 export function wasDone(stage: Stage): "as it is" | "before" | false {
+  if (isDone(stage)) return "as it is"
   const result = savedResult(stage)
-  if (result === undefined || !isComplete(splitCore(readSpec(stage), result.checks).core)) return false
-  return result.stale ? "before" : "as it is"
+  return result !== undefined && isComplete(splitCore(readSpec(stage), result.checks).core) && "before"
 }
 
 export function isStarted(stage: Stage, tree?: string): boolean {
@@ -35,12 +36,26 @@ export class NothingWritten extends UsageError {
   }
 }
 
-/** The stage to work on: the first one in progress, or else the one after the last finished stage on the route, or else one that was skipped. */
+/** Whether there is something to do in a project that has been started: its core, or an optional part that has been begun. */
+function isInProgress(stage: Stage): boolean {
+  if (!isStarted(stage)) return false
+  const result = savedResult(stage)
+  return !isDone(stage) || result?.next !== undefined || result?.isEdited === true
+}
+
+/** The stage to work on: the one that was edited last, until it is done. */
 export function currentStage(): Stage | undefined {
+  const editedAt = (stage: Stage): number => Math.max(...ownFiles(stage).map((path) => modifiedAt(path)))
+  const started = stagesOnRoute().filter((stage) => isStarted(stage))
+  const latest = started.toSorted((a, b) => editedAt(a) - editedAt(b)).at(-1)
+  return latest && isInProgress(latest) ? latest : stageAfter(latest)
+}
+
+/** What follows a project that is done: a later one that is in progress, or else the next on the route, or else one that was skipped. */
+export function stageAfter(done: Stage | undefined): Stage | undefined {
   const route = stagesOnRoute()
-  const open = route.filter((stage) => !isDone(stage))
-  const last = route.findLastIndex((stage) => !open.includes(stage))
-  return open.find((stage) => isStarted(stage)) ?? route[last + 1] ?? open[0]
+  const later = done ? route.slice(route.indexOf(done) + 1) : route
+  return later.find(isInProgress) ?? [...later, ...route].find((stage) => stage !== done && !isDone(stage))
 }
 
 /** The stage specified by a command's argument. Defaults to the current one. */

@@ -1,3 +1,4 @@
+/** Stores each stage's last result on the student's own projects, and the hints shown, in `.workshop/memory.json`. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -6,32 +7,49 @@ import {
   importedStages,
   hasCode,
   hashFiles,
+  ownFiles,
   readFiles,
   projectFiles,
   writeAtomically,
 } from "../lib/files.ts"
-import { nextToFix, type Outcome } from "./outcome.ts"
-import type { EarlierProjects } from "./code-source.ts"
+import { scratch, type Stage } from "../lib/stages.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { suiteSources } from "./bundle-suite.ts"
-import { scratch, type Stage } from "../lib/stages.ts"
+import type { CodeSource, EarlierProjects } from "./code-source.ts"
+import { doesNotLoad, nextToFix, passes, type Outcome } from "./outcome.ts"
+import { workIn, type Work } from "./work.ts"
 
-/** Stores each stage's last result on the student's own projects, and the number of hints shown, in `.workshop/memory.json`. */
-
+const passedWork = z.object({
+  kind: z.enum(["core", "part"]),
+  name: z.string(),
+  ignored: z.array(z.string()).readonly(),
+  /** A hash of the suite and of the project's own files, except the ignored ones. */
+  hash: z.string(),
+})
+// The defaults are for a file that version 2.0.0 wrote.
 const remembered = z.object({
   /** Every check in the suite, with its most recent result. */
-  checks: z.array(z.object({ id: z.string(), rules: z.array(z.number()), passed: z.boolean() })),
+  checks: z.array(z.object({ id: z.string(), rules: z.array(z.number()).readonly(), passed: z.boolean() })),
   on: z.enum(["mine", "reference"]),
-  next: z.string().optional(),
+  /** The projects that were ours in the last run. */
+  ours: z.array(z.number()).readonly().default([]),
+  /** The failure that the last run showed. */
+  next: z.object({ id: z.string(), title: z.string(), doesNotLoad: z.boolean() }).optional().catch(undefined),
   /** A hash of the files that all these results depend on; empty if they come from different versions, or some are missing. */
   fingerprint: z.string(),
+  /** A hash of the suite and of the project's own files in the last run. */
+  own: z.string().default(""),
+  /** The work that has passed all its checks on one version of its files. */
+  passed: z.array(passedWork).default([]),
 })
 const schema = z.object({
   results: z.record(z.string(), remembered),
-  hints: z.record(z.string(), z.number()),
+  /** The numbers of the hints that have been shown, the latest last. */
+  hints: z.record(z.string(), z.array(z.number()).readonly().catch([])),
 })
 
 type Memory = z.infer<typeof schema>
+type Result = z.infer<typeof remembered>
 
 const file = join(scratch, "memory.json")
 
@@ -52,41 +70,73 @@ function save(memory: Memory): void {
 }
 
 /** The code that a run tests. Take it before the run, since the student may save a file meanwhile. */
-export interface Tested {
-  readonly on: EarlierProjects
-  readonly fingerprint: string
+export interface Tested extends Pick<Result, "on" | "ours" | "fingerprint"> {
+  readonly files: ReadonlyMap<string, Buffer>
 }
 
-export const aboutToTest = (stage: Stage, on: EarlierProjects): Tested => ({ on, fingerprint: fingerprint(stage, on) })
+export function aboutToTest(stage: Stage, on: EarlierProjects, { reference: ours }: CodeSource): Tested {
+  return { on, ours, fingerprint: fingerprint(stage, ours), files: ownAndSuite(stage) }
+}
 
 /** @param all  all checks in the suite. Those that did not run keep their last result */
-export function saveResult(outcome: Outcome, tested: Tested, all: readonly CheckInfo[]): void {
-  const { stage, checks } = outcome
+export async function saveResult(outcome: Outcome, tested: Tested, all: readonly CheckInfo[]): Promise<void> {
+  const { stage } = outcome
+  const works = await workIn(stage, all)
   const memory = load()
-  const isWhole = checks.length === all.length
-  const before = isWhole ? undefined : memory.results[stage.n]
+  const before = memory.results[stage.n]
+  const ran = new Map(doesNotLoad(outcome) ? [] : outcome.checks.map(({ id, failure }) => [id, !failure])) // a typo undoes nothing
+  const isWhole = ran.size === all.length
   // Results from different code together prove nothing, so the board asks for a whole run.
   const isOneVersion = isWhole || (before?.on === tested.on && before.fingerprint === tested.fingerprint)
-  const first = nextToFix(outcome)
-  const stillNext = checks.some(({ id }) => before?.next?.startsWith(`${id} `)) ? undefined : before?.next
-  const next = first ? `${first.id} ${first.title}` : stillNext
+  const passedBefore = new Set(before?.checks.filter(({ passed }) => passed).map(({ id }) => id))
+  const hasPassed = (id: string): boolean => ran.get(id) ?? passedBefore.has(id)
+  const passed = works.flatMap(({ checks, ...work }) => {
+    if (!checks.every(hasPassed)) return []
+    if (isOneVersion || checks.every((id) => ran.has(id)))
+      return [{ ...work, hash: hashOf(tested.files, work.ignored) }]
+    return before?.passed.filter(({ name }) => name === work.name) ?? []
+  })
+  const next = nextIn(outcome, outcome.checks.length === all.length, before)
   memory.results[stage.n] = {
-    checks: all.map(({ id, rules }) => {
-      const ran = checks.find((check) => check.id === id)
-      const passed = ran ? !ran.failure : before?.checks.some((old) => old.id === id && old.passed)
-      return { id, rules: [...rules], passed: passed === true }
-    }),
-    on: before?.on ?? tested.on,
-    ...(next !== undefined && { next }),
+    checks: all.map(({ id, rules }) => ({ id, rules, passed: hasPassed(id) })),
+    on: isWhole ? tested.on : (before?.on ?? tested.on),
+    ours: tested.ours,
+    ...(next && { next }),
     fingerprint: isOneVersion ? tested.fingerprint : "",
+    own: hashOf(tested.files),
+    passed,
   }
   save(memory)
 }
 
-/** Returns a stage's last result. It is `stale` if files have changed since then. */
-export function savedResult(stage: Stage): (z.infer<typeof remembered> & { readonly stale: boolean }) | undefined {
+/** If some checks were run and passed, an earlier failure of another one is still next. */
+function nextIn(outcome: Outcome, isWhole: boolean, before: Result | undefined): Result["next"] {
+  const first = isWhole && passes(outcome) ? undefined : nextToFix(outcome)
+  if (first) return { id: first.id, title: first.title, doesNotLoad: doesNotLoad(outcome) }
+  const isMended = before?.next?.doesNotLoad === true || outcome.checks.some(({ id }) => id === before?.next?.id)
+  return isMended ? undefined : before?.next
+}
+
+export interface SavedResult extends Result {
+  /** Whether any file that the results depend on has changed since. */
+  readonly stale: boolean
+  /** Whether the project itself has changed since the last run. */
+  readonly isEdited: boolean
+}
+
+export function savedResult(stage: Stage): SavedResult | undefined {
   const result = load().results[stage.n]
-  return result && { ...result, stale: result.fingerprint !== fingerprint(stage, result.on) }
+  if (!result) return undefined
+  const stale = result.fingerprint !== fingerprint(stage, result.ours)
+  return { ...result, stale, isEdited: stale && result.own !== hashOf(ownAndSuite(stage)) }
+}
+
+/** The work that has passed its own checks, and whose files have not changed since. */
+export function passingWork(stage: Stage): readonly Work[] {
+  const passed = load().results[stage.n]?.passed ?? []
+  if (passed.length === 0) return []
+  const files = ownAndSuite(stage)
+  return passed.filter(({ hash, ignored }) => hash === hashOf(files, ignored))
 }
 
 export function removeResult({ n }: Stage): void {
@@ -94,18 +144,25 @@ export function removeResult({ n }: Stage): void {
   save({ results: Object.fromEntries(Object.entries(results).filter(([key]) => key !== String(n))), hints })
 }
 
-export function hintsSeen({ n }: Stage): number {
-  return load().hints[n] ?? 0
+export function hintsSeen({ n }: Stage): readonly number[] {
+  return load().hints[n] ?? []
 }
 
-export function saveHintsSeen({ n }: Stage, seen: number): void {
+export function saveHintSeen(stage: Stage, hint: number): void {
   const { results, hints } = load()
-  save({ results, hints: { ...hints, [n]: seen } })
+  save({ results, hints: { ...hints, [stage.n]: [...hintsSeen(stage).filter((each) => each !== hint), hint] } })
 }
 
-/** A hash of the files that a result depends on: the project, the earlier ones that it uses, and the suite. */
-function fingerprint(stage: Stage, on: EarlierProjects): string {
-  const below = on === "mine" ? importedStages(stage) : []
+const ownAndSuite = (stage: Stage): ReadonlyMap<string, Buffer> =>
+  readFiles([...ownFiles(stage), ...suiteSources(stage)])
+
+function hashOf(files: ReadonlyMap<string, Buffer>, ignored: readonly string[] = []): string {
+  return hashFiles([...files].filter(([path]) => !ignored.includes(path))).slice(0, 16)
+}
+
+/** A hash of the files that a result depends on: the project, those that it imports unless they are ours, and the suite. */
+function fingerprint(stage: Stage, ours: readonly number[]): string {
+  const below = importedStages(stage).filter(({ n }) => !ours.includes(n))
   const own = [...below, stage].flatMap((each) => projectFiles(each))
-  return hashFiles(readFiles([...own, ...suiteSources(stage)])).slice(0, 16)
+  return hashOf(readFiles([...own, ...suiteSources(stage)]))
 }

@@ -7,6 +7,7 @@ import type { CheckInfo, RunSettings } from "../suite/protocol.ts"
 import { aboutToTest, savedResult, saveResult } from "./saved-results.ts"
 import { findSubject, codeSourceFor, type EarlierProjects, type CodeSource, type Subject } from "./code-source.ts"
 import { byId, doesNotLoad, nextToFix, type Outcome } from "./outcome.ts"
+import { withStandIns } from "./stand-ins.ts"
 import { inBatches, type RunOptions } from "./suite-run.ts"
 import { SuiteRunner } from "./suite-runner.ts"
 import { checkTypes, type TypeProblem } from "./type-check.ts"
@@ -50,7 +51,6 @@ export class Session {
   readonly stage: Stage
   readonly subject: Subject
   readonly on: EarlierProjects
-  readonly #source: CodeSource
   readonly #runner = new SuiteRunner()
   /** The checks that passed when they last ran; `undefined` if this is not the student's own work. */
   #passed: ReadonlySet<string> | undefined
@@ -64,11 +64,18 @@ export class Session {
     after(() => this.#runner.close())
     void this.#runner.list(stage).catch(() => undefined) // starts the process while the subject is prepared
     this.subject = findSubject(subjectName, stage)
-    this.#source = codeSourceFor(this.subject, stage, on)
+    codeSourceFor(this.subject, stage, on) // if a kit lacks what was asked for, say so before anything else
     if (this.subject.name !== "projects") return
     const { checks = [], next } = savedResult(stage) ?? {}
     this.#passed = new Set(checks.filter(({ passed }) => passed).map(({ id }) => id))
-    this.#next = next?.split(" ")[0]
+    this.#next = next?.id
+  }
+
+  /** The code to test. It can change between runs, as the student's other work passes its checks or stops doing so. */
+  async source(): Promise<CodeSource> {
+    const { stage, subject, on } = this
+    const source = codeSourceFor(subject, stage, on)
+    return subject.name === "projects" ? await withStandIns(source, stage) : source
   }
 
   get passed(): ReadonlySet<string> | undefined {
@@ -103,14 +110,15 @@ export class Session {
   /** Runs the suite. Results for the student's own projects are saved. */
   async run({ onStart, ...listener }: Listener, { seed, only, inspect = false, isTrial }: Part): Promise<Outcome> {
     const { stage, subject, on } = this
-    const tested = aboutToTest(stage, on)
+    const source = await this.source()
+    const tested = aboutToTest(stage, on, source)
     const isSlow = languageOf(stage, subject.tree) !== undefined
     const select = (all: readonly CheckInfo[]): readonly CheckInfo[] => {
       const some = this.#select(all, only)
       onStart?.(some)
       return inRunningOrder(some, this.#passed, this.#next)
     }
-    const checks = await this.#runner.test(stage, this.#source, {
+    const checks = await this.#runner.test(stage, source, {
       ...listener,
       select,
       maps: true,
@@ -127,7 +135,7 @@ export class Session {
     const outcome = { stage, subject: subject.name, checks }
     // With a single seed, checks are less thorough than usual, so the result is not saved.
     if (subject.name !== "projects" || seed !== null || isTrial === true) return outcome
-    saveResult(outcome, tested, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
+    await saveResult(outcome, tested, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
     if (!doesNotLoad(outcome)) this.#remember(outcome) // a typo must not make all checks count as mended afterwards
     return outcome
   }
@@ -143,7 +151,7 @@ export class Session {
 
   /** Our own solutions have none: `npm run check` sees to that. */
   async typeProblems(): Promise<readonly TypeProblem[]> {
-    return this.subject.name === "solutions" ? [] : await checkTypes(this.stage, this.#source)
+    return this.subject.name === "solutions" ? [] : await checkTypes(this.stage, await this.source())
   }
 }
 

@@ -10,6 +10,7 @@ import { throwLoadError } from "./bundle.ts"
 import { bundleForChecks } from "./bundle-for-checks.ts"
 import { makeTree } from "../lib/trees.ts"
 import { codeSourceFor, findSubject } from "./code-source.ts"
+import { withStandIns } from "./stand-ins.ts"
 
 /**
  * Loads the project under test when Vitest runs a suite, as in an editor. `vitest.config.ts` selects the student's version or ours.
@@ -37,9 +38,10 @@ collector.describeRule = (rule) => {
 
 /** No time limits, since the process may be paused at a breakpoint. */
 const endless: TimeLimits = { computing: 1e9, waiting: 1e9 }
-const source = codeSourceFor(findSubject(kind, stage), stage, "mine")
+const chosen = codeSourceFor(findSubject(kind, stage), stage, "mine")
 
 beforeAll(async () => {
+  const source = kind === "projects" ? await withStandIns(chosen, stage) : chosen
   const builds = await bundleForChecks(stage, source, checks, makeTree("vitest"), { maps: true }).catch(throwLoadError)
   const timeLimits = url() === undefined ? defaultConfig.timeLimits : endless
   await loadProject({ ...defaultConfig, ...builds, stage: stage.n, tree: root, kind, timeLimits })

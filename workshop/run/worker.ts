@@ -5,7 +5,7 @@ import { running } from "../suite/calls.ts"
 import { waitForDebugger } from "../suite/debugger.ts"
 import { checks } from "../suite/check.ts"
 import { toCheckFailure } from "../suite/failure.ts"
-import { loadFor, loadProject } from "../suite/load-project.ts"
+import { loadProject, withBuildFor } from "../suite/load-project.ts"
 import type { Failure } from "../suite/protocol.ts"
 import { keepAlive, watchFromOutside } from "../suite/watchdog.ts"
 import { lockDown } from "./cage/lockdown.ts"
@@ -65,10 +65,8 @@ async function answer(request: Task): Promise<Report> {
 
 async function run(id: string): Promise<Failure | undefined> {
   try {
-    if (id === mustFail.id) {
-      await loadFor(id)
-      same([{ is: ["what"] }], [{ is: ["something else"] }], "a check that must fail")
-    }
+    if (id === mustFail.id)
+      await withBuildFor(id, () => same([{ is: ["what"] }], [{ is: ["something else"] }], "a check that must fail"))
     const check = checks.find(({ info }) => info.id === id)
     if (!check && id !== mustFail.id) throw new Error(`there is no check ${id}`)
     await check?.run(() => undefined)

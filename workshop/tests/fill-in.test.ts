@@ -189,6 +189,25 @@ describe("what one has started is one's own", () => {
   })
 })
 
+describe("what is done stays done", () => {
+  test("an optional part that looks finished does not take away the core", async () => {
+    const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const
+    await expectResults(edited({ ...skeleton(1), ...solved(1) }, "resp.ts", wrong), {
+      "1a.1": "broken",
+      "1d.1": "passes",
+    })
+  })
+
+  test("a core may use more of one's own optional part than ours has", async () => {
+    const more = edited({ ...skeleton(1), ...solved(1) }, "resp.ts", [
+      /export class RespDecoder.*\n/,
+      "$&  static ready() {}\n",
+    ])
+    const files = edited(more, "server.ts", [/export (async )?function startServer.*\n/, "$&  RespDecoder.ready()\n"])
+    await expectResults(files, { "1d.1": "passes" })
+  })
+})
+
 test("a tool builds on a project in another language, and says what it cannot use", async () => {
   const bridge = { "projects/go/bridge.ts": "export const functionsIn = () => ({})" }
   const skeletons = Object.assign({}, ...stages.slice(0, 7).map(({ n }) => skeleton(n))) as Texts

@@ -25,8 +25,9 @@ test("the board does not call a project done on the results of other code", asyn
   clone.write(index, right)
   await clone.workshop("test", "4")
   await clone.prints("", 0, /✔ 4 The log/)
-  await clone.workshop("test", "4", "--check", "4a.1", "--on", "reference")
-  await clone.prints("", 0, "npx workshop test 4 shows your progress")
+  clone.write(index, right.replace("log.entries.concat", "log.entries.slice(1).concat"))
+  await clone.prints("test 4a", 0, "10 of 10 checks pass")
+  await clone.prints("", 0, /▶ 4 The log .*some checks not run yet.* npx workshop test 4 shows your progress/)
 })
 
 test("after an endless loop, only the function that looped gets less time, and its failures say so", async () => {

@@ -1,7 +1,8 @@
 /** Decides which of a student's exports are replaced with ours. `docs/student.md` has the rule, and ADR 27 has the reasons. */
 import { languageOf } from "../../lib/files.ts"
+import { skippedProjects } from "../../lib/routes.ts"
 import { solutionFile } from "../../lib/sealed/solutions.ts"
-import type { Stage } from "../../lib/stages.ts"
+import { folder, type Stage } from "../../lib/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { Promised } from "./promises.ts"
 import type { Attempt } from "./student-files.ts"
@@ -29,7 +30,10 @@ export function mayFillIn({ fillIn, asItStands = [], tree }: CodeSource, stage: 
 
 /** The exports to replace. If that is all the code in a file, its constants and error classes go too, since our code relies on ours. */
 export function toReplace(source: CodeSource, stage: Stage, attempts: readonly Attempt[]): readonly Attempt[] {
-  const isReplaced = (each: Attempt): boolean => each.state !== "finished" && mayFillIn(source, stage, each)
+  const isHeldBack = ({ file, isOptional }: Attempt): boolean =>
+    isOptional && source.heldBack?.includes(`${folder("projects", stage)}/${file}`) === true
+  const isReplaced = (each: Attempt): boolean =>
+    (each.state !== "finished" || isHeldBack(each)) && mayFillIn(source, stage, each)
   return attempts.filter((each) => {
     if (each.stubs.length > 0) return isReplaced(each)
     const code = attempts.filter(({ file, stubs }) => file === each.file && stubs.length > 0)
@@ -37,8 +41,10 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
   })
 }
 
-/** Returns a trailing clause that lists what was filled in, or an empty string if nothing was. */
-export function describeFilledIn(filledIn: readonly FilledIn[]): string {
+/** Returns a trailing clause that lists what was filled in, or an empty string. Projects that the learner's route skips are left out. */
+export function describeFilledIn(all: readonly FilledIn[]): string {
+  const skipped = skippedProjects()
+  const filledIn = all.filter(({ project, isUntouched }) => !isUntouched || !skipped.includes(project))
   const own = filledIn.filter(({ language, isUntouched }) => language === undefined || isUntouched)
   const projects = [...new Set(own.map(({ project }) => project))].toSorted((a, b) => a - b)
   const parts = projects.map((project) => {

@@ -1,7 +1,7 @@
 /** Reads from the skeletons what each project must export, and which rules each export implements. */
 import { memoize } from "../../lib/memoize.ts"
 import { skeletonFiles, skeletonOf } from "../../lib/skeletons.ts"
-import { readSpec } from "../../lib/spec.ts"
+import { readSpec, rulesIn } from "../../lib/spec.ts"
 import { folder, type Stage } from "../../lib/stages.ts"
 import { outlineOf } from "./outline-cache.ts"
 import type { Outline, Stub } from "./outline.ts"
@@ -46,11 +46,4 @@ function stubsOf({ declarations }: Outline, local: string): readonly Stub[] {
   const used = new Set([local])
   for (const name of used) for (const next of declarations.get(name)?.uses ?? []) used.add(next)
   return [...used].flatMap((name) => declarations.get(name)?.stubs ?? [])
-}
-
-/** The rules in a text such as `5, rules 1 to 4 and 7`. */
-function rulesIn(where: string): readonly number[] {
-  return [...where.matchAll(/ (\d+)(?: to (\d+))?/g)].flatMap(([, from, to = from]) =>
-    Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => Number(from) + i),
-  )
 }

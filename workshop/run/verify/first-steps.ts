@@ -1,12 +1,18 @@
-/** Proves that each "First step" in a spec turns green the checks that it names. `tests/first-steps.diff` has the code. */
+/**
+ * Proves that each "First step" in a spec turns green the checks that it names, and that the failure it announces comes next.
+ * `tests/first-steps.diff` has the code.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
+import { groupOf } from "../../lib/core.ts"
+import { inPageOrder } from "../../lib/page-order.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { folder, root, type Stage } from "../../lib/stages.ts"
 import { parseMutants } from "../../suite/mutants.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
 import { editsIn, type Edits } from "../code-source.ts"
 import type { CheckOutcome } from "../outcome.ts"
+import { checksOfCore } from "./cores.ts"
 
 const path = "tests/first-steps.diff"
 
@@ -15,6 +21,10 @@ export interface FirstStep {
   readonly page: string
   /** The ids of the checks that the page says turn green. */
   readonly green: readonly string[]
+  /** The id of the check that it names after that. */
+  readonly next: string | undefined
+  /** The group that its command selects with `--check`, if any. */
+  readonly group: string | undefined
   /** Changes to the skeleton. `undefined` if nobody has written them down. */
   readonly edits: Edits | undefined
 }
@@ -25,7 +35,9 @@ export function firstStepsOf(stage: Stage): readonly FirstStep[] {
   return pages.map((page) => {
     const green = greenIn(page.firstStep)
     const step = steps.find(({ id }) => id.split(",")[0] === green[0])
-    return { page: page.path, green, edits: step && editsIn(() => folder("projects", stage), step.edit) }
+    const next = / turns? green[^]*?\b(\d+[a-z]\.\d+)/.exec(page.firstStep)?.[1]
+    const group = /--check (\w+)/.exec(page.firstStep)?.[1]
+    return { page: page.path, green, next, group, edits: step && editsIn(() => folder("projects", stage), step.edit) }
   })
 }
 
@@ -38,22 +50,34 @@ function greenIn(text: string): readonly string[] {
   return [...new Set(ids)]
 }
 
-/** The checks that must turn green, and the next one, which must stay red so that there is something left to do. */
-export function checksOfStep({ green }: FirstStep, all: readonly CheckInfo[]): readonly CheckInfo[] {
-  return all.filter(({ id }, i) => green.includes(id) || all[i - 1]?.id === green.at(-1))
+/** The checks that must turn green, and then the others in the order in which their failures are shown. */
+export function checksOfFirstStep(stage: Stage, step: FirstStep, all: readonly CheckInfo[]): readonly CheckInfo[] {
+  const { green, group } = step
+  const run =
+    group === undefined
+      ? checksOfCore({ stage, chapter: undefined }, all)
+      : all.filter((check) => groupOf(check) === group)
+  const rest = inPageOrder(readSpec(stage), run).filter(({ id }) => !green.includes(id))
+  return [...all.filter(({ id }) => green.includes(id)), ...rest]
 }
 
+/** @param checks  the results up to the first failure that is not one of the green checks */
 export function firstStepProblems(
-  { page, green, edits }: FirstStep,
+  { page, green, next, edits }: FirstStep,
   checks: readonly CheckOutcome[],
 ): readonly string[] {
   const where = `${page}: the first step`
   if (green.length === 0) return [`${where} does not say which checks turn green`]
   if (!edits) return [`${where} has no code in ${path}: add a change named ${green.join(",")}`]
   const unknown = green.filter((named) => !checks.some(({ id }) => id === named))
-  const wrong = checks.flatMap(({ id, failure }) => {
-    if (green.includes(id)) return failure ? [`${where} leaves ${id} red: ${failure.summary}`] : []
-    return failure ? [] : [`${where} also turns the next check green, ${id}`]
-  })
-  return [...unknown.map((id) => `${where} names ${id}, which is not in the suite`), ...wrong]
+  const red = checks.filter(({ id, failure }) => failure && green.includes(id))
+  const shown = checks.find(({ id, failure }) => failure && !green.includes(id))
+  const sees = shown ? `${shown.id} (${shown.title})` : "none"
+  return [
+    ...unknown.map((id) => `${where} names ${id}, which is not in the suite`),
+    ...red.map(({ id, failure }) => `${where} leaves ${id} red: ${failure?.summary ?? ""}`),
+    ...(shown && shown.id === next
+      ? []
+      : [`${where} announces ${next ?? "no check"} as the next failure, but it is ${sees}`]),
+  ]
 }

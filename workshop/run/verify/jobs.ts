@@ -2,6 +2,7 @@ import { reference, type CodeSource } from "../code-source.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { loadMutants, codeSourceOf } from "../load-mutants.ts"
+import { routes, type Route } from "../../lib/routes.ts"
 import { readSkeletons } from "../../lib/skeletons.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { root, type Stage } from "../../lib/stages.ts"
@@ -9,14 +10,16 @@ import { applyEdits, type Variant } from "../../suite/mutants.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { withCatchers, type PlantedBug } from "./catchers.ts"
-import { coresOf, makeCoreTree, type Core } from "./cores.ts"
+import { coreAmongBrokenWork, coresOf, type Core } from "./cores.ts"
 import { earlierVariants } from "./earlier.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
+import { codeBefore, stepsOf, type Step } from "./steps.ts"
 
 /** One run of one suite. */
 export type Job = { readonly stage: Stage } & (
   | { readonly kind: "reference" | "skeleton" }
-  | ({ readonly kind: "core" } & Core)
+  | ({ readonly kind: "core"; readonly route: Route } & Core)
+  | ({ readonly kind: "step" } & Step)
   | ({ readonly kind: "first step" } & FirstStep)
   | { readonly kind: "bug"; readonly bug: PlantedBug }
   | { readonly kind: "variants"; readonly variants: readonly Variant[]; readonly isEarlier?: true }
@@ -42,7 +45,8 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
       variants: group,
       isEarlier: true,
     })),
-    ...coresOf(stage).map((core): Job => ({ ...core, kind: "core" })),
+    ...coresOf(stage).flatMap((core) => routes.map((route): Job => ({ ...core, route, kind: "core" }))),
+    ...coresOf(stage).flatMap((core) => stepsOf(core).map((step): Job => ({ ...step, kind: "step" }))),
     { stage, kind: "skeleton" },
     ...firstStepsOf(stage).map((step): Job => ({ ...step, stage, kind: "first step" })),
     ...bugs.map((bug): Job => ({ stage, kind: "bug", bug: withCatchers(bug, readSpec(stage)) })),
@@ -60,7 +64,9 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
     case "first step":
       return { ...student, edits: job.edits ?? {} }
     case "core":
-      return { ...student, tree: await makeCoreTree(job) }
+      return await coreAmongBrokenWork(job)
+    case "step":
+      return await codeBefore(job)
     case "bug":
       return codeSourceOf(job.stage, job.bug)
     case "variants":

@@ -4,9 +4,9 @@ import type { Bug } from "../../suite/mutants.ts"
 import { convincing, type CheckInfo } from "../../suite/protocol.ts"
 import type { CheckOutcome } from "../outcome.ts"
 import type { PlantedBug } from "./catchers.ts"
-import type { Core } from "./cores.ts"
 import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
+import { stepProblems } from "./steps.ts"
 
 export interface Tally {
   readonly passed: number
@@ -19,9 +19,11 @@ export interface StageVerdict {
   readonly skeleton: Tally
   readonly bugs: { readonly total: number; readonly killed: number; readonly survivors: readonly string[] }
   readonly variants: { readonly total: number; readonly passed: number; readonly failed: readonly string[] }
-  /** How many of the cores can be finished alone, and how many first steps do what the spec says. */
+  /** How many of the cores pass beside broken other work, counting each route. */
   readonly cores: Tally
+  /** How many first steps do what the spec says, and how many later steps find the checks before them green. */
   readonly firstSteps: Tally
+  readonly steps: Tally
   /** One line for each problem. Empty if the suite passes verification. */
   readonly problems: readonly string[]
 }
@@ -42,7 +44,8 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
   )
   const failed = variants.filter(({ failures }) => failures.length > 0)
   const cores = own.flatMap(([job, checks]) => (job.kind === "core" ? [coreProblems(job, checks)] : []))
-  const steps = own.flatMap(([job, checks]) => (job.kind === "first step" ? [firstStepProblems(job, checks)] : []))
+  const firsts = own.flatMap(([job, checks]) => (job.kind === "first step" ? [firstStepProblems(job, checks)] : []))
+  const steps = own.flatMap(([job, checks]) => (job.kind === "step" ? [stepProblems(job, checks)] : []))
   return {
     stage: stage.n,
     reference: tally(reference, ({ failure }) => !failure),
@@ -50,14 +53,14 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
     bugs: { total: bugs.length, killed: bugs.length - survivors.length, survivors: survivors.map(({ id }) => id) },
     variants: { total: variants.length, passed: variants.length - failed.length, failed: failed.map(({ id }) => id) },
     cores: tally(cores, ({ length }) => length === 0),
-    firstSteps: tally(steps, ({ length }) => length === 0),
+    firstSteps: tally(firsts, ({ length }) => length === 0),
+    steps: tally(steps, ({ length }) => length === 0),
     problems: [
       ...own.flatMap(([job, checks]) => harnessProblems(jobName(job), checks)).slice(0, 1), // it recurs in most runs
       ...failuresIn(`${stage.n} reference`, reference),
       ...ruleProblems(readSpec(stage), reference, bugs),
       ...skeletonProblems(skeleton),
-      ...cores.flat(),
-      ...steps.flat(),
+      ...[...cores, ...firsts, ...steps].flat(),
       ...(readSpec(stage).firstStep === "" ? [`${readSpec(stage).path} has no first step`] : []),
       ...survivors.map(({ id, survival }) => `${id} ${survival ?? ""}`),
       ...failed.flatMap(({ failures }) => failures),
@@ -71,8 +74,8 @@ function tally<T>(all: readonly T[], passes: (one: T) => boolean): Tally {
   return { passed, failed: all.length - passed }
 }
 
-function coreProblems(core: Core, checks: Checks): readonly string[] {
-  const name = `${core.chapter ?? "the core"} alone`
+function coreProblems({ chapter, route }: Job & { readonly kind: "core" }, checks: Checks): readonly string[] {
+  const name = `${chapter ?? "the core"} beside broken other work, on the route ${route}`
   if (checks.length === 0) return [`${name}: it has no checks`]
   return [...failuresIn(name, checks), ...harnessProblems(name, checks)]
 }
@@ -115,7 +118,7 @@ export function skeletonProblems(checks: Checks): readonly string[] {
 
 /** Compares the rules in the spec with those in the suite, and checks the ids. */
 export function ruleProblems(
-  spec: Pick<Spec, "rules">,
+  spec: Pick<Spec, "rules"> & Partial<Pick<Spec, "hints">>,
   checks: readonly CheckInfo[],
   bugs: readonly Bug[],
 ): readonly string[] {
@@ -137,6 +140,10 @@ export function ruleProblems(
       if (!numbers.includes(rule)) problems.push(`check ${id} refers to rule ${rule}, which is not in the spec`)
     }
     if (!id.startsWith(`${group.split(" ")[0] ?? ""}.`)) problems.push(`check ${id} is in group "${group}"`)
+  }
+  for (const { title, rules } of spec.hints ?? []) {
+    if (rules.length === 0 || rules.some((rule) => !numbers.includes(rule)))
+      problems.push(`the hint "${title}" must name rules of the spec, as in: Hint 2 (rules 7 to 9): …`)
   }
   for (const { id, breaks } of bugs) {
     const unknown = breaks.filter((rule) => !numbers.includes(rule))

@@ -4,10 +4,11 @@ import { convincing, defaultConfig, type CheckInfo, type TimeLimits } from "../.
 import { reference, type CodeSource } from "../code-source.ts"
 import type { CheckOutcome } from "../outcome.ts"
 import { SuiteRunner, type ProjectOptions } from "../suite-runner.ts"
-import { checksOfCore } from "./cores.ts"
+import { checksOnRoute } from "./cores.ts"
 import { checksOnEarlier } from "./earlier.ts"
-import { checksOfStep } from "./first-steps.ts"
+import { checksOfFirstStep } from "./first-steps.ts"
 import { makeSkeletonTree, sourceOf, type Job } from "./jobs.ts"
+import { checksUpTo, isOfStep } from "./steps.ts"
 import { inParallel } from "../../lib/concurrency.ts"
 
 type OnResult = (job: Job, checks: readonly CheckOutcome[]) => void
@@ -70,10 +71,17 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
     }
   }
   const patient = { config: { timeLimits: generousLimits }, retries: "all" } as const
-  if (job.kind === "first step") return { ...patient, select: (all) => checksOfStep(job, all) }
+  if (job.kind === "first step") {
+    const isEnough = ({ id, failure }: CheckOutcome): boolean => failure !== undefined && !job.green.includes(id)
+    return { ...patient, select: (all) => checksOfFirstStep(job.stage, job, all), isEnough }
+  }
   // These run the reference's code again. The question is only what it needs, so a few seeds are enough.
   const brief = { ...patient, config: { ...patient.config, thoroughness: full ? 1 : 0.1 } }
-  if (job.kind === "core") return { ...brief, select: (all) => checksOfCore(job, all) }
+  if (job.kind === "core") return { ...brief, select: (all) => checksOnRoute(job, all) }
+  if (job.kind === "step") {
+    const isEnough = (check: CheckOutcome): boolean => check.failure !== undefined && isOfStep(job, check)
+    return { ...brief, select: (all) => checksUpTo(job, all), isEnough }
+  }
   if (job.kind === "variants" && job.isEarlier)
     return { ...brief, select: (all) => checksOnEarlier(job.variants, full, all) }
   const isVariant = job.kind === "variants"

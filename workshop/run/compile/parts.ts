@@ -1,0 +1,32 @@
+import { memoize } from "../../lib/memoize.ts"
+import { readSpec } from "../../lib/spec.ts"
+import type { Stage } from "../../lib/stages.ts"
+import { optionalRules, promisedBy, rulesOf } from "./promises.ts"
+
+/** The optional exports of one file. */
+export interface Part {
+  /** Relative to the project's folder. */
+  readonly file: string
+  /** A check that cites one of these is one of the part's own. An optional rule that no stub lists is about all parts together. */
+  readonly rules: readonly number[]
+  /** The group of checks that its first rule is in. In project 11, this is its chapter. */
+  readonly group: string
+  /** Whether the file has nothing that the core needs. */
+  readonly isWholeFile: boolean
+}
+
+export const partsOf = memoize(async (stage: Stage): Promise<readonly Part[]> => {
+  const promised = (await promisedBy(stage)).filter(({ stubs }) => stubs.length > 0)
+  const listed = new Set(promised.flatMap(rulesOf))
+  const aboutAll = [...optionalRules(stage)].filter((rule) => !listed.has(rule))
+  const optional = promised.filter(({ isOptional }) => isOptional)
+  return [...new Set(optional.map(({ file }) => file))].map((file) => {
+    const own = optional.filter((each) => each.file === file).flatMap(rulesOf)
+    return {
+      file,
+      rules: [...own, ...aboutAll],
+      group: readSpec(stage).rules.find(({ number }) => own.includes(number))?.group ?? "",
+      isWholeFile: promised.every((each) => each.file !== file || each.isOptional),
+    }
+  })
+})

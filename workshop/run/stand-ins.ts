@@ -1,0 +1,47 @@
+/**
+ * What is done stays done. A project that a learner has finished must not fail because they begin one that comes later on their route, or
+ * an optional part of an earlier one. So our code stands in for such work until it passes its own checks: see ADR 34.
+ */
+import { importedStages, languageOf } from "../lib/files.ts"
+import { stagesOnRoute } from "../lib/routes.ts"
+import { hasReference } from "../lib/sealed/kit-info.ts"
+import { changedFiles } from "../lib/skeletons.ts"
+import { folder, root, type Stage } from "../lib/stages.ts"
+import type { CodeSource } from "./code-source.ts"
+import { partsOf } from "./compile/parts.ts"
+import { passingWork } from "./saved-results.ts"
+import type { Work } from "./work.ts"
+
+/** Where a learner stands. */
+export interface Standing {
+  readonly route: readonly Stage[]
+  /** What has passed its own checks in a project. */
+  readonly passing: (stage: Stage) => readonly Work[]
+}
+
+const learner = (): Standing => ({ route: stagesOnRoute(), passing: passingWork })
+
+/** The projects that `stage` imports, that come after it on the route, and whose cores do not pass yet. */
+export function laterProjects(stage: Stage, { route, passing } = learner(), tree = root): readonly Stage[] {
+  const later = route.slice(route.indexOf(stage) + 1)
+  return importedStages(stage, tree).filter(
+    (each) => later.includes(each) && !passing(each).some(({ kind }) => kind === "core"),
+  )
+}
+
+/** Adds our stand-ins to the code for a project's checks. Those that a kit does not have are left out. */
+export async function withStandIns(source: CodeSource, stage: Stage, standing = learner()): Promise<CodeSource> {
+  const later = laterProjects(stage, standing, source.tree).filter(hasReference)
+  const reference = [...new Set([...source.reference, ...later.map(({ n }) => n)])]
+  const own = importedStages(stage, source.tree).filter((each) => !reference.includes(each.n) && hasReference(each))
+  const heldBack = await Promise.all(own.map((each) => openParts(each, source.tree, standing.passing(each))))
+  return { ...source, reference, heldBack: heldBack.flat() }
+}
+
+/** The edited files with an optional part that has not passed. */
+async function openParts(stage: Stage, tree: string, passing: readonly Work[]): Promise<readonly string[]> {
+  const changed = languageOf(stage, tree) === undefined ? changedFiles(stage, tree) : []
+  if (changed.length === 0) return []
+  const open = (await partsOf(stage)).filter(({ file }) => !passing.some(({ name }) => name === file))
+  return open.map(({ file }) => `${folder("projects", stage)}/${file}`).filter((path) => changed.includes(path))
+}
