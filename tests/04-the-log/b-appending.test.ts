@@ -174,7 +174,7 @@ group("4d", "A follower accepts messages that match its log", () => {
   })
 })
 
-group("4e", "The paper's figures", () => {
+group("4e", "One leader, many followers", () => {
   const { leader, ...followers } = figure7
 
   const fits = { a: true, b: false, c: true, d: true, e: false, f: false }
@@ -182,14 +182,14 @@ group("4e", "The paper's figures", () => {
   for (const [number, name] of (["a", "b", "c", "d", "e", "f"] as const).entries()) {
     const terms = followers[name]
     const rules = fits[name] ? [12, 14] : name === "f" ? [8, 10] : [7, 10]
-    check(`4e.${number + 1}`, rules, `Figure 7 (${name}): the leader sends its term 6 entry at index 10`, () => {
+    check(`4e.${number + 1}`, rules, `a follower with terms ${terms.join(" ")} receives entry 10, from term 6`, () => {
       const before = logOf(...terms)
       if (!fits[name]) declines(before, 9, 6, [6])
       else accepts(before, 9, 6, [6], logOf(...(name === "a" ? leader : terms)))
     })
   }
 
-  check("4e.7", [13, 14], "Figure 7: the new leader sends its first term 8 entry, at index 11", () => {
+  check("4e.7", [13, 14], "six different followers receive a new leader's first entry, at index 11", () => {
     declines(logOf(...followers.a), 10, 6, [8])
     declines(logOf(...followers.b), 10, 6, [8])
     accepts(logOf(...followers.c), 10, 6, [8], logOf(...leader, 8))
@@ -198,19 +198,23 @@ group("4e", "The paper's figures", () => {
     declines(logOf(...followers.f), 10, 6, [8])
   })
 
-  check("4e.8", [7, 8, 13], "Figure 7: backing up one entry at a time makes every follower's log match", () => {
-    for (const [name, terms] of Object.entries(followers)) {
+  check("4e.8", [7, 8, 13], "backing up one entry at a time makes every follower's log match", () => {
+    for (const terms of Object.values(followers)) {
       let log = logOf(...terms)
       for (let prev = leader.length; prev >= 0; prev--) {
         const result = append(log, prev, leader[prev - 1] ?? 0, [...leader.slice(prev), 8])
         log = result.log
         if (result.success) break
       }
-      sameLog(log, logOf(...leader, 8), `follower (${name}), after trying prevIndex 10, 9, … until a message matches`)
+      sameLog(
+        log,
+        logOf(...leader, 8),
+        `a follower with terms ${terms.join(" ")}, after trying prevIndex 10, 9, … until a message matches`,
+      )
     }
   })
 
-  check("4e.9", [7, 12, 14], "Figure 6: sending the leader's whole log brings all four followers up to date", () => {
+  check("4e.9", [7, 12, 14], "sending the leader's whole log brings all four followers up to date", () => {
     const whole = [1, 1, 1, 2, 3, 3, 3, 3]
     for (const length of [5, 8, 2, 7]) accepts(logOf(...whole.slice(0, length)), 0, 0, whole, logOf(...whole))
     declines(logOf(1, 1), 7, 3, [3])

@@ -155,7 +155,7 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.5", [9, 11, 14, 15, 18], "no entry is removed unless there is a conflict", tryMessages("unchanged"))
 
-  check("4g.6", [16], "Log Matching: an index and a term identify an entry, regardless of its command", () => {
+  check("4g.6", [16], "an index and a term identify an entry, regardless of its command", () => {
     forCases("unchanged", ({ log, prevIndex, prevTerm, sent }) => {
       const copies = sent.map(({ term }, i) => ({ term, command: i === 0 ? "another" : i }))
       sameObject(

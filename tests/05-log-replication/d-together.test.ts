@@ -69,22 +69,22 @@ group("5g", "The whole cluster", () => {
     },
   )
 
-  check("5g.2", [21], "the followers in Figure 6 receive the leader's log", () => {
+  check("5g.2", [21], "followers that are behind by different amounts receive the leader's log", () => {
     makeLogsEqual(clusterOf(figure6, 3))
   })
 
-  for (const [i, [name, log]] of Object.entries(followers).entries()) {
-    check(`5g.${3 + i}`, [21], `follower (${name}) in Figure 7 receives the leader's log`, () => {
+  for (const [i, log] of Object.values(followers).entries()) {
+    check(`5g.${3 + i}`, [21], `a follower with terms ${log.join(" ")} receives the leader's log`, () => {
       const cluster = clusterOf([leads, log], 8)
       makeLogsEqual(cluster)
       const wanted = [...leads, 8]
       const entries = cluster.node("n2").log.entries.filter(({ command }) => command !== null)
       const got = entries.map(({ term }) => term)
-      same(got, wanted, `follower (${name}) in Figure 7, after one more command in term 8: its terms`)
+      same(got, wanted, `the leader has terms ${leads.join(" ")} and accepts a command in term 8: the follower's terms`)
     })
   }
 
-  check("5g.9", [21], "all followers in Figure 7 receive the leader's log while clients send more commands", () => {
+  check("5g.9", [21], "six different followers receive the leader's log while clients send more commands", () => {
     const cluster = clusterOf(Object.values(figure7), 8)
     for (let command = 0; command < 5; command++) {
       cluster.propose("n1", `command ${command}`)
@@ -160,7 +160,7 @@ group("5g", "The whole cluster", () => {
     makeLogsEqual(cluster)
     for (const message of late) if (message.to === "n1") cluster.handle("n1", message)
     const { nextIndex, matchIndex, log } = cluster.node("n1")
-    const scenario = `three Figure 7 followers have the leader's log, then every old reply arrives again`
+    const scenario = "three followers catch up with the leader, then every old reply arrives again"
     for (const id of ["n2", "n3", "n4"]) {
       const [next = 0, match = 0] = [nextIndex[id], matchIndex[id]]
       const isRight = next > match && match <= endOf(log)

@@ -69,9 +69,9 @@ group("5h", "Corner cases", () => {
       leader, log (5/3) 5, nextIndex n2=5, matchIndex n2=4 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
 
     5h.10 [10 11] the reply goes to the sender and follows project 4's rules, even if the message starts below the base or commitIndex
-      log 1 1, leader n3, commitIndex 1 | AppendEntries, prevLog 2/1, entries 5       | success 3
-      log 1 1, leader n3, commitIndex 1 | AppendEntries, entries 1 1 5                | success 3
-      log 1 1, leader n3, commitIndex 1 | AppendEntries, prevLog 3/3, entries 5       | success false 0
+      log 1 1, commitIndex 1            | AppendEntries, prevLog 2/1, entries 5       | success 3
+      log 1 1, commitIndex 1            | AppendEntries, entries 1 1 5                | success 3
+      log 1 1, commitIndex 1            | AppendEntries, prevLog 3/3, entries 5       | success false 0
       log (4/2) 2, commitIndex 4        | AppendEntries, prevLog 2/1, entries 2 2 2 5 | log (4/2) 2 5, success 6
       log (4/2) 2, commitIndex 4        | AppendEntries, entries 1 1 2 2 2 5          | log (4/2) 2 5, success 6
       log (4/2) 2, commitIndex 4        | AppendEntries, prevLog 3/2, entries 2 2     | log (4/2) 2, success 5
@@ -121,7 +121,7 @@ group("5h", "Corner cases", () => {
   check(
     "5h.14",
     [3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18],
-    "in any state, a server handles any event as Figure 2 specifies",
+    "in any state, a server handles any event as the rules say",
     () => {
       tryAnyStep(quick, 5800, 600)
     },

@@ -13,7 +13,7 @@ group("6a", "The leader commits", () => {
     6a.2 [1] with five servers, the leader and two followers are a majority
       leader, servers 5, log 1 2 5 5 5                       | success 4          | commitIndex 0
       leader, servers 5, log 1 2 5 5 5, matchIndex n2=4      | success 4, from n5 | commitIndex 4
-      leader, servers 5, log 1 2 5 5 5, matchIndex n2=5 n3=5 | success 1, from n4 | commitIndex 5
+      leader, servers 5, log 1 2 5 5 5, matchIndex n2=5 n4=1 | success 5, from n3 | commitIndex 5
 
     6a.3 [1] two out of four servers is not a majority
       leader, servers 4, log 1 2 5 5 5                  | success 5          | commitIndex 0
@@ -35,7 +35,7 @@ group("6a", "The leader commits", () => {
     6a.5 [1] commitIndex is the highest index stored on a majority, not the highest matchIndex
       leader, servers 5, log 1 2 5 5 5, matchIndex n3=4      | success 5 | commitIndex 4
       leader, servers 5, log 1 2 5 5 5, matchIndex n3=3      | success 5 | commitIndex 3
-      leader, servers 5, log 1 2 5 5 5, matchIndex n3=5 n4=3 | success 4 | commitIndex 4
+      leader, servers 5, log 1 2 5 5 5, matchIndex n3=5 n4=3, commitIndex 3 | success 4 | commitIndex 4
 
     6a.6 [1] a leader with no peers commits a command immediately
       leader, servers 1 | propose | commitIndex 1 | propose | commitIndex 2
@@ -62,7 +62,7 @@ group("6a", "The leader commits", () => {
       leader, servers 5, log 1 2 5, matchIndex n2=3 n3=2 | success 3, from n3 | commitIndex 3
       leader, servers 1, log 1 4                         | propose            | commitIndex 3
 
-    6a.11 [2 3] entries from before the leader's term are never committed by counting replicas
+    6a.11 [2 3] entries from before the leader's term are never committed by counting copies
       leader, log 1 2 2 5 5 | success 3 | commitIndex 0
       leader, log 1 2 2 5 5 | success 4 | commitIndex 4
 
@@ -74,8 +74,8 @@ group("6a", "The leader commits", () => {
       leader, ${joint}, log 5                       | success 1, from n4 | commitIndex 0
       leader, ${joint}, log 5, matchIndex n4=1 n5=1 | success 1, from n9 | commitIndex 0
       leader, ${joint}, log 5, matchIndex n4=1      | success 1          | commitIndex 1
-      leader, ${joint}, log 5 5 5 5, matchIndex n2=3 n4=4 n5=1 | success 1, from n3 | commitIndex 3
-      leader, ${joint}, log 5 5 5 5, matchIndex n2=4 n3=1 n4=3 | success 1, from n5 | commitIndex 3
+      leader, ${joint}, log 5 5 5 5, matchIndex n3=1 n4=4 n5=1, commitIndex 1 | success 3          | commitIndex 3
+      leader, ${joint}, log 5 5 5 5, matchIndex n2=4 n3=1 n5=1, commitIndex 1 | success 3, from n4 | commitIndex 3
 
     6a.14 [4] a non-voting server does not count towards a majority, even if it is the leader
       leader, log 5, nextIndex n9=2, matchIndex n9=0 | success 1, from n9 | commitIndex 0
@@ -86,10 +86,10 @@ group("6a", "The leader commits", () => {
       leader, log 1 2 5 5 5, commitIndex 4, matchIndex n2=4 | success 2 | commitIndex 4
       leader, log 1 2 5 5 5, commitIndex 4, matchIndex n2=4 | success 1, from n3 or success 3, from n3 or success false, from n3 | commitIndex 4
 
-    6a.16 [1] a server that is not the leader commits nothing by counting replicas
+    6a.16 [1] a server that is not the leader commits nothing by counting copies
       log 1 2 5 5 5, leader n2, nextIndex n2=6 n3=1, matchIndex n2=5 n3=0 | success 5, from n3 | commitIndex 0
 
     6a.17 [1] indexes are compared as numbers: 10 comes after 9
-      leader, log 5 5 5 5 5 5 5 5 5 5, commitIndex 8, matchIndex n2=9 | success 10, from n3 | commitIndex 10
+      leader, log 5 5 5 5 5 5 5 5 5 5, commitIndex 9, matchIndex n2=9 | success 10, from n3 | commitIndex 10
   `)
 })

@@ -80,7 +80,7 @@ group("6c", "Applying", () => {
       leader   | propose                                      | apply none
 
     6c.6 [8 9] the leader also applies entries; the accepted effect comes before the apply effects
-      leader, servers 1, log 5 | propose | effects accepted apply apply
+      leader, servers 1, log 4 | propose | effects accepted apply apply
 
     6c.7 [10] after a restart, a server applies its log from the start, because its state machine is empty
       log 1 5 5 | AppendEntries, prevLog 3/5, entries 5, leaderCommit 4 | apply 1/1 2/5 3/5 4/5

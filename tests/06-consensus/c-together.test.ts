@@ -98,24 +98,37 @@ group("6d", "The whole cluster", () => {
     makeLeader(cluster, "n1", ["n1", "n2", "n3"]) // (c) n1 leads in term 4 and sends n3 the term 2 entry
     cluster.loseAll()
     among(cluster, "n1", "n1", "n2", "n3")
-    same(endOf(cluster.node("n3").log), 2, `Figure 8 (c)\n${cluster.format()}\nn3's last index (n1 can reach n3)`)
-    const scenario = "Figure 8 (c): entry 2, from term 2, is on n1, n2 and n3, and n1 leads in term 4"
+    same(
+      endOf(cluster.node("n3").log),
+      2,
+      `n1 leads in term 4 and sends its term 2 entry\n${cluster.format()}\nn3's last index (n1 can reach n3)`,
+    )
+    const scenario = "entry 2, from term 2, is on n1, n2 and n3, and n1 leads in term 4"
     same(cluster.node("n1").commitIndex, 1, `${scenario}\n${cluster.format()}\nn1's commitIndex`)
     makeLeader(cluster, "n5", ["n2", "n3", "n4", "n5"]) // (d) n5 leads in term 5 and overwrites that entry everywhere
     cluster.propose("n5", "of term 5")
     cluster.beat("n5", 6)
-    allHave(cluster, endOf(cluster.node("n5").log), "Figure 8 (d), then heartbeats from n5")
+    allHave(
+      cluster,
+      endOf(cluster.node("n5").log),
+      "n5, which lacks the term 2 entry, leads in term 5, accepts a command and sends heartbeats",
+    )
   })
 
-  check("6d.9", [3, 11], "Figure 8 (e): an older entry is committed along with one from the current term", () => {
-    const cluster = figure8b()
-    makeLeader(cluster, "n1", ["n1", "n2", "n3"])
-    cluster.propose("n1", "of term 4") // (e) n1 also sends an entry from its own term
-    among(cluster, "n1", "n1", "n2", "n3")
-    const { log, commitIndex, lastApplied } = cluster.node("n1")
-    const scenario = `Figure 8 (e)\n${cluster.format()}\nn1's commitIndex and lastApplied`
-    same([commitIndex, lastApplied], [endOf(log), endOf(log)], scenario)
-  })
+  check(
+    "6d.9",
+    [3, 11],
+    "Figure 8, with another ending: an older entry is committed along with one from the current term",
+    () => {
+      const cluster = figure8b()
+      makeLeader(cluster, "n1", ["n1", "n2", "n3"])
+      cluster.propose("n1", "of term 4") // (e) n1 also sends an entry from its own term
+      among(cluster, "n1", "n1", "n2", "n3")
+      const { log, commitIndex, lastApplied } = cluster.node("n1")
+      const scenario = `n1 leads in term 4 and sends n2 and n3 its entries from terms 2 and 4\n${cluster.format()}\nn1's commitIndex and lastApplied`
+      same([commitIndex, lastApplied], [endOf(log), endOf(log)], scenario)
+    },
+  )
 
   check("6d.13", [1, 8], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
     forSeeds(6500, 12, (seed) => {
@@ -136,7 +149,7 @@ group("6d", "The whole cluster", () => {
   )
 
   for (const [i, sizes] of ([[3], [5, 7, 9], [4, 6, 8]] as const).entries()) {
-    const title = `random schedules in clusters of ${formatSizes(sizes)}, with appointed leaders: Figure 3 holds, and everything is eventually committed`
+    const title = `random events in clusters of ${formatSizes(sizes)}, with appointed leaders: all servers agree, and everything is eventually committed`
     check(`6d.${10 + i}`, [7, 11], title, { timeFactor: 5 }, () => {
       runSchedules(quick, sizes, 25, 200, "decree")
     })

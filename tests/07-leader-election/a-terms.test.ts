@@ -17,13 +17,13 @@ const newer = any(
   "AppendEntries, term 8, prevLog 3/3",
 )
 const oldRequests = any(
-  "RequestVote, term 4, lastLog 9/4",
+  "RequestVote, term 4, lastLog 9/3",
   "AppendEntries, term 4, prevLog 3/3",
   "AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3",
 )
 const older = any(oldRequests, "voteGranted, term 4", "success false, term 4", "success 3, term 4")
 const answers = any("voteGranted false", "success false", "success 3")
-const current = any(answers, "voteGranted, from n3", "RequestVote, lastLog 9/5", "AppendEntries, prevLog 3/3")
+const current = any(answers, "voteGranted, from n3", "RequestVote, lastLog 9/4")
 
 group("7a", "Terms", () => {
   rows(`
@@ -58,6 +58,8 @@ group("7a", "Terms", () => {
     7a.9 [5] within a term, no event withdraws a vote or gives it to another server
       log 1 2 3, votedFor n3    | ${older} or ${current} or heartbeatTimeout or propose | votedFor n3
       ${candidate} or ${leading} | ${older} or ${current}                                | votedFor n1
+      log 1 2 3, votedFor n3    | AppendEntries, prevLog 3/3                            | votedFor n3
+      ${candidate}              | AppendEntries, prevLog 3/3                            | votedFor n1
 
     7a.10 [2] a message from a newer term is handled in the same step, so its entries are appended
       ${anyRole} | AppendEntries, term 6, prevLog 3/3, entries 6 | log 1 2 3 6
@@ -80,14 +82,14 @@ group("7f", "The election timer", () => {
 
     7f.2 [21] a message from the leader of the current term resets the timer, even if it does not match the log
       ${anyRole}                 | AppendEntries, term 6, prevLog 3/3 or AppendEntries, term 6, prevLog 9/3 | resetElectionTimer
-      ${followers} or ${candidate} | AppendEntries, prevLog 3/3 or AppendEntries, prevLog 9/3                 | resetElectionTimer
+      ${followers} or ${candidate} | AppendEntries, from n3, prevLog 3/3 or AppendEntries, from n3, prevLog 9/3 | resetElectionTimer
 
     7f.3 [21] starting an election resets the timer
       ${followers} or ${candidate} | electionTimeout | resetElectionTimer
 
     7f.4 [22] refusing a vote does not reset the timer, so that a better candidate can start an election
       ${anyRole} | RequestVote, term 6, lastLog 1/1 or RequestVote, term 6, lastLog 3/2 | resetElectionTimer false
-      ${anyRole} | RequestVote, term 4, lastLog 9/4 | resetElectionTimer false
+      ${anyRole} | RequestVote, term 4, lastLog 9/3 | resetElectionTimer false
       log 1 2 3, votedFor n3 or ${candidate} or ${leading} | RequestVote, lastLog 3/3 | resetElectionTimer false
 
     7f.5 [22] a message from an older term does not reset the timer

@@ -11,9 +11,9 @@ group("7b", "Voting", () => {
       currentTerm 0 | RequestVote, term 1, from n3 | voteGranted, votedFor n3
 
     7b.2 [6] a server votes only once per term, so a second candidate is refused
-      votedFor n3         | RequestVote or RequestVote, lastLog 9/5 | voteGranted false, votedFor n3
-      votedFor n1         | RequestVote or RequestVote, lastLog 9/5 | voteGranted false, votedFor n1
-      candidate or leader | RequestVote or RequestVote, lastLog 9/5 | voteGranted false, votedFor n1
+      votedFor n3         | RequestVote or RequestVote, lastLog 9/4 | voteGranted false, votedFor n3
+      votedFor n1         | RequestVote or RequestVote, lastLog 9/4 | voteGranted false, votedFor n1
+      candidate or leader | RequestVote or RequestVote, lastLog 9/4 | voteGranted false, votedFor n1
 
     7b.3 [6 8] a server grants its vote to the same candidate again, because the first reply may have been lost
       votedFor n2 | RequestVote | voteGranted, votedFor n2
@@ -70,11 +70,11 @@ group("7b", "Voting", () => {
   rows(`
     7b.11 [9] refusing a vote does not change the server's state
       votedFor n3, leader n3, log 1 3 3, commitIndex 2 | RequestVote, lastLog 3/3 | unchanged
-      leader or candidate                              | RequestVote, lastLog 9/5 | unchanged
+      leader or candidate                              | RequestVote, lastLog 9/4 | unchanged
   `)
 
   rows(`
-    7b.13 [6] even an unknown candidate gets the vote, because the server's voter list may be out of date (section 6)
+    7b.13 [6] even an unknown candidate gets the vote, because the server's voter list may be out of date
       follower         | RequestVote, from n4 | voteGranted, votedFor n4
       voters n2 n3     | RequestVote          | voteGranted, votedFor n2
       voters n2 n3 n4  | RequestVote, term 6, from n5 | voteGranted, votedFor n5
@@ -174,7 +174,7 @@ group("7d", "Winning", () => {
     7d.11 [17] the only server in a cluster becomes the leader as soon as it times out
       servers 1, log 1, currentTerm 3 | electionTimeout | leader, leader n1, currentTerm 4, votedFor n1 | propose | all committed
 
-    7d.12 [18] a new leader does not commit older entries by counting replicas
+    7d.12 [18] a new leader does not commit older entries by counting copies
       candidate, log 1 2 | voteGranted then success 2 then success 2, from n3 | commitIndex 0
       candidate, log 1 2 | voteGranted then propose then success 3            | commitIndex 3
   `)
@@ -191,8 +191,8 @@ group("7e", "Losing", () => {
     7e.3 [19] a former candidate does not count votes that arrive late
       candidate, log 1 2 | AppendEntries, prevLog 2/2 then voteGranted, from n3 | follower, leader n2
 
-    7e.4 [20] a leader is never deposed by a message from its own term
-      leader, log 1 5 | RequestVote, lastLog 9/5 or voteGranted false or voteGranted | unchanged
+    7e.4 [20] a leader never steps down because of a message from its own term
+      leader, log 1 5 | RequestVote, lastLog 9/4 or voteGranted false or voteGranted | unchanged
       leader, log 1 5 | success false or success 2 or AppendEntries, prevLog 2/2     | leader, leader n1, currentTerm 5, log 1 5
 
     7e.5 [19] an AppendEntries tells a follower who the leader is, even if the term is not new

@@ -204,7 +204,7 @@ group("7g", "The whole cluster", () => {
       [[7, 9], 8, 300],
     ] as const
   ).entries()) {
-    const title = `random schedules in clusters of ${formatSizes(sizes)}: Figure 3 holds at every step, and the cluster recovers`
+    const title = `random events in clusters of ${formatSizes(sizes)}: every step is safe, and the cluster recovers`
     check(`7g.${13 + i}`, [5, 23, 24], title, { timeFactor: 5 }, () => {
       runSchedules(quick, sizes, seeds, steps, "project")
     })

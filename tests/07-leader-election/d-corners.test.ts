@@ -17,11 +17,11 @@ group("7h", "Corner cases", () => {
       ${follower} | AppendEntries, prevLog 9/3                                          | resetElectionTimer
 
     7h.2 [3 22] a request from an older term changes nothing, even if its sender is now the leader
-      ${follower} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | unchanged, at most a refusal
+      ${follower} | RequestVote, term 4, lastLog 9/3 or AppendEntries, term 4, prevLog 3/3 | unchanged, at most a refusal
       ${follower} | AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3          | unchanged, at most a refusal
 
-    7h.3 [3 4] a stale request is either ignored or refused with the matching reply type; a stale reply has no effects
-      ${anyRole} | RequestVote, term 4, lastLog 9/4 or AppendEntries, term 4, prevLog 3/3 | at most a refusal
+    7h.3 [3 4] a request from an older term is ignored, or refused with the matching reply type; an old reply has no effects
+      ${anyRole} | RequestVote, term 4, lastLog 9/3 or AppendEntries, term 4, prevLog 3/3 | at most a refusal
       ${anyRole} | voteGranted, term 4 or success false, term 4 or success 3, term 4      | effects none
 
     7h.4 [22] the timer is not reset by receiving a vote, winning an election, or timing out as leader
@@ -38,10 +38,10 @@ group("7h", "Corner cases", () => {
       log 1 2 3, commitIndex 1 | RequestVote, lastLog 3/3, from n3         | unchanged but votedFor, votedFor n3
 
     7h.7 [9] a candidate or leader that refuses a vote does not change its state, including votesGranted
-      candidate, servers 5, votesGranted n1 n4 or leader, log 1 2 3 | RequestVote, lastLog 9/5 or RequestVote, lastLog 1/1 | unchanged
+      candidate, servers 5, votesGranted n1 n4 or leader, log 1 2 3 | RequestVote, lastLog 9/4 or RequestVote, lastLog 1/1 | unchanged
 
     7h.8 [1] an AppendEntries from a newer term clears the vote from the old term
-      log 1 2 3, votedFor n3 or candidate or leader | AppendEntries, term 8 | currentTerm 8 | RequestVote, lastLog 9/8 | voteGranted
+      log 1 2 3, votedFor n3 or candidate or leader | AppendEntries, term 8 | currentTerm 8 | RequestVote, lastLog 9/7 | voteGranted
 
     7h.9 [2 14 19] a vote that does not count is not stored
       candidate                                | voteGranted, term 8  | follower, votesGranted none, votedFor null, currentTerm 8
@@ -72,7 +72,7 @@ group("7h", "Corner cases", () => {
   check(
     "7h.15",
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 14, 15, 16, 17, 18, 19, 20, 21, 22],
-    "in any state, a server handles any event as Figure 2 specifies",
+    "in any state, a server handles any event as the rules say",
     () => {
       tryAnyStep(quick, 7800, 600)
     },

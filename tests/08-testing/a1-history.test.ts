@@ -3,13 +3,14 @@ import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { History } from "../../projects/08-testing/contract.ts"
 import { candidate, compacted, entries, leader, logOf, server } from "../raft/build.ts"
 import { formatNode } from "../raft/format.ts"
+import { formatApplied } from "./format.ts"
 import { emptyHistory } from "../raft/reference.ts"
 import { committed } from "./moments.ts"
 import { project } from "./project.ts"
 
 function remembered(before: Partial<History>, node: RaftNode) {
   const history = { ...emptyHistory, ...before }
-  const scenario = `${show(history)}\nthen ${formatNode(node)}, lastApplied ${node.lastApplied}\nthe history afterwards`
+  const scenario = `${show(history)}\nthen ${formatNode(node)}${formatApplied(node)}\nthe history afterwards`
   return { history, got: project.remember(history, node), scenario }
 }
 

@@ -26,8 +26,9 @@ export function formatMoment({ before, after, nodes, history }: Moment): string 
   ].join("\n")
 }
 
-function formatApplied({ lastApplied }: Moment["after"]): string {
-  return lastApplied === 0 ? "" : `, lastApplied ${lastApplied}`
+/** `formatNode` shows lastApplied only if it is not commitIndex. */
+export function formatApplied({ lastApplied, commitIndex }: Moment["after"]): string {
+  return lastApplied === 0 || lastApplied !== commitIndex ? "" : `, lastApplied ${lastApplied}`
 }
 
 export function formatAction(action: Action): string {

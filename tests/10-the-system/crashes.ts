@@ -1,4 +1,4 @@
-import { holds, rethrow, show } from "#suite"
+import { describeDifference, holds, rethrow, show } from "#suite"
 import type { Random } from "../../workshop/lib/random.ts"
 import { Disk, type Files, type Outcome } from "./disk.ts"
 import { formatSaves, unlessFailed, until, type Opened, type Save, type Store, type Vote } from "./stores.ts"
@@ -31,7 +31,9 @@ export class Crashes<S extends Vote> {
   checkRestored(got: S, allowed: readonly S[], scenario: string): void {
     const { isSame, partsOf, restarted = (saved) => saved } = this.#store
     if (allowed.some((each) => isSame(got, each))) return
-    holds(false, scenario, allowed.map((each) => show(partsOf(restarted(each)))).join("\nor "), show(partsOf(got)))
+    const [first, ...others] = allowed.map((each) => partsOf(restarted(each)))
+    const [expected, found] = describeDifference(partsOf(got), first, false)
+    holds(false, scenario, [expected, ...others.map(show)].join("\nor "), found)
   }
 
   /** Fails unless a state in `allowed` is restored, whatever a power failure does to `disk` now. */

@@ -1,7 +1,7 @@
 import { show } from "#suite"
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { FullEvent, FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { formatEvent, formatNode } from "../raft/format.ts"
+import { formatEvent, formatNode, hasUsualVoters } from "../raft/format.ts"
 
 /** Formats servers and events for failure messages. */
 
@@ -21,9 +21,8 @@ export function isOld<E extends FullEvent>(event: E): event is E & RaftEvent {
 }
 
 export function formatFullNode(node: FullNode): string {
-  const { voters, oldVoters, heard } = node
-  const joint = oldVoters.length > 0 ? ` and ${oldVoters.join(", ")}` : ""
-  return `${formatNode(node)}, voters ${voters.join(", ")}${joint}${heard ? ", hears from a leader" : ""}`
+  const voters = hasUsualVoters(node) ? `, voters ${node.voters.join(" ")}` : "" // they can change, so they are always shown
+  return `${formatNode(node)}${voters}${node.heard ? ", hears from a leader" : ""}`
 }
 
 export function formatFullEvent(event: FullEvent): string {

@@ -4,7 +4,16 @@ import { pick, random } from "../../projects/08-testing/given/random.ts"
 import { formatActed, formatNode, formatStep } from "./format.ts"
 import { obeyLaws } from "./history.ts"
 import { moved, places } from "./places.ts"
-import { brokenRule, commitmentRules, electionRules, figure2, replicationRules, someSituation } from "./reference.ts"
+import {
+  brokenRule,
+  commitmentRules,
+  figure2,
+  hasWorkLeft,
+  replicationRules,
+  someSituation,
+  twoLeaders,
+  whyImpossible,
+} from "./reference.ts"
 
 /** A project's `step`. TypeScript checks method parameters less strictly, so declaring it as a method lets it accept fewer kinds of events. */
 export interface Stepper {
@@ -25,9 +34,11 @@ export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode,
   throw new CheckFailure({ kind: "broken", summary: `this must be true of every step: ${rule}`, expected: rule, got })
 }
 
-/** Whether this state is impossible because a correct server would already have become the leader or committed more entries. */
-const isImpossibleState = (server: RaftNode): boolean =>
-  brokenRule({ ...commitmentRules, ...electionRules }, server, { type: "heartbeatTimeout" }, server, []) !== null
+/** Whether a check may give this event to this server. Only project 5's rules say what a whole step does if a term has two leaders. */
+function isFair(server: RaftNode, event: RaftEvent): boolean {
+  const why = whyImpossible(server, event)
+  return why === null || (why === twoLeaders && settings().stage === 5)
+}
 
 /**
  * Tests servers in random states with one event of each kind, then with a sequence of these events, since a request may arrive again after
@@ -37,6 +48,7 @@ const isImpossibleState = (server: RaftNode): boolean =>
 export function tryAnyStep(project: Stepper, first: number, count: number, only?: RaftEvent["type"]): void {
   const hasElections = settings().stage === 7
   const step = (before: RaftNode, event: RaftEvent): RaftNode => {
+    if (!isFair(before, event)) return before
     let acted: readonly string[] | undefined
     try {
       const { state, effects, because } = project.step(before, event)
@@ -51,7 +63,7 @@ export function tryAnyStep(project: Stepper, first: number, count: number, only?
   forSeeds(first, count, (seed) => {
     const next = random(seed)
     const { server, events } = someSituation(next)
-    if (isImpossibleState(server) || (server.role === "candidate" && !hasElections)) return
+    if (hasWorkLeft(server) || (server.role === "candidate" && !hasElections)) return
     const place = places[seed % places.length] ?? places[0]
     const node = moved(server, place)
     const possible = events

@@ -1,5 +1,5 @@
 import type { Log, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import { show } from "#suite"
+import { show, showOnOneLine } from "#suite"
 import { server } from "./build.ts"
 import { termsOf } from "./reference.ts"
 
@@ -11,19 +11,31 @@ export function formatLog(log: Log): string {
   return base.index === 0 ? whole : `${whole} after base (${base.index}, ${base.term})`
 }
 
+/** Whether a server is one of the cluster of three that most checks use. */
+export const hasUsualVoters = ({ voters }: RaftNode): boolean => voters.join() === "n1,n2,n3"
+
+/** Describes a server. A field is left out only if it has its usual value, since any other may be the cause of a failure. */
 export function formatNode(node: RaftNode): string {
-  const { id, role, currentTerm, votedFor, log, commitIndex, leader } = node
+  const { id, role, currentTerm, votedFor, log, commitIndex, lastApplied, leader } = node
+  const { voters, oldVoters, votesGranted, nextIndex, matchIndex } = node
+  const hasIndexes = role === "leader" || Object.keys({ ...nextIndex, ...matchIndex }).length > 0
   const facts = [
     `${role} in term ${currentTerm}`,
     formatLog(log),
-    ...(votedFor === null ? [] : [`voted for ${votedFor}`]),
-    ...(leader === null || leader === id ? [] : [`led by ${leader}`]),
-    ...(commitIndex === 0 ? [] : [`commitIndex ${commitIndex}`]),
-    ...(role === "leader" ? [`nextIndex ${show(node.nextIndex)}`, `matchIndex ${show(node.matchIndex)}`] : []),
-    ...(role === "candidate" ? [`votes from ${node.votesGranted.join(", ")}`] : []),
+    !hasUsualVoters(node) && `voters ${formatIds(voters)}`,
+    oldVoters.length > 0 && `oldVoters ${formatIds(oldVoters)}`,
+    votedFor !== null && `voted for ${votedFor}`,
+    leader !== (role === "leader" ? id : null) && `led by ${leader ?? "no one"}`,
+    commitIndex > 0 && `commitIndex ${commitIndex}`,
+    lastApplied !== commitIndex && `lastApplied ${lastApplied}`,
+    hasIndexes && `nextIndex ${showOnOneLine(nextIndex)}, matchIndex ${showOnOneLine(matchIndex)}`,
+    (role === "candidate" || (role === "follower" && votesGranted.length > 0)) &&
+      `votes from ${formatIds(votesGranted)}`,
   ]
-  return `${id}: ${facts.join(", ")}`
+  return `${id}: ${facts.filter((fact) => fact !== false).join(", ")}`
 }
+
+const formatIds = (ids: readonly string[]): string => ids.join(" ") || "none"
 
 export function formatMessage(message: Message): string {
   return `${message.type} from ${message.from} to ${message.to} (term ${message.term}, ${details(message)})`
@@ -37,7 +49,8 @@ function details(message: Message): string {
       return `prevLogIndex ${prevLogIndex}, prevLogTerm ${prevLogTerm}, ${what}, leaderCommit ${leaderCommit}`
     }
     case "AppendEntriesResponse":
-      return message.success ? `success, matchIndex ${message.matchIndex}` : "refused"
+      if (!message.success && message.matchIndex === 0) return "refused"
+      return `${message.success ? "success" : "refused"}, matchIndex ${message.matchIndex}`
     case "RequestVote":
       return `lastLogIndex ${message.lastLogIndex}, lastLogTerm ${message.lastLogTerm}`
     case "RequestVoteResponse":
@@ -76,8 +89,8 @@ export function formatStep(node: RaftNode, event: RaftEvent): string {
   return `${formatNode(node)}\nit receives ${formatEvent(event)}`
 }
 
-/** Lists the parts of the student's features that acted in a step, to help locate a bug or a missing rule. */
+/** Lists the parts that acted in a step, to help locate a bug or a missing rule. Those of earlier projects may be ours. */
 export function formatActed(because: unknown): string {
   if (!Array.isArray(because) || because.length === 0) return ""
-  return `; these parts of your code acted, in this order: ${because.slice(0, 12).join(", ")}${because.length > 12 ? ", …" : ""}`
+  return `; these parts acted, in this order: ${because.slice(0, 12).join(", ")}${because.length > 12 ? ", …" : ""}`
 }

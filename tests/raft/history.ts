@@ -40,7 +40,7 @@ export class History {
     const different = success && leader ? lastDifference(leader.log, log, matchIndex) : null
     if (different === null) return
     const what = `${id} replies that it has everything up to entry ${matchIndex}, but its entry ${different} differs from the leader's`
-    broken("matchIndex is known to be replicated (Figure 2)", what)
+    broken("A follower confirms only entries that its leader has", what)
   }
 }
 
@@ -49,8 +49,20 @@ export function obeyLaws(step: Stepped): void {
   requireNone(brokenLaw(step))
 }
 
+/** What the paper's properties say, in the words of project 7's rule 23. */
+const meanings: Readonly<Record<string, string>> = {
+  "Election Safety": "A term has at most one leader",
+  "Leader Append-Only": "A leader only appends to its log",
+  "Log Matching": "Logs that share an entry are identical up to it",
+  "Leader Completeness": "A leader has every entry committed in earlier terms",
+  "State Machine Safety": "No two servers apply different entries at an index",
+}
+
+/** A learner need not have read the paper, so a property is explained, and a law is shown without its source. */
 function requireNone(violation: Violation | null): void {
-  if (violation) broken(violation.property, violation.what)
+  if (!violation) return
+  const { property, what } = violation
+  broken(meanings[property] ?? property.replace(/ \((section|Figure) [\d.]+\)$/, ""), what)
 }
 
 /** Fails the check, reporting that `what` breaks `property`. */

@@ -3,14 +3,9 @@
  * violations, replay, and the simulated clock. Only this file imports solutions.
  */
 
-export {
-  brokenRule,
-  commitmentRules,
-  electionRules,
-  figure2,
-  replicationRules,
-} from "../../solutions/08-testing/checks/figure-2.ts"
+export { brokenRule, commitmentRules, figure2, replicationRules } from "../../solutions/08-testing/checks/figure-2.ts"
 export { merge, termLists } from "../../solutions/08-testing/checks/log.ts"
+export { hasWorkLeft, refusalWithIndex, twoLeaders, whyImpossible } from "../../solutions/08-testing/checks/possible.ts"
 export { someSituation } from "../../solutions/08-testing/checks/situations.ts"
 export { exhaust } from "../../solutions/08-testing/exhaust.ts"
 export { normal } from "../../solutions/08-testing/exhaust/normal.ts"

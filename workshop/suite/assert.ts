@@ -1,5 +1,6 @@
 import { clip } from "../lib/text/style.ts"
-import { formatPattern, isEqual, isMatch, refuseEmpty } from "./compare.ts"
+import { isEqual, isMatch, refuseEmpty } from "./compare.ts"
+import { describeDifference } from "./difference.ts"
 import { CheckFailure, fail } from "./failure.ts"
 import { show } from "./show.ts"
 import { awaiting } from "./waiting.ts"
@@ -15,7 +16,7 @@ function isNamed(error: Error, name: string): boolean {
 
 /** Fails unless `got` and `expected` are deeply equal. `scenario` describes what the check did, in plain language. */
 export function same(got: unknown, expected: unknown, scenario: string): void {
-  if (!isEqual(got, expected)) wrong(scenario, show(expected), show(got))
+  if (!isEqual(got, expected)) wrong(scenario, ...describeDifference(got, expected, false))
 }
 
 /**
@@ -24,7 +25,7 @@ export function same(got: unknown, expected: unknown, scenario: string): void {
  */
 export function matches(got: unknown, pattern: unknown, scenario: string): void {
   refuseEmpty(pattern)
-  if (!isMatch(got, pattern)) wrong(scenario, formatPattern(pattern), show(got))
+  if (!isMatch(got, pattern)) wrong(scenario, ...describeDifference(got, pattern, true))
 }
 
 /** Fails unless `condition` holds; `expected` and `got` are descriptions. */
@@ -36,7 +37,8 @@ const a = (error = "Error"): string => (error === "Error" ? "an error" : `a ${er
 
 /** @param what  describes `got` in the summary */
 function wrong(scenario: string, expected: string, got: string, what = ""): never {
-  return fail("broken", `expected ${clip(expected, 100)}, got ${what}${clip(got, 100)}`, { scenario, expected, got })
+  const inShort = (text: string) => clip(text.replace(/\nin .*$/, ""), 100) // the whole value follows the place that differs
+  return fail("broken", `expected ${inShort(expected)}, got ${what}${inShort(got)}`, { scenario, expected, got })
 }
 
 /** Fails unless `call` throws an error named `error` whose message contains all of `mentions`, ignoring case. Returns the error. */

@@ -1,6 +1,6 @@
 /** The two comparisons behind `same` and `matches`. Neither cares about prototypes, the order of keys, or keys whose value is undefined. */
 import { isDeepStrictEqual, types } from "node:util"
-import { show } from "./show.ts"
+import { showOnOneLine } from "./show.ts"
 
 /** A part of a pattern that allows no additional fields. */
 class Exact {
@@ -59,6 +59,23 @@ export function isMatch(got: unknown, pattern: unknown, field = ""): boolean {
   return Object.keys(pattern).every((key) => isMatch(Reflect.get(got, key), own(pattern, key), isRecord ? "" : key))
 }
 
+/** The keys that lead to the first place where two values differ. @param field  as in `isMatch` */
+export function firstDifference(got: unknown, wanted: unknown, isPattern: boolean, field = ""): readonly string[] {
+  if (wanted instanceof Exact) return firstDifference(got, wanted.value, false)
+  if (!isObject(got) || !isObject(wanted) || Array.isArray(got) !== Array.isArray(wanted)) return []
+  if ([got, wanted].some((each) => hasNoFields(each) || types.isUint8Array(each))) return []
+  const [isLoose, isRecord] = [isPattern && !payloads.has(field), records.has(field)]
+  const allowsMore = isLoose && !isRecord && !Array.isArray(wanted)
+  for (const key of new Set([...Object.keys(wanted), ...(allowsMore ? [] : Object.keys(got))])) {
+    const part: unknown = allowsMore ? Reflect.get(got, key) : own(got, key)
+    const [expected, name] = [own(wanted, key), isRecord ? "" : key]
+    if (Array.isArray(wanted) && key in wanted !== key in got) return [key]
+    if (isLoose ? !isMatch(part, expected, name) : !isEqual(part, expected))
+      return [key, ...firstDifference(part, expected, isLoose, name)]
+  }
+  return []
+}
+
 /** Whether a part of the pattern is `{}`, which every object would match. */
 function hasEmptyPart(pattern: unknown, field = ""): boolean {
   if (!isObject(pattern) || pattern instanceof Exact || payloads.has(field)) return false
@@ -71,13 +88,12 @@ function hasEmptyPart(pattern: unknown, field = ""): boolean {
 /** Throws an ordinary error, which is reported as a bug in the suite. */
 export function refuseEmpty(pattern: unknown): void {
   if (!hasEmptyPart(pattern)) return
-  const text = formatPattern(pattern).replaceAll(/\s+/g, " ")
+  const text = showOnOneLine(unmarked(pattern))
   throw new Error(`{} in a pattern matches every object; use \`same\` or \`exactly\`: ${text}`)
 }
 
-export const formatPattern = (pattern: unknown): string => show(unmarked(pattern))
-
-function unmarked(pattern: unknown): unknown {
+/** A pattern as plain data. */
+export function unmarked(pattern: unknown): unknown {
   if (pattern instanceof Exact) return pattern.value
   if (Array.isArray(pattern)) return pattern.map(unmarked)
   if (!isObject(pattern) || Object.getPrototypeOf(pattern) !== Object.prototype) return pattern

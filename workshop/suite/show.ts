@@ -9,6 +9,8 @@ export function show(value: unknown): string {
   return text.length > 1200 ? text.slice(0, 1200) + " …" : text
 }
 
+export const showOnOneLine = (value: unknown): string => show(value).replaceAll(/\s*\n\s*/g, " ")
+
 /** Shows bytes as text: `bytes "$2\r\nhi\r\n"` is more readable than a list of numbers. */
 function withText(value: unknown, depth: number): unknown {
   if (types.isUint8Array(value)) {

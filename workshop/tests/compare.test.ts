@@ -63,3 +63,44 @@ test("a state that a project froze at the top is frozen all the way down", () =>
   const state = deepFreeze(Object.freeze({ log: { entries: [] } }))
   expect(Object.isFrozen(state.log.entries)).toBe(true)
 })
+
+const entries = Array.from({ length: 90 }, (_, i) => ({ term: 1, command: `x=${i}` }))
+const text = "abcdefghij".repeat(200)
+const indexes = Object.fromEntries(entries.map((_, i) => [`n${i}`, 1]))
+
+test.each<[string, string, unknown, unknown]>([
+  [
+    "log.entries[70]: { command: 'x', term: 2 }",
+    "log.entries[70]: { command: 'x=70', term: 1 }",
+    { log: { entries: entries.with(70, { term: 2, command: "x" }) } },
+    { log: { entries } },
+  ],
+  ["[89]: missing", "[89]: { command: 'x=89', term: 1 }", entries.slice(0, -1), entries],
+  ["nextIndex.more: 2", "nextIndex.more: missing", { nextIndex: { ...indexes, more: 2 } }, { nextIndex: indexes }],
+  ["hijX", "hijY", [`${text}X${text}`], [`${text}Y${text}`]],
+  ["hijX", "hijY", Buffer.from(`${text}X`), Buffer.from(`${text}Y`)],
+  ["hij' => 1", "hij' => 2", new Map([[text, 1]]), new Map([[text, 2]])],
+  ["more: null", "more: [ {", { entries, more: null }, { entries, more: entries }],
+])("long values: the first line of each shows where they differ (%s)", (gotLine, expectedLine, got, expected) => {
+  for (const assert of [same, matches]) {
+    const failure = failureOf(() => assert(got, expected, "a scenario"))
+    expect(failure.got?.slice(0, 68)).toContain(gotLine)
+    expect(failure.expected?.slice(0, 68)).toContain(expectedLine)
+    expect(failure.summary).toContain(gotLine)
+  }
+})
+
+test("a field that a pattern allows is not shown as the difference", () => {
+  expect(failureOf(() => matches({ extra: entries, x: 1 }, { x: 2 }, "a scenario")).summary).toBe(
+    "expected x: 2, got x: 1",
+  )
+})
+
+function failureOf(assert: () => void): CheckFailure["failure"] {
+  try {
+    assert()
+  } catch (thrown) {
+    if (thrown instanceof CheckFailure) return thrown.failure
+  }
+  return expect.fail("the comparison did not fail")
+}

@@ -122,7 +122,7 @@ class LiveServer {
       log: { usage: "log", help: "this server's log, with committed entries marked", run: () => formatLog(this.#node) },
       why: {
         usage: "why",
-        help: "recent events and which parts of your code handled them",
+        help: "recent events and the guards, handlers and rules that acted",
         run: () => this.#history.slice(-12).join("\n"),
       },
     }

@@ -177,7 +177,7 @@ export const electionRules: Rules = {
   "a candidate requests votes from all other servers (7: 11)": ({ after, messages, startsElection }) =>
     startsElection
       ? same(receivers(messages, "RequestVote"), others(after).toSorted())
-      : sent(messages, "RequestVote").length === 0,
+      : after.role === "candidate" || sent(messages, "RequestVote").length === 0, // a candidate may ask again
 
   "the timer restarts after the leader's message, a granted vote or the start of an election (7: 21, 22)": (step) => {
     const granted = sent(step.messages, "RequestVoteResponse").some(({ voteGranted }) => voteGranted)

@@ -3,6 +3,7 @@
 import type { RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
 import { commands, entriesOf, logOf } from "./log.ts"
+import { hasWorkLeft, whyImpossible } from "./possible.ts"
 
 /** The current term of every generated server. Some messages are from a different term. */
 export const term = 3
@@ -38,10 +39,12 @@ function someServer(terms: readonly Term[], commitIndex: number, next: Random): 
     next,
   )
   const oldVoters = pick([[], [], ["n1", "n4", "n5"]], next) // non-empty during a membership change (section 6)
-  const role = pick(["follower", "candidate", "leader"] as const, next)
+  const picked = pick(["follower", "candidate", "leader"] as const, next)
+  const role = picked === "candidate" && terms.includes(term) ? "follower" : picked // it has heard from this term's leader
   const another = () => pick([null, "n2", "n3"], next)
   const peers = new Set([...voters, ...oldVoters, "n9"].filter((id) => id !== "n1"))
   const matches = [...peers].map((peer) => [peer, upTo(terms.length, next)] as const)
+  const votes = pick([["n1"], ["n1", "n3"], ["n1", "n3", "n4", "n5"]], next)
   return {
     id: "n1",
     voters,
@@ -53,14 +56,19 @@ function someServer(terms: readonly Term[], commitIndex: number, next: Random): 
     lastApplied: commitIndex,
     role,
     leader: role === "follower" ? another() : role === "leader" ? "n1" : null,
-    votesGranted: role === "follower" ? [] : pick([["n1"], ["n1", "n3"], ["n1", "n9"], ["n1", "n3", "n4", "n5"]], next),
+    votesGranted: role === "follower" ? [] : votes.filter((id) => id === "n1" || peers.has(id)),
     nextIndex: Object.fromEntries(matches.map(([peer, match]) => [peer, match + 1 + upTo(terms.length - match, next)])),
     matchIndex: Object.fromEntries(matches),
   }
 }
 
 /** One event of every kind. Messages come from servers whose log has the terms in `theirs`. */
-function someEvents(mine: readonly Term[], theirs: readonly Term[], next: Random): readonly RaftEvent[] {
+function someEvents(
+  { role, leader }: RaftNode,
+  mine: readonly Term[],
+  theirs: readonly Term[],
+  next: Random,
+): readonly RaftEvent[] {
   const envelope = () => {
     const from = pick(["n2", "n3", "n4", "n9", "n10"], next) // n10 is not in any cluster
     return { from, to: "n1", term: pick([term - 1, term, term, term, term + 2], next) }
@@ -69,15 +77,17 @@ function someEvents(mine: readonly Term[], theirs: readonly Term[], next: Random
   const prevLogTerm = theirs[prevLogIndex - 1] ?? 0
   const entries = entriesOf(theirs).slice(prevLogIndex, prevLogIndex + pick([0, 1, 9], next))
   const leaderCommit = Math.max(0, theirs.length - upTo(2, next))
-  const lastLogTerm = pick([mine.at(-1) ?? 1, 1, 2, 3], next)
+  const [leading, standing] = [envelope(), envelope()]
+  const from = role === "follower" && leading.term === term ? (leader ?? leading.from) : leading.from
+  const lastLogTerm = Math.min(pick([mine.at(-1) ?? 1, 1, 2, 3], next), standing.term - 1)
   return [
     { type: "electionTimeout" },
     { type: "heartbeatTimeout" },
     { type: "propose", command: pick(commands, next) },
-    { type: "AppendEntries", ...envelope(), prevLogIndex, prevLogTerm, entries, leaderCommit },
+    { type: "AppendEntries", ...leading, from, prevLogIndex, prevLogTerm, entries, leaderCommit },
     { type: "AppendEntriesResponse", ...envelope(), success: true, matchIndex: upTo(mine.length, next) },
     { type: "AppendEntriesResponse", ...envelope(), success: false, matchIndex: 0 },
-    { type: "RequestVote", ...envelope(), lastLogIndex: 1 + upTo(3, next), lastLogTerm },
+    { type: "RequestVote", ...standing, lastLogIndex: 1 + upTo(3, next), lastLogTerm },
     { type: "RequestVoteResponse", ...envelope(), voteGranted: true },
     { type: "RequestVoteResponse", ...envelope(), voteGranted: false },
   ]
@@ -88,15 +98,22 @@ export interface Situation {
   readonly events: readonly RaftEvent[]
 }
 
-/** Generates a server and events that it could receive. */
+/** Generates a server and events for it. Not all of them are possible: see `possible.ts`. */
 export function someSituation(next: Random): Situation {
   const [mine, theirs] = someLogs(next)
   const different = mine.findIndex((term, i) => term !== theirs[i])
   const commitIndex = upTo(different === -1 ? mine.length : different, next) // all leaders have every committed entry
-  return { server: someServer(mine, commitIndex, next), events: someEvents(mine, theirs, next) }
+  const server = someServer(mine, commitIndex, next)
+  return { server, events: someEvents(server, mine, theirs, next) }
 }
 
+/** Generates servers in states that a correct one can reach, with events that they could receive. */
 export function situations(count: number): readonly Situation[] {
   const next = random(7) // with any seed, these scenarios expose nearly all known bugs
-  return Array.from({ length: count }, () => someSituation(next))
+  const found: Situation[] = []
+  while (found.length < count) {
+    const { server, events } = someSituation(next)
+    if (!hasWorkLeft(server)) found.push({ server, events: events.filter((each) => !whyImpossible(server, each)) })
+  }
+  return found
 }

@@ -1,0 +1,60 @@
+/** Describes two values so that the first line of each shows where they differ. A small screen has room for only two lines. */
+import { inspect, types } from "node:util"
+import { firstDifference, unmarked } from "./compare.ts"
+import { showOnOneLine } from "./show.ts"
+
+/** The most characters that always fit in two lines of a report, and in one line after a short path. */
+const room = { whole: 100, part: 60 }
+
+/** How many equal characters are shown before the first that differs. */
+const context = 15
+
+/** @param isPattern  whether `got` may have more fields than `wanted`: see `matches` */
+export function describeDifference(
+  got: unknown,
+  wanted: unknown,
+  isPattern: boolean,
+): readonly [expected: string, got: string] {
+  const values = [unmarked(wanted), got] as const
+  const [expected, actual] = [showOnOneLine(values[0]), showOnOneLine(got)]
+  if (Math.max(expected.length, actual.length) <= room.whole) return [expected, actual]
+  let parts: readonly unknown[] = values
+  let path = ""
+  for (const key of firstDifference(got, wanted, isPattern)) {
+    path += Array.isArray(parts[0]) ? `[${key}]` : `.${key}`
+    parts = parts.map((part) => childOf(part, key))
+    if (parts.every(isShort)) break
+  }
+  const [left = "", right = ""] = parts.every(isShort) ? parts.map(describePart) : excerpts(parts)
+  if (path === "") return [left, right]
+  const place = path.length > 40 ? `…${path.slice(-40)}` : path.replace(/^\./, "")
+  return [`${place}: ${left}\nin ${expected}`, `${place}: ${right}\nin ${actual}`]
+}
+
+/** Stands for an item or a field that only the other value has. */
+const missing = Symbol("missing")
+
+const childOf = (value: unknown, key: string): unknown =>
+  typeof value === "object" && value !== null && Object.hasOwn(value, key) ? Reflect.get(value, key) : missing
+
+const describePart = (part: unknown): string => (part === missing ? "missing" : showOnOneLine(part))
+
+const isShort = (part: unknown): boolean => describePart(part).length <= room.part
+
+/** Cuts long strings, bytes, maps and the like shortly before their first difference. */
+function excerpts(parts: readonly unknown[]): readonly string[] {
+  const texts = parts.map(inFull)
+  const [one = "", other = ""] = texts
+  let equal = 0
+  while (equal < one.length && one[equal] === other[equal]) equal++
+  const start = equal < 2 * context ? 0 : equal - context
+  const before = start === 0 ? "" : `(${start} equal characters) …`
+  return texts.map((text) => `${before}${text.slice(start, start + 200)}${text.length > start + 200 ? "…" : ""}`)
+}
+
+function inFull(part: unknown): string {
+  if (part === missing) return describePart(part)
+  if (types.isUint8Array(part)) return `bytes ${JSON.stringify(Buffer.from(part).toString("latin1"))}`
+  const unlimited = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity }
+  return inspect(part, { ...unlimited, compact: true, sorted: true })
+}
