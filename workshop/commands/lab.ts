@@ -9,7 +9,7 @@ import { makeTree } from "../lib/trees.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { bold, cyan, dim } from "../lib/text/style.ts"
 import type { Place } from "../raft/lab/http-server.ts"
-import { newScene, programInScenes } from "../raft/lab/scene.ts"
+import { newScene, programInScenes, raftForLearner } from "../raft/lab/scene.ts"
 import { openProgram, type ProgramChoice } from "../raft/program/index.ts"
 import { serveCrossing, serveLab } from "../raft/lab/lab-server.ts"
 import { courseScenes, findScene } from "../raft/lab/saved-scenes.ts"
@@ -60,7 +60,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   if (scene.raft === programInScenes && (bug ?? subject) === undefined)
     throw new UsageError(`${name ?? ""}: this scene is for a Raft of your own design; add --program and its command`)
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
-  const defaultRaft = isCourse && scene.raft === "solutions" ? "projects" : scene.raft // the scene works with any correct Raft
+  const defaultRaft = isCourse ? raftForLearner(scene) : scene.raft
   return { address: await serveLab(after, scene, options, on, bug ?? subject ?? defaultRaft), title: scene.title }
 }
 

@@ -6,6 +6,7 @@ import { join } from "node:path"
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
 import { writeFiles } from "../lib/files.ts"
+import { root } from "../lib/stages.ts"
 import { browserPath } from "../raft/lab/browser-path.ts"
 import { staticLabFiles } from "../raft/lab/page-files.ts"
 import { Clone, patience } from "./clone.ts"
@@ -132,6 +133,25 @@ inBrowser("Figure 8: the entry is lost as the notes describe, but not with a cor
   await other.getByRole("button", { name: "Try it on the story's Raft" }).click()
   await says(/n1 considers it committed/, other)
   await other.close()
+})
+
+inBrowser("if a correct Raft takes another course than the story, the lab says so and drops the notes", async () => {
+  const [file, variant] = ["projects/05-log-replication/index.ts", "tests/05-log-replication/others/on-heartbeats-only"]
+  const skeleton = clone.read(file)
+  const code = readFileSync(join(root, variant, "index.ts"), "utf8")
+  clone.write(file, code.replaceAll("../../../../projects/", "../"))
+  const other = await open(`${address}#scene=lost-entry`, { reducedMotion: "reduce" })
+  await says("The result differs at step 9", other)
+  await pressNext(other)
+  await says("At step 9, this Raft takes another course", other)
+  expect(await other.locator("body").innerText()).not.toContain("to both followers")
+  await pressNext(other)
+  await says("The scene ends here", other)
+  expect(await other.locator("body").innerText()).not.toContain("overwritten")
+  await other.getByRole("button", { name: "Try it on the story's Raft" }).click()
+  await says(/^n2 refused, and the leader resent/, other)
+  await other.close()
+  clone.write(file, skeleton)
 })
 
 inBrowser("in a new scene, readers can predict each reply", async () => {

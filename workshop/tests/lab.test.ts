@@ -4,8 +4,9 @@ import { reference } from "../run/code-source.ts"
 import { linkFull, linkMutant, linkRaft, linkTesting } from "../raft/link/link.ts"
 import { withFrozenInput } from "../raft/link/wrap-raft.ts"
 import { advise } from "../raft/lab/advice.ts"
-import { applyFrames, SceneReplayer, firstDifference, isNotable, type ClusterState } from "../raft/lab/replay.ts"
+import { applyFrames, SceneReplayer, isNotable, type ClusterState } from "../raft/lab/replay.ts"
 import { fromLink, parseScene, toLink, formatScene, formatSchedule, type Scene } from "../raft/lab/scene.ts"
+import { firstDifference } from "../raft/lab/story.ts"
 import { courseScenes } from "../raft/lab/saved-scenes.ts"
 import { currentBranch, addAction, createTree } from "../raft/lab/action-tree.ts"
 
@@ -63,7 +64,7 @@ test("following the advice leads to a committed command: in six steps from the s
 
 test("all actions in the course's scenes are possible; only two scenes violate a property, each at the expected step", async () => {
   for (const [name, { servers, actions, notes, ...scene }] of Object.entries(courseScenes())) {
-    const on = { solutions: raft, "project-11": full }[scene.raft] ?? (await mutant(scene.raft))
+    const on = { solutions: raft, "solutions-11": full }[scene.raft] ?? (await mutant(scene.raft))
     const frames = new SceneReplayer(testing, on).play(servers, actions)
     expect([name, frames.filter(({ possible }) => !possible)]).toEqual([name, []])
     const broken = frames.findIndex(({ broken }) => broken) + 1

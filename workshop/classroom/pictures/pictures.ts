@@ -23,12 +23,12 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8")
 export async function replayOnReference({ raft, servers, actions }: Scene): Promise<Replayed> {
   const request = { servers, actions, seed: 0 }
   const { initial, frames } =
-    raft === "project-11"
+    raft === "solutions-11"
       ? new SceneReplayer(await linkTesting(reference), await linkFull(reference)).respond(request)
       : (await loadRaft(raft)).replay(request)
   const impossible = frames.findIndex(({ possible }) => !possible)
   if (impossible !== -1) throw new Error(`action ${impossible + 1} (${actions[impossible]}) cannot happen`)
-  return { states: applyFrames(initial, frames, actions), hasBug: raft !== "solutions" && raft !== "project-11" }
+  return { states: applyFrames(initial, frames, actions), hasBug: raft !== "solutions" && raft !== "solutions-11" }
 }
 
 /** What the files in `docs/pictures/` and `docs/diagrams/` should contain, by path. */

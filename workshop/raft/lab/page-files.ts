@@ -78,7 +78,7 @@ export async function staticLabFiles(): Promise<Files> {
     files.set(`raft-${name}.js`, (await transform(code, { minify: true })).code)
   }
   await addRaft("solutions", await linkedText(reference, "raft"))
-  await addRaft("project-11", await linkedText(reference, "full"))
+  await addRaft("solutions-11", await linkedText(reference, "full"))
   for (const { stage, bugs } of unsafeBugs())
     for (const bug of bugs) await addRaft(bug.id, await mutantText(stage, bug))
   return new Map([...files].map(([name, content]) => [`lab/${name}`, content]))

@@ -180,40 +180,6 @@ export function firstViolation(states: readonly ClusterState[]): number {
 export const violationOf = (state: ClusterState | undefined): Violation | null =>
   state?.frame?.broken ?? state?.frame?.brokenLaw ?? null
 
-/** The first step whose visible result differs from an earlier replay. */
-export interface Difference {
-  readonly at: number
-  readonly before: ClusterState
-  readonly old: ClusterState
-  readonly now: ClusterState
-}
-
-/** Compares two replays up to the first action that differs. */
-export function firstDifference(old: Replay, { actions, states }: Replay): Difference | null {
-  for (const [at, now] of states.slice(0, commonPrefixLength(old.actions, actions) + 1).entries()) {
-    const [before, was] = [old.states[at - 1], old.states[at]]
-    if (before && was && visibleResult(was) !== visibleResult(now)) return { at, before, old: was, now }
-  }
-  return null
-}
-
-/**
- * The visible result of an action: terms, roles, client commands, and whether a server accepts a request. Correct implementations
- * may differ in everything else, such as the order of messages and fields, the value of `nextIndex`, or the use of blank entries.
- */
-function visibleResult({ frame, nodes }: ClusterState): string {
-  const { role, currentTerm, votedFor, log, commitIndex = 0 } = nodes.find(({ id }) => id === frame?.after?.id) ?? {}
-  const commands = log?.entries.flatMap(({ term, command }, i) =>
-    typeof command === "string" ? [command, term, log.base.index + i < commitIndex] : [],
-  )
-  const answers = frame?.sent.map((each) =>
-    "success" in each ? each.success : "voteGranted" in each && each.voteGranted,
-  )
-  const { possible, broken } = frame ?? {}
-  const ownVote = role === "candidate" && votedFor // for a follower, only its reply matters
-  return JSON.stringify([possible, broken?.property, role, currentTerm, ownVote, commands, answers?.includes(true)])
-}
-
 /** Whether the last action is interesting: a new leader, a commit, a truncated log, or a violation. */
 export function isNotable(states: readonly ClusterState[]): boolean {
   const [before, now] = states.slice(-2)

@@ -17,7 +17,7 @@ export const isYes = (answer: AnyMessage): boolean =>
 export interface Scene {
   readonly title: string
   readonly servers: number
-  /** The Raft that its notes describe: `projects`, `solutions`, `project-11`, `program`, or a planted bug's id. */
+  /** The Raft that its notes describe: `projects`, `solutions`, `project-11`, `solutions-11`, `program`, or a planted bug's id. */
   readonly raft: string
   /** Written in the notation described below. */
   readonly actions: readonly string[]
@@ -39,6 +39,15 @@ export interface Note extends z.infer<typeof note> {
 
 /** A scene's name for the Raft behind `--program`. The command itself is never stored, so that opening a scene cannot run one. */
 export const programInScenes = "program"
+
+/** The names of our Rafts, each with the name of the learner's. */
+export const counterparts = [
+  ["solutions", "projects"],
+  ["solutions-11", "project-11"],
+] as const
+
+/** A course scene that was written for our Raft opens on the learner's. */
+export const raftForLearner = ({ raft }: Scene): string => counterparts.find(([ours]) => ours === raft)?.[1] ?? raft
 
 export const newScene = (servers: number): Scene => ({
   title: "The Raft lab",

@@ -9,7 +9,7 @@ export type { ReplicationEvent } from "../../../../projects/05-log-replication/c
 export const maxEntries = 100
 
 function sendTo(node: RaftNode, to: string): Effect {
-  const next = node.nextIndex[to]!
+  const next = node.nextIndex[to] ?? 1
   if (next - 1 < node.log.base.index) return { type: "needSnapshot", to }
   return {
     type: "send",
@@ -19,7 +19,7 @@ function sendTo(node: RaftNode, to: string): Effect {
       to,
       term: node.currentTerm,
       prevLogIndex: next - 1,
-      prevLogTerm: termAt(node.log, next - 1)!,
+      prevLogTerm: termAt(node.log, next - 1) ?? 0,
       entries: entriesFrom(node.log, next, maxEntries),
       leaderCommit: node.commitIndex,
     },
@@ -73,8 +73,9 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
     AppendEntriesResponse: (node, message) => {
       if (node.role !== "leader") return undefined
       const p = message.from
-      if (!(p in node.nextIndex)) return undefined
-      if (message.success && message.matchIndex < node.matchIndex[p]!) return undefined
+      const [next, match] = [node.nextIndex[p], node.matchIndex[p]]
+      if (next === undefined || match === undefined) return undefined
+      if (message.success && message.matchIndex < match) return undefined
       if (message.success)
         return {
           set: {
@@ -82,8 +83,8 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
             nextIndex: { ...node.nextIndex, [p]: message.matchIndex + 1 },
           },
         }
-      if (node.nextIndex[p]! <= node.matchIndex[p]! + 1) return undefined
-      return { set: { nextIndex: { ...node.nextIndex, [p]: node.nextIndex[p]! - 1 } } }
+      if (next <= match + 1) return undefined
+      return { set: { nextIndex: { ...node.nextIndex, [p]: next - 1 } } }
     },
   },
 }

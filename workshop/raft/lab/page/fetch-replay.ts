@@ -1,6 +1,7 @@
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import type { TestingWithLaws } from "../../link/link.ts"
 import { applyFrames, SceneReplayer, type Replay, type ReplayRequest, type ReplayResponse } from "../replay.ts"
+import { counterparts } from "../scene.ts"
 import { post } from "./common.ts"
 
 export interface FetchedReplay extends Replay, Pick<ReplayResponse, "next"> {
@@ -22,10 +23,10 @@ export async function fetchReplay(raft: string, request: ReplayRequest, isSite: 
 }
 
 async function replayInPage(name: string, request: ReplayRequest): Promise<NamedResponse> {
-  const file = name === "projects" ? "solutions" : name
+  const file = counterparts.find(([, theirs]) => theirs === name)?.[0] ?? name
   const { tools, raft } = (await import(new URL(`raft-${file}.js`, location.href).href).catch(() => {
     throw new Error(`Unknown Raft “${file}”. Choose another under “More”.`)
   })) as { readonly tools: TestingWithLaws; readonly raft: Raft }
-  const what = name === "projects" ? "our Raft; to run yours, use npx workshop lab on your machine" : ""
+  const what = name !== file ? "our Raft; to run yours, use npx workshop lab on your machine" : ""
   return { ...new SceneReplayer(tools.withLaws(tools), raft).respond(request), what }
 }

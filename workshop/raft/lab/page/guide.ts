@@ -1,7 +1,8 @@
-import { firstViolation, violationOf } from "../replay.ts"
+import { firstViolation, violationOf, type ClusterState } from "../replay.ts"
 import { parseAction, programInScenes, type Note } from "../scene.ts"
 import { currentBranch, commonPrefixLength } from "../action-tree.ts"
 import { advise } from "../advice.ts"
+import { describeEnding, notesBefore } from "../story.ts"
 import { html, type Markup } from "./markup.ts"
 import { questionView, reasonView, requestsIn } from "./reasons.ts"
 import type { Session } from "./lab-session.ts"
@@ -24,11 +25,18 @@ export function guide(session: Session): Guide {
   const { states, actions } = replay
   const state = states[at]
   const notes = notesOf(session)
-  const note = notes.findLast((each) => each.at <= at)
+  const departure = difference && scene.notes.length > 0 ? difference.at : Infinity
+  const note = at < departure ? notes.findLast((each) => each.at <= at) : undefined
   const isAtNote = note?.at === at
   const broken = firstViolation(states)
   const end = difference && raft !== scene.raft && session.tree.current === 0 ? actions.length : -1
-  const stops = [...notes.map((each) => each.at), broken, end, ...(isPredicting ? requestsIn(states) : [])]
+  const stops = [
+    ...notes.map((each) => each.at),
+    broken,
+    Math.min(departure, end),
+    end,
+    ...(isPredicting ? requestsIn(states) : []),
+  ]
   const next = stops.filter((stop) => stop > at).toSorted((a, b) => a - b)[0]
   const isAsking = pendingAction !== null || isPredicting || (isAtNote && note.ask === true)
   const upcoming = pendingAction ?? actions[at] ?? ""
@@ -44,8 +52,7 @@ export function guide(session: Session): Guide {
     ${raft === programInScenes && !violation && html`<p>You are the clock, the network and the clients. Make a timer fire, and deliver the messages.</p>`}
     ${advice && html`<p class="situation">${advice.situation}</p>`}
     ${advice ? html`<p>${advice.instruction}</p>` : note && at !== end && html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`}
-    ${at === end && broken === -1 && html`<p class="situation">The story ends here. With this Raft, no property is violated: the overwritten entry was never committed, and no client was told that it was.</p>`}
-    ${question && html`<p>${question}</p>`}
+    ${departure <= at && !advice && courseView(states, departure, at === end)} ${question && html`<p>${question}</p>`}
     ${(session.guess?.at === at - 1 || difference?.at === at) && reasonView(states, at, session.guess)}
     <p class="choices">
       ${question ? yesOrNo("guess") : isAtNote && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">next</button>`}
@@ -63,10 +70,20 @@ export function guide(session: Session): Guide {
   }
 }
 
+/** Takes the place of the notes from the step at which the Raft leaves the story. */
+function courseView(states: readonly ClusterState[], departure: number, isEnd: boolean): Markup {
+  const ending = isEnd && describeEnding(states)
+  const mayBeRight = firstViolation(states) === -1 && "That need not be a mistake."
+  return html`<p class="note">
+      At step ${departure}, this Raft takes another course than the one in the story, so the notes stop. ${mayBeRight}
+    </p>
+    ${ending && html`<p class="situation">${ending}</p>`}`
+}
+
 /** Returns the notes that apply to the current branch and the selected Raft. */
 function notesOf({ scene, tree, difference }: Session): readonly Note[] {
   const shared = commonPrefixLength(currentBranch(tree), scene.actions)
-  return scene.notes.filter(({ at }) => at <= shared && at < (difference?.at ?? Infinity))
+  return notesBefore(scene.notes, difference).filter(({ at }) => at <= shared)
 }
 
 /** Yes and no buttons, used to predict a reply or to continue. */

@@ -1,5 +1,5 @@
 import type { LabData } from "../page-files.ts"
-import { formatScene, fromLink, newScene, parseScene, programInScenes, toLink } from "../scene.ts"
+import { formatScene, fromLink, newScene, parseScene, programInScenes, raftForLearner, toLink } from "../scene.ts"
 import { attempt, onClick, onSave, pageData, showMessage } from "./common.ts"
 import { describeAction } from "./descriptions.ts"
 import { guide } from "./guide.ts"
@@ -147,7 +147,7 @@ async function openAddress(): Promise<void> {
   if (kind !== "scene") return await session.open(data.scene, data.raft)
   const scene = data.scenes[value]
   if (!scene) throw new Error(`Unknown scene “${value}”. Choose one under “Scenes”.`)
-  await session.open(scene, scene.raft === "solutions" ? "projects" : scene.raft) // the scene runs on any correct Raft
+  await session.open(scene, raftForLearner(scene))
   if (/^\d+$/.test(step ?? "")) await session.change({ at: Math.min(Number(step), scene.actions.length) })
 }
 

@@ -1,6 +1,7 @@
 import { createQueue } from "../../../lib/concurrency.ts"
 import type { LabData } from "../page-files.ts"
-import { firstDifference, isNotable, type Difference } from "../replay.ts"
+import { isNotable } from "../replay.ts"
+import { firstDifference, notesBefore, type Difference } from "../story.ts"
 import type { Scene } from "../scene.ts"
 import { currentBranch, commonPrefixLength, addAction, createTree, type ActionTree } from "../action-tree.ts"
 import type { Guess } from "./reasons.ts"
@@ -71,21 +72,24 @@ export class Session {
     await this.refresh()
   }
 
-  /** Returns the current branch as a scene, without notes from other branches. */
+  /** Returns the current branch as a scene, without notes that describe another branch or another Raft. */
   current(): Scene {
     const { scene, tree, raft } = this
     const actions = currentBranch(tree)
-    const notes = scene.notes.filter(({ at }) => at <= commonPrefixLength(actions, scene.actions))
-    return { ...scene, raft: raft === "projects" ? scene.raft : raft, actions, notes }
+    const described = raft === "projects" ? scene.raft : raft
+    const notes = notesBefore(scene.notes, described === scene.raft ? null : this.difference)
+    const shared = commonPrefixLength(actions, scene.actions)
+    return { ...scene, raft: described, actions, notes: notes.filter(({ at }) => at <= shared) }
   }
 
   /** Adds or removes a note at the current position. From then on, all notes describe the current Raft. */
   annotate(text: string): void {
     const { at } = this
     const { notes, ...rest } = this.current()
-    const others = notes.filter((each) => each.at !== at)
+    const others = notesBefore(notes, this.difference).filter((each) => each.at !== at)
     this.scene = { ...rest, raft: this.raft, notes: text === "" ? others : [...others, { at, text }] }
     this.#baseline = this.replay
+    this.difference = null
   }
 
   /** Performs an action. If predictions are on, a request is not delivered until the reader has predicted the reply. */
@@ -138,7 +142,7 @@ export class Session {
     if (scene.notes.length === 0 && this.replay.actions !== before.actions) this.#baseline = this.replay
     else if (this.#baseline === emptyReplay)
       this.#baseline = await replayOn(scene.raft, scene.actions).catch(() => emptyReplay)
-    this.difference = firstDifference(this.#baseline, this.replay)
+    this.difference = firstDifference(this.#baseline, this.replay, scene.notes)
   }
 
   /** Runs the same actions on another Raft and jumps to the first difference. */

@@ -1,5 +1,5 @@
 import { course } from "../course.ts"
-import { sizes } from "../scene.ts"
+import { counterparts, sizes } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 import type { Session } from "./lab-session.ts"
 
@@ -19,7 +19,7 @@ export function menuView(session: Session): Markup {
   const { raft, replay, running, isPredicting, showsFields } = session
   const { title, servers } = session.scene
   const { what, filledIn = "" } = replay
-  const known = ["projects", "solutions", "project-11", ...bugs.map(({ id }) => id)]
+  const known = [...counterparts.flat(), ...bugs.map(({ id }) => id)]
   const counts = Array.from({ length: sizes.max - sizes.min + 1 }, (_, i) => sizes.min + i)
   const sceneLink = (name: string): Markup =>
     link(`scene=${name}`, scenes[name]?.title ?? name, scenes[name]?.title === title)
@@ -41,7 +41,7 @@ export function menuView(session: Session): Markup {
       <label
         >Which Raft to run
         <select id="raft">
-          ${!known.includes(raft) && option(raft, raft, raft)}${option("projects", "yours", raft)}${option("solutions", "ours", raft)}${option("project-11", "yours, with project 11", raft)}
+          ${!known.includes(raft) && option(raft, raft, raft)}${option("projects", "yours", raft)}${option("solutions", "ours", raft)}${option("project-11", "yours, with project 11", raft)}${option("solutions-11", "ours, with project 11", raft)}
           <optgroup label="ours with a planted bug">${bugs.map(({ id, what }) => option(id, what, raft))}</optgroup>
         </select></label
       >

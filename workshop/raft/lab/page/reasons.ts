@@ -44,7 +44,7 @@ export function reasonView(states: readonly ClusterState[], at: number, guess: G
   if (!before || !state || !message || !node || !reply) return before && state ? commitView(before, state) : html``
   const said = isYes(reply)
   const [yes, why] = expectedAnswer(message, node)
-  const isWrong = said !== yes && html` According to Figure 2, it should say ${yes ? "yes" : "no"}:`
+  const isWrong = said !== yes && html` By the rules, it should say ${yes ? "yes" : "no"}:`
   return html`<p class="${isWrong && "bad"}">
     ${guess?.at === at - 1 && html`<b>${guess.yes === said ? "You were right." : "You were wrong."}</b>`} ${node.id}
     says ${said ? "yes" : "no"}${isWrong ? "." : ":"}${isWrong} ${why}.

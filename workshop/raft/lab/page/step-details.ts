@@ -1,4 +1,5 @@
-import { firstViolation, violationOf, type ClusterState, type Difference } from "../replay.ts"
+import { firstViolation, violationOf, type ClusterState } from "../replay.ts"
+import type { Difference } from "../story.ts"
 import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
 import { programInScenes } from "../scene.ts"
 import { legend } from "./timeline.ts"
@@ -48,11 +49,11 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
 
 /** Shows where two replays differ. @param position  the current position */
 export function differenceView(
-  { at, before, old, now }: Difference,
+  { at, detail, before, old, now }: Difference,
   position: number,
   names: readonly [old: string, now: string],
 ): Markup {
-  const title = html`<b>The result differs at step ${at}.</b>`
+  const title = html`<b>The result differs at step ${at}${detail !== null && `, in ${detail}`}.</b>`
   if (position !== at) return html`<p>${title} <button data-at="${at}">go there</button></p>`
   return html`<div class="panel">
     ${title}
