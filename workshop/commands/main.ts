@@ -233,7 +233,7 @@ program
   )
   .option("--subject <what>", subjectHelp, "projects")
   .addOption(onOption("which version of the earlier projects to use"))
-  .option("--fresh", "delete the previous cluster's data", false)
+  .option("--fresh", "delete the previous cluster's data, even if the same code wrote it", false)
   .action(call(async () => (await import("./cluster.ts")).cluster))
 
 program.hook("preAction", refuseRepeatedOptions)

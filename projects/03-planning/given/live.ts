@@ -55,10 +55,10 @@ export async function runConsole(raft: Raft): Promise<void> {
     const { note, run } = openTerminal(`${id}> `)
     const disk = new Disk(raft.name, id)
     const saved = more.fresh === true ? undefined : disk.load()
-    if (saved)
-      note(
-        `resuming in term ${String(saved.currentTerm)} with ${String(saved.log.entries.length)} entries (to start without them, use --fresh)`,
-      )
+    if (saved) {
+      note(`resuming in term ${String(saved.currentTerm)} with ${String(saved.log.entries.length)} entries`)
+      note("if the last run had a bug or other options, restart all servers with --fresh")
+    }
     const begun = raft.begin({ ...initialNode(id, Object.keys(cluster)), ...saved }, more)
     disk.save(begun.node)
     let receive = (_: Packet): void => undefined // anything that arrives before the server is ready is lost

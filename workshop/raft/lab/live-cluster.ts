@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util"
 import { isInterrupted, type After } from "../../lib/clean-up.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { reference } from "../../run/code-source.ts"
+import { withoutOperatorAdvice } from "../cluster/learner-data.ts"
 import { Load, type Client, type Connect } from "../cluster/load.ts"
 import { LocalCluster, serverNames, type ServerState } from "../cluster/local-cluster.ts"
 import { Violation } from "../cluster/violation.ts"
@@ -103,7 +104,7 @@ class LiveCluster {
     const all = isSame ? known : [...known, { since: now, ...current }]
     const periods = all.filter((_, i) => (all[i + 1]?.since ?? now) > now - historyLength)
     this.#periods.set(id, periods)
-    const lastLines = health === "stopped" ? this.#cluster.linesOf(id).slice(-4) : []
+    const lastLines = health === "stopped" ? this.#cluster.linesOf(id).slice(-4).map(withoutOperatorAdvice) : []
     return { id, port, lastIndex, commitIndex, periods, lastLines }
   }
 

@@ -1,0 +1,46 @@
+/**
+ * A learner changes the code between runs, and switches between theirs and ours. Each version may store data in its own way, or
+ * store it wrongly. The servers cannot tell such data from a damaged disk, so the commands remember which code wrote it.
+ */
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { join, resolve } from "node:path"
+import { hashFiles, writeFiles } from "../../lib/files.ts"
+import { scratch } from "../../lib/stages.ts"
+
+/** The record of which code wrote some data. It is kept elsewhere, since the data's folder belongs to the servers. */
+export class DataOrigin {
+  readonly #file: string
+
+  /** @param id  one server, if the record is only about its files */
+  constructor(folder: string, id = "") {
+    this.#file = join(scratch, "data-origins", hashFiles([[resolve(folder), id]]))
+  }
+
+  /** Returns the hash of the code, or `undefined` if it is not known. */
+  read(): string | undefined {
+    return existsSync(this.#file) ? readFileSync(this.#file, "utf8") : undefined
+  }
+
+  write(code: string): void {
+    writeFiles("", [[this.#file, code]])
+  }
+
+  forget(): void {
+    rmSync(this.#file, { force: true })
+  }
+}
+
+/** The names of a server's files in a data folder. */
+export function filesOfServer(folder: string, id: string): readonly string[] {
+  return existsSync(folder) ? readdirSync(folder).filter((name) => name === id || name.startsWith(`${id}.`)) : []
+}
+
+/**
+ * Removes the advice for operators from a line of a server's output, since it names options that `cluster` and the lab do not have.
+ * The first sentence says what went wrong, so it stays.
+ */
+export function withoutOperatorAdvice(line: string): string {
+  const isAdvice = (sentence: string): boolean => / --[a-z]|docs\/operating\.md/.test(sentence)
+  const [what = "", ...more] = line.split(/(?<=\.) (?=[A-Z])/)
+  return [what, ...more.filter((sentence) => !isAdvice(sentence))].join(" ")
+}
