@@ -33,6 +33,10 @@ export default defineConfig({
       },
       // Part of `npm run check`, since these tests fail in a clone that a learner has changed.
       { test: { name: "tidy", include: ["workshop/tests/tidy/*.test.ts"], testTimeout: 300_000 } },
+      // Also part of `npm run check`, since it builds the site that these tests visit.
+      {
+        test: { name: "site", include: ["workshop/tests/site/*.test.ts"], testTimeout: 300_000, hookTimeout: 300_000 },
+      },
       suites("reference", "solutions"),
       suites("yours", "projects"),
     ],

@@ -2,15 +2,17 @@ import { join } from "node:path"
 import { defineConfig } from "vitepress"
 import { staticLabFiles } from "../../workshop/raft/lab/page-files.ts"
 import { documents, linkedSources } from "./pages.ts"
-import { slideFiles } from "../../workshop/classroom/slides/build.ts"
+import { deckNames, slideFiles } from "../../workshop/classroom/slides/build.ts"
 import { base, forStudents, repository } from "./site-options.ts"
-import { markdownOptions, rewrite } from "./render.ts"
+import { markdownOptions, pageOf, rewrite } from "./render.ts"
 import { sidebar } from "./sidebar.ts"
 import { writeFiles } from "../../workshop/lib/files.ts"
 import { scratch } from "../../workshop/lib/stages.ts"
 
 /** A leader and two followers. Inlined to save the browser a request. */
 const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16" fill="none" stroke="#5672cd" stroke-width="1.5"><path d="M8 4 3.5 12M8 4l4.5 8"/><g fill="#5672cd"><circle cx="8" cy="4" r="2"/><circle cx="3.5" cy="12" r="2"/><circle cx="12.5" cy="12" r="2"/></g></svg>`
+
+const [pages, sources] = [documents(base), linkedSources(base)]
 
 /**
  * The documentation site. Documents are read in place rather than copied.
@@ -29,7 +31,7 @@ export default defineConfig({
   outDir: join(scratch, forStudents ? "site-for-students" : "site"),
   cacheDir: join(scratch, "site-cache"),
   rewrites: rewrite,
-  markdown: markdownOptions(documents(base), linkedSources(base), repository),
+  markdown: markdownOptions(pages, sources, repository),
   transformPageData: ({ relativePath, frontmatter }) => {
     if (relativePath === "index.md" && !forStudents)
       Object.assign(frontmatter, {
@@ -41,7 +43,7 @@ export default defineConfig({
   },
   buildEnd: async ({ outDir }) => {
     writeFiles(outDir, await staticLabFiles())
-    if (!forStudents) writeFiles(outDir, await slideFiles())
+    if (!forStudents) writeFiles(outDir, await slideFiles(deckNames(), true, (path) => pageOf(path, pages, sources)))
   },
   vite: {
     server: { watch: { ignored: ["**/.workshop/**"] } },
@@ -55,7 +57,7 @@ export default defineConfig({
       { text: "Docs", link: "/docs/" },
       ...(repository === undefined ? [] : [{ text: "Code", link: repository }]),
     ],
-    sidebar: sidebar(documents(base)),
+    sidebar: sidebar(pages),
     outline: { level: [2, 3] },
     search: { provider: "local" },
   },

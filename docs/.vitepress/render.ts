@@ -26,6 +26,12 @@ export function rewrite(page: string): string {
   return page.replace(/(^|\/)README\.md$/, "$1index.md")
 }
 
+/** Returns the Markdown name of the page that shows a file or folder, if there is one. */
+export function pageOf(path: string, documents: readonly Document[], sources: readonly string[]): string | undefined {
+  const page = sources.includes(path) ? `docs/source/${sourceName(path)}.md` : documentFor(path, documents)?.path
+  return page === undefined ? undefined : rewrite(page)
+}
+
 /**
  * The documents are written mainly for GitHub and editors, so the site renders Markdown the same way they do,
  * with no template language and no macros.
@@ -91,9 +97,9 @@ function linkToPages(
       if (!target) continue
       const { path, anchor } = target
       const frame = children?.length === 3 ? labPage(path) : undefined
-      const page = sources.includes(path) ? `docs/source/${sourceName(path)}.md` : documentFor(path, documents)?.path
+      const page = pageOf(path, documents, sources)
       if (frame !== undefined) Object.assign(link, { type: "html_inline", content: labFrame(from, frame) })
-      else if (page !== undefined) link.attrSet("href", `/${rewrite(page)}${anchor && `#${anchor}`}`)
+      else if (page !== undefined) link.attrSet("href", `/${page}${anchor && `#${anchor}`}`)
     }
   }
 }

@@ -4,7 +4,7 @@ import { root } from "../lib/stages.ts"
 import { bold, mark, red } from "../lib/text/style.ts"
 
 /** `npm run check`: runs all of these scripts, even after a failure, then prints the tail of each failed script's output and a table. */
-const quick = ["tidy", "lint", "typecheck", "format:check", "docs"]
+const quick = ["tidy", "lint", "typecheck", "format:check"]
 /**
  * This keeps all cores busy for minutes, so it runs last and alone, and its output is shown live. Running the others beside
  * it at a low priority does not work: they get so little time that Vitest gives up waiting for its own workers to start.
@@ -35,7 +35,12 @@ async function run(script: string): Promise<Result> {
   return { passed: code === 0, line, report: `\n${bold(red(`npm run ${script} failed`))}\n${end}\n` }
 }
 
-const results = [...(await Promise.all(quick.map(run))), await run(slow)]
+async function buildAndVisitSite(): Promise<readonly Result[]> {
+  const built = await run("docs")
+  return built.passed ? [built, await run("docs:links")] : [built]
+}
+
+const results = [...(await Promise.all([...quick.map(run), buildAndVisitSite()])).flat(), await run(slow)]
 const failed = results.filter(({ passed }) => !passed)
 process.stdout.write([...failed.map(({ report }) => report), "\n", ...results.map(({ line }) => line)].join(""))
 process.exitCode = failed.length === 0 ? 0 : 1

@@ -60,7 +60,8 @@ async function answer(choice: "yes" | "no"): Promise<void> {
         <small>{{ guess === "yes" ? "You are right. Watch how." : "It can. Watch how." }}</small>
       </template>
       <template v-else>
-        <a class="primary" href="lab/index.html#scene=figure-8">Run these servers yourself</a>
+        <!-- Without a target, VitePress would look for the lab among its own pages. -->
+        <a class="primary" href="lab/index.html#scene=figure-8" target="_self">Run these servers yourself</a>
         <button @click="show(0)">Replay</button>
       </template>
     </div>

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs"
-import { basename, join } from "node:path"
+import { basename, join, posix } from "node:path"
 import { build } from "esbuild"
 import { filesIn, type Files } from "../../lib/files.ts"
 import { root } from "../../lib/stages.ts"
@@ -17,10 +17,14 @@ export const deckNames = (): readonly string[] =>
     .map((file) => file.replace(".md", ""))
 
 /** Builds the files in `slides/`, with or without the speaker notes, which contain answers. The pages expect the lab in `../lab`. */
-export async function slideFiles(names = deckNames(), hasNotes = true): Promise<Files> {
+export async function slideFiles(
+  names = deckNames(),
+  hasNotes = true,
+  pageOf: PageOf = () => undefined,
+): Promise<Files> {
   const files: Files = new Map()
   for (const name of names) {
-    const text = readFileSync(join(decks, `${name}.md`), "utf8")
+    const text = linkToPages(readFileSync(join(decks, `${name}.md`), "utf8"), pageOf)
     files.set(`slides/${name}.html`, toPage(name, hasNotes ? text : withoutNotes(text)))
   }
   for (const path of filesIn("figures", days)) files.set(`slides/${path}`, readFileSync(join(days, path)))
@@ -38,6 +42,20 @@ export async function slideFiles(names = deckNames(), hasNotes = true): Promise<
   })
   for (const { path, contents } of outputFiles) files.set(`slides/${basename(path)}`, contents)
   return files
+}
+
+/** Returns the Markdown name of the site's page for a file in the repository. */
+type PageOf = (path: string) => string | undefined
+
+/** Points links to documents at the site's pages. Where the slides are shown without the site, only the text remains. */
+function linkToPages(text: string, pageOf: PageOf): string {
+  return text.replace(
+    /\[([^[\]]*)\]\(([\w./-]+\.md)(#[\w-]*)?\)/g,
+    (_, label: string, file: string, anchor: string | undefined) => {
+      const page = pageOf(posix.join("docs/days/slides", file))
+      return page === undefined ? label : `[${label}](../${page.replace(/\.md$/, ".html")}${anchor ?? ""})`
+    },
+  )
 }
 
 const withoutNotes = (text: string): string =>

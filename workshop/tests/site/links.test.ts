@@ -1,0 +1,147 @@
+/**
+ * Follows the links of the site that `npm run docs` has built. Reading them is not enough: VitePress handles a click itself, and
+ * shows its 404 page for a file that exists but is not one of its pages.
+ */
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { chromium, type Browser, type BrowserContext, type Locator, type Page } from "playwright-core"
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest"
+import { filesIn } from "../../lib/files.ts"
+import { scratch } from "../../lib/stages.ts"
+import { browserPath } from "../../raft/lab/browser-path.ts"
+import { patience } from "../clone.ts"
+
+const site = join(scratch, "site")
+if (!existsSync(site)) throw new Error("the site has not been built: run npm run docs")
+
+const hasBrowser = browserPath !== ""
+if (!hasBrowser) console.warn("no browser: the site's links are not clicked (apt-get install chromium-headless-shell)")
+const inBrowser = test.skipIf(!hasBrowser)
+
+/** GitHub Pages serves a site in a folder. A link that works there also works at the root. */
+const base = "http://site.example/some/folder/"
+
+/** The file that a web server would send. */
+function fileAt(address: string): string | undefined {
+  const path = decodeURIComponent(address.replace(/[?#].*/, "").slice(base.length))
+  const file = join(site, path.replace(/(^|\/)$/, "$1index.html"))
+  return address.startsWith(base) && existsSync(file) ? file : undefined
+}
+
+interface Link {
+  readonly from: string
+  readonly href: string
+  readonly address: string
+  readonly kind: string
+}
+
+/** The links in a page's HTML that stay on the site. Two are of a kind if they look alike and lead to the same kind of place. */
+function linksIn(from: string): readonly Link[] {
+  return [...readFileSync(join(site, from), "utf8").matchAll(/<a [^>]*>/g)].flatMap(([tag]) => {
+    const attribute = (name: string) => new RegExp(` ${name}="([^"]*)"`).exec(tag)?.[1] ?? ""
+    const href = attribute("href").replaceAll("&amp;", "&")
+    const address = new URL(href, base + from).href
+    if (new URL(address).origin !== new URL(base).origin) return []
+    const place = /\/(lab\/[\w-]+|slides\/(?<!days\/slides\/)|source)/.exec(address)?.[1] ?? "page"
+    const to = href.startsWith("#") ? "heading" : href.includes("#") ? `part of ${place}` : place
+    const look = attribute("class").replace(/ ?(active|data-\S+)/g, "")
+    return [{ from, href, address, kind: [look || "text", attribute("target"), "to", to].join(" ") }]
+  })
+}
+
+const links = filesIn(".", site)
+  .filter((path) => path.endsWith(".html") && path !== "404.html")
+  .flatMap(linksIn)
+
+let browser: Browser
+let context: BrowserContext
+
+beforeAll(async () => {
+  if (!hasBrowser) return
+  browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox", "--disable-gpu"] })
+  context = await browser.newContext({ viewport: { width: 1500, height: 900 }, reducedMotion: "reduce" })
+  context.setDefaultTimeout(patience)
+  await context.addInitScript("delete window.IntersectionObserver") // otherwise, VitePress fetches the page of every link in sight
+  await context.route("**", (route) => {
+    const path = fileAt(route.request().url())
+    return route.fulfill(path === undefined ? { status: 404, body: "PAGE NOT FOUND" } : { path })
+  })
+})
+afterEach(async () => {
+  if (hasBrowser) await Promise.all(context.pages().map((page) => page.close()))
+})
+afterAll(async () => {
+  if (hasBrowser) await browser.close()
+})
+
+/** Opens a page and waits until its scripts have taken over. Before that, a click would be an ordinary one. */
+async function visit(path: string): Promise<Page> {
+  const page = await context.newPage()
+  await page.goto(base + path)
+  await page.waitForFunction(
+    "document.querySelector('#app')?.__vue_app__ || document.querySelector('.reveal.ready, #lanes *')",
+  )
+  return page
+}
+
+/** Follows a link, which must lead to the content of the file that it names. @returns the page that shows it */
+async function follow(link: Locator): Promise<Page> {
+  const from = link.page()
+  const address = new URL((await link.getAttribute("href")) ?? "", from.url()).href
+  const file = fileAt(address) ?? expect.fail(`${from.url()} links to ${address}, which does not exist`)
+  const opened = (await link.getAttribute("target")) === "_blank" ? context.waitForEvent("page") : from
+  await link.press("Enter") // some links are only visible while they have the focus
+  const page = await opened
+  await page.waitForURL((url) => fileAt(url.href) === file && url.hash === new URL(address).hash)
+  const heading = /<h1 id="([^"]+)"/.exec(readFileSync(file, "utf8"))?.[1]
+  const content = page.locator(heading === undefined ? "#lanes *, #whose, .reveal.ready" : `h1[id="${heading}"]`)
+  const missing = page.getByText("PAGE NOT FOUND", { exact: true })
+  await content.or(missing).first().waitFor({ state: "attached" })
+  expect(await missing.count(), `${address} is not found`).toBe(0)
+  return page
+}
+
+test("every link leads to a file", () => {
+  expect(links.filter(({ address }) => fileAt(address) === undefined)).toEqual([])
+})
+
+const firstOfEachKind = [...new Map(links.toReversed().map((link) => [link.kind, link])).values()]
+
+inBrowser.each(firstOfEachKind)("$kind", async ({ from, href, address, kind }) => {
+  const page = await visit(from)
+  const look = kind.startsWith("text") ? ":not([class])" : `.${kind.split(" ")[0] ?? ""}`
+  const absolute = address.slice(new URL(base).origin.length) // the theme rewrites its links when the page has loaded
+  await follow(page.locator(`a${look}:is([href="${href}"], [href="${absolute}"]):visible`).first())
+})
+
+inBrowser("the link at the end of the front page's quiz, also after coming from another page", async () => {
+  const page = await follow((await visit("docs/introduction.html")).locator("a.title"))
+  for (const name of ["Yes, it can", "Next", "Next"]) await page.getByRole("button", { name, exact: true }).click()
+  await follow(page.getByRole("link", { name: "Run these servers yourself" }))
+  await page.getByText("Watch x=2").waitFor()
+})
+
+inBrowser("a page's outline, and a search result", async () => {
+  const page = await visit("projects/04-the-log/")
+  await follow(page.locator("a.outline-link:visible").first())
+  await page.getByRole("button", { name: "Search" }).click()
+  await page.locator("#localsearch-input").fill("quorum")
+  await follow(page.locator("a.result").first())
+})
+
+inBrowser("the lab's links to a scene and to a spec", async () => {
+  const page = await visit("lab/index.html#scene=late-vote&step=2")
+  await page.getByRole("button", { name: "continue by hand" }).click()
+  await follow(page.getByRole("link", { name: "project 7" }))
+  await page.getByRole("button", { name: "Scenes", exact: true }).click()
+  await follow(page.locator("#scenes a").first())
+})
+
+inBrowser("the links in the slides' notes lead to files", async () => {
+  for (const deck of filesIn("slides", site).filter((path) => path.endsWith(".html"))) {
+    const page = await visit(deck)
+    const addresses = await page.evaluate<string[]>("[...document.links].map(({ href }) => href)")
+    expect(addresses.filter((each) => each.startsWith(new URL(base).origin) && !fileAt(each))).toEqual([])
+    await page.close()
+  }
+})
