@@ -78,9 +78,8 @@ afterAll(async () => {
 async function visit(path: string): Promise<Page> {
   const page = await context.newPage()
   await page.goto(base + path)
-  await page.waitForFunction(
-    "document.querySelector('#app')?.__vue_app__ || document.querySelector('.reveal.ready, #lanes *')",
-  )
+  if (/^(lab|slides)\//.test(path)) await page.locator(".reveal.ready, #lanes *").first().waitFor({ state: "attached" })
+  else await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined")
   return page
 }
 
