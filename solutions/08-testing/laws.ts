@@ -24,32 +24,37 @@ export interface Law extends Always {
  * lot may have to go wrong before one is violated. A law, by contrast, is broken as soon as the faulty step occurs.
  */
 export const laws: readonly Law[] = [
-  law("Terms never go down (section 5.1)", ({ before, after }) => {
+  // Section 5.1.
+  law("Terms never go down", ({ before, after }) => {
     if (after.currentTerm >= before.currentTerm) return null
     return `${after.id} went from term ${String(before.currentTerm)} to term ${String(after.currentTerm)}`
   }),
 
-  law("One vote per term (section 5.2)", ({ before, after }) => {
+  // Section 5.2.
+  law("One vote per term", ({ before, after }) => {
     if (after.currentTerm !== before.currentTerm || before.votedFor === null) return null
     if (after.votedFor === before.votedFor) return null
     const then = after.votedFor === null ? "then forgot its vote" : `then for ${after.votedFor}`
     return `in term ${String(after.currentTerm)}, ${after.id} voted for ${before.votedFor} and ${then}`
   }),
 
-  law("A leader only appends (Figure 3)", ({ before, after }) => {
+  // Figure 3.
+  law("A leader only appends", ({ before, after }) => {
     if (before.role !== "leader" || after.role !== "leader" || before.currentTerm !== after.currentTerm) return null
     if (lastDifference(before.log, after.log, lastIndex(before.log)) === null) return null
     return `leader ${after.id} had ${formatLog(before.log)} and now has ${formatLog(after.log)}`
   }),
 
-  law("Committed entries stay in the log (section 5.3)", ({ before, after }) => {
+  // Section 5.3.
+  law("Committed entries stay in the log", ({ before, after }) => {
     if (lastDifference(before.log, after.log, before.commitIndex) !== null || after.commitIndex > lastIndex(after.log))
       return `${after.id} had committed up to ${String(before.commitIndex)} of ${formatLog(before.log)}, and has now committed up to ${String(after.commitIndex)} of ${formatLog(after.log)}`
     if (after.commitIndex >= before.commitIndex || hasRestarted(after)) return null
     return `${after.id}'s commitIndex went from ${String(before.commitIndex)} to ${String(after.commitIndex)}`
   }),
 
-  law("Committed entries are applied in order, each once (Figure 2)", ({ before, after, effects }) => {
+  // Figure 2.
+  law("Committed entries are applied in order, each once", ({ before, after, effects }) => {
     let last = before.lastApplied
     for (const effect of effects) {
       if (effect.type === "restore") last = effect.snapshot.lastIncludedIndex
@@ -80,7 +85,8 @@ export const laws: readonly Law[] = [
     return `${after.id} asks for a snapshot, but still has its whole log: ${formatLog(after.log)}`
   }),
 
-  law("A message agrees with its sender's state (Figure 2)", ({ before, after, effects }) => {
+  // Figure 2.
+  law("A message agrees with its sender's state", ({ before, after, effects }) => {
     for (const effect of effects) {
       if (effect.type !== "send") continue
       const wrong = findInconsistency(before, after, effect.message)

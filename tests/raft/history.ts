@@ -1,6 +1,7 @@
 import { fail } from "#suite"
 import type { AppendEntriesResponse, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Violation } from "../../projects/08-testing/contract.ts"
+import { meanings } from "../../workshop/raft/meanings.ts"
 import { brokenLaw, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**
@@ -49,20 +50,8 @@ export function obeyLaws(step: Stepped): void {
   requireNone(brokenLaw(step))
 }
 
-/** What the paper's properties say, in the words of project 7's rule 23. */
-const meanings: Readonly<Record<string, string>> = {
-  "Election Safety": "A term has at most one leader",
-  "Leader Append-Only": "A leader only appends to its log",
-  "Log Matching": "Logs that share an entry are identical up to it",
-  "Leader Completeness": "A leader has every entry committed in earlier terms",
-  "State Machine Safety": "No two servers apply different entries at an index",
-}
-
-/** A learner need not have read the paper, so a property is explained, and a law is shown without its source. */
 function requireNone(violation: Violation | null): void {
-  if (!violation) return
-  const { property, what } = violation
-  broken(meanings[property] ?? property.replace(/ \((section|Figure) [\d.]+\)$/, ""), what)
+  if (violation) broken(meanings.get(violation.property) ?? violation.property, violation.what)
 }
 
 /** Fails the check, reporting that `what` breaks `property`. */

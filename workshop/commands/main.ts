@@ -88,7 +88,7 @@ const programOptions = (command: Command, ...others: readonly string[]): Command
     .option("--no-restarts", "with --program: servers never lose their memory")
 
 programOptions(raftOptions(program.command("search"), 3), "tools")
-  .description("run random schedules on a Raft implementation to find a short counterexample to a Figure 3 property")
+  .description("try random orders of events (schedules) on a Raft, and tell the shortest one that makes it unsafe")
   .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
   .option(
     "--schedules <n>",

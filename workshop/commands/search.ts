@@ -10,6 +10,7 @@ import { isDeterministic, saveSchedule } from "../raft/lab/saved-scenes.ts"
 import type { Chosen } from "../raft/link/choose.ts"
 import { linkTesting } from "../raft/link/link.ts"
 import { refuseUnwritten, withRaft, type ToolChoice } from "../raft/link/with-raft.ts"
+import { meanings } from "../raft/meanings.ts"
 import { parseStage, UsageError } from "../lib/stages.ts"
 import type { CodeSource } from "../run/code-source.ts"
 import { print, progressLine } from "../lib/text/output.ts"
@@ -160,6 +161,9 @@ function printFound(
   const took = ((performance.now() - started) / 1000).toFixed(2)
   print(`Shrunk from ${count(found.schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
   print(wrapForTerminal(testing.explain(raft, smallest)))
+  const meaning = meanings.get(property)
+  if (meaning !== undefined)
+    print(`${dim(wrap(`${property} is one of Raft's five safety properties. ${meaning}.`, 0))}\n`)
   program?.adviceFor(property, smallest.actions).forEach(printWarning)
   saveSchedule(testing, raft, smallest, options).forEach(print)
 }

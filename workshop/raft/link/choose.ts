@@ -1,6 +1,6 @@
 import type { Bug } from "../../suite/mutants.ts"
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
-import { wasDone } from "../../run/progress.ts"
+import { isStarted, wasDone } from "../../run/progress.ts"
 import { type EarlierProjects, type CodeSource, reference } from "../../run/code-source.ts"
 import { parseStage, root, UsageError, type Stage } from "../../lib/stages.ts"
 import { describeFilledIn, type FilledIn } from "../../run/compile/fill-in.ts"
@@ -68,7 +68,7 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
 function adviceFor({ id, unsafe }: Bug): string {
   return unsafe === undefined
     ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
-    : `To find the Figure 3 violation that this bug causes, use --servers ${unsafe} and enough schedules.`
+    : `To find the harm that this bug does, use --servers ${unsafe} and enough schedules.`
 }
 
 function parsePair(text: string): readonly [id: string, subject: string] {
@@ -113,6 +113,7 @@ export function chooseTools(
       what: `your project ${stage.n}${onOurs}`,
     }
   }
-  const why = whose === undefined ? " (yours once its core is done, or with --tools mine)" : ""
+  const when = isStarted(stage) ? " (yours once its core is done, or with --tools mine)" : " (until you write it)"
+  const why = whose === undefined ? when : ""
   return { source: reference, what: `our project ${stage.n}${why}` }
 }

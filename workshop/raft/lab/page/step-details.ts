@@ -1,3 +1,4 @@
+import { meanings } from "../../meanings.ts"
 import { firstViolation, violationOf, type ClusterState } from "../replay.ts"
 import type { Difference } from "../story.ts"
 import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
@@ -64,16 +65,14 @@ export function differenceView(
   </div>`
 }
 
-const figure3 = ["Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness", "State Machine Safety"]
-
 export function propertiesView(states: readonly ClusterState[], at: number): Markup {
   const step = firstViolation(states.slice(0, at + 1))
   const broken = violationOf(states[step])
-  const kept = figure3.filter((name) => name !== broken?.property)
-  return html`<h2>What must hold (Figure 3)</h2>
+  const kept = [...meanings].filter(([name]) => name !== broken?.property)
+  return html`<h2>What must hold</h2>
     <ul class="holds">
       ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`}
-      ${kept.map((name) => html`<li>✔ ${name}</li>`)}
+      ${kept.map(([name, meaning]) => html`<li>✔ ${name} <span class="soft">· ${meaning}</span></li>`)}
     </ul>
     <p class="soft">${legend}</p>`
 }
