@@ -2,6 +2,7 @@
 
 import type { RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
+import { freeze } from "./for-all.ts"
 import { commands, entriesOf, logOf } from "./log.ts"
 import { hasWorkLeft, whyImpossible } from "./possible.ts"
 
@@ -107,13 +108,17 @@ export function someSituation(next: Random): Situation {
   return { server, events: someEvents(server, mine, theirs, next) }
 }
 
-/** Generates servers in states that a correct one can reach, with events that they could receive. */
+const seeded = random(7) // with any seed, these scenarios expose nearly all known bugs
+
+/** The checks run on hundreds of Rafts, so each situation is generated only once. */
+const generated: Situation[] = []
+
+/** Returns servers in states that a correct one can reach, with events that they could receive. */
 export function situations(count: number): readonly Situation[] {
-  const next = random(7) // with any seed, these scenarios expose nearly all known bugs
-  const found: Situation[] = []
-  while (found.length < count) {
-    const { server, events } = someSituation(next)
-    if (!hasWorkLeft(server)) found.push({ server, events: events.filter((each) => !whyImpossible(server, each)) })
+  while (generated.length < count) {
+    const { server, events } = someSituation(seeded)
+    if (!hasWorkLeft(server))
+      generated.push(freeze({ server, events: events.filter((each) => !whyImpossible(server, each)) }))
   }
-  return found
+  return generated.slice(0, count)
 }
