@@ -31,9 +31,8 @@ export class Crashes<S extends Vote> {
   checkRestored(got: S, allowed: readonly S[], scenario: string): void {
     const { isSame, partsOf, restarted = (saved) => saved } = this.#store
     if (allowed.some((each) => isSame(got, each))) return
-    const [first, ...others] = allowed.map((each) => partsOf(restarted(each)))
-    const [expected, found] = describeDifference(partsOf(got), first, false)
-    holds(false, scenario, [expected, ...others.map(show)].join("\nor "), found)
+    const texts = allowed.map((each) => describeDifference(partsOf(got), partsOf(restarted(each)), false))
+    holds(false, scenario, texts.map(([expected]) => expected).join("\nor "), texts[0]?.[1] ?? show(partsOf(got)))
   }
 
   /** Fails unless a state in `allowed` is restored, whatever a power failure does to `disk` now. */
