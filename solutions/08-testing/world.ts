@@ -133,13 +133,29 @@ export interface Attempt {
 export function attempt(raft: Raft, world: World, action: Action, properties: readonly Property[]): Attempt | null {
   let acted: Acted | null
   try {
-    acted = act(raft, world, action)
-  } catch (error) {
+    acted = act(withMarkedErrors(raft), world, action)
+  } catch (marked) {
+    if (!(marked instanceof StepError)) throw marked
+    const error = marked.cause
     return { world, moment: null, violation: { property: "step throws", what: messageOf(error) } }
   }
   if (acted === null) return null
   const violation = acted.moment && inspect(properties, acted.moment)
   return { world: acted.world, moment: acted.moment, violation }
+}
+
+/** An error from `step`. Any other error in `act` is a bug in these tools, and must not look like one in Raft. */
+class StepError extends Error {}
+
+function withMarkedErrors(raft: Raft): Restartable {
+  const step: Raft["step"] = (node, event) => {
+    try {
+      return raft.step(node, event)
+    } catch (cause) {
+      throw new StepError("step throws", { cause })
+    }
+  }
+  return { step, initialNode: (id, voters) => raft.initialNode(id, voters), restart: (node) => restart(raft, node) }
 }
 
 export function messageOf(error: unknown): string {

@@ -1,7 +1,9 @@
-import { check, group } from "#suite"
+import { check, group, refuses } from "#suite"
+import type { Always } from "../../projects/08-testing/contract.ts"
 import { figure3 } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation } from "./expect-exhaust.ts"
 import { laws } from "./laws.ts"
+import { project } from "./project.ts"
 import { planted, protocols } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
@@ -61,6 +63,19 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check("8f.17", [36, 37], "a step that throws is reported", () => {
     for (const symmetry of [true, false])
       expectViolation(protocols.throwers, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
+  })
+
+  check("8f.27", [37], "an error that does not come from `step` is let through", () => {
+    let hasThrown = false // only once, or a replay of the supposed violation would let the error through after all
+    const broken: Always["broken"] = ({ before, after }) => {
+      if (hasThrown || after.commitIndex <= before.commitIndex) return null
+      hasThrown = true
+      throw new RangeError("no verdict")
+    }
+    const property: Always = { kind: "always", name: "throws", of: "step", broken }
+    const bounds = { servers: 1, terms: 1, entries: 0, messages: 0, crashes: 0 }
+    const exhaust = () => project.exhaust({ raft: protocols.jumpers.raft, bounds, properties: [property] })
+    refuses(exhaust, "RangeError", ["no verdict"], "exhaust; after a step, a property's `broken` throws a RangeError")
   })
 
   check(

@@ -29,6 +29,22 @@ export const brokenClocks = toy(({ commitIndex }, { type }) => {
   return type === "heartbeatTimeout" ? { set: { commitIndex: commitIndex + 1 } } : undefined
 })
 
+/** The first call of `initialNode` after a step throws a RangeError, so a crash makes `act` throw. */
+export function failingRestart({ initialNode, step }: Raft): Raft {
+  let [hasStepped, hasThrown] = [false, false]
+  return {
+    step: (node, event) => {
+      hasStepped = true
+      return step(node, event)
+    },
+    initialNode: (id, voters) => {
+      if (!hasStepped || hasThrown) return initialNode(id, voters)
+      hasThrown = true
+      throw new RangeError("no restart")
+    },
+  }
+}
+
 export function rings(n: number): Raft {
   return toy((node, { type }) =>
     type === "heartbeatTimeout" ? { set: { commitIndex: (node.commitIndex + 1) % n } } : undefined,

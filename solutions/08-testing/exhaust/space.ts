@@ -1,4 +1,4 @@
-import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Effect, Message, RaftEvent, RaftNode, ServerId, Stepped } from "../../../projects/03-planning/contract.ts"
 import type { Bounds, History, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
 import { lastIndex } from "../log.ts"
 import { emptyHistory, remember } from "../history.ts"
@@ -146,14 +146,16 @@ export class Space {
   }
 
   #step(id: number, action: Transition["action"], event: RaftEvent): number {
+    const node = this.nodes.value(id)
+    let stepped: Stepped<RaftNode, Effect>
     try {
-      const { state, effects } = this.#raft.step(this.nodes.value(id), event)
-      return this.#note(id, action, state, effects)
+      stepped = this.#raft.step(node, event)
     } catch (error) {
       const violation = { property: "step throws", what: messageOf(error) }
       const nothing = { before: id, after: id, effects: [], sent: [], happens: [] }
       return this.transitions.push({ action, ...nothing, violation }) - 1
     }
+    return this.#note(id, action, stepped.state, stepped.effects)
   }
 
   #note(id: number, action: Transition["action"], state: RaftNode, effects: readonly Effect[]): number {

@@ -1,0 +1,16 @@
+import { check, group, refuses } from "#suite"
+import { project } from "./project.ts"
+import { correct } from "./rafts.ts"
+import { failingRestart } from "./toys.ts"
+
+group("8c", "Search", () => {
+  check("8c.17", [25], "an error in `act` that does not come from `step` is let through", () => {
+    // The first schedule may have no crash. The error then comes when the second one begins.
+    for (let seed = 1; seed <= 10; seed++) {
+      const search = () =>
+        project.search({ raft: failingRestart(correct), servers: 3, seed, schedules: 500, properties: [] })
+      const scenario = `search with seed ${seed}; after the first step, \`initialNode\` throws a RangeError`
+      refuses(search, "RangeError", ["no restart"], scenario)
+    }
+  })
+})
