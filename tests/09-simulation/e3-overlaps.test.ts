@@ -1,0 +1,108 @@
+/** Every fault begins and ends inside a save, a message's flight, a request and every other fault (ADR 35). */
+import { check, group, same } from "#suite"
+import type { Property } from "../../projects/08-testing/contract.ts"
+import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
+import { expectRun } from "./expect-run.ts"
+import { protocols } from "./protocols.ts"
+import { always, crash, linesOf, pause, run, times } from "./runs.ts"
+import { ServerModel, talkers, timing } from "./server-model.ts"
+import { stepsOf } from "./toys.ts"
+
+type Kind = (from: Millis, to: Millis) => Fault
+
+const kinds = {
+  pause: (at, to) => pause("n1", at, to - at),
+  crash: (at, to) => crash("n1", at, to - at),
+  slowDisk: (at, to) => ({ kind: "slowDisk", server: "n1", extra: always(13.0007), at, for: to - at }),
+  drift: (at, to) => ({ kind: "drift", server: "n1", rate: 1.6, at, for: to - at }),
+  partition: (at, to) => ({ kind: "partition", inside: ["n1"], at, for: to - at }),
+} satisfies Readonly<Record<string, Kind>>
+
+/**
+ * Without faults, n1 saves from 100 to 143. A note reaches it at 119, and its own is in flight until 162. So these times are:
+ * before the save, twice during it, after it, and after the next save.
+ */
+const moments = [60, 110, 131, 155, 265]
+
+/** All ways to choose `count` of the moments, in order. */
+function choices(count: number, from = moments): readonly (readonly Millis[])[] {
+  if (count === 0) return [[]]
+  return from.flatMap((first, i) => choices(count - 1, from.slice(i + 1)).map((rest) => [first, ...rest]))
+}
+
+function describeFault(fault: Fault): string {
+  const detail = "rate" in fault ? ` (rate ${fault.rate})` : "extra" in fault ? " (13 ms extra)" : ""
+  return `${fault.kind}${detail} from ${fault.at} to ${fault.at + fault.for}`
+}
+
+function compareWithModel(faults: readonly Fault[]): void {
+  const { heartbeat, election, disk, latency, duration } = timing
+  let crashes = 0
+  const counting: Property = {
+    kind: "always",
+    name: "counts the crashes",
+    of: "step",
+    broken: ({ after }) => {
+      if (stepsOf(after) === 0) crashes++
+      return null
+    },
+  }
+  const result = run({
+    node: talkers.node,
+    servers: 2,
+    duration,
+    timers: { heartbeat, election: always(election) },
+    disk: always(disk),
+    network: { latency: always(latency) },
+    properties: [counting],
+    faults,
+  })
+  const model = new ServerModel(faults)
+  const scenario = [
+    talkers.what,
+    `heartbeat ${heartbeat}, election ${election}, disk ${disk}, latency ${latency}`,
+    `n1's faults: ${faults.map(describeFault).join("; ") || "none"}`,
+  ].join("\n")
+  const format = (at: Millis): string => (at + 1e-9).toFixed(1) // so that a rounding error cannot turn x.25 into x.2
+  const steps = linesOf(result.events, "step").filter(({ server }) => server === "n1")
+  const got = steps.map(({ at, event }) => `${format(at)} ${event}`)
+  const expected = model.steps.map(({ at, event }) => `${format(at)} ${event}`)
+  for (let i = 0; i < Math.max(got.length, expected.length); i++) {
+    if (got[i] === expected[i]) continue
+    const before = `n1's finished steps so far: ${got.slice(0, i).join(", ") || "none"}`
+    same(got[i] ?? "none", expected[i] ?? "none", `${scenario}\n${before}\nits next step`)
+  }
+  const arrivals = times(result, "n2", "RequestVoteResponse")
+  same(arrivals.map(format), model.arrivals.map(format), `${scenario}\nwhen n1's notes reach n2`)
+  same(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
+}
+
+group("9e", "The run", () => {
+  const rules = [27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37]
+
+  check("9e.56", rules, "each fault may begin and end before, during or after a save", () => {
+    compareWithModel([])
+    for (const kind of Object.values(kinds))
+      for (const [from = 0, to = 0] of choices(2)) compareWithModel([kind(from, to)])
+  })
+
+  check("9e.57", [...rules, 38], "each fault may begin or end during any other", () => {
+    for (const first of Object.values(kinds))
+      for (const second of Object.values(kinds))
+        for (const [a = 0, b = 0, c = 0, d = 0] of choices(4)) {
+          compareWithModel([first(a, d), second(b, c)])
+          compareWithModel([first(a, c), second(b, d)])
+        }
+  })
+
+  check("9e.58", [27, 33, 34], "a client that waits for its entry gets its reply after any fault but a crash", () => {
+    // The request reaches n1 at 55. Its entry is applied with the heartbeat at 100, and the reply takes 5 ms.
+    const setup = { servers: 1, heartbeat: 100, duration: 140, workload: { clients: 1 } }
+    for (const [name, kind] of Object.entries(kinds))
+      for (const to of [80, 120]) {
+        if (name === "partition") continue // a single server has none
+        const returned = name === "crash" ? null : name === "pause" ? Math.max(to, 100) + 5 : 105
+        expectRun(protocols.late, { ...setup, faults: [kind(70, to)] }, { returned: [returned] })
+      }
+  })
+})

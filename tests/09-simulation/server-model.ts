@@ -1,0 +1,102 @@
+import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
+import type { Protocol } from "./protocols.ts"
+import { note, reset, toy } from "./toys.ts"
+
+/** Rules 27 to 38 for one server of a tiny protocol, so that a check can work out what any combination of faults does. */
+
+export const talkers: Protocol = {
+  what:
+    "at every heartbeat, n2 sends a note to n1; " +
+    "at every heartbeat, n1 saves something, resets its election timer, and sends a note to n2",
+  node: toy(({ id }, { type }) => {
+    if (type !== "heartbeatTimeout") return undefined
+    return id === "n1" ? { save: true, effects: [reset], send: [note(id, "n2", 0)] } : { send: [note(id, "n1", 0)] }
+  }),
+}
+
+/** With these numbers, no two things happen to n1 at the same time. The rules leave their order open. */
+export const timing = { heartbeat: 100, election: 71.3, disk: 43.07, latency: 19.011, duration: 450 }
+
+type Timer = "heartbeatTimeout" | "electionTimeout"
+type Event = Timer | "RequestVoteResponse"
+
+export class ServerModel {
+  /** When each of n1's steps is finished. */
+  readonly steps: { readonly at: Millis; readonly event: Event }[] = []
+  /** When n1's notes reach n2. */
+  readonly arrivals: Millis[] = []
+  /** How often n1 goes down. */
+  crashes = 0
+  readonly #faults: readonly Fault[]
+  #now = 0
+  #queue: Event[] = []
+  #timers = new Map<Timer, Millis>()
+  /** When the disk has finished the step that is being saved. */
+  #savedAt: Millis | null = null
+
+  /** @param faults  faults of n1, in which every `extra` is a constant and every cut is a partition */
+  constructor(faults: readonly Fault[]) {
+    this.#faults = faults
+    const notes = [1, 2, 3, 4].flatMap((beat) => this.#arrival(beat * timing.heartbeat))
+    const moments = [...notes, ...faults.flatMap((fault) => [fault.at, fault.at + fault.for])]
+    for (let wasDown = true; this.#now <= timing.duration; this.#now = this.#nextOf(moments)) {
+      const isDown = this.#active("crash").length > 0
+      if (isDown && !wasDown) this.#goDown()
+      if (!isDown && wasDown) for (const timer of ["heartbeatTimeout", "electionTimeout"] as const) this.#start(timer)
+      wasDown = isDown
+      if (isDown) continue
+      if (notes.includes(this.#now)) this.#queue.push("RequestVoteResponse")
+      for (const [timer, due] of this.#timers) if (due === this.#now) this.#queue.push(timer)
+      if (this.#active("pause").length === 0) this.#work()
+    }
+  }
+
+  #nextOf(moments: readonly Millis[]): Millis {
+    return Math.min(...[...moments, ...this.#timers.values(), this.#savedAt ?? 0].filter((time) => time > this.#now))
+  }
+
+  #active(kind: Fault["kind"], time = this.#now): readonly Fault[] {
+    return this.#faults.filter((fault) => fault.kind === kind && fault.at <= time && time < fault.at + fault.for)
+  }
+
+  /** Returns the time at which a note arrives, unless it is cut off. */
+  #arrival(sent: Millis): readonly Millis[] {
+    const arrives = sent + timing.latency
+    const isCut = [sent, arrives].some((time) => this.#active("partition", time).length > 0)
+    return isCut || arrives > timing.duration ? [] : [arrives]
+  }
+
+  #goDown(): void {
+    this.crashes++
+    this.#queue = []
+    this.#timers.clear()
+    this.#savedAt = null
+  }
+
+  #start(timer: Timer): void {
+    const rate = this.#active("drift").reduce((product, fault) => product * ("rate" in fault ? fault.rate : 1), 1)
+    this.#timers.set(timer, this.#now + (timer === "heartbeatTimeout" ? timing.heartbeat : timing.election) / rate)
+    this.#queue = this.#queue.filter((event) => event !== timer)
+  }
+
+  #work(): void {
+    if (this.#savedAt !== null && this.#savedAt <= this.#now) {
+      this.#savedAt = null
+      this.steps.push({ at: this.#now, event: "heartbeatTimeout" })
+      this.arrivals.push(...this.#arrival(this.#now))
+      this.#start("electionTimeout")
+    }
+    while (this.#savedAt === null) {
+      const event = this.#queue.shift()
+      if (event === undefined) return
+      if (event !== "RequestVoteResponse") this.#start(event)
+      if (event === "heartbeatTimeout") this.#savedAt = this.#now + this.#timeToSave()
+      else this.steps.push({ at: this.#now, event })
+    }
+  }
+
+  #timeToSave(): Millis {
+    const extraOf = (fault: Fault): Millis => ("extra" in fault && "ms" in fault.extra ? fault.extra.ms : 0)
+    return this.#active("slowDisk").reduce((sum, fault) => sum + extraOf(fault), timing.disk)
+  }
+}
