@@ -1,10 +1,6 @@
-/**
- * The client's pauses and deadlines. A busy machine must not make a correct client fail, so "too soon" is measured in real
- * time, which such a machine only stretches, and "too late" in ticks of a timer, which it only skips.
- */
-import { setTimeout as wait } from "node:timers/promises"
-import { awaiting, check, countConnections, group, holds, hurryTimers, matches, same, type After } from "#suite"
-import type { Address, ClusterClientOptions } from "../../projects/10-the-system/contract.ts"
+/** The client's pauses and deadlines. They are measured in virtual time, so a busy machine changes nothing. */
+import { awaiting, check, countConnections, group, holds, hurryTimers, same } from "#suite"
+import type { Address, ClusterClient, ClusterClientOptions } from "../../projects/10-the-system/contract.ts"
 import { freePort } from "../../workshop/lib/ports.ts"
 import {
   client,
@@ -14,74 +10,56 @@ import {
   isOpen,
   mayRepeat,
   moved,
-  nameOf,
   noLeader,
   outcomeOf,
   startLeader,
   withEnoughPatience,
   withSessions,
 } from "./clients.ts"
-import { integer } from "./project.ts"
+import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
 import { ScriptedServer } from "./wire.ts"
-
-/** A time in milliseconds, measured in both ways. */
-interface Time {
-  readonly real: number
-  readonly ticked: number
-}
-
-class Stopwatch {
-  readonly #start = performance.now()
-  readonly #watchers: (() => void)[] = []
-  #ticked = 0
-
-  constructor(after: After) {
-    const timer = setInterval(() => {
-      this.#ticked += 5
-      for (const watcher of this.#watchers) watcher()
-    }, 5)
-    after(() => clearInterval(timer))
-  }
-
-  get now(): Time {
-    return { real: Math.round(performance.now() - this.#start), ticked: this.#ticked }
-  }
-
-  /** Returns a growing list of the times at which `count` increased. */
-  record(count: () => number): readonly Time[] {
-    const times: Time[] = []
-    this.#watchers.push(() => {
-      while (times.length < count()) times.push(this.now)
-    })
-    return times
-  }
-}
 
 const at = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })
 
-const gapsOf = (times: readonly Time[], way: keyof Time): readonly number[] =>
-  times.slice(1).map((time, i) => time[way] - (times[i]?.[way] ?? 0))
+/** A command that has run in virtual time. Times are in milliseconds from its start. */
+interface Timed {
+  /** `a result`, the name of an error, or `still waiting`. */
+  readonly outcome: string
+  readonly end: number
+  readonly attempts: readonly number[]
+}
+
+/** Runs `INCR key` for at most five seconds or a hundred attempts. @param count  returns the number of attempts so far */
+async function timed(time: VirtualTime, it: ClusterClient, key: string, count = (): number => 0): Promise<Timed> {
+  const [start, earlier] = [time.now, count()]
+  const attempts: number[] = []
+  let hasEnded = false
+  const outcome = outcomeOf(it.command("INCR", key))
+  const end = (): boolean => (hasEnded = true)
+  outcome.then(end, end)
+  const running = time.runUntil(() => {
+    while (attempts.length < count() - earlier) attempts.push(time.now - start)
+    return hasEnded || time.now - start >= 5_000 || attempts.length >= 100
+  })
+  await awaiting(`INCR ${key} to end`, running)
+  return { outcome: await Promise.race([outcome, Promise.resolve("still waiting")]), end: time.now - start, attempts }
+}
+
+const gapsOf = (times: readonly number[]): readonly number[] => times.slice(1).map((time, i) => time - (times[i] ?? 0))
 
 /** @param pauses  how many pauses there may be between two of these attempts */
-function requireGrowingPauses(attempts: readonly Time[], end: Time, scenario: string, pauses: number): void {
-  const real = gapsOf([...attempts, end], "real")
-  const got = `${attempts.length} attempts, with pauses of ${real.slice(0, 12).join(", ")}${real.length > 12 ? ", …" : ""} ms`
-  if (attempts.length === 0) return // the machine was too busy
-  const isGrowing = attempts.length <= 35 && (attempts.length < 4 || Math.max(...real) >= 75)
-  holds(isGrowing, scenario, "pauses that increase to about 200 ms", got)
-  holds(
-    Math.max(...gapsOf([...attempts, end], "ticked")) <= 450 * pauses,
-    scenario,
-    "no pause much longer than 200 ms",
-    got,
-  )
+function requireGrowingPauses({ attempts, end }: Timed, scenario: string, pauses: number): void {
+  const gaps = gapsOf([...attempts, end])
+  const got = `${attempts.length} attempts, with pauses of ${gaps.slice(0, 12).join(", ")}${gaps.length > 12 ? ", …" : ""} ms`
+  const longest = Math.max(...gaps)
+  holds(attempts.length <= 35 && longest >= 75, scenario, "pauses that increase to about 200 ms", got)
+  holds(longest <= 450 * pauses, scenario, "no pause much longer than 200 ms", got)
   if (pauses === 1) requireShortFirstPause(attempts, scenario)
 }
 
-function requireShortFirstPause(attempts: readonly Time[], scenario: string): void {
-  const first = gapsOf(attempts.slice(0, 4), "ticked")
-  const got = `pauses of at least ${first.join(", ")} ms`
-  holds(first.length === 0 || Math.min(...first) <= 75, scenario, "a first pause of about 10 ms", got)
+function requireShortFirstPause(attempts: readonly number[], scenario: string): void {
+  const first = gapsOf(attempts.slice(0, 4))
+  holds(Math.min(...first) <= 75, scenario, "a first pause of about 10 ms", `pauses of ${first.join(", ")} ms`)
 }
 
 group("10e", "The client", () => {
@@ -114,42 +92,36 @@ group("10e", "The client", () => {
       const stale = await startLeader(after, () => moved(gone))
       const startLost = () => ScriptedServer.start(after, () => noLeader)
       const lost = [await startLost(), await startLost(), await startLost()] as const
-      const opening = withSessions(() => noLeader)
-      const late = await ScriptedServer.start(after, (words) => (watch.now.real < 800 ? noLeader : opening(words)))
-      const watch = new Stopwatch(after)
-      const run = async (what: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
-        const scenario = `INCR n, with a \`patience\` of 1,200 ms; ${what}`
-        const attempts = count && watch.record(count)
-        const outcome = await outcomeOf(client(after, { ...options, patience }).command("INCR", "n"))
-        const end = watch.now
-        const isOnTime = outcome !== "a result" && end.real >= patience - 400 && end.ticked <= patience + 400
-        holds(isOnTime, scenario, "a rejection after about 1,200 ms", `${outcome} after ${end.real} ms`)
-        if (attempts) requireGrowingPauses(attempts, end, scenario, pauses)
-      }
-      const startsAgain = async (): Promise<void> => {
+      await inVirtualTime(after, async (time) => {
+        const run = async (what: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
+          const scenario = `INCR n, with a \`patience\` of 1,200 ms; ${what}`
+          const result = await timed(time, client(after, { ...options, patience }), "n", count)
+          const { outcome, end } = result
+          if (count && outcome === "still waiting") requireGrowingPauses(result, scenario, pauses)
+          const isOnTime = outcome !== "a result" && Math.abs(end - patience) <= 400
+          holds(isOnTime, scenario, "a rejection after about 1,200 ms", `${outcome} after ${end} ms`)
+          if (count) requireGrowingPauses(result, scenario, pauses)
+        }
+        for (const { name, server } of failing)
+          await run(`it always gets ${name}`, at(server), () => commands(server).length)
+        await run("no server is listening", { addresses: [dead] }, () => connections.count)
+        await run("it never gets a reply", at(silent))
+        await run("the server always redirects to itself", at(circle))
+        await run("the server always redirects to a dead one", at(stale), () => commands(stale).length, 2)
+        const plain = { ...at(...lost), once: false }
+        await run("once: false; three servers reply CLUSTERDOWN", plain, () => lost[0].asked.length, 3)
+
+        const [opening, opensAt] = [withSessions(() => noLeader), time.now + 700]
+        const late = await ScriptedServer.start(after, (words) => (time.now < opensAt ? noLeader : opening(words)))
+        await run("the session is opened after 700 ms; the command always gets CLUSTERDOWN", at(late))
+
         const refused = (times: number) => [...Array<string>(times).fill(noLeader), ":1\r\n"]
         const server = await startLeader(after, inTurn(...refused(5), ...refused(2)))
-        const it = client(after, { addresses: [server.address] })
-        const attempts = watch.record(() => commands(server).filter((line) => line.endsWith("b")).length)
-        for (const key of ["a", "b"]) await it.command("INCR", key)
+        const it = client(after, at(server))
+        await timed(time, it, "a")
+        const { attempts } = await timed(time, it, "b", () => commands(server).length)
         requireShortFirstPause(attempts, "INCR a gets CLUSTERDOWN five times, then 1; INCR b gets CLUSTERDOWN")
-      }
-      const all = Promise.all([
-        startsAgain(),
-        ...failing.map(({ name, server }) => run(`it always gets ${name}`, at(server), () => commands(server).length)),
-        run("no server is listening", { addresses: [dead] }, () => connections.count),
-        run("it never gets a reply", at(silent)),
-        run("the server always redirects to itself", at(circle)),
-        run("the server always redirects to a dead one", at(stale), () => commands(stale).length, 2),
-        run(
-          "once: false; three servers reply CLUSTERDOWN",
-          { ...at(...lost), once: false },
-          () => lost[0].asked.length,
-          3,
-        ),
-        run("the session is opened after 800 ms; the command always gets CLUSTERDOWN", at(late)),
-      ])
-      await awaiting("commands that keep failing to reject; `patience` is 1,200 ms", all)
+      })
     },
   )
 
@@ -158,72 +130,57 @@ group("10e", "The client", () => {
     [35, 36],
     "after a second without a reply, a session goes on at the next server",
     { timeFactor: 3 },
-    async ({ after }) => {
-      const watch = new Stopwatch(after)
-      /**
-       * Of three servers, the first to receive the chosen command never replies again.
-       * @param jump  if not 0, the very first attempt is redirected to the server that is this many places further on
-       * @param losses  how many attempts end without a result before that
-       */
-      const run = async (what: string, isChosen: (words: readonly string[]) => boolean, jump: number, losses = 0) => {
-        const earlier = failures.filter(({ mayBeDone }) => mayBeDone).slice(0, losses)
-        const leading = withSessions(() => ":1\r\n")
-        const sent: string[] = []
-        let silent: number | undefined
-        let attempts = 0
-        const start = (i: number) =>
-          ScriptedServer.start(after, (words) => {
-            const target = jump > 0 && ++attempts === 1 ? addresses[(i + jump) % 3] : undefined
-            if (target) return moved(target)
-            const failure = isChosen(words) && earlier.shift()
-            if (failure) return failure.answer
-            if (isChosen(words)) {
-              silent ??= i
-              sent.push(words.join(" "))
-            }
-            return silent === i ? "silence" : leading(words)
-          })
-        const addresses: readonly Address[] = (await Promise.all([0, 1, 2].map(start))).map(({ address }) => address)
-        const first = jump > 0 ? "the first server redirects to another of the three; " : ""
-        const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
-        const scenario = `INCR n; ${first}${lost}the server that receives ${what} never replies; any other would reply`
-        const begin = watch.now
-        const reply = client(after, { addresses }).command("INCR", "n")
-        matches(await awaiting(`the reply (${scenario})`, reply).catch(nameOf), integer(1), scenario)
-        const [real, ticked] = [watch.now.real - begin.real, watch.now.ticked - begin.ticked]
-        holds(real >= 800 && ticked <= 1_500, scenario, "a retry after about a second", `the result after ${real} ms`)
-        same(
-          sent,
-          sent.map(() => sent[0]),
-          `${scenario}\nthe attempts`,
-        )
-      }
-      const withoutSession = async (): Promise<void> => {
+    ({ after }) =>
+      inVirtualTime(after, async (time) => {
+        /**
+         * Of three servers, the first to receive the chosen command never replies again.
+         * @param jump  if not 0, the very first attempt is redirected to the server that is this many places further on
+         * @param losses  how many attempts end without a result before that
+         */
+        const run = async (what: string, isChosen: (words: readonly string[]) => boolean, jump: number, losses = 0) => {
+          const earlier = failures.filter(({ mayBeDone }) => mayBeDone).slice(0, losses)
+          const leading = withSessions(() => ":1\r\n")
+          const sent: string[] = []
+          let silent: number | undefined
+          let attempts = 0
+          const start = (i: number) =>
+            ScriptedServer.start(after, (words) => {
+              const target = jump > 0 && ++attempts === 1 ? addresses[(i + jump) % 3] : undefined
+              if (target) return moved(target)
+              const failure = isChosen(words) && earlier.shift()
+              if (failure) return failure.answer
+              if (isChosen(words)) {
+                silent ??= i
+                sent.push(words.join(" "))
+              }
+              return silent === i ? "silence" : leading(words)
+            })
+          const addresses: readonly Address[] = (await Promise.all([0, 1, 2].map(start))).map(({ address }) => address)
+          const first = jump > 0 ? "the first server redirects to another of the three; " : ""
+          const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
+          const scenario = `INCR n; ${first}${lost}the server that receives ${what} never replies; any other would reply`
+          const { outcome, end } = await timed(time, client(after, { addresses }), "n")
+          const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
+          holds(isOnTime, scenario, "a retry after about a second", `${outcome} after ${end} ms`)
+          same(
+            sent,
+            sent.map(() => sent[0]),
+            `${scenario}\nthe attempts`,
+          )
+        }
+        for (const jump of [0, 1, 2]) {
+          await run("the command", (words) => !isOpen(words), jump)
+          await run("SESSION OPEN", isOpen, jump)
+        }
+        await run("the command", (words) => !isOpen(words), 0, 2)
+
         const server = await ScriptedServer.start(after, () => "silence")
-        const it = client(after, { addresses: [server.address], once: false, patience: 1_100 })
-        const outcome = await outcomeOf(it.command("INCR", "n"))
-        const scenario = "once: false; INCR n gets no reply within a `patience` of 1,100 ms"
-        if (server.asked.length === 0) return // the machine was too busy
+        const { outcome, end } = await timed(time, client(after, { ...at(server), once: false, patience: 3_000 }), "n")
+        const scenario = "once: false; INCR n gets no reply within a `patience` of 3,000 ms"
         same(commands(server), ["INCR n"], `${scenario}: the commands sent`)
-        same(outcome, "OutcomeUnknown", scenario)
-      }
-      const runs = [0, 1, 2].flatMap((jump) => [
-        run("the command", (words) => !isOpen(words), jump),
-        run("SESSION OPEN", isOpen, jump),
-      ])
-      const keepsWaiting = async (): Promise<void> => {
-        const server = await ScriptedServer.start(after, () => "silence")
-        const it = client(after, { addresses: [server.address], once: false, patience: 60_000 })
-        const outcome = await Promise.race([outcomeOf(it.command("INCR", "n")), wait(1_100, "still waiting")])
-        same(outcome, "still waiting", "once: false; `patience` is a minute; INCR n has had no reply for 1,100 ms")
-      }
-      await Promise.all([
-        ...runs,
-        run("the command", (words) => !isOpen(words), 0, 2),
-        withoutSession(),
-        keepsWaiting(),
-      ])
-    },
+        const isOnTime = outcome === "OutcomeUnknown" && Math.abs(end - 3_000) <= 400
+        holds(isOnTime, scenario, "OutcomeUnknown after about 3,000 ms", `${outcome} after ${end} ms`)
+      }),
   )
 
   check(
