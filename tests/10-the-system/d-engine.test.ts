@@ -240,24 +240,6 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
   })
 
-  check("10d.31", [32], "a closed engine leaves no timer that keeps the process alive", async ({ after }) => {
-    const timers = (): number => process.getActiveResourcesInfo().filter((name) => name === "Timeout").length
-    const before = timers()
-    const watched = new WatchedEngine(after)
-    const ask = (kind: string): void => {
-      for (let i = 1; i <= 40; i++) watched.request(`${kind}${i}`)
-    }
-    for (const kind of ["answered", "slow"]) ask(kind)
-    await watched.settle()
-    ask("queued")
-    watched.close()
-    ask("late")
-    await watched.settle()
-    const scenario = "40 requests are answered, 40 wait for a reply, 40 are queued; close; 40 more arrive"
-    const left = timers() - before
-    holds(left < 20, scenario, "every ticket's `deadline` to be cleared", `${left} more timers than before`)
-  })
-
   check(
     "10d.32",
     [32, 43],

@@ -1,0 +1,114 @@
+/** A pause, `close` or a failing save begins while the engine is in the middle of something else (ADR 35). */
+import { setTimeout as wait } from "node:timers/promises"
+import { check, group, holds, same, type After } from "#suite"
+import { settle, WatchedEngine } from "./watched-engine.ts"
+
+/** Each of these creates an engine, and calls `interrupt` while it is in the middle of something. */
+type Situation = (after: After, interrupt: (watched: WatchedEngine) => void) => Promise<WatchedEngine> | WatchedEngine
+
+/** Calls `body` at the first event that begins with `trigger`. */
+function once(watched: WatchedEngine, trigger: string, body: () => void): void {
+  watched.onEvent = (event) => {
+    if (!event.startsWith(trigger)) return
+    watched.onEvent = () => undefined
+    watched.actions.push(event)
+    body()
+  }
+}
+
+const betweenOutputs: Situation = (after, interrupt) => {
+  const watched = new WatchedEngine(after)
+  watched.arrange = (outputs) => [...outputs, { type: "send", message: "last" }]
+  once(watched, "reply", () => interrupt(watched))
+  for (const name of ["a", "b", "slow-c"]) watched.request(name)
+  return watched
+}
+
+/** There are more requests than an engine may handle at a time (rule 44). */
+const betweenBatches: Situation = (after, interrupt) => {
+  const watched = new WatchedEngine(after)
+  once(watched, "reply", () => queueMicrotask(() => interrupt(watched)))
+  for (let i = 1; i <= 1_000; i++) watched.request(`r${i}`)
+  return watched
+}
+
+const whileBusy: Situation = async (after, interrupt) => {
+  const watched = new WatchedEngine(after, { canBeBusy: true })
+  watched.isBusy = true
+  watched.actions.push("isBusy returns true")
+  for (const name of ["a", "slow-b"]) watched.request(name)
+  await watched.settle()
+  interrupt(watched)
+  watched.isBusy = false
+  watched.put("m", "heartbeatTimeout")
+  return watched
+}
+
+const beforeGivingUp: Situation = async (after, interrupt) => {
+  const watched = new WatchedEngine(after, { patience: 1 })
+  watched.pause()
+  for (const name of ["slow-a", "slow-b"]) watched.request(name)
+  await wait(2) // timers fire in order, so the deadlines have passed
+  watched.actions.push("their `patience` runs out")
+  interrupt(watched)
+  return watched
+}
+
+/** Interrupts every situation, resumes the engines, and gives each another input. */
+async function interruptAll(after: After, interrupt: (watched: WatchedEngine) => void): Promise<WatchedEngine[]> {
+  const engines: WatchedEngine[] = []
+  for (const situation of [betweenOutputs, betweenBatches, whileBusy, beforeGivingUp])
+    engines.push(await situation(after, interrupt))
+  await settle(engines)
+  for (const watched of engines) {
+    watched.resume()
+    watched.put("next")
+  }
+  await settle(engines)
+  return engines
+}
+
+group("10d", "The server", { timeFactor: 4 }, () => {
+  check("10d.47", [26, 30, 31], "a pause loses nothing, whatever the engine was doing", async ({ after }) => {
+    const [first] = await interruptAll(after, (watched) => watched.pause())
+    const count = (start: string) => first?.executed.filter((event) => event.startsWith(start)).length
+    const scenario = `${first?.scenario}; the outputs of each batch begin with a save and end with a message`
+    same(count("send last"), count("save"), `${scenario}\nhow many of these messages were sent`)
+  })
+
+  check("10d.48", [26, 30, 31, 32], "close answers every client, whatever the engine was doing", async ({ after }) => {
+    await interruptAll(after, (watched) => watched.close())
+  })
+
+  check("10d.31", [30, 32], "a closed engine leaves no timer that keeps the process alive", async ({ after }) => {
+    const timers = (): number => process.getActiveResourcesInfo().filter((name) => name === "Timeout").length
+    for (const isPaused of [false, true]) {
+      const before = timers()
+      const watched = new WatchedEngine(after)
+      const ask = (kind: string): void => {
+        for (let i = 1; i <= 40; i++) watched.request(`${kind}${i}`)
+      }
+      for (const kind of ["answered", "slow"]) ask(kind)
+      await watched.settle()
+      if (isPaused) watched.pause()
+      ask("queued")
+      watched.close()
+      ask("late")
+      await watched.settle()
+      const scenario = `40 requests are answered, 40 wait for a reply${isPaused ? "; pause" : ""}; 40 are queued; close; 40 more arrive`
+      const left = timers() - before
+      holds(left < 20, scenario, "every ticket's `deadline` to be cleared", `${left} more timers than before`)
+    }
+  })
+
+  check(
+    "10d.49",
+    [26, 30, 31, 32, 43],
+    "a save that fails leaves no client waiting, whatever the engine was doing",
+    async ({ after }) => {
+      await interruptAll(after, (watched) => {
+        once(watched, "save", () => watched.breakWith(new Error("the disk is full"), "save throws"))
+      })
+    },
+  )
+})
