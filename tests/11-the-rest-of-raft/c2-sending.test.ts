@@ -1,7 +1,8 @@
 import { check, group, holds, same } from "#suite"
 import { maxPart } from "./machines.ts"
+import { overlaps } from "./overlaps.ts"
 import { project } from "./project.ts"
-import { walksInReplication } from "./replication-walk.ts"
+import { followReplication, walksInReplication } from "./replication-walk.ts"
 import { rowsWith, rowWith } from "./rows.ts"
 import { schedules } from "./schedule.ts"
 import { led } from "./starts.ts"
@@ -207,6 +208,16 @@ group("11c", "Catching up from a snapshot", () => {
     walksInReplication(["snapshots"], 50)
     walksInReplication(["snapshots", "membership"], 10)
   })
+
+  check(
+    "11c.61",
+    [10, 11, 12, 17],
+    "anything else may begin or end while a snapshot is sent",
+    { timeFactor: 3 },
+    () => {
+      overlaps("snapshot", followReplication)
+    },
+  )
 
   schedules(`
     11c.43 [12 13 17] random schedules in which parts of several leaders' snapshots are lost, duplicated or delayed

@@ -1,7 +1,8 @@
 import { check, group, same } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
 import { appendEntries, endOf, leader, logOf, servers } from "../raft/build.ts"
-import { walksInReplication } from "./replication-walk.ts"
+import { overlaps } from "./overlaps.ts"
+import { followReplication, walksInReplication } from "./replication-walk.ts"
 import { rowsWith } from "./rows.ts"
 import { schedules } from "./schedule.ts"
 import { led, startOf } from "./starts.ts"
@@ -135,6 +136,16 @@ group("11d", "Every kind of change", () => {
   check("11d.60", [21, 23, 24, 27], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
     walksInReplication(["membership"], 12, ["reads"])
   })
+
+  check(
+    "11d.61",
+    [18, 20, 21, 23, 24, 25, 27, 28],
+    "anything else may begin or end during a change",
+    { timeFactor: 3 },
+    () => {
+      for (const name of ["change", "removal"] as const) overlaps(name, followReplication)
+    },
+  )
 
   schedules(`
     11d.51 [18 19 20 21 23 25 27 28] random schedules with membership changes and snapshots

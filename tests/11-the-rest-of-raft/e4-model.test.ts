@@ -1,6 +1,7 @@
 import { check, group, same } from "#suite"
 import type { Chapter } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "./reads-model.ts"
+import { overlaps } from "./overlaps.ts"
 import { rowWith } from "./rows.ts"
 import { led } from "./starts.ts"
 import { walks, type Bystander } from "./walk.ts"
@@ -57,5 +58,12 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
 
   check("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
     compareWithModel(["reads"], null, 10, ["snapshots"])
+  })
+
+  check("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {
+    overlaps("round", (walk) => {
+      const model = new ReadsModel(walk, null)
+      return () => model.requireRound()
+    })
   })
 })

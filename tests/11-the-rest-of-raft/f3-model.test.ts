@@ -1,6 +1,7 @@
 import { check, group } from "#suite"
 import type { Chapter } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { moveInElections, PreVoteModel, TransferModel } from "./elections-model.ts"
+import { overlaps } from "./overlaps.ts"
 import { rowWith } from "./rows.ts"
 import { walks, type Bystander } from "./walk.ts"
 
@@ -32,5 +33,14 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
     compareWithModel(["prevote", "transfer", "flow"], 13, ["snapshots", "reads"])
     const row = "leads 3 | read then 2x beat then electionTimeout | leader | electionTimeout | follower"
     rowWith(["prevote", "reads"])(row)
+  })
+
+  check("11f.70", [36, 37, 38, 39, 40, 41], "anything else may begin or end between two election timeouts", () => {
+    overlaps("checkQuorum", (walk) => void walk.models.push(new PreVoteModel(walk)))
+  })
+
+  check("11f.71", [42, 43, 44, 46], "anything else may begin or end during a transfer", () => {
+    for (const name of ["transfer", "slowTransfer"] as const)
+      overlaps(name, (walk) => void walk.models.push(new TransferModel(walk)))
   })
 })

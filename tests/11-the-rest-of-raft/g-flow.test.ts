@@ -5,8 +5,9 @@ import { accepted, endOf, logOf, sentOf } from "../raft/build.ts"
 import { sizeOf } from "./claims.ts"
 import { FullCluster } from "./full-cluster.ts"
 import { commandOf, handleText } from "./notation.ts"
+import { overlaps } from "./overlaps.ts"
 import { project, stepWith } from "./project.ts"
-import { walksInReplication } from "./replication-walk.ts"
+import { followReplication, walksInReplication } from "./replication-walk.ts"
 import { rowsWith, rowWith } from "./rows.ts"
 import { schedules } from "./schedule.ts"
 import { led, savedAs, startOf } from "./starts.ts"
@@ -212,6 +213,10 @@ group("11g", "Bounds", () => {
     walksInReplication(["flow"], 12)
     walksInReplication(["flow", "snapshots"], 8)
     walksInReplication(["flow", "membership", "transfer"], 8)
+  })
+
+  check("11g.34", [47, 48, 49], "anything else may begin or end while entries are in flight", { timeFactor: 3 }, () => {
+    overlaps("pipeline", followReplication)
   })
 
   check("11g.26", [64], "a message fits in a frame, whichever event makes the leader send it", () => {

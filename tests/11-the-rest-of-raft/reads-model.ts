@@ -39,7 +39,7 @@ export class ReadsModel {
     walk.models.push(this)
   }
 
-  /** Makes a random move. If a read then needs a round, a heartbeat follows, with which the round must start at the latest. */
+  /** Makes a random move. */
   move(random: Random): void {
     const walk = this.#walk
     const { role, currentTerm: term, nextIndex, log } = walk.node
@@ -66,6 +66,12 @@ export class ReadsModel {
       [1, give(confirm(term - 1))],
       [walk.hasLed ? 0 : 3, give(confirm(term))],
     ])
+    this.requireRound()
+  }
+
+  /** If a read needs a round, delivers a heartbeat, with which the round must start at the latest. */
+  requireRound(): void {
+    const walk = this.#walk
     if (!this.#needsRound()) return
     walk.handle({ type: "heartbeatTimeout" })
     const why = "a read has no lease, and every round so far has had its majority (rules 31, 32 and 35)"

@@ -20,11 +20,17 @@ export function walksInReplication(
     count,
     begin: (walk) => {
       const others = new Others(walk, chapters)
-      walk.models.push(others, ...stepRules(chapters).map((observe) => ({ observe })))
-      if (chapters.includes("flow")) walk.models.push(new FlowModel(walk))
+      walk.models.push(others)
+      followReplication(walk, chapters)
       return (random) => others.move(random)
     },
   })
+}
+
+/** Adds the models of chapters 2, 3, 4 and 7, if they are included. */
+export function followReplication(walk: Walk, chapters: readonly Chapter[]): undefined {
+  walk.models.push(...stepRules(chapters).map((observe) => ({ observe })))
+  if (chapters.includes("flow")) walk.models.push(new FlowModel(walk))
 }
 
 const longData = "0123456789 ".repeat(0.25 * maxPart)
