@@ -156,7 +156,7 @@ export class Crashes<S extends Vote> {
     for (let boot = 0; boot < 12; boot++) {
       const disk = this.disk(files)
       disk.crashAt = random.below(12)
-      until(disk, () => {
+      const when = until(disk, () => {
         const opened = this.#reopen(disk, allowed, scenario)
         for (let saves = 0, before = opened.saved; saves < 6; saves++) {
           const after = next(random, before)
@@ -168,7 +168,7 @@ export class Crashes<S extends Vote> {
       })
       const outcome = disk.outcome(random)
       files = outcome.files
-      scenario = `${scenario}\nthe power fails before change ${disk.changes + 1}: ${outcome.what}`
+      scenario = `${scenario}\nthe power fails ${when}: ${outcome.what}`
     }
   }
 
@@ -279,11 +279,11 @@ export class Crashes<S extends Vote> {
     for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
       const disk = this.disk(files)
       disk.crashAt = crashAt
-      until(disk, () => {
+      const before = until(disk, () => {
         body(disk)
       })
       isDone = !disk.isDown
-      yield { disk, before: `before change ${crashAt + 1}` }
+      yield { disk, before }
     }
   }
 

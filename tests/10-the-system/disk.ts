@@ -142,7 +142,7 @@ export class Disk {
     for (const [at, names] of this.#names.entries()) {
       const lost = this.#names.length - 1 - at
       for (const outcome of combinations([...names], this.#hazards))
-        yield { ...outcome, what: [...formatLostNames(lost), ...outcome.what].join(", ") || "nothing is lost" }
+        yield { ...outcome, what: [...formatLostNames(lost), ...outcome.what].join(", ") || "all writes survive" }
     }
   }
 

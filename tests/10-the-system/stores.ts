@@ -31,13 +31,14 @@ export interface Store<S> {
   readonly hazards: Hazards
 }
 
-/** Runs `body` until it ends or the disk loses power. */
-export function until(disk: Disk, body: () => void): void {
+/** Runs `body` until it ends or the disk loses power. @returns when it stopped, for messages */
+export function until(disk: Disk, body: () => void): string {
   try {
     body()
   } catch (failure) {
     if (!disk.isDown) throw failure
   }
+  return disk.isDown ? `before change ${disk.changes + 1} to the folder` : "after the last change to the folder"
 }
 
 /** Returns undefined if `body` throws, which it may do only after the disk has failed. */

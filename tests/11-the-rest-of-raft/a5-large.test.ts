@@ -28,14 +28,18 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         const storage = openOn(disk)
         const [before, after] = [storage.saved, withSnapshot(storage.saved, base, data)]
         disk.crashAt = disk.changes + crashAt
-        until(disk, () => {
+        const when = until(disk, () => {
           storage.save(before, after)
           isDone = true
         })
-        const scenario = `a snapshot of ${data.length} characters is saved; the power fails before change ${crashAt + 1}`
+        const scenario = `a snapshot of ${data.length} characters is saved; the power fails ${when}`
         crashes.checkRestored(crashes.restoredFrom(disk.durable), isDone ? [after] : [before, after], scenario)
         if (!isDone)
-          crashes.checkRestored(crashes.restoredFrom(disk.namesOnly), [before, after], `${scenario}; no name is lost`)
+          crashes.checkRestored(
+            crashes.restoredFrom(disk.namesOnly),
+            [before, after],
+            `${scenario}; new names survive, unsynced data does not`,
+          )
       }
       // Lengths at which a snapshot may exactly fill its last part, or just spill into another.
       for (const length of [6 * mebibyte, mebibyte + 1]) {
@@ -82,11 +86,11 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       const before = storage.saved
       const after = { ...before, currentTerm: 1, log: { ...before.log, entries } }
       disk.crashAt = disk.changes + crashAt
-      until(disk, () => {
+      const when = until(disk, () => {
         storage.save(before, after)
         isDone = true
       })
-      const scenario = `1,100 entries, some very long, are saved; the process is killed before change ${crashAt + 1}`
+      const scenario = `1,100 entries, some very long, are saved; the process is killed ${when}`
       crashes.checkRestored(crashes.restoredFrom(disk.files), isDone ? [after] : [before, after], scenario)
     }
   })
