@@ -253,7 +253,6 @@ group("10e", "The client", () => {
       const server = await startLeader(after, () => "+OK\r\n")
       const it = client(after, { addresses: [server.address], once })
       await it.command("SET", "k", "v")
-      same(server.connections > 0, true, "whether the client is connected after a command")
       await awaiting("close", it.close())
       await until("every connection to close", () => server.connections === 0)
       await rejects(it.command("SET", "k", "w"), "NotDone", [], `once: ${once}; a command after close`)

@@ -268,3 +268,11 @@ export async function tryAll(after: After, all: readonly (readonly Action[])[]):
     await settle(runs.map(({ watched }) => watched))
   }
 }
+
+/** Whether the engine passes dozens of waiting requests to `handleAll` in one call. The rules also allow one by one. */
+export async function passesInputsTogether(after: After): Promise<boolean> {
+  const watched = new WatchedEngine(after)
+  for (let i = 1; i <= 40; i++) watched.request(`r${i}`)
+  await watched.settle()
+  return watched.engine.node.calls === 1
+}
