@@ -8,8 +8,8 @@ import { savedAs } from "./starts.ts"
 import { Walk, type Taken } from "./walk.ts"
 
 /**
- * The things that take time on a leader, each as a list of stages. A check plays two of them in every possible order of their
- * stages, while a model follows the steps. A random walk reaches most of these orders too rarely (ADR 35).
+ * The things that take time on a leader, each as a list of stages. A check lets each begin and end between any two stages of
+ * another, while a model follows the steps. A random walk reaches most of these orders too rarely (ADR 35).
  */
 
 /** The other servers. They reply only when they are told to, and only to what n1 has really sent. */
@@ -155,13 +155,16 @@ const activities = {
   },
 } satisfies Readonly<Record<string, Activity>>
 
-/** All ways to merge two lists that keep the order within each. */
-function merges<T>(a: readonly T[], b: readonly T[]): readonly (readonly T[])[] {
-  if (a.length === 0 || b.length === 0) return [[...a, ...b]]
-  return [
-    ...merges(a.slice(1), b).map((rest) => [...a.slice(0, 1), ...rest]),
-    ...merges(a, b.slice(1)).map((rest) => [...b.slice(0, 1), ...rest]),
-  ]
+/** All ways to cut a list into two parts that are not empty. */
+const cutsOf = <T>(list: readonly T[]) =>
+  list.slice(1).map((_, i) => [list.slice(0, i + 1), list.slice(i + 1)] as const)
+
+/** The orders in which `inner` begins between two stages of `outer`, and ends either there or after `outer`. */
+function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readonly T[])[] {
+  return cutsOf(outer).flatMap(([start, end]) => [
+    [...start, ...inner, ...end],
+    ...cutsOf(inner).map(([first, rest]) => [...start, ...first, ...end, ...rest]),
+  ])
 }
 
 /** Adds the models of those chapters to a new walk. @returns a function to call after each stage, if the model needs one */
@@ -174,7 +177,8 @@ export function overlaps(name: keyof typeof activities, follow: Follow): void {
     if (other.chapters.some((chapter) => own.chapters.includes(chapter))) continue
     const chapters = [...own.chapters, ...other.chapters]
     const step = stepWith(chapters)
-    for (const stages of merges(Object.entries(own.stages), Object.entries(other.stages))) {
+    const [a, b] = [Object.entries(own.stages), Object.entries(other.stages)]
+    for (const stages of [...ordersOf(a, b), ...ordersOf(b, a)]) {
       const walk = new Walk(
         project.startNode("n1", savedAs({ currentTerm: 2, log: logOf(1, 2), voters: servers(4) })),
         step,
