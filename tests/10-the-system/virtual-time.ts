@@ -20,6 +20,7 @@ interface Held {
 }
 
 export async function inVirtualTime(after: After, body: (time: VirtualTime) => Promise<void>): Promise<void> {
+  await turn() // the timer that limits the check starts after its first `await`, and must stay in real time
   const time = new VirtualTime()
   after(() => time.end()) // in case the check is interrupted
   await body(time).finally(() => time.end())
