@@ -14,7 +14,9 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
   const from = `from ${random.pick([...peersOf(walk.node), ...Object.keys(walk.node.nextIndex), "n5"])}`
   const anyTerm = term + random.pick([-1, 0, 0, 0, 0, 0, 1, 2])
   const leadersTerm = anyTerm === term && walk.hasLed ? term - 1 : anyTerm
-  const lastLog = `lastLog ${endOf(log) + random.below(3) - 1}/${lastTermOf(walk.node) + random.pick([-1, 0, 0, 1])}`
+  const [lastIndex, lastTerm] = [endOf(log) + random.below(3) - 1, lastTermOf(walk.node) + random.pick([-1, 0, 0, 1])]
+  // A candidate has no entry from the term that it asks about.
+  const lastLog = (asked: number): string => `lastLog ${lastIndex}/${Math.max(0, Math.min(lastTerm, asked - 1))}`
   const fromLeader = [walk.heartbeatIn(leadersTerm), `Confirm, term ${leadersTerm}`]
   const reply = random.pick([
     "success all",
@@ -28,9 +30,9 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
     [5 + 5 * follows, () => walk.timeOut()],
     [4, give("minimumElectionTimeout")],
     [5 * follows + 10 * transfers * follows, () => walk.elect()],
-    [3 + 5 * follows, give(`PreVote, ${from}, term ${anyTerm}, ${lastLog}`)],
-    [2 + follows, give(`RequestVote, ${from}, term ${anyTerm}, ${lastLog}`)],
-    [1, give(`RequestVote, ${from}, term ${anyTerm}, ${lastLog}, leadershipTransfer`)],
+    [3 + 5 * follows, give(`PreVote, ${from}, term ${anyTerm}, ${lastLog(anyTerm + 1)}`)],
+    [2 + follows, give(`RequestVote, ${from}, term ${anyTerm}, ${lastLog(anyTerm)}`)],
+    [1, give(`RequestVote, ${from}, term ${anyTerm}, ${lastLog(anyTerm)}, leadershipTransfer`)],
     [1 + 14 * follows, give(`PreVoteResponse, ${from}`)],
     [1 + follows, give(`PreVoteResponse false, ${from}, term ${anyTerm}, proposedTerm ${term + 1}`)],
     [1, give(`PreVoteResponse, ${from}, term ${term - 1}`)],

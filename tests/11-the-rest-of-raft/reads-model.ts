@@ -61,7 +61,7 @@ export class ReadsModel {
       [2, () => walk.timeOut()],
       [15 * follows, () => walk.elect()],
       [0.4, give(walk.heartbeatIn(term + 1))],
-      [0.4, give(`RequestVote, term ${term + 1}, lastLog 1/${term + 1}, leadershipTransfer`)],
+      [0.4, give(`RequestVote, term ${term + 1}, lastLog 1/${term}, leadershipTransfer`)],
       [0.4, give(confirm(term + 1))],
       [1, give(confirm(term - 1))],
       [walk.hasLed ? 0 : 3, give(confirm(term))],
