@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises"
-import { check, group, holds, matches, same, turns } from "#suite"
+import { check, group, holds, isEqual, matches, same, turns } from "#suite"
 import { plain } from "./project.ts"
 import { act, sequences, settle, tryAll, types, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
 
@@ -279,12 +279,10 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         )
         const later = executed.slice(done - 1).filter((event) => !event.startsWith("reply"))
         same(later, [], `${scenario}\nwhat the engine did after the error`)
-        const nodes = [shown, engine.node, engine.replica.node]
-        same(
-          nodes,
-          [saved, saved, saved],
-          `${scenario}\n\`node\` during the call; \`node\` and \`replica.node\` afterwards`,
-        )
+        const isLastSaved = [shown, engine.node, engine.replica.node].map((node) => isEqual(node, saved))
+        const when = ["`node` during that call", "`node` afterwards", "`replica.node` afterwards"]
+        const unsaved = when.filter((_, i) => !isLastSaved[i]).join(", ")
+        holds(unsaved === "", scenario, "the last state that was saved (rule 43)", `another state in ${unsaved}`)
       }
     },
   )

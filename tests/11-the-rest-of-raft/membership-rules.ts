@@ -99,10 +99,16 @@ function checkAppended(step: FullStepped, was: Found, change: Waiting | undefine
     const what = `${after.id} appends ${format(command)}`
     const { voters, oldVoters } = last.configuration
     if (oldVoters.length > 0) {
-      if (last.index > after.commitIndex || format(command) !== format({ voters, oldVoters: [] }))
+      if (last.index > after.commitIndex)
+        broken(`Nothing follows the joint configuration until entry ${last.index} is committed (rule 23)`, what)
+      if (format(command) !== format({ voters, oldVoters: [] }))
         broken(`When entry ${last.index} is committed, voters ${list(voters)} alone follow (rule 23)`, what)
     } else {
-      if (!waiting) return broken("Only a change that is waiting is appended (rule 21)", what)
+      if (!waiting)
+        return broken(
+          "Only a change that was allowed to start, and is still waiting, is appended (rules 20 and 21)",
+          what,
+        )
       const joint = format({ voters: waiting.voters, oldVoters: voters })
       if (format(command) !== joint) broken(`The joint configuration is ${joint} (rule 21)`, what)
       const late = lagging(after, waiting, voters)

@@ -68,10 +68,7 @@ function checkReceiver(step: FullStepped, part: InstallSnapshot, was: Known["col
   if (isOld || isCommitted || !reply.installed) {
     const isRestored = effects.some(({ type }) => type === "restore")
     if (isRestored || after.commitIndex !== before.commitIndex || !isEqual(after.log, before.log))
-      broken(
-        "Only the last part of a new snapshot changes the log or the machine (rules 13, 15 and 16)",
-        "this part does",
-      )
+      broken(whyUnchanged(isOld, isCommitted), "it changes the log, `commitIndex` or the machine")
   }
   if (isOld || isCommitted) {
     same(reply.installed, !isOld, "whether the reply says `installed` (rules 15 and 16)")
@@ -199,4 +196,10 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
   else if (isDue) expect([position], "every heartbeat resends the part in progress (rule 17)")
   else expect([], "this is neither a heartbeat nor a reply that changes its position (rule 17)")
   return offsets.at(-1) ?? position
+}
+
+function whyUnchanged(isOld: boolean, isCommitted: boolean): string {
+  if (isOld) return "A part from an older term changes nothing (rule 16)"
+  if (isCommitted) return "A snapshot of entries that the server has already committed changes nothing (rule 15)"
+  return "Only the last part changes the log or the machine (rule 13)"
 }

@@ -12,8 +12,8 @@ const doesNotLoad = "Your files do not load, so no hint can help yet. Fix the er
 
 export function hint(stageText: string | undefined): string {
   const stage = namedStage(stageText)
-  const { next, checks = [] } = savedResult(stage) ?? {}
-  const failing = next?.doesNotLoad ? "load" : checks.find(({ id }) => id === next?.id)
+  const next = savedResult(stage)?.next
+  const failing = next?.doesNotLoad ? "load" : next
   return `${dim(titleOf(stage))}\n\n${nextHint(stage, failing, `npx workshop hint ${stage.n}`)}`
 }
 
@@ -25,7 +25,7 @@ export function hint(stageText: string | undefined): string {
 export function nextHint(stage: Stage, failing: Failing | "load" | undefined, again: string): string {
   if (failing === "load") return wrap(doesNotLoad, 0)
   const spec = readSpec(stage)
-  const fitting = failing ? hintsFor(spec, failing) : spec.hints
+  const fitting = failing ? hintsFor(spec, failing.rules) : spec.hints
   const seen = hintsSeen(stage)
   const shownAt = (hint: Hint): number => seen.indexOf(spec.hints.indexOf(hint) + 1)
   const [hint, ...others] = fitting.toSorted((a, b) => shownAt(a) - shownAt(b))

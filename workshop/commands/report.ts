@@ -1,13 +1,5 @@
 import { passedOf, formatProgress } from "../lib/core.ts"
-import {
-  doesNotLoad,
-  passes,
-  nextToFix,
-  splitOutcome,
-  type CheckOutcome,
-  type Outcome,
-  isWrong,
-} from "../run/outcome.ts"
+import { doesNotLoad, splitOutcome, type CheckOutcome, type Next, type Outcome, isWrong } from "../run/outcome.ts"
 import { bold, count, cyan, dim, green, wrap, yellow } from "../lib/text/style.ts"
 import { importedStages, languageOf, placeOf } from "../lib/files.ts"
 import { isDone, isStarted, stageAfter } from "../run/progress.ts"
@@ -47,15 +39,18 @@ function describeSkippedGroups(groups: readonly string[] | undefined): string {
 }
 
 /** What to do after a run, the most important line first. Empty if the code is not the student's own. */
-export function formatNextStep({ outcome, session, part, printed }: RunRecord, mode: "once" | "watch"): string {
+export function formatNextStep({ outcome, session, part, printed, next }: RunRecord, mode: "once" | "watch"): string {
   const { stage, subject, on } = session
   if (subject.name !== "projects") return ""
   const n = String(stage.n)
   const command = (words: string): string =>
     cyan(`npx workshop test ${words}${on === "reference" ? " --on reference" : ""}`)
-  const first = nextToFix(outcome)
-  if (part.only.length === 0 && (!first || passes(outcome))) return wrap(formatCompletion(stage, first), 0)
-  if (!first) return `Next: run all checks, with ${command(mode === "watch" ? `${n} --watch` : n)}`
+  if (next.kind !== "fix") {
+    if (part.only.length === 0)
+      return wrap(formatCompletion(stage, next.kind === "optional" ? next.check : undefined), 0)
+    return `${describeRest(next)}Next: run all checks, with ${command(mode === "watch" ? `${n} --watch` : n)}`
+  }
+  const first = next.check
   if (doesNotLoad(outcome)) return `Next: fix that, then ${mode === "watch" ? "save" : `run ${command(n)} again`}`
   const [, earlier = n] = /not written yet: see .*?project (\d+)/.exec(first.failure?.summary ?? "") ?? []
   if (earlier !== n) {
@@ -75,6 +70,18 @@ export function formatNextStep({ outcome, session, part, printed }: RunRecord, m
   ] as const
   const lines = offers.filter(([applies]) => applies).map(([, why, what]) => `      ${why.padEnd(17)} ${what}`)
   return [`Next: make ${bold(first.id)} pass, in ${placeOf(stage)}/`, ...lines].join("\n")
+}
+
+/** After a run of some groups: why the checks that fail can wait. */
+function describeRest(next: Exclude<Next, { readonly kind: "fix" }>): string {
+  switch (next.kind) {
+    case "nothing":
+      return ""
+    case "optional":
+      return `${green("Those of the core pass.")} The others are optional.\n`
+    case "later":
+      return `${wrap(`${next.check.id} needs a later step of the spec. Check ${next.first.id} comes before that.`, 0)}\n`
+  }
 }
 
 /** Messages for projects that end with something students can demonstrate. */

@@ -6,7 +6,7 @@ import { block, fit, gap, linesOf } from "../lib/text/fit.ts"
 import { handleKeys } from "../lib/text/keys.ts"
 import { Screen } from "../lib/text/screen.ts"
 import { columns, dim } from "../lib/text/style.ts"
-import { doesNotLoad, passes } from "../run/outcome.ts"
+import { brokenRules, doesNotLoad, passes } from "../run/outcome.ts"
 import type { Part, Session } from "../run/test-session.ts"
 import { nextHint } from "./hint.ts"
 import { formatHeading, formatNextStep } from "./report.ts"
@@ -83,9 +83,11 @@ class Watcher {
 
   #hint(): string {
     const record = this.#record
-    const failing = doesNotLoad(record.outcome) ? "load" : firstFailure(record)
+    const { stage } = record.session
+    const first = firstFailure(record)
+    const failing = doesNotLoad(record.outcome) ? "load" : first && { id: first.id, rules: brokenRules(stage, first) }
     if (!failing && !record.isOver) return "No check has failed so far. The others are still running."
-    return nextHint(record.session.stage, failing, "press h")
+    return nextHint(stage, failing, "press h")
   }
 
   /** Starts a run. One that is still going is dropped, since it is about older files. */

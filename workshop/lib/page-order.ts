@@ -2,39 +2,63 @@
 import { groupOf } from "./core.ts"
 import type { Hint, Spec } from "./spec.ts"
 
-interface Cites {
+export interface Cites {
   readonly id: string
   readonly rules: readonly number[]
+  /** More than 1 for a long check: many random events, or real servers. */
+  readonly timeFactor: number
 }
 
-/** The step of the spec after which a check can pass: that of its last rule, but none before its group begins. */
-export function stepOf({ rules }: Pick<Spec, "rules">, check: Cites): number {
+type Rules = Pick<Spec, "rules">
+
+/**
+ * The step of the spec after which a check can pass: that of its last rule, but none before its group begins. What a long check meets
+ * depends on the learner's design, so it waits until its group ends.
+ */
+export function stepOf({ rules }: Rules, check: Cites): number {
   const cited = rules.filter(({ number }) => check.rules.includes(number))
-  return Math.max(stepOfGroup({ rules }, groupOf(check)), ...cited.map(({ step }) => step))
+  const steps = stepsOfGroup({ rules }, groupOf(check))
+  return Math.max(steps.at(check.timeFactor > 1 ? -1 : 0) ?? 0, ...cited.map(({ step }) => step))
 }
 
 /** A group that has no rules of its own, such as one of corner cases, follows the groups with earlier letters. */
-function stepOfGroup({ rules }: Pick<Spec, "rules">, group: string): number {
-  const first = rules.find((rule) => rule.group === group)
-  return first?.step ?? rules.findLast((rule) => rule.group < group && !rule.isFurther)?.step ?? 0
+function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
+  const own = rules.filter((rule) => rule.group === group)
+  const core = own.filter(({ isFurther }) => !isFurther)
+  const before = rules.filter((rule) => rule.group < group && !rule.isFurther).slice(-1)
+  return ([core, own].find(({ length }) => length > 0) ?? before).map(({ step }) => step)
 }
 
 /**
- * Sorts checks by step. Within a step, its own group comes first, and then the checks that had to wait for it.
+ * Sorts checks by step. Within a step, its own group comes first, and then the checks that had to wait for it. In both, the short
+ * checks come before the long ones, whose failures are harder to read.
  * @param checks  sorted by id
  */
-export function inPageOrder<C extends Cites>(spec: Pick<Spec, "rules">, checks: readonly C[]): readonly C[] {
+export function inPageOrder<C extends Cites>(spec: Rules, checks: readonly C[]): readonly C[] {
   const placed = checks.map((check) => {
     const step = stepOf(spec, check)
-    const isOwn = spec.rules.some((rule) => rule.step === step && rule.group === groupOf(check))
-    return { check, place: 2 * step + (isOwn ? 0 : 1) }
+    const hasWaited = !spec.rules.some((rule) => rule.step === step && rule.group === groupOf(check))
+    return { check, step, hasWaited: Number(hasWaited), isLong: Number(check.timeFactor > 1) }
   })
-  return placed.toSorted((a, b) => a.place - b.place).map(({ check }) => check)
+  return placed
+    .toSorted((a, b) => a.step - b.step || a.hasWaited - b.hasWaited || a.isLong - b.isLong)
+    .map(({ check }) => check)
 }
 
-/** The hints for a check's rules. Those for its last step come first, since the rules of earlier steps have passed their own checks. */
-export function hintsFor({ rules, hints }: Pick<Spec, "rules" | "hints">, check: Cites): readonly Hint[] {
-  const cited = rules.filter(({ number }) => check.rules.includes(number))
+/** If a check needs a later step than the one in which its group begins, returns the first of `others` that comes before that step. */
+export function waitsFor<C extends Cites>(spec: Rules, check: Cites, others: readonly C[]): C | undefined {
+  const step = stepOf(spec, check)
+  if (step === stepsOfGroup(spec, groupOf(check))[0]) return undefined
+  return inPageOrder(spec, others).find((other) => stepOf(spec, other) < step)
+}
+
+/**
+ * The hints for some rules. Those for the last step come first, since the rules of earlier steps have passed their own checks. For the
+ * same reason, the core's rules do not count beside an optional one.
+ */
+export function hintsFor({ rules, hints }: Pick<Spec, "rules" | "hints">, numbers: readonly number[]): readonly Hint[] {
+  const named = rules.filter(({ number }) => numbers.includes(number))
+  const cited = named.filter(({ isFurther }) => isFurther === named.some((rule) => rule.isFurther))
   const lastStep = (hint: Hint): number =>
     Math.max(-1, ...cited.filter(({ number }) => hint.rules.includes(number)).map(({ step }) => step))
   return hints.filter((hint) => lastStep(hint) >= 0).toSorted((a, b) => lastStep(b) - lastStep(a))

@@ -1,6 +1,6 @@
 import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../lib/core.ts"
-import { inPageOrder } from "../lib/page-order.ts"
-import { readSpec } from "../lib/spec.ts"
+import { inPageOrder, waitsFor } from "../lib/page-order.ts"
+import { readSpec, rulesIn } from "../lib/spec.ts"
 import type { Stage } from "../lib/stages.ts"
 import type { CheckInfo, Failure } from "../suite/protocol.ts"
 
@@ -51,15 +51,45 @@ function isDue({ stage, subject }: Outcome, { rules }: CheckOutcome): boolean {
 export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   const { core, further } = splitOutcome(outcome)
   const spec = readSpec(outcome.stage)
-  const failed = (checks: readonly CheckOutcome[]) =>
-    inPageOrder(
-      spec,
-      checks.filter(({ failure }) => failure),
+  const failed = (checks: readonly CheckOutcome[]): readonly CheckOutcome[] => {
+    const placed = checks.flatMap((check) =>
+      check.failure ? [{ ...check, check, rules: [...check.rules, ...brokenRules(outcome.stage, check)] }] : [],
     )
+    return inPageOrder(spec, placed).map(({ check }) => check)
+  }
   const [first] = failed(core)
   if (first) return first
   const begun = new Set(failuresOf(outcome).map(groupOf))
   return failed(further).find((check) => begun.has(groupOf(check)) && isDue(outcome, check)) ?? failed(further)[0]
+}
+
+/** The rules that a failure is about. A check that compares every step with all the rules ends its message with those that were broken. */
+export function brokenRules(stage: Stage, { rules, failure }: CheckOutcome): readonly number[] {
+  const named = new RegExp(`\\((?:project ${stage.n}, )?(rules? \\d[^()]*)\\)$`)
+  const found = [failure?.expected, failure?.scenario].flatMap((text) => named.exec(text ?? "")?.[1] ?? [])
+  return found[0] === undefined ? rules : rulesIn(found[0])
+}
+
+/** What a learner is told to do after a run. */
+export type Next =
+  | { readonly kind: "fix"; readonly check: CheckOutcome }
+  /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */
+  | { readonly kind: "later"; readonly check: CheckOutcome; readonly first: CheckInfo }
+  /** Only optional checks fail, which nothing has been written for. */
+  | { readonly kind: "optional"; readonly check: CheckOutcome }
+  | { readonly kind: "nothing" }
+
+/**
+ * @param only  the checks and groups that were asked for; empty for all
+ * @param open  the core's checks that have not passed and were not in this run
+ */
+export function whatIsNext(outcome: Outcome, only: readonly string[], open: readonly CheckInfo[]): Next {
+  const check = nextToFix(outcome)
+  if (!check) return { kind: "nothing" }
+  if (only.includes(check.id) || doesNotLoad(outcome)) return { kind: "fix", check }
+  if (passes(outcome) && splitOutcome(outcome).core.length > 0) return { kind: "optional", check }
+  const first = waitsFor(readSpec(outcome.stage), check, open)
+  return first ? { kind: "later", check, first } : { kind: "fix", check }
 }
 
 export type OutcomeJson = ReturnType<typeof toJson>

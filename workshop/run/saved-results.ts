@@ -16,7 +16,7 @@ import { scratch, type Stage } from "../lib/stages.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { suiteSources } from "./bundle-suite.ts"
 import type { CodeSource, EarlierProjects } from "./code-source.ts"
-import { doesNotLoad, nextToFix, passes, type Outcome } from "./outcome.ts"
+import { brokenRules, doesNotLoad, type Next, type Outcome } from "./outcome.ts"
 import { workIn, type Work } from "./work.ts"
 
 const passedWork = z.object({
@@ -34,7 +34,10 @@ const remembered = z.object({
   /** The projects that were ours in the last run. */
   ours: z.array(z.number()).readonly().default([]),
   /** The failure that the last run showed. */
-  next: z.object({ id: z.string(), title: z.string(), doesNotLoad: z.boolean() }).optional().catch(undefined),
+  next: z
+    .object({ id: z.string(), title: z.string(), rules: z.array(z.number()).readonly(), doesNotLoad: z.boolean() })
+    .optional()
+    .catch(undefined),
   /** A hash of the files that all these results depend on; empty if they come from different versions, or some are missing. */
   fingerprint: z.string(),
   /** A hash of the suite and of the project's own files in the last run. */
@@ -79,7 +82,12 @@ export function aboutToTest(stage: Stage, on: EarlierProjects, { reference: ours
 }
 
 /** @param all  all checks in the suite. Those that did not run keep their last result */
-export async function saveResult(outcome: Outcome, tested: Tested, all: readonly CheckInfo[]): Promise<void> {
+export async function saveResult(
+  outcome: Outcome,
+  told: Next,
+  tested: Tested,
+  all: readonly CheckInfo[],
+): Promise<void> {
   const { stage } = outcome
   const works = await workIn(stage, all)
   const memory = load()
@@ -96,7 +104,7 @@ export async function saveResult(outcome: Outcome, tested: Tested, all: readonly
       return [{ ...work, hash: hashOf(tested.files, work.ignored) }]
     return before?.passed.filter(({ name }) => name === work.name) ?? []
   })
-  const next = nextIn(outcome, outcome.checks.length === all.length, before)
+  const next = nextIn(outcome, told, before)
   memory.results[stage.n] = {
     checks: all.map(({ id, rules }) => ({ id, rules, passed: hasPassed(id) })),
     on: isWhole ? tested.on : (before?.on ?? tested.on),
@@ -110,9 +118,11 @@ export async function saveResult(outcome: Outcome, tested: Tested, all: readonly
 }
 
 /** If some checks were run and passed, an earlier failure of another one is still next. */
-function nextIn(outcome: Outcome, isWhole: boolean, before: Result | undefined): Result["next"] {
-  const first = isWhole && passes(outcome) ? undefined : nextToFix(outcome)
-  if (first) return { id: first.id, title: first.title, doesNotLoad: doesNotLoad(outcome) }
+function nextIn(outcome: Outcome, told: Next, before: Result | undefined): Result["next"] {
+  if (told.kind === "fix") {
+    const { id, title } = told.check
+    return { id, title, rules: brokenRules(outcome.stage, told.check), doesNotLoad: doesNotLoad(outcome) }
+  }
   const isMended = before?.next?.doesNotLoad === true || outcome.checks.some(({ id }) => id === before?.next?.id)
   return isMended ? undefined : before?.next
 }

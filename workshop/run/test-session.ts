@@ -1,12 +1,14 @@
 import { availableParallelism } from "node:os"
 import type { After } from "../lib/clean-up.ts"
+import { furtherRules } from "../lib/core.ts"
 import { languageOf } from "../lib/files.ts"
 import { requireSuites } from "../lib/sealed/kit-info.ts"
+import { readSpec } from "../lib/spec.ts"
 import { UsageError, type Stage } from "../lib/stages.ts"
 import type { CheckInfo, RunSettings } from "../suite/protocol.ts"
 import { aboutToTest, savedResult, saveResult } from "./saved-results.ts"
 import { findSubject, codeSourceFor, type EarlierProjects, type CodeSource, type Subject } from "./code-source.ts"
-import { byId, doesNotLoad, nextToFix, type Outcome } from "./outcome.ts"
+import { byId, doesNotLoad, nextToFix, whatIsNext, type Next, type Outcome } from "./outcome.ts"
 import { withStandIns } from "./stand-ins.ts"
 import { inBatches, type RunOptions } from "./suite-run.ts"
 import { SuiteRunner } from "./suite-runner.ts"
@@ -54,6 +56,8 @@ export class Session {
   readonly #runner = new SuiteRunner()
   /** The checks that passed when they last ran; `undefined` if this is not the student's own work. */
   #passed: ReadonlySet<string> | undefined
+  /** All checks of the suite, once a run has begun. */
+  #all: readonly CheckInfo[] = []
   /** The failure that the last run showed. */
   #next: string | undefined
 
@@ -100,7 +104,6 @@ export class Session {
   #select(all: readonly CheckInfo[], only: Part["only"]): readonly CheckInfo[] {
     const { stage, subject } = this
     if (only.length === 0) return inReadingOrder(runnableChecks(stage, subject.tree, all))
-    const selects = (name: string, { id }: CheckInfo): boolean => id === name || id.startsWith(`${name}.`)
     const unknown = only.find((name) => !all.some((check) => selects(name, check)))
     if (unknown === undefined) return inReadingOrder(all.filter((check) => only.some((name) => selects(name, check))))
     const expected = `expected a check such as ${stage.n}a.1, or a group such as ${stage.n}a`
@@ -114,6 +117,7 @@ export class Session {
     const tested = aboutToTest(stage, on, source)
     const isSlow = languageOf(stage, subject.tree) !== undefined
     const select = (all: readonly CheckInfo[]): readonly CheckInfo[] => {
+      this.#all = all
       const some = this.#select(all, only)
       onStart?.(some)
       return inRunningOrder(some, this.#passed, this.#next)
@@ -135,9 +139,23 @@ export class Session {
     const outcome = { stage, subject: subject.name, checks }
     // With a single seed, checks are less thorough than usual, so the result is not saved.
     if (subject.name !== "projects" || seed !== null || isTrial === true) return outcome
-    await saveResult(outcome, tested, runnableChecks(stage, subject.tree, await this.#runner.list(stage)))
+    await saveResult(outcome, this.whatIsNext(outcome, only), tested, runnableChecks(stage, subject.tree, this.#all))
     if (!doesNotLoad(outcome)) this.#remember(outcome) // a typo must not make all checks count as mended afterwards
     return outcome
+  }
+
+  /** @param outcome  the results so far */
+  whatIsNext(outcome: Outcome, only: Part["only"]): Next {
+    const spec = readSpec(this.stage)
+    const further = furtherRules(spec)
+    const isOpen = (check: CheckInfo): boolean =>
+      only.length > 0 &&
+      !only.some((name) => selects(name, check)) &&
+      this.#passed?.has(check.id) === false &&
+      !check.rules.some((rule) => further.has(rule))
+    // Chapters do not wait for each other.
+    const open = spec.isChoice ? [] : runnableChecks(this.stage, this.subject.tree, this.#all).filter(isOpen)
+    return whatIsNext(outcome, only, open)
   }
 
   #remember(outcome: Outcome): void {
@@ -154,6 +172,8 @@ export class Session {
     return this.subject.name === "solutions" ? [] : await checkTypes(this.stage, await this.source())
   }
 }
+
+const selects = (name: string, { id }: CheckInfo): boolean => id === name || id.startsWith(`${name}.`)
 
 /** The process count for a suite. In projects 3 and 10, checks spend most of their time waiting. Other languages are slower. */
 function processCountFor({ n }: Stage, isSlow: boolean): number {

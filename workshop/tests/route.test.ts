@@ -4,7 +4,10 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { hintsFor } from "../lib/page-order.ts"
 import { specOf } from "../lib/spec.ts"
-import { root } from "../lib/stages.ts"
+import { skeletonOf } from "../lib/skeletons.ts"
+import { parseStage, root } from "../lib/stages.ts"
+import { brokenRules } from "../run/outcome.ts"
+import { usualOptions } from "../suite/protocol.ts"
 import { Clone } from "./clone.ts"
 
 function edit(clone: Clone, file: string, find: string | RegExp, replace: string): void {
@@ -80,6 +83,36 @@ test("a hint is about the rules of the failing check, or says that there is none
 })
 
 test("of the hints for a check, those for its last step come first", () => {
-  const titles = hintsFor(specOf(6), { id: "6f.3", rules: [5, 8] }).map(({ title }) => title)
+  const titles = hintsFor(specOf(6), [5, 8]).map(({ title }) => title)
   expect(titles).toEqual(["applying", "did the message match?"])
+})
+
+test("a run of one group does not send a learner to a later step, or into optional work", async () => {
+  const clone = hinted
+  clone.solve("10-the-system")
+  for (const file of ["journal.ts", "replica.ts"].map((name) => `projects/10-the-system/${name}`))
+    clone.write(file, skeletonOf(file))
+  const machine = "projects/10-the-system/machine.ts"
+  edit(clone, machine, "return open(state)", "return { state, result: error('ERR later') }")
+  await clone.prints(
+    "test 10a",
+    1,
+    /10a\.2 needs a later step of the spec\. Check 10b\.1 comes before that\. Next: run all/,
+  )
+  await clone.prints("test 10a.2", 1, "Next: make 10a.2 pass")
+  clone.solve("10-the-system")
+  edit(clone, machine, /export function toRequest.*\n/, '$&  notImplemented("toRequest", "10, rule 10")\n')
+  edit(clone, machine, /^/, 'import { notImplemented } from "../not-implemented.ts"\n')
+  await clone.prints("test 10a", 0, "Those of the core pass. The others are optional. Next: run all")
+})
+
+test("a failure that names a rule is about that rule, whichever its check cites", () => {
+  const check = { ...usualOptions, id: "11c.45", title: "", group: "", rules: [10, 13] }
+  const about = (expected: string) =>
+    brokenRules(parseStage("11"), { ...check, failure: { kind: "broken", summary: "", expected } })
+  expect(["no change (rules 15 and 16)", "a reply (project 5, rules 10)", "8"].map(about)).toEqual([
+    [15, 16],
+    [10, 13],
+    [10, 13],
+  ])
 })

@@ -3,7 +3,7 @@ import { readSpec, type Rule } from "../../lib/spec.ts"
 import { folder, type Stage } from "../../lib/stages.ts"
 import { block, fit, hollowBlock, linesOf, type Block } from "../../lib/text/fit.ts"
 import { bold, columns, dim, green, mark, red, yellow } from "../../lib/text/style.ts"
-import { doesNotLoad, nextToFix, passes, type CheckOutcome, type Outcome } from "../../run/outcome.ts"
+import { brokenRules, doesNotLoad, nextToFix, passes, type CheckOutcome, type Outcome } from "../../run/outcome.ts"
 import { detailsOf, type Failure } from "../../suite/protocol.ts"
 
 /** Formats the first failure in full, or the reason the files do not load. */
@@ -14,7 +14,8 @@ export function formatFirstFailure(outcome: Outcome): string {
 
 const indent = 12
 
-export function failureBlocks({ id, title, rules, failure }: CheckOutcome, outcome: Outcome): readonly Block[] {
+export function failureBlocks(check: CheckOutcome, outcome: Outcome): readonly Block[] {
+  const { id, title, failure } = check
   if (!failure) return []
   const isUnwritten = failure.kind === "not-written"
   const heading = (text: string, colour: typeof red): readonly string[] =>
@@ -30,7 +31,7 @@ export function failureBlocks({ id, title, rules, failure }: CheckOutcome, outco
     const lines = labelled(label, text, colours[label])
     return label === "scenario" ? hollowBlock(lines, indent, 3) : block(lines, label === "what" ? 3 : 2, 2)
   })
-  const cited = citedRules(outcome.stage, rules, failure)
+  const cited = citedRules(outcome.stage, brokenRules(outcome.stage, check), failure)
   // These failures are about the contract, whichever rules the check was going to try.
   const isContract = failure.kind === "shape" || failure.kind === "missing"
   const read = [...(isContract ? [`${folder("projects", outcome.stage)}/contract.ts`] : []), ...placesOf(cited)]

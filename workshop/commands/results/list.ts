@@ -1,5 +1,5 @@
 /** The list of all checks, group by group. */
-import { furtherRules } from "../../lib/core.ts"
+import { furtherRules, groupOf } from "../../lib/core.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, isWrong, type CheckOutcome } from "../../run/outcome.ts"
@@ -33,7 +33,7 @@ function inGroups(checks: readonly CheckInfo[]): readonly (readonly CheckInfo[])
   const groups: CheckInfo[][] = []
   for (const check of checks) {
     const last = groups.at(-1)
-    if (last?.[0]?.group === check.group) last.push(check)
+    if (last?.[0] && groupOf(last[0]) === groupOf(check)) last.push(check)
     else groups.push([check])
   }
   return groups

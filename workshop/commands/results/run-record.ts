@@ -1,5 +1,5 @@
 import { withoutOurFrames } from "../../lib/text/stack.ts"
-import { byId, type CheckOutcome, type Outcome } from "../../run/outcome.ts"
+import { byId, type CheckOutcome, type Next, type Outcome } from "../../run/outcome.ts"
 import type { Listener, Part, Session } from "../../run/test-session.ts"
 import type { TypeProblem } from "../../run/type-check.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
@@ -39,6 +39,10 @@ export class RunRecord {
   get outcome(): Outcome {
     const { stage, subject } = this.session
     return { stage, subject: subject.name, checks: [...this.decided.values()].toSorted(byId) }
+  }
+
+  get next(): Next {
+    return this.session.whatIsNext(this.outcome, this.part.only)
   }
 
   /** Runs the suite and the type checker. `listener` is told of each event after it has been recorded. */

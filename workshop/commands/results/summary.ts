@@ -3,14 +3,14 @@ import { passedOf } from "../../lib/core.ts"
 import { folder } from "../../lib/stages.ts"
 import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
 import { bold, clip, columns, count, cyan, dim, formatSome, green, mark, red, yellow } from "../../lib/text/style.ts"
-import { doesNotLoad, isWrong, nextToFix, passes, splitOutcome, type CheckOutcome } from "../../run/outcome.ts"
+import { doesNotLoad, isWrong, splitOutcome, type CheckOutcome } from "../../run/outcome.ts"
 import { formatShare, formatSummary } from "../report.ts"
 import { failureBlocks } from "./failure.ts"
 import type { Printed, RunRecord } from "./run-record.ts"
 
-/** The failure to show. Optional parts may be left unwritten, unless their checks were asked for. */
-export function firstFailure({ outcome, part }: RunRecord): CheckOutcome | undefined {
-  return part.only.length === 0 && passes(outcome) ? undefined : nextToFix(outcome)
+/** The failure to show, if there is one that the learner can fix now. */
+export function firstFailure({ next }: RunRecord): CheckOutcome | undefined {
+  return next.kind === "fix" ? next.check : undefined
 }
 
 /** The summary up to the progress bar. @param maxPrinted  the most lines of the student's output to show */
