@@ -13,7 +13,7 @@ export type Index = number
 export interface Entry {
   /** The term of the leader that created the entry. */
   readonly term: Term
-  /** The command for the state machine. The log functions never look inside a command. */
+  /** A client's command. The log functions never look inside a command. */
   readonly command: Json
 }
 

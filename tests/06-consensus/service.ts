@@ -41,7 +41,7 @@ export const serveRow = reader(([before = "", now = "", then = ""]) => {
   })
   const waiting = service.waiting.map(({ proposal }) => proposal).toSorted()
   const got = [...formatted, ...(waiting.length > 0 ? [`waiting ${waiting.join(" ")}`] : [])]
-  const scenario = `waiting proposals, with index/term: ${before}\nserve receives ${now}\nthe answers, and what is still waiting`
+  const scenario = `an entry is written as index/term\nwaiting proposals: ${before}\nserve receives ${now}\nthe answers, and what is still waiting`
   same(got, then === "none" ? [] : then.split(", "), scenario)
 })
 

@@ -43,7 +43,7 @@ group("7h", "Corner cases", () => {
     7h.8 [1] an AppendEntries from a newer term clears the vote from the old term
       log 1 2 3, votedFor n3 or candidate or leader | AppendEntries, term 8 | currentTerm 8 | RequestVote, lastLog 9/7 | voteGranted
 
-    7h.9 [2 14 19] a vote that does not count is not stored
+    7h.9 [2 14] a vote is not stored by a server that is not a candidate in its term
       candidate                                | voteGranted, term 8  | follower, votesGranted none, votedFor null, currentTerm 8
       votedFor n1, leader n2, votesGranted n1  | voteGranted, from n3 | unchanged, effects none
       follower                                 | voteGranted, from n3 | unchanged, effects none

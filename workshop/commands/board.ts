@@ -7,7 +7,7 @@ import { stages, type Stage } from "../lib/stages.ts"
 import { placeOf } from "../lib/files.ts"
 import { languageFor } from "../run/language.ts"
 import { formatFirstStep } from "./start.ts"
-import { bold, clip, cyan, dim, green, mark, wrap, yellow } from "../lib/text/style.ts"
+import { bold, clip, cyan, dim, formatList, green, mark, wrap, yellow } from "../lib/text/style.ts"
 
 /** `workshop` without a command: shows the saved results and the next step. It does not run a suite. */
 export function board(): string {
@@ -22,7 +22,18 @@ export function board(): string {
   const started = current !== undefined && isStarted(current)
   const title = bold("Raft, in eleven projects") + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
   const isNew = !stages.some((stage) => isStarted(stage))
-  return ["", title, "", ...lines, "", formatNextStep(current, started), "", ...(isNew ? welcome() : [])].join("\n")
+  const below = ["", formatNextStep(current, started), "", ...(isNew ? welcome() : [])]
+  const whole = ["", title, "", ...lines, ...below].join("\n")
+  const fits = !process.stdout.isTTY || whole.split("\n").length < (process.stdout.rows || Infinity)
+  return fits ? whole : ["", title, "", ...withoutUnstarted(lines, current), ...below].join("\n")
+}
+
+/** On a small screen, the projects that are still to come share one line, so that the current one does not scroll away. */
+function withoutUnstarted(lines: readonly string[], current: Stage | undefined): readonly string[] {
+  const route = stagesOnRoute()
+  const later = route.filter((stage) => stage !== current && !isStarted(stage))
+  const kept = lines.filter((_, i) => !later.some((stage) => stage === route[i]))
+  return later.length === 0 ? kept : [...kept, dim(`      not started: ${formatList(later)}`)]
 }
 
 /** Shown until the learner has written something. It comes after the first step, which needs none of it. */

@@ -49,8 +49,13 @@ export function nextHint(stage: Stage, failing: Failing | "load" | undefined, ag
 
 function describeNoHint(stage: Stage, { id, rules }: Failing): string {
   const cited = readSpec(stage).rules.filter(({ number }) => rules.includes(number))
+  if (!cited[0])
+    return wrap(
+      `There is no hint for this failure of ${id}. It is not about a rule of the spec: the line "what" says what is wrong.`,
+      0,
+    )
   const names = `${cited.length === 1 ? "rule" : "rules"} ${formatList(cited.map(({ number }) => String(number)))}`
-  const [{ path, line } = { path: readSpec(stage).path, line: 1 }] = cited
+  const { path, line } = cited[0]
   return wrap(
     `There is no hint for ${id}. It checks ${names}, at ${path}:${line}. Work through its scenario on paper, with the rule beside you: npx workshop test ${id}`,
     0,

@@ -85,9 +85,9 @@ function describeRest(next: Exclude<Next, { readonly kind: "fix" }>): string {
 }
 
 /** Messages for projects that end with something students can demonstrate. */
-const builtRaft = `${bold("You have built Raft.")} Now try to break it: ${cyan("npx workshop search")}, then ${cyan("npx workshop lab")}.\n`
+const builtRaft = `${bold("You have built Raft.")} ${cyan("npx workshop search")} tries to break it; remove a rule, and it will. Then watch it in ${cyan("npx workshop lab")}.\n`
 const builtDatabase = `${bold("You have built a distributed database.")} Start it with ${cyan("npx workshop cluster")}, and kill its leader.\n`
-const electsLeaders = `${bold("Your code elects leaders.")} Watch it, on our replication for now: ${cyan("npx workshop lab")}.\n`
+const electsLeaders = `${bold("Your code elects leaders.")} Watch it: ${cyan("npx workshop lab")}.\n`
 
 /** What a learner has achieved with a project, which depends on the order. */
 const milestones: Readonly<Record<Route, Readonly<Record<number, string>>>> = {

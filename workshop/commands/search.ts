@@ -160,15 +160,27 @@ function printFound(
   line.clear()
   const took = ((performance.now() - started) / 1000).toFixed(2)
   print(`Shrunk from ${count(found.schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
-  print(wrapForTerminal(testing.explain(raft, smallest)))
-  const meaning = meanings.get(property)
-  if (meaning !== undefined)
-    print(`${dim(wrap(`${property} is one of Raft's five safety properties. ${meaning}.`, 0))}\n`)
+  const story = testing.explain(raft, smallest)
+  print(wrapForTerminal(story))
+  print(`${dim(wrap(describeStory(property, story), 0))}\n`)
   program?.adviceFor(property, smallest.actions).forEach(printWarning)
   saveSchedule(testing, raft, smallest, options).forEach(print)
 }
 
 /** Without a leader nothing is committed, so finding no violation proves nothing. */
+/** What a reader needs who has not written project 8. */
+function describeStory(property: string, story: string): string {
+  const meaning = meanings.get(property)
+  return [
+    meaning !== undefined && `${property} is one of Raft's five safety properties: ${meaning.toLowerCase()}.`,
+    "An action is one event of the story; those that were not needed have been left out.",
+    "The tables show each log by the terms of its entries.",
+    /\[\d+\]/.test(story) && "Brackets mean that the server has committed the entry.",
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(" ")
+}
+
 const first = "a leader is elected"
 
 function printNoViolation(text: string, never: readonly string[], advice?: string): boolean {

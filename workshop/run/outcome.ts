@@ -63,8 +63,17 @@ export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   return failed(further).find((check) => begun.has(groupOf(check)) && isDue(outcome, check)) ?? failed(further)[0]
 }
 
-/** The rules that a failure is about. A check that compares every step with all the rules ends its message with those that were broken. */
+/** Whether `compose` has refused a feature, such as one whose rule never ends. */
+export const isFromKernel = ({ at }: Failure): boolean => /^\S*given\/kernel\.ts:\d+$/.test(at ?? "")
+
+/**
+ * The rules that a failure is about. Usually they are the check's. Some mistakes fail whichever check runs first, and break none of its
+ * rules. And a check that compares every step with all the rules ends its message with those that were broken.
+ */
 export function brokenRules(stage: Stage, { rules, failure }: CheckOutcome): readonly number[] {
+  if (failure && (failure.kind === "shape" || failure.kind === "missing" || isFromKernel(failure))) return []
+  if (failure?.kind === "mutated")
+    return readSpec(stage).rules.flatMap(({ number, text }) => (/^(Pure|Plain data)/.test(text) ? [number] : []))
   const named = new RegExp(`\\((?:project ${stage.n}, )?(rules? \\d[^()]*)\\)$`)
   const found = [failure?.expected, failure?.scenario].flatMap((text) => named.exec(text ?? "")?.[1] ?? [])
   return found[0] === undefined ? rules : rulesIn(found[0])

@@ -17,7 +17,8 @@ export function describeDifference(
 ): readonly [expected: string, got: string] {
   const values = [unmarked(wanted), got] as const
   const [expected, actual] = [showOnOneLine(values[0]), showOnOneLine(got)]
-  if (Math.max(expected.length, actual.length) <= room.whole) return [expected, actual]
+  if (Math.max(expected.length, actual.length) <= room.whole || [expected, actual].includes("[]"))
+    return [expected, actual]
   let parts: readonly unknown[] = values
   let path = ""
   for (const key of firstDifference(got, wanted, isPattern)) {

@@ -7,7 +7,7 @@ import { inRunningOrder } from "../run/test-session.ts"
 import { usualOptions, type CheckInfo } from "../suite/protocol.ts"
 import { Clone, environment, patience } from "./clone.ts"
 
-const clone = new Clone()
+const [clone, fresh] = [new Clone(), new Clone()]
 const index = "projects/04-the-log/index.ts"
 const begun = clone
   .read(index)
@@ -16,10 +16,10 @@ const writeLastIndex = (code: string): void =>
   clone.write(index, begun.replace(/return notImplemented\("lastIndex".*/, code))
 
 /** Starts `workshop …` as if in a terminal of 80 by 24. */
-function startInTerminal(...args: readonly string[]) {
+function startInTerminal({ path }: Clone, ...args: readonly string[]) {
   const pretend = "data:text/javascript,Object.assign(process.stdout,{isTTY:true,columns:80,rows:24})"
   const child = spawn(process.execPath, ["--import", pretend, "workshop/bin/workshop.js", ...args], {
-    cwd: clone.path,
+    cwd: path,
     env: environment(),
   })
   onTestFinished(() => void child.kill())
@@ -33,7 +33,7 @@ function startInTerminal(...args: readonly string[]) {
 }
 
 test("--watch shows what has changed, the first failure and its output on one screen; keys show the rest", async () => {
-  const { child, pictures, shows } = startInTerminal("test", "4a", "--watch")
+  const { child, pictures, shows } = startInTerminal(clone, "test", "4a", "--watch")
   await shows(/`lastIndex` is not written yet[^]* 0 of \d+ checks pass\nNext: make 4a\.1 pass[^]*q quit$/)
   const noisy = "for (let i = 1; i <= 30; i++) console.log('line', i, 'x'.repeat(i === 28 ? 200 : 0));"
   writeLastIndex(`${noisy} return log.entries.length`)
@@ -59,6 +59,14 @@ test("--watch shows what has changed, the first failure and its output on one sc
   const lines = pictures().map((picture) => picture.split("\n"))
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(24)
   expect(lines.flat().filter(({ length }) => length > 80)).toEqual([])
+})
+
+test("the board and a first step fit on a small screen", async () => {
+  const { child, pictures } = startInTerminal(fresh)
+  await once(child, "close")
+  const [screen = ""] = pictures()
+  expect(screen).toMatch(/▶ +1 +Key-value server\n +not started: 2, 3, [^]*Your first step/)
+  expect(screen.split("\n").length).toBeLessThan(24)
 })
 
 test("a single check shows everything that it prints, but none of our frames", async () => {

@@ -92,5 +92,5 @@ const manyRounds = 100_000
 
 function endless(because: readonly string[]): string {
   const culprits = [...new Set(because.slice(-20))].join(", ")
-  return `after ${String(manyRounds)} rounds, these rules are still firing: ${culprits}. A rule must return undefined when it has nothing left to do`
+  return `after ${String(manyRounds)} rounds, these rules are still firing: ${culprits}. A rule must return undefined when it has nothing left to do, so what it sets must make its own condition false`
 }

@@ -112,17 +112,24 @@ export const replicationRules: Rules = {
     return known.every(isRight) && peersIn(after.matchIndex, after).length === known.length
   },
 
-  "nextIndex stays above matchIndex; a refusal moves it back (5: 16, 17)": ({ now, event, after, messages, reply }) =>
-    after.role !== "leader" ||
-    peersIn(after.matchIndex, after).every(([peer, match]) => {
-      const [next, old] = [after.nextIndex[peer] ?? 0, now.nextIndex[peer] ?? 0]
-      const tried = sent(messages, "AppendEntries").filter(({ to }) => to === peer)
-      const most = Math.max(old, match + 1, ...tried.map((each) => lastNew(each) + 1))
-      if (next <= match || next > most) return false
-      if (reply?.from !== peer) return next >= old || event?.type === "heartbeatTimeout" // a heartbeat may resend unacknowledged entries
-      const isLate = old === match + 1 // a stale refusal of entries that the follower has since accepted
-      return reply.success || isLate || Math.min(next, ...tried.map(({ prevLogIndex }) => prevLogIndex + 1)) < old
-    }),
+  "nextIndex stays above matchIndex (5: 17)": forEachFollower(({ next, match }) => next > match),
+
+  "nextIndex moves forward only past entries that the follower has confirmed, or that are sent in this step (5: 14)":
+    forEachFollower(
+      ({ next, old, match, tried }) => next <= Math.max(old, match + 1, ...tried.map((each) => lastNew(each) + 1)),
+    ),
+
+  // A heartbeat may resend unacknowledged entries.
+  "nextIndex moves back only after that follower's reply, or with a heartbeat (5: 14, 16)": forEachFollower(
+    ({ next, old, reply }, { event }) => reply !== null || next >= old || event?.type === "heartbeatTimeout",
+  ),
+
+  "a refusal moves nextIndex back (5: 16)": forEachFollower(({ next, old, match, tried, reply }) => {
+    const isLate = old === match + 1 // a stale refusal of entries that the follower has since accepted
+    return (
+      !reply || reply.success || isLate || Math.min(next, ...tried.map(({ prevLogIndex }) => prevLogIndex + 1)) < old
+    )
+  }),
 }
 
 /** Sections 5.3 and 5.4.2; project 6. */
@@ -241,6 +248,28 @@ function observe(before: RaftNode, event: RaftEvent, after: RaftNode, effects: r
     fromLeader,
     merged: fromLeader && merge(log, fromLeader.prevLogIndex, fromLeader.prevLogTerm, fromLeader.entries),
     reply: event.type === "AppendEntriesResponse" && !isOld && role === "leader" ? event : null,
+  }
+}
+
+/** What one step of a leader did about one follower. */
+interface Progress {
+  /** Its nextIndex before the step, and its nextIndex and matchIndex afterwards. */
+  readonly old: Index
+  readonly next: Index
+  readonly match: Index
+  readonly tried: readonly AppendEntries[]
+  readonly reply: AppendEntriesResponse | null
+}
+
+function forEachFollower(holds: (progress: Progress, step: Observed) => boolean): (step: Observed) => boolean {
+  return (step) => {
+    const { now, after, messages, reply } = step
+    if (after.role !== "leader") return true
+    return peersIn(after.matchIndex, after).every(([peer, match]) => {
+      const tried = sent(messages, "AppendEntries").filter(({ to }) => to === peer)
+      const [old, next] = [now.nextIndex[peer] ?? 0, after.nextIndex[peer] ?? 0]
+      return holds({ old, next, match, tried, reply: reply?.from === peer ? reply : null }, step)
+    })
   }
 }
 

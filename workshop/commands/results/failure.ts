@@ -1,10 +1,18 @@
 /** One failure in full: rule, scenario, expected, got, and where to read more. */
 import { readSpec, type Rule } from "../../lib/spec.ts"
-import { folder, type Stage } from "../../lib/stages.ts"
+import { folder } from "../../lib/stages.ts"
 import { block, fit, hollowBlock, linesOf, type Block } from "../../lib/text/fit.ts"
 import { bold, columns, dim, green, mark, red, yellow } from "../../lib/text/style.ts"
-import { brokenRules, doesNotLoad, nextToFix, passes, type CheckOutcome, type Outcome } from "../../run/outcome.ts"
-import { detailsOf, type Failure } from "../../suite/protocol.ts"
+import {
+  brokenRules,
+  doesNotLoad,
+  isFromKernel,
+  nextToFix,
+  passes,
+  type CheckOutcome,
+  type Outcome,
+} from "../../run/outcome.ts"
+import { detailsOf } from "../../suite/protocol.ts"
 
 /** Formats the first failure in full, or the reason the files do not load. */
 export function formatFirstFailure(outcome: Outcome): string {
@@ -27,19 +35,21 @@ export function failureBlocks(check: CheckOutcome, outcome: Outcome): readonly B
     return [block(heading(failure.summary + at, red), 4, 4), block([`  ${dim("No check could run.")}`])]
   }
   const colours: Record<string, typeof red> = { what: isUnwritten ? yellow : red, expected: green, got: red }
-  const details = detailsOf(failure).map(([label, text]) => {
+  const shown = detailsOf(failure).filter(([label]) => label !== "at" || !isFromKernel(failure)) // the mistake is not there
+  const details = shown.map(([label, text]) => {
     const lines = labelled(label, text, colours[label])
     return label === "scenario" ? hollowBlock(lines, indent, 3) : block(lines, label === "what" ? 3 : 2, 2)
   })
-  const cited = citedRules(outcome.stage, brokenRules(outcome.stage, check), failure)
+  const { rules } = readSpec(outcome.stage)
+  const cited = brokenRules(outcome.stage, check).flatMap((n) => rules.filter(({ number }) => number === n))
   // These failures are about the contract, whichever rules the check was going to try.
   const isContract = failure.kind === "shape" || failure.kind === "missing"
   const read = [...(isContract ? [`${folder("projects", outcome.stage)}/contract.ts`] : []), ...placesOf(cited)]
   return [
     block(heading(`${id} ${title}`, bold), 1, 2),
-    ...(isContract ? [] : ruleBlocks(cited)),
+    ...ruleBlocks(cited),
     ...details,
-    block(labelled("read", read.join(", ")), 1, 0.5),
+    ...(read.length > 0 ? [block(labelled("read", read.join(", ")), 1, 0.5)] : []),
   ]
 }
 
@@ -47,13 +57,6 @@ function labelled(label: string, text: string, colour: typeof red = String): rea
   return linesOf(text, columns() - indent).map(
     (line, i) => (i === 0 ? `  ${dim(label.padEnd(indent - 2))}` : " ".repeat(indent)) + colour(line),
   )
-}
-
-/** A check's rules. If an argument was changed, the rule that forbids this is what matters. */
-function citedRules(stage: Stage, numbers: readonly number[], { kind }: Failure): readonly Rule[] {
-  const { rules } = readSpec(stage)
-  const pure = rules.filter(({ text }) => kind === "mutated" && /^Pure/.test(text))
-  return pure.length > 0 ? pure : numbers.flatMap((n) => rules.filter(({ number }) => number === n))
 }
 
 /** Up to three rules are quoted. Of more, only the names are, since the failure is not about all of them. */

@@ -2,6 +2,7 @@ import type { Bug } from "../../suite/mutants.ts"
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../run/progress.ts"
 import { type EarlierProjects, type CodeSource, reference } from "../../run/code-source.ts"
+import { skippedProjects } from "../../lib/routes.ts"
 import { parseStage, root, UsageError, type Stage } from "../../lib/stages.ts"
 import { describeFilledIn, type FilledIn } from "../../run/compile/fill-in.ts"
 import { withFrozenInput, withPlaces, mixRafts } from "./wrap-raft.ts"
@@ -83,7 +84,8 @@ interface One extends Pick<Chosen, "raft" | "what"> {
 }
 
 async function chooseOne(name: string, on: EarlierProjects | undefined): Promise<One> {
-  const yours = on === "reference" ? "your project 7" : "your projects 3 to 7"
+  const first = skippedProjects().includes(3) && !isStarted(parseStage("3")) ? 4 : 3
+  const yours = on === "reference" ? "your project 7" : `your projects ${first} to 7`
   const what = { solutions: "the reference solution", projects: yours }[name] ?? name
   const onOurs = on === "reference" && name !== "solutions" ? ", with our earlier projects" : ""
   const raft = await linkRaft(findCode(name, parseStage("7"), on))
