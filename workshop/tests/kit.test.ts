@@ -153,9 +153,7 @@ describe("a student", () => {
   })
 
   test("has no unreleased solution on disk afterwards", () => {
-    const made = filesIn(".workshop", student.path).filter(
-      (path) => !/^\.workshop\/(command|zod)\//.test(path),
-    )
+    const made = filesIn(".workshop", student.path).filter((path) => !/^\.workshop\/(command|zod)\//.test(path))
     expect(made.filter((path) => /\.[cm]?[jt]s$/.test(path))).toEqual([])
   })
 

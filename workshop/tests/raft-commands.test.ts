@@ -32,7 +32,7 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
 })
 
 test("the first step that breaks a rule is reported, even if no Figure 3 property is violated", async () => {
-  const story = /Election Safety: broken.*First broken rule, at action \d: One vote per term .* n\d voted for/
+  const story = /Election Safety: broken.*First broken rule, at action \d: One vote per term: .* n\d voted for/
   await prints("search --bug vote-twice", 1, story)
   const early = /Seed 2 breaks a rule. An accepted command .* no harm from it in 3 schedules /
   await prints("search --schedules 3 --bug rep-repeated-command", 1, early)
