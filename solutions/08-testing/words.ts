@@ -74,11 +74,15 @@ export function formatReaction({ before, after, effects }: Moment): string {
   const learned = Object.entries(matchIndex).filter(
     ([peer, match]) => after.role === "leader" && match > (before.matchIndex[peer] ?? 0),
   )
+  const lowered = Object.entries(after.nextIndex).filter(
+    ([peer, next]) => before.role === "leader" && after.role === "leader" && next < (before.nextIndex[peer] ?? 0),
+  )
   const said = [
     ...roleChange(before, after),
     ...voteChange(before, after),
     ...(isSameLog(before.log, log) ? [] : [`has ${formatLog(log)}`]),
     ...learned.map(([peer, match]) => `knows that ${peer} has everything up to ${String(match)}`),
+    ...lowered.map(([peer, next]) => `moves nextIndex for ${peer} back to ${String(next)}`),
     ...(commitIndex > before.commitIndex ? [`considers everything up to entry ${String(commitIndex)} committed`] : []),
     ...sending(effects),
   ]

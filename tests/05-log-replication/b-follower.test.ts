@@ -53,7 +53,7 @@ group("5d", "What a follower does", () => {
       log 1 1 2, votedFor n2, commitIndex 1 | AppendEntries, prevLog 2/1, entries 3 | unchanged but log leader
   `)
 
-  check("5d.13", [10, 11], "for any two logs, a follower acknowledges only entries that the leader has", () => {
+  check("5d.13", [10, 11], "in random states and roles, a step for an AppendEntries follows every rule", () => {
     tryAnyStep(quick, 5400, 300, "AppendEntries")
   })
 })

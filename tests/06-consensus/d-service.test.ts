@@ -97,7 +97,7 @@ group("6e", "The service", () => {
     needsProposal({ type: "refused", leader: null }, "refused")
   })
 
-  check("6e.15", [13], "a proposal may be any value, even 0, null or an empty string", () => {
+  check("6e.15", [13, 17], "a proposal may be any value, even 0, null or an empty string", () => {
     for (const proposal of [0, null, "", false]) {
       const expected = [{ type: "applied", proposal, result: 1 }]
       matches(

@@ -8,7 +8,7 @@ import { termsOf } from "./reference.ts"
 export function formatLog(log: Log): string {
   const { base, entries } = log
   const whole = entries.length === 0 ? "empty log" : `log with terms ${termsOf(log)}`
-  return base.index === 0 ? whole : `${whole} after base (${base.index}, ${base.term})`
+  return base.index === 0 ? whole : `${whole} after a base at index ${base.index}, term ${base.term}`
 }
 
 /** Whether a server is one of the cluster of three that most checks use. */
@@ -90,7 +90,9 @@ export function formatStep(node: RaftNode, event: RaftEvent): string {
 }
 
 /** Lists the parts that acted in a step, to help locate a bug or a missing rule. Those of earlier projects may be ours. */
-export function formatActed(because: unknown): string {
+export function formatActed(because: unknown, event?: RaftEvent): string {
   if (!Array.isArray(because) || because.length === 0) return ""
-  return `; these parts acted, in this order: ${because.slice(0, 12).join(", ")}${because.length > 12 ? ", …" : ""}`
+  const isHandled = !event || because.some((part) => String(part).endsWith(`.${event.type}`)) // a guard may have stopped it
+  const parts = `${because.slice(0, 12).join(", ")}${because.length > 12 ? ", …" : ""}`
+  return `; these parts acted, in this order: ${parts}${isHandled ? "" : "; no handler did"}`
 }

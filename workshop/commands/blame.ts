@@ -5,7 +5,7 @@ import { folder, parseStage, stages, type Stage, titleOf } from "../lib/stages.t
 import { print, progressLine } from "../lib/text/output.ts"
 import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
-import { doesNotLoad, failuresOf, type CheckOutcome, type Outcome, isWrong } from "../run/outcome.ts"
+import { doesNotLoad, failuresOf, nextToFix, type CheckOutcome, type Outcome, isWrong } from "../run/outcome.ts"
 import { laterProjects } from "../run/stand-ins.ts"
 import { Session } from "../run/test-session.ts"
 import { formatSummary } from "./report.ts"
@@ -76,7 +76,8 @@ function describeFixedChecks(fixed: readonly CheckOutcome[]): string {
 async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps: string): Promise<string | undefined> {
   for (const each of earlier) {
     const outcome = await run(each, "mine", "itself")
-    const first = failuresOf(outcome).find(isWrong) // unwritten functions were filled in with ours
+    const wrong = { ...outcome, checks: failuresOf(outcome).filter(isWrong) } // unwritten functions were filled in with ours
+    const first = nextToFix(wrong)
     if (!first) continue
     const rules = `${first.rules.length === 1 ? "rule" : "rules"} ${first.rules.join(", ")}`
     const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own check ${first.id} also fails`
@@ -84,7 +85,7 @@ async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps
     return [
       wrap(verdict, 0),
       bold(`Look at project ${each.n}${where}.`),
-      formatFirstFailure(outcome),
+      formatFirstFailure(wrong),
       formatNextStep(each, helps === "" ? undefined : stage),
     ].join("\n\n")
   }

@@ -1,7 +1,7 @@
-import { hintsSeen, savedResult, saveHintSeen } from "../run/saved-results.ts"
+import { countHint, savedResult } from "../run/saved-results.ts"
 import { namedStage } from "../run/progress.ts"
 import { hintsFor } from "../lib/page-order.ts"
-import { hintsPath, readSpec, type Hint } from "../lib/spec.ts"
+import { hintsPath, readSpec } from "../lib/spec.ts"
 import { type Stage, titleOf } from "../lib/stages.ts"
 import { bold, dim, formatList, wrap } from "../lib/text/style.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
@@ -18,28 +18,22 @@ export function hint(stageText: string | undefined): string {
 }
 
 /**
- * Returns a hint for the rules of the failing check, or says that there is none. If no check fails, any hint will do. A hint is
- * repeated only when the others that fit have been shown.
+ * Returns a hint for the rules of the failing check, or says that there is none. If no check fails, any hint will do. After the
+ * last one, they start over.
  * @param again  what the learner types to get another one
  */
 export function nextHint(stage: Stage, failing: Failing | "load" | undefined, again: string): string {
   if (failing === "load") return wrap(doesNotLoad, 0)
   const spec = readSpec(stage)
-  const fitting = failing ? hintsFor(spec, failing.rules) : spec.hints
-  const seen = hintsSeen(stage)
-  const shownAt = (hint: Hint): number => seen.indexOf(spec.hints.indexOf(hint) + 1)
-  const [hint, ...others] = fitting.toSorted((a, b) => shownAt(a) - shownAt(b))
+  const fitting = failing ? hintsFor(spec, failing) : spec.hints
+  const at = countHint(stage, failing?.id) % fitting.length
+  const hint = fitting[at]
   if (!hint) return failing ? describeNoHint(stage, failing) : `The project ${stage.n} spec has no hints.`
-  saveHintSeen(stage, spec.hints.indexOf(hint) + 1)
-  const place = `hint ${fitting.indexOf(hint) + 1} of ${fitting.length}${failing ? ` for ${failing.id}` : ""}`
+  const place = `hint ${at + 1} of ${fitting.length}${failing ? ` for ${failing.id}` : ""}`
   const title = bold(hint.title.charAt(0).toUpperCase() + hint.title.slice(1))
   const paragraphs = hint.body.split(/\n{2,}/).map((paragraph) => wrap(paragraph.replaceAll("\n", " "), 0))
   const last = failing ? "There is no other hint for this check." : "That was the last one."
-  const more = others.some((each) => shownAt(each) === -1)
-    ? `For the next one: ${again}.`
-    : others.length > 0
-      ? `To see the others again: ${again}.`
-      : last
+  const more = at + 1 < fitting.length ? `For the next one: ${again}.` : last
   return [
     `${title} ${dim(`(${place})`)}`,
     ...paragraphs,

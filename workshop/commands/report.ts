@@ -57,15 +57,19 @@ export function formatNextStep({ outcome, session, part, printed, next }: RunRec
     const lack = `${bold(first.id)} needs code that is missing from your project ${earlier}:`
     return wrap(`Next: ${lack} ${cyan(`npx workshop test ${earlier}`)}`, 6)
   }
+  const isUsed = (each: Stage): boolean => isStarted(each) && !laterProjects(stage).includes(each)
   const isAlone = outcome.checks.length === 1
   const canInspect = isWrong(first) && !part.inspect && !first.startsPrograms && languageOf(stage) === undefined
-  const isUsed = (each: Stage): boolean => isStarted(each) && !laterProjects(stage).includes(each)
   const canBlame = on === "mine" && isWrong(first) && importedStages(stage).some(isUsed)
+  // A small screen shows only the first offer, so a project that has not passed comes before the others.
+  const suspect = canBlame ? importedStages(stage).find((each) => isUsed(each) && !isDone(each)) : undefined
+  const blame = cyan(`npx workshop blame ${n}`)
   const offers = [
+    [suspect !== undefined, `or in project ${suspect?.n ?? ""}?`, blame],
     [mode === "once" && !isAlone && (isWrong(first) || printed.has(first.id)), "only this check:", command(first.id)],
     [mode === "once", "rerun on save:", command(`${isAlone ? first.id : n} --watch`)],
     [mode === "once", "stuck?", cyan(`npx workshop hint ${n}`)],
-    [canBlame, "whose fault?", cyan(`npx workshop blame ${n}`)],
+    [canBlame && !suspect, "whose fault?", blame],
     [canInspect, "in a debugger:", command(`${first.id} --inspect`)],
   ] as const
   const lines = offers.filter(([applies]) => applies).map(([, why, what]) => `      ${why.padEnd(17)} ${what}`)
@@ -99,7 +103,7 @@ const milestones: Readonly<Record<Route, Readonly<Record<number, string>>>> = {
 function formatCompletion(stage: Stage, further: CheckOutcome | undefined): string {
   const n = String(stage.n)
   const after = stageAfter(stage)
-  const next = after && `Next: ${cyan(`npx workshop start ${after.n}`)}`
+  const next = after && `Next: ${cyan(`npx workshop ${isStarted(after) ? "test" : "start"} ${after.n}`)}`
   const done = green(`Project ${n} is done${next ? "." : ", and so are all the others in this version."}`)
   const achieved = milestones[chosenRoute() ?? "whole"][stage.n]
   const milestone = achieved === undefined ? " " : `\n${achieved}`

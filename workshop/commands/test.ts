@@ -53,7 +53,7 @@ export async function test(what: string | undefined, options: TestOptions): Prom
 
 /** The id of a check or a group begins with its project's number, so `test 1b.4` and `test --check 1b.4` say enough. */
 function selection(what: string | undefined, checks: readonly string[]): { stage: Stage; only: readonly string[] } {
-  const projectOf = (id = ""): string | undefined => /^(\d+)[a-z](\.\d+)?$/.exec(id)?.[1]
+  const projectOf = (id = ""): string | undefined => /^(\d+)[a-z]/.exec(id)?.[1]
   if (what !== undefined && projectOf(what) !== undefined)
     return { stage: namedStage(projectOf(what)), only: [what, ...checks] }
   return { stage: namedStage(what ?? projectOf(checks[0])), only: checks }

@@ -53,13 +53,17 @@ export function waitsFor<C extends Cites>(spec: Rules, check: Cites, others: rea
 }
 
 /**
- * The hints for some rules. Those for the last step come first, since the rules of earlier steps have passed their own checks. For the
- * same reason, the core's rules do not count beside an optional one.
+ * The hints for the rules that a check has found broken. Those for its own group's rules come first, and then those for the last step,
+ * since the rules of earlier steps have passed their own checks. For the same reason, the core's rules do not count beside an optional one.
  */
-export function hintsFor({ rules, hints }: Pick<Spec, "rules" | "hints">, numbers: readonly number[]): readonly Hint[] {
-  const named = rules.filter(({ number }) => numbers.includes(number))
+export function hintsFor(
+  { rules, hints }: Pick<Spec, "rules" | "hints">,
+  check: Omit<Cites, "timeFactor">,
+): readonly Hint[] {
+  const named = rules.filter(({ number }) => check.rules.includes(number))
   const cited = named.filter(({ isFurther }) => isFurther === named.some((rule) => rule.isFurther))
-  const lastStep = (hint: Hint): number =>
-    Math.max(-1, ...cited.filter(({ number }) => hint.rules.includes(number)).map(({ step }) => step))
-  return hints.filter((hint) => lastStep(hint) >= 0).toSorted((a, b) => lastStep(b) - lastStep(a))
+  const ranked = cited.toSorted(
+    (a, b) => Number(b.group === groupOf(check)) - Number(a.group === groupOf(check)) || b.step - a.step,
+  )
+  return [...new Set(ranked.flatMap(({ number }) => hints.filter((hint) => hint.rules.includes(number))))]
 }

@@ -47,8 +47,8 @@ const remembered = z.object({
 })
 const schema = z.object({
   results: z.record(z.string(), remembered),
-  /** The numbers of the hints that have been shown, the latest last. */
-  hints: z.record(z.string(), z.array(z.number()).readonly().catch([])),
+  /** How many hints have been shown for the check that was last asked about. */
+  hints: z.record(z.string(), z.object({ check: z.string(), shown: z.number() })).catch({}),
 })
 
 type Memory = z.infer<typeof schema>
@@ -99,10 +99,11 @@ export async function saveResult(
   const passedBefore = new Set(before?.checks.filter(({ passed }) => passed).map(({ id }) => id))
   const hasPassed = (id: string): boolean => ran.get(id) ?? passedBefore.has(id)
   const passed = works.flatMap(({ checks, ...work }) => {
-    if (!checks.every(hasPassed)) return []
-    if (isOneVersion || checks.every((id) => ran.has(id)))
-      return [{ ...work, hash: hashOf(tested.files, work.ignored) }]
-    return before?.passed.filter(({ name }) => name === work.name) ?? []
+    const hash = hashOf(tested.files, work.ignored)
+    const earlier = before?.passed.filter(({ name }) => name === work.name) ?? []
+    // What passed with other files counts again if the learner goes back to them.
+    if (!checks.every(hasPassed)) return earlier.filter((each) => each.hash !== hash)
+    return isOneVersion || checks.every((id) => ran.has(id)) ? [{ ...work, hash }] : earlier
   })
   const next = nextIn(outcome, told, before)
   memory.results[stage.n] = {
@@ -154,13 +155,12 @@ export function removeResult({ n }: Stage): void {
   save({ results: Object.fromEntries(Object.entries(results).filter(([key]) => key !== String(n))), hints })
 }
 
-export function hintsSeen({ n }: Stage): readonly number[] {
-  return load().hints[n] ?? []
-}
-
-export function saveHintSeen(stage: Stage, hint: number): void {
+/** Counts one more hint for a check, or for none in particular. @returns how many it has had before */
+export function countHint({ n }: Stage, check = ""): number {
   const { results, hints } = load()
-  save({ results, hints: { ...hints, [stage.n]: [...hintsSeen(stage).filter((each) => each !== hint), hint] } })
+  const shown = hints[n]?.check === check ? hints[n].shown : 0
+  save({ results, hints: { ...hints, [n]: { check, shown: shown + 1 } } })
+  return shown
 }
 
 const ownAndSuite = (stage: Stage): ReadonlyMap<string, Buffer> =>

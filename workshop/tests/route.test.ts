@@ -86,7 +86,7 @@ test("a hint is about the rules of the failing check, or says that there is none
 })
 
 test("of the hints for a check, those for its last step come first", () => {
-  const titles = hintsFor(specOf(6), [5, 8]).map(({ title }) => title)
+  const titles = hintsFor(specOf(6), { id: "6f.3", rules: [5, 8] }).map(({ title }) => title)
   expect(titles).toEqual(["applying", "did the message match?"])
 })
 
