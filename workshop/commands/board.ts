@@ -51,6 +51,7 @@ function formatState(stage: Stage, started: boolean): string {
   if (!result) return yellow("started, not tested yet")
   const on = result.on === "reference" ? dim(" with our earlier projects") : ""
   const standing = splitCore(readSpec(stage), result.checks)
+  if (isDone(stage) && !isComplete(standing.core)) return green("done") // its files are again those that passed
   if (isDone(stage))
     return green(formatProgress(standing)) + on + (result.stale ? dim(" (before your last changes)") : "")
   const isMixed = result.fingerprint === "" && !result.isEdited

@@ -56,9 +56,14 @@ type Result = z.infer<typeof remembered>
 
 const file = join(scratch, "memory.json")
 
+/** A command asks about many projects, and parsing takes much longer than reading. */
+let parsed: { readonly text: string; readonly memory: Memory } | undefined
+
 function load(): Memory {
   try {
-    return schema.parse(JSON.parse(readFileSync(file, "utf8")))
+    const text = readFileSync(file, "utf8")
+    if (parsed?.text !== text) parsed = { text, memory: schema.parse(JSON.parse(text)) }
+    return parsed.memory
   } catch {
     return { results: {}, hints: {} } // missing or corrupt; the next run creates it
   }
@@ -106,7 +111,7 @@ export async function saveResult(
     return isOneVersion || checks.every((id) => ran.has(id)) ? [{ ...work, hash }] : earlier
   })
   const next = nextIn(outcome, told, before)
-  memory.results[stage.n] = {
+  const result = {
     checks: all.map(({ id, rules }) => ({ id, rules, passed: hasPassed(id) })),
     on: isWhole ? tested.on : (before?.on ?? tested.on),
     ours: tested.ours,
@@ -115,7 +120,7 @@ export async function saveResult(
     own: hashOf(tested.files),
     passed,
   }
-  save(memory)
+  save({ ...memory, results: { ...memory.results, [stage.n]: result } })
 }
 
 /** If some checks were run and passed, an earlier failure of another one is still next. */

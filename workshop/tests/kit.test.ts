@@ -196,6 +196,7 @@ test("a kit without suites or solutions explains that the instructor has them", 
   expect(student.read("README.md")).toMatch(/runs them on what you push/)
   expect(student.read("README.md")).not.toMatch(/workshop (test|blame) \d|<!--/)
   await student.prints("start 5", 0, /your instructor runs it on what you push.*your projects 3 and 4\. $/)
+  await student.prints("start --route raft-first", 2, "not in this kit: our solution to projects 3, 5 and 6")
   await student.prints("test 1", 2, "no suites")
   await student.prints("search --bug commit-old-term", 2, "no planted bugs")
   await student.prints("simulate --subject solutions", 2, "not in this kit: our solution to projects 3, 4, 5, 6 and 7")
