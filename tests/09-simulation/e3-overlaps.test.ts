@@ -30,6 +30,9 @@ function choices(count: number, from = moments): readonly (readonly Millis[])[] 
   return from.flatMap((first, i) => choices(count - 1, from.slice(i + 1)).map((rest) => [first, ...rest]))
 }
 
+/** When two faults begin and end. In the last row, the save is due after the first has begun, and before the second has. */
+const timesOfTwo = [...choices(4), [110, 155, 180, 265]]
+
 function describeFault(fault: Fault): string {
   const detail = "rate" in fault ? ` (rate ${fault.rate})` : "extra" in fault ? " (13 ms extra)" : ""
   return `${fault.kind}${detail} from ${fault.at} to ${fault.at + fault.for}`
@@ -72,6 +75,8 @@ function compareWithModel(faults: readonly Fault[]): void {
     const before = `n1's finished steps so far: ${got.slice(0, i).join(", ") || "none"}`
     same(got[i] ?? "none", expected[i] ?? "none", `${scenario}\n${before}\nits next step`)
   }
+  const [terms, saves] = [steps.map(({ node }) => node.term), model.steps.map(({ term }) => term)]
+  same(terms, saves, `${scenario}\nn1's finished steps: ${got.join(", ")}\nits term after each`)
   const arrivals = times(result, "n2", "RequestVoteResponse")
   same(arrivals.map(format), model.arrivals.map(format), `${scenario}\nwhen n1's notes reach n2`)
   same(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
@@ -89,7 +94,7 @@ group("9e", "The run", () => {
   check("9e.57", [...rules, 38], "each fault may begin or end during any other", () => {
     for (const first of Object.values(kinds))
       for (const second of Object.values(kinds))
-        for (const [a = 0, b = 0, c = 0, d = 0] of choices(4)) {
+        for (const [a = 0, b = 0, c = 0, d = 0] of timesOfTwo) {
           compareWithModel([first(a, d), second(b, c)])
           compareWithModel([first(a, c), second(b, d)])
         }

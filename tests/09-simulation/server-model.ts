@@ -7,7 +7,7 @@ import { note, reset, toy } from "./toys.ts"
 export const talkers: Protocol = {
   what:
     "at every heartbeat, n2 sends a note to n1; " +
-    "at every heartbeat, n1 saves something, resets its election timer, and sends a note to n2",
+    "at every heartbeat, n1 adds 1 to its term, resets its election timer, and sends a note to n2",
   node: toy(({ id }, { type }) => {
     if (type !== "heartbeatTimeout") return undefined
     return id === "n1" ? { save: true, effects: [reset], send: [note(id, "n2", 0)] } : { send: [note(id, "n1", 0)] }
@@ -21,14 +21,15 @@ type Timer = "heartbeatTimeout" | "electionTimeout"
 type Event = Timer | "RequestVoteResponse"
 
 export class ServerModel {
-  /** When each of n1's steps is finished. */
-  readonly steps: { readonly at: Millis; readonly event: Event }[] = []
+  /** When each of n1's steps is finished, and n1's term afterwards. Every save adds 1 to it, unless a crash loses that save. */
+  readonly steps: { readonly at: Millis; readonly event: Event; readonly term: number }[] = []
   /** When n1's notes reach n2. */
   readonly arrivals: Millis[] = []
   /** How often n1 goes down. */
   crashes = 0
   readonly #faults: readonly Fault[]
   #now = 0
+  #term = 0
   #queue: Event[] = []
   #timers = new Map<Timer, Millis>()
   /** When the disk has finished the step that is being saved. */
@@ -82,7 +83,7 @@ export class ServerModel {
   #work(): void {
     if (this.#savedAt !== null && this.#savedAt <= this.#now) {
       this.#savedAt = null
-      this.steps.push({ at: this.#now, event: "heartbeatTimeout" })
+      this.steps.push({ at: this.#now, event: "heartbeatTimeout", term: ++this.#term })
       this.arrivals.push(...this.#arrival(this.#now))
       this.#start("electionTimeout")
     }
@@ -91,7 +92,7 @@ export class ServerModel {
       if (event === undefined) return
       if (event !== "RequestVoteResponse") this.#start(event)
       if (event === "heartbeatTimeout") this.#savedAt = this.#now + this.#timeToSave()
-      else this.steps.push({ at: this.#now, event })
+      else this.steps.push({ at: this.#now, event, term: this.#term })
     }
   }
 
