@@ -1,6 +1,6 @@
 import { check, forSeeds, group, holds, same } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
-import type { Chapter, FullInput, Limits } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type { Chapter, FullInput, InstallSnapshot, Limits } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { requestOf } from "../10-the-system/replica-rows.ts"
 import { appendEntries, compacted, endOf, leader, logOf, servers } from "../raft/build.ts"
@@ -59,7 +59,7 @@ class Watch {
       return holds(!wasDue, scenario, "compaction, immediately or with the next inputs", "none")
     this.#compare(snapshot.data, log.base.index, "the machine in the snapshot")
     this.#compare(JSON.stringify(server.machine), lastApplied, "the machine")
-    if (inputs.some(({ type }) => type === "InstallSnapshot")) return
+    if (inputs.some((input) => input.type === "InstallSnapshot" && input.done)) return
     holds(
       held(server) >= this.#compactAt / 4,
       scenario,
@@ -117,15 +117,24 @@ function runFollower(random: Random, compactAt: number): void {
   )
   const watch = new Watch("a follower", compactAt, commands)
   const options = { chapters: ["snapshots" as const], voters: configuration.voters, compactAt, limits: smallStore() }
+  const snapshotUpTo = (lastIncludedIndex: number): InstallSnapshot => {
+    const place = { lastIncludedIndex, lastIncludedTerm: 1, configuration, offset: 0, done: true }
+    const data = JSON.stringify(watch.machines[lastIncludedIndex])
+    return { type: "InstallSnapshot", from: "n2", to: "n1", term: 1, data, ...place }
+  }
   let n1 = new Server("n1", options)
   for (let round = 1, commitIndex = 0; commitIndex < commands.length; round++) {
     const inputs: FullInput<string>[] = []
     let end = endOf(n1.node.log)
+    if (round % 6 === 3) {
+      // The rest never comes, so n1 holds this part while it applies entries and compacts its log.
+      const whole = snapshotUpTo(commitIndex + 1)
+      const part = { ...whole, data: whole.data.slice(0, 10), done: false }
+      watch.handle(n1, `only the first part of a snapshot up to ${part.lastIncludedIndex}`, [part])
+    }
     if (round % 6 === 0 && end + 3 < commands.length) {
       commitIndex = end += 3
-      const place = { lastIncludedIndex: end, lastIncludedTerm: 1, configuration, offset: 0, done: true }
-      const data = JSON.stringify(watch.machines[end])
-      inputs.push({ type: "InstallSnapshot", from: "n2", to: "n1", term: 1, data, ...place })
+      inputs.push(snapshotUpTo(end))
     }
     const what = inputs.length > 0 ? `a snapshot up to ${end}, and ` : ""
     commitIndex = Math.min(commands.length, commitIndex + random.pick([0, 1, 1, 2, 3, compactAt, 2 * compactAt + 1]))
