@@ -84,7 +84,7 @@ function lifelinesView(timeline: Timeline, steps: readonly number[]): readonly M
 /** Draws an action. Its line and its text are returned separately so that the text can be drawn on top of all lines. */
 function eventView(timeline: Timeline, step: number): readonly [lines: Markup | false, text: Markup] {
   const { action = null, nodes = [] } = timeline.states[step] ?? {}
-  if (!action) return [false, textView(pointOf(timeline, step, "n1"), -9, "tag", "not possible")]
+  if (!action) return [false, textView(pointOf(timeline, step, "n1"), -9, "tag", "skip")]
   if ("message" in action) return arrowView(timeline, action, step)
   const { server } = action
   const [x, y] = pointOf(timeline, step, server)
