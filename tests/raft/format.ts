@@ -86,7 +86,13 @@ export function differing(
 
 /** Describes one step: the server and the event it receives. */
 export function formatStep(node: RaftNode, event: RaftEvent): string {
-  return `${formatNode(node)}\nit receives ${formatEvent(event)}`
+  return `${formatNode(node)}\nit receives ${formatEventAt(node, event)}`
+}
+
+/** The usual voters are left out of a server's description, so a sender that is not one of them is pointed out. */
+export function formatEventAt({ voters, oldVoters }: RaftNode, event: RaftEvent): string {
+  const isStranger = "from" in event && ![...voters, ...oldVoters].includes(event.from)
+  return formatEvent(event) + (isStranger ? `; ${event.from} is not in its voters, ${formatIds(voters)}` : "")
 }
 
 /** Lists the parts that acted in a step, to help locate a bug or a missing rule. Those of earlier projects may be ours. */
