@@ -6,7 +6,7 @@ import { print, progressLine } from "../lib/text/output.ts"
 import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../lib/text/style.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { doesNotLoad, failuresOf, nextToFix, type CheckOutcome, type Outcome, isWrong } from "../run/outcome.ts"
-import { laterProjects } from "../run/stand-ins.ts"
+import { projectsInUse } from "../run/stand-ins.ts"
 import { Session } from "../run/test-session.ts"
 import { formatSummary } from "./report.ts"
 import { formatFirstFailure } from "./results/failure.ts"
@@ -17,7 +17,7 @@ export async function blame(stageText: string): Promise<boolean> {
   const language = languageOf(stage)
   requireSuites()
   requireReference(importedStages(stage))
-  const earlier = importedStages(stage).filter((each) => !laterProjects(stage).includes(each)) // ours stand in for those
+  const earlier = projectsInUse(stage)
   print(`${bold(titleOf(stage))} ${dim("(whose fault?)")}\n`)
   const own = await run(stage, "mine", earlier.length === 0 ? "itself" : "with your earlier projects")
   const failed = failuresOf(own)

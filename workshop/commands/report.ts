@@ -4,7 +4,7 @@ import { bold, count, cyan, dim, green, wrap, yellow } from "../lib/text/style.t
 import { importedStages, languageOf, placeOf } from "../lib/files.ts"
 import { isDone, isStarted, stageAfter } from "../run/progress.ts"
 import { savedResult } from "../run/saved-results.ts"
-import { laterProjects } from "../run/stand-ins.ts"
+import { projectsInUse } from "../run/stand-ins.ts"
 import type { Session } from "../run/test-session.ts"
 import { chosenRoute, skippedProjects, stagesOnRoute, type Route } from "../lib/routes.ts"
 import { type Stage, titleOf } from "../lib/stages.ts"
@@ -57,19 +57,18 @@ export function formatNextStep({ outcome, session, part, printed, next }: RunRec
     const lack = `${bold(first.id)} needs code that is missing from your project ${earlier}:`
     return wrap(`Next: ${lack} ${cyan(`npx workshop test ${earlier}`)}`, 6)
   }
-  const isUsed = (each: Stage): boolean => isStarted(each) && !laterProjects(stage).includes(each)
   const isAlone = outcome.checks.length === 1
   const canInspect = isWrong(first) && !part.inspect && !first.startsPrograms && languageOf(stage) === undefined
-  const canBlame = on === "mine" && isWrong(first) && importedStages(stage).some(isUsed)
+  const blamable = on === "mine" && isWrong(first) ? projectsInUse(stage).filter((each) => isStarted(each)) : []
   // A small screen shows only the first offer, so a project that has not passed comes before the others.
-  const suspect = canBlame ? importedStages(stage).find((each) => isUsed(each) && !isDone(each)) : undefined
+  const suspect = blamable.find((each) => !isDone(each))
   const blame = cyan(`npx workshop blame ${n}`)
   const offers = [
     [suspect !== undefined, `or in project ${suspect?.n ?? ""}?`, blame],
     [mode === "once" && !isAlone && (isWrong(first) || printed.has(first.id)), "only this check:", command(first.id)],
     [mode === "once", "rerun on save:", command(`${isAlone ? first.id : n} --watch`)],
     [mode === "once", "stuck?", cyan(`npx workshop hint ${n}`)],
-    [canBlame && !suspect, "whose fault?", blame],
+    [blamable.length > 0 && !suspect, "whose fault?", blame],
     [canInspect, "in a debugger:", command(`${first.id} --inspect`)],
   ] as const
   const lines = offers.filter(([applies]) => applies).map(([, why, what]) => `      ${why.padEnd(17)} ${what}`)

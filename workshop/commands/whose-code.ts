@@ -1,6 +1,5 @@
 /** Tells a learner whose code a project's checks use besides the project itself. `run/stand-ins.ts` decides that. */
 import { posix } from "node:path"
-import { importedStages } from "../lib/files.ts"
 import { skippedProjects } from "../lib/routes.ts"
 import { hasReference, kit } from "../lib/sealed/kit-info.ts"
 import { changedFiles } from "../lib/skeletons.ts"
@@ -10,7 +9,7 @@ import { cyan, dim, formatList, wrap, yellow } from "../lib/text/style.ts"
 import type { CodeSource } from "../run/code-source.ts"
 import { partsOf } from "../run/compile/parts.ts"
 import { isDone, isStarted } from "../run/progress.ts"
-import { laterProjects } from "../run/stand-ins.ts"
+import { laterProjects, projectsInUse } from "../run/stand-ins.ts"
 
 /** `project 5`, `projects 5 and 6` */
 export const formatProjects = (all: readonly Stage[]): string =>
@@ -34,8 +33,7 @@ function describeMissing(stage: Stage): readonly string[] {
 
 /** In a kit without suites, no one knows which projects are done. */
 function describeUnfinished(stage: Stage): readonly string[] {
-  const later = laterProjects(stage)
-  const unfinished = importedStages(stage).filter((each) => !isDone(each) && !later.includes(each))
+  const unfinished = projectsInUse(stage).filter((each) => !isDone(each))
   if (unfinished.length === 0) return []
   const [are, them] = unfinished.length === 1 ? ["is", "it"] : ["are", "them"]
   const uses = `This project uses your ${formatProjects(unfinished)}`

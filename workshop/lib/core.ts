@@ -16,13 +16,17 @@ export function furtherRules({ rules }: Pick<Spec, "rules">): ReadonlySet<number
   return new Set(rules.filter(({ isFurther }) => isFurther).map(({ number }) => number))
 }
 
+/** A check is optional if any of its rules is. */
+export function isFurther(spec: Pick<Spec, "rules">, { rules }: Pick<Checked, "rules">): boolean {
+  return spec.rules.some((rule) => rule.isFurther && rules.includes(rule.number))
+}
+
 /** A check is in the core if all of its rules are. If students choose one chapter, the one with the highest pass rate is the core. */
 export function splitCore<C extends Checked>(
   spec: Pick<Spec, "rules" | "isChoice">,
   checks: readonly C[],
 ): CoreAndFurther<C> {
-  const further = furtherRules(spec)
-  const open = checks.filter(({ rules }) => !rules.some((rule) => further.has(rule)))
+  const open = checks.filter((check) => !isFurther(spec, check))
   const chapter = spec.isChoice ? mostDone(open) : undefined
   const core = new Set(chapter === undefined ? open : open.filter((check) => groupOf(check) === chapter))
   return { core: [...core], further: checks.filter((check) => !core.has(check)) }

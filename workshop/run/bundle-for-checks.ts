@@ -4,7 +4,7 @@
  * beginning something else cannot turn them red: see ADR 34.
  */
 import { join } from "node:path"
-import { furtherRules } from "../lib/core.ts"
+import { isFurther } from "../lib/core.ts"
 import { languageOf } from "../lib/files.ts"
 import { readSpec } from "../lib/spec.ts"
 import { folder, type Stage } from "../lib/stages.ts"
@@ -75,7 +75,7 @@ function partsKeptOut(
   rules: readonly number[],
 ): readonly string[] {
   const spec = readSpec(stage)
-  if (!spec.isChoice && rules.some((rule) => furtherRules(spec).has(rule))) return []
+  if (!spec.isChoice && isFurther(spec, { rules })) return []
   return parts.filter(({ group }) => !tested.some((part) => part.group === group)).map(({ file }) => file)
 }
 

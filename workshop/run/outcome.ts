@@ -60,7 +60,8 @@ export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   const [first] = failed(core)
   if (first) return first
   const begun = new Set(failuresOf(outcome).map(groupOf))
-  return failed(further).find((check) => begun.has(groupOf(check)) && isDue(outcome, check)) ?? failed(further)[0]
+  const optional = failed(further)
+  return optional.find((check) => begun.has(groupOf(check)) && isDue(outcome, check)) ?? optional[0]
 }
 
 /** Whether `compose` has refused a feature, such as one whose rule never ends. */
@@ -84,7 +85,7 @@ export type Next =
   | { readonly kind: "fix"; readonly check: CheckOutcome }
   /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */
   | { readonly kind: "later"; readonly check: CheckOutcome; readonly first: CheckInfo }
-  /** Only optional checks fail, which nothing has been written for. */
+  /** The core passes, and the optional checks that fail are not due. */
   | { readonly kind: "optional"; readonly check: CheckOutcome }
   | { readonly kind: "nothing" }
 

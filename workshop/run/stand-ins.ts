@@ -29,6 +29,12 @@ export function laterProjects(stage: Stage, { route, passing } = learner(), tree
   )
 }
 
+/** The other projects that `stage` imports: those in which a mistake of the learner's can fail its checks. */
+export function projectsInUse(stage: Stage): readonly Stage[] {
+  const later = laterProjects(stage)
+  return importedStages(stage).filter((each) => !later.includes(each))
+}
+
 /** Adds our stand-ins to the code for a project's checks. Those that a kit does not have are left out. */
 export async function withStandIns(source: CodeSource, stage: Stage, standing = learner()): Promise<CodeSource> {
   const later = laterProjects(stage, standing, source.tree).filter(hasReference)

@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os"
 import type { After } from "../lib/clean-up.ts"
-import { furtherRules } from "../lib/core.ts"
+import { isFurther } from "../lib/core.ts"
 import { languageOf } from "../lib/files.ts"
 import { requireSuites } from "../lib/sealed/kit-info.ts"
 import { readSpec } from "../lib/spec.ts"
@@ -147,12 +147,11 @@ export class Session {
   /** @param outcome  the results so far */
   whatIsNext(outcome: Outcome, only: Part["only"]): Next {
     const spec = readSpec(this.stage)
-    const further = furtherRules(spec)
     const isOpen = (check: CheckInfo): boolean =>
       only.length > 0 &&
       !only.some((name) => selects(name, check)) &&
       this.#passed?.has(check.id) === false &&
-      !check.rules.some((rule) => further.has(rule))
+      !isFurther(spec, check)
     // Chapters do not wait for each other.
     const open = spec.isChoice ? [] : runnableChecks(this.stage, this.subject.tree, this.#all).filter(isOpen)
     return whatIsNext(outcome, only, open)

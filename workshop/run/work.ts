@@ -1,5 +1,5 @@
 /** Divides a project into the pieces of work that a learner can finish one by one. */
-import { furtherRules, groupOf } from "../lib/core.ts"
+import { groupOf, isFurther } from "../lib/core.ts"
 import { readSpec } from "../lib/spec.ts"
 import { folder, type Stage } from "../lib/stages.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
@@ -21,13 +21,12 @@ export async function workIn(
 ): Promise<readonly (Work & { readonly checks: readonly string[] })[]> {
   const spec = readSpec(stage)
   const parts = await partsOf(stage)
-  const further = furtherRules(spec)
   const work = (kind: Work["kind"], name: string, checks: readonly CheckInfo[], isOwn: (part: Part) => boolean) => {
     const others = parts.filter((part) => part.isWholeFile && !isOwn(part))
     const ignored = others.map(({ file }) => `${folder("projects", stage)}/${file}`)
     return checks.length === 0 ? [] : [{ kind, name, ignored, checks: checks.map(({ id }) => id) }]
   }
-  const core = all.filter(({ rules }) => !rules.some((rule) => further.has(rule)))
+  const core = all.filter((check) => !isFurther(spec, check))
   if (spec.isChoice)
     return [...new Set(core.map(groupOf))].flatMap((chapter) => {
       const checks = core.filter((check) => groupOf(check) === chapter)

@@ -1,5 +1,5 @@
 /** The list of all checks, group by group. */
-import { furtherRules, groupOf } from "../../lib/core.ts"
+import { groupOf, isFurther } from "../../lib/core.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, isWrong, type CheckOutcome } from "../../run/outcome.ts"
@@ -9,8 +9,7 @@ import type { RunRecord } from "./run-record.ts"
 /** Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more. */
 export function formatGroups({ checks, decided, session, outcome }: RunRecord, from = 0): readonly string[] {
   if (doesNotLoad(outcome)) return [] // the summary says why
-  const further = furtherRules(readSpec(session.stage))
-  const goesFurther = ({ rules }: CheckInfo): boolean => rules.some((rule) => further.has(rule))
+  const goesFurther = (check: CheckInfo): boolean => isFurther(readSpec(session.stage), check)
   const groups = inGroups(checks)
   const listed = (group: readonly CheckInfo[]): readonly CheckOutcome[] =>
     group.flatMap(({ id }) => decided.get(id) ?? [])

@@ -1,5 +1,5 @@
 /** Decides which checks must catch a planted bug. A learner who passes the core is told "done", so a bug in a core rule must fail the core. */
-import { furtherRules } from "../../lib/core.ts"
+import { furtherRules, isFurther } from "../../lib/core.ts"
 import type { Spec } from "../../lib/spec.ts"
 import type { Bug } from "../../suite/mutants.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
@@ -24,7 +24,7 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "isChoice">): 
     return { ...bug, isCatcher, catcher: `check for rule ${bug.breaks.join(" or ")}` }
   }
   const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) =>
-    !rules.some((rule) => further.has(rule)) &&
+    !isFurther(spec, { rules }) &&
     core.some(({ number, group }) => rules.includes(number) && (!spec.isChoice || id.startsWith(`${group}.`)))
   const kind = further.size > 0 || spec.isChoice ? "core check" : "check"
   return { ...bug, isCatcher, catcher: `${kind} for rule ${core.map(({ number }) => number).join(" or ")}` }
