@@ -3,11 +3,11 @@ import { withCleanUp, type After } from "../lib/clean-up.ts"
 import { kit } from "../lib/sealed/kit-info.ts"
 import { UsageError, parseStage } from "../lib/stages.ts"
 import { bundleServer } from "../run/bundle.ts"
-import { findBug } from "../run/load-mutants.ts"
 import { describeFilledIn } from "../run/compile/fill-in.ts"
 import { makeTree } from "../lib/trees.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import { bold, cyan, dim } from "../lib/text/style.ts"
+import { findChangedRaft } from "../raft/lab/changed-rafts.ts"
 import type { Place } from "../raft/lab/http-server.ts"
 import { newScene, programInScenes, raftForLearner } from "../raft/lab/scene.ts"
 import { openProgram, type ProgramChoice } from "../raft/program/index.ts"
@@ -55,7 +55,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   }
   if (name === "traffic-light")
     return { address: await serveCrossing(after, bug ?? subject ?? "projects", options), title: "The traffic light" }
-  if (bug !== undefined) findBug(bug) // reports an unknown id before the page opens
+  if (bug !== undefined) findChangedRaft(bug) // reports an unknown id before the page opens
   const scene = name === undefined ? newScene(count) : findScene(name)
   if (scene.raft === programInScenes && (bug ?? subject) === undefined)
     throw new UsageError(`${name ?? ""}: this scene is for a Raft of your own design; add --program and its command`)

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path"
 import { filesIn } from "../lib/files.ts"
 import { kit, sealedPath } from "../lib/sealed/kit-info.ts"
 import { unseal, type Texts } from "../lib/sealed/seal.ts"
-import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
+import { folder, parseStage, root, stages, UsageError, type Stage } from "../lib/stages.ts"
 import { isNamed, parseMutants, type Bug, type Variant } from "../suite/mutants.ts"
 import { editsIn, reference, type Edits, type CodeSource } from "./code-source.ts"
 
@@ -27,6 +27,9 @@ export function sealedLink(name: string): string | undefined {
 
 /** The stages that make up Raft. Their mutants are linked into complete Raft implementations. */
 export const raftStages: readonly Stage[] = stages.filter(({ n }) => n >= 4 && n <= 7)
+
+/** The stage that extends Raft. Only the lab links its bugs into a Raft; the searches do not know its messages. */
+export const fullStage: Stage = parseStage("11")
 
 interface Mutants {
   readonly bugs: readonly Bug[]

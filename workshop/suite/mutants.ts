@@ -22,7 +22,7 @@ export interface Bug extends Variant {
   readonly breaks: readonly number[]
   /** Ids of bugs that were merged into this one. They are still accepted. */
   readonly aliases?: readonly string[]
-  /** The number of servers a search needs to find a Figure 3 violation, if the bug can cause one. */
+  /** The number of servers needed to violate a property that the lab watches, if the bug can do so. */
   readonly unsafe?: number
 }
 

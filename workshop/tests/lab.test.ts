@@ -1,9 +1,10 @@
 import { expect, test } from "vitest"
 import { findBug } from "../run/load-mutants.ts"
 import { reference } from "../run/code-source.ts"
-import { linkFull, linkMutant, linkRaft, linkTesting } from "../raft/link/link.ts"
+import { linkMutant, linkRaft, linkTesting } from "../raft/link/link.ts"
 import { withFrozenInput } from "../raft/link/wrap-raft.ts"
 import { advise } from "../raft/lab/advice.ts"
+import { loadRaft } from "../raft/lab/load-raft.ts"
 import { applyFrames, SceneReplayer, isNotable, type ClusterState } from "../raft/lab/replay.ts"
 import { fromLink, parseScene, toLink, formatScene, formatSchedule, type Scene } from "../raft/lab/scene.ts"
 import { firstDifference } from "../raft/lab/story.ts"
@@ -14,7 +15,6 @@ const testing = await linkTesting(reference)
 const raft = await linkRaft(reference)
 const mutant = async (id: string) => await linkMutant(findBug(id).stage, findBug(id).bug)
 const wrong = await mutant("commit-old-term")
-const full = await linkFull(reference)
 
 /** Searches for a violation. @returns its schedule in scene notation */
 function found(): readonly string[] {
@@ -64,8 +64,7 @@ test("following the advice leads to a committed command: in six steps from the s
 
 test("all actions in the course's scenes are possible; only two scenes violate a property, each at the expected step", async () => {
   for (const [name, { servers, actions, notes, ...scene }] of Object.entries(courseScenes())) {
-    const on = { solutions: raft, "solutions-11": full }[scene.raft] ?? (await mutant(scene.raft))
-    const frames = new SceneReplayer(testing, on).play(servers, actions)
+    const { frames } = (await loadRaft(scene.raft)).replay({ servers, actions, seed: 0 })
     expect([name, frames.filter(({ possible }) => !possible)]).toEqual([name, []])
     const broken = frames.findIndex(({ broken }) => broken) + 1
     expect([name, broken]).toEqual([name, { "figure-8": 46, "forgotten-vote": 7 }[name] ?? 0])

@@ -5,8 +5,8 @@ import { minified } from "../../run/bundle.ts"
 import { bundleDefaults } from "../../run/compile/compile.ts"
 import { solutionFile } from "../../lib/sealed/solutions.ts"
 import { bundleSuite, suiteName } from "../../run/bundle-suite.ts"
-import { allEntries, linkedText, type Entry } from "../../raft/link/link.ts"
-import { mixtures, codeSourceOf, nameOf, raftMutants } from "../../run/load-mutants.ts"
+import { allEntries, entryFor, linkedText, type Entry } from "../../raft/link/link.ts"
+import { mixtures, codeSourceOf, fullStage, loadMutants, nameOf, raftMutants } from "../../run/load-mutants.ts"
 import { sealedPath } from "../../lib/sealed/kit-info.ts"
 import { seal, type Texts } from "../../lib/sealed/seal.ts"
 import { sourcesIn, type Files } from "../../lib/files.ts"
@@ -43,9 +43,11 @@ async function raftTexts(): Promise<Texts> {
     (await transform(await linkedText(source, entry), { ...minified, format: "cjs", target: bundleDefaults.target }))
       .code
   for (const entry of allEntries) texts[entry] = await link(reference, entry)
-  for (const { stage, bugs, variants } of raftMutants()) {
+  // Of project 11's many bugs, a kit needs only those that the lab lists.
+  const forLab = loadMutants(fullStage).bugs.filter(({ unsafe }) => unsafe !== undefined)
+  for (const { stage, bugs, variants } of [...raftMutants(), { stage: fullStage, bugs: forLab, variants: [] }]) {
     for (const mutant of [...bugs, ...variants])
-      texts[nameOf(stage, mutant)] = await link(codeSourceOf(stage, mutant), "raft")
+      texts[nameOf(stage, mutant)] = await link(codeSourceOf(stage, mutant), entryFor(stage))
     // The edits are already applied in the linked Rafts.
     texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edit" ? [] : value))
   }

@@ -8,11 +8,9 @@ import { filesIn, writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/stages.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { loadRaft } from "../../raft/lab/load-raft.ts"
-import { applyFrames, SceneReplayer } from "../../raft/lab/replay.ts"
+import { applyFrames } from "../../raft/lab/replay.ts"
 import { courseScenes } from "../../raft/lab/saved-scenes.ts"
 import type { Scene } from "../../raft/lab/scene.ts"
-import { reference } from "../../run/code-source.ts"
-import { linkFull, linkTesting } from "../../raft/link/link.ts"
 import { drawPicture, type Replayed } from "./draw.ts"
 import { pathOf, seriesOf } from "./series.ts"
 import { styleSheet } from "./svg.ts"
@@ -21,11 +19,7 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
 /** Replays a scene on the reference, or on the reference with the scene's planted bug. */
 export async function replayOnReference({ raft, servers, actions }: Scene): Promise<Replayed> {
-  const request = { servers, actions, seed: 0 }
-  const { initial, frames } =
-    raft === "solutions-11"
-      ? new SceneReplayer(await linkTesting(reference), await linkFull(reference)).respond(request)
-      : (await loadRaft(raft)).replay(request)
+  const { initial, frames } = (await loadRaft(raft)).replay({ servers, actions, seed: 0 })
   const impossible = frames.findIndex(({ possible }) => !possible)
   if (impossible !== -1) throw new Error(`action ${impossible + 1} (${actions[impossible]}) cannot happen`)
   return { states: applyFrames(initial, frames, actions), hasBug: raft !== "solutions" && raft !== "solutions-11" }

@@ -138,6 +138,10 @@ function wordsOf(message: Exclude<AnyMessage, { type: "AppendEntries" }>): reado
       return ["Take my snapshot", `up to entry ${message.lastIncludedIndex}, term ${message.lastIncludedTerm}`]
     case "InstallSnapshotResponse":
       return [message.installed ? "I have the snapshot" : "Send the next part"]
+    case "Confirm":
+      return ["Am I still the leader?"]
+    case "ConfirmResponse":
+      return ["Yes, you are"]
   }
 }
 

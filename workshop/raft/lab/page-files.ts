@@ -1,11 +1,10 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { build, transform } from "esbuild"
-import { kit } from "../../lib/sealed/kit-info.ts"
 import { root } from "../../lib/stages.ts"
-import { raftMutants } from "../../run/load-mutants.ts"
 import { reference } from "../../run/code-source.ts"
-import { linkedText, mutantText } from "../link/link.ts"
+import { linkedText } from "../link/link.ts"
+import { changedRafts, raftText, type ChangedRaft } from "./changed-rafts.ts"
 import { loadCrossing } from "./crossing-graph.ts"
 import { newScene, type Scene } from "./scene.ts"
 import { courseScenes } from "./saved-scenes.ts"
@@ -16,8 +15,8 @@ export interface LabData {
   readonly scene: Scene
   /** The Raft to run the scene on. `scene.raft` is the Raft that the scene's notes describe. */
   readonly raft: string
-  /** The planted bugs that can be selected: those that violate a Figure 3 property. */
-  readonly bugs: readonly { readonly id: string; readonly what: string }[]
+  /** The changed Rafts that can be selected. */
+  readonly changed: readonly ChangedRaft[]
   readonly scenes: Readonly<Record<string, Scene>>
   /** Whether this is the built site, where Raft runs in the browser and only our implementations are available. */
   readonly isSite: boolean
@@ -25,16 +24,8 @@ export interface LabData {
 
 const pageFolder = join(root, "workshop/raft/lab/page")
 
-/** The planted bugs that violate a Figure 3 property. A kit without suites has none. */
-const unsafeBugs = (): ReturnType<typeof raftMutants> =>
-  (kit?.suites === false ? [] : raftMutants()).map((each) => ({
-    ...each,
-    bugs: each.bugs.filter((bug) => bug.unsafe !== undefined),
-  }))
-
-export async function labFiles(data: Omit<LabData, "bugs" | "scenes">): Promise<Files> {
-  const bugs = unsafeBugs().flatMap((each) => each.bugs.map(({ id, what }) => ({ id, what })))
-  return await pageFiles("lab", { ...data, bugs, scenes: courseScenes() } satisfies LabData)
+export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promise<Files> {
+  return await pageFiles("lab", { ...data, changed: changedRafts(), scenes: courseScenes() } satisfies LabData)
 }
 
 /** The documentation font. Kits do not include it and use the system font instead. */
@@ -73,14 +64,10 @@ export async function staticLabFiles(): Promise<Files> {
   ])
   const toExpression = (commonJs: string): string => `((module) => {\n${commonJs}\nreturn module.exports\n})({})`
   const testing = toExpression(await linkedText(reference, "testing"))
-  const addRaft = async (name: string, raft: string): Promise<void> => {
-    const code = `${requireStub}\nexport const [tools, raft] = [${testing}, ${toExpression(raft)}]`
-    files.set(`raft-${name}.js`, (await transform(code, { minify: true })).code)
+  for (const id of ["solutions", "solutions-11", ...changedRafts().map(({ id }) => id)]) {
+    const code = `${requireStub}\nexport const [tools, raft] = [${testing}, ${toExpression(await raftText(id))}]`
+    files.set(`raft-${id}.js`, (await transform(code, { minify: true })).code)
   }
-  await addRaft("solutions", await linkedText(reference, "raft"))
-  await addRaft("solutions-11", await linkedText(reference, "full"))
-  for (const { stage, bugs } of unsafeBugs())
-    for (const bug of bugs) await addRaft(bug.id, await mutantText(stage, bug))
   return new Map([...files].map(([name, content]) => [`lab/${name}`, content]))
 }
 

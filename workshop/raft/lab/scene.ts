@@ -1,23 +1,30 @@
 import * as z from "zod/mini"
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Action, Project as Testing, Raft, Schedule, World } from "../../../projects/08-testing/contract.ts"
-import type { InstallSnapshot, InstallSnapshotResponse } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import type {
+  Confirm,
+  ConfirmResponse,
+  InstallSnapshot,
+  InstallSnapshotResponse,
+} from "../../../projects/11-the-rest-of-raft/contract.ts"
 
 /** All messages that can be shown. Project 11 adds a few to project 8's. */
-export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse
+export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse | Confirm | ConfirmResponse
 
 export const isYes = (answer: AnyMessage): boolean =>
   "voteGranted" in answer
     ? answer.voteGranted
     : "success" in answer
       ? answer.success
-      : "installed" in answer && answer.installed
+      : "installed" in answer
+        ? answer.installed
+        : answer.type === "ConfirmResponse"
 
 /** A sequence of actions on a new cluster. Everything else in the lab is derived from it. */
 export interface Scene {
   readonly title: string
   readonly servers: number
-  /** The Raft that its notes describe: `projects`, `solutions`, `project-11`, `solutions-11`, `program`, or a planted bug's id. */
+  /** The Raft that its notes describe: `projects`, `solutions`, `project-11`, `solutions-11`, `program`, or a changed Raft's id. */
   readonly raft: string
   /** Written in the notation described below. */
   readonly actions: readonly string[]
@@ -46,6 +53,10 @@ export const counterparts = [
   ["solutions-11", "project-11"],
 ] as const
 
+/** The label of a changed Raft. */
+export const describeChange = ({ what, isSafe }: { readonly what: string; readonly isSafe: boolean }): string =>
+  `our Raft with ${isSafe ? "a harmless change" : "a planted bug"}: ${what}`
+
 /** A course scene that was written for our Raft opens on the learner's. */
 export const raftForLearner = ({ raft }: Scene): string => counterparts.find(([ours]) => ours === raft)?.[1] ?? raft
 
@@ -67,11 +78,12 @@ export const sizes = { min: 2, max: 7 } as const
  * - `r1`: n1 receives the last command again
  * - `m1 k1` (project 11 only): n1 is asked to change the membership to all servers (or to the first three, if all are already
  *   members); n1 compacts its log
- * - `V12`: the newest in-flight RequestVote from n1 to n2 is delivered; `V12.1`: the one before it; `v`, `A`, `a`, `S` and
- *   `s`: the other message types. With a trailing `-`, the message is lost; with `+`, a copy stays in flight.
+ * - `g1` (project 11 only): a client reads from n1. The reads of a scene are numbered from 1
+ * - `V12`: the newest in-flight RequestVote from n1 to n2 is delivered; `V12.1`: the one before it; `v`, `A`, `a`, `S`, `s`,
+ *   `Q` (Confirm) and `q`: the other message types. With a trailing `-`, the message is lost; with `+`, a copy stays in flight.
  * Messages are identified by type rather than content, so scenes can be replayed on code that sends slightly different messages.
  */
-const notation = /^(?:[thprcmk][1-9]|p[1-9]:[\w=]+|[VvAaSs][1-9][1-9](?:\.\d+)?[-+]?)$/
+const notation = /^(?:[thprcmkg][1-9]|p[1-9]:[\w=]+|[VvAaSsQq][1-9][1-9](?:\.\d+)?[-+]?)$/
 
 const serverActions = { t: "timeout", h: "heartbeat", p: "propose", c: "crash" } as const
 const messageTypes: Readonly<Record<string, string>> = {
@@ -81,10 +93,18 @@ const messageTypes: Readonly<Record<string, string>> = {
   a: "AppendEntriesResponse",
   S: "InstallSnapshot",
   s: "InstallSnapshotResponse",
+  Q: "Confirm",
+  q: "ConfirmResponse",
 }
 
-/** Operator requests are sent as client commands that start with these words. */
-const operatorCommands = { m: "members", k: "compact" } as const
+/** Operator requests and reads are sent as client commands that start with these words. */
+const requests = { m: "members", k: "compact", g: "read" } as const
+
+/** Returns the type of an operator request or a read; `null` for other actions. */
+export function requestOf(action: Action): (typeof requests)[keyof typeof requests] | null {
+  const [word] = action.type === "propose" && typeof action.command === "string" ? action.command.split(" ") : []
+  return Object.values(requests).find((each) => each === word) ?? null
+}
 
 /** Parses one of a scene's actions. @returns `null` if no such message is in flight */
 export function parseAction(
@@ -101,10 +121,14 @@ export function parseAction(
     return {
       type: "propose",
       server,
-      command: [operatorCommands.m, ...(hasAllServers ? all.slice(0, 3) : all)].join(" "),
+      command: [requests.m, ...(hasAllServers ? all.slice(0, 3) : all)].join(" "),
     }
   }
-  if (kind === "k") return { type: "propose", server, command: operatorCommands.k }
+  if (kind === "k") return { type: "propose", server, command: requests.k }
+  if (kind === "g") {
+    const reads = actions.slice(0, at + 1).filter((each) => each.startsWith("g"))
+    return { type: "propose", server, command: `${requests.g} ${reads.length}` }
+  }
   if (kind === "t" || kind === "h" || kind === "c") return { type: serverActions[kind], server }
   if (kind === "p" || kind === "r") {
     const proposals = actions.slice(0, at + 1).filter((each) => each.startsWith("p"))
@@ -119,7 +143,8 @@ export function parseAction(
 
 /** Formats an action. The notation for a message depends on which other messages are in flight. */
 export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight">): string {
-  if ("server" in action) return letterOf(serverActions, action.type) + action.server.slice(1) // schedules contain no operator requests
+  if ("server" in action)
+    return letterOf({ ...serverActions, ...requests }, requestOf(action) ?? action.type) + action.server.slice(1)
   const { type, from, to } = action.message
   const matching = inFlight.filter((each) => matches(each, type, from, to))
   const at = matching.indexOf(action.message)

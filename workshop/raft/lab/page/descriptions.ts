@@ -1,6 +1,6 @@
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
-import { commandName, isYes, type AnyMessage } from "../scene.ts"
+import { commandName, isYes, requestOf, type AnyMessage } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 
 /** A message of a Raft behind `--program` has none of our fields, only a name and a description. */
@@ -37,6 +37,10 @@ export function paraphrase(message: AnyMessage): readonly [text: string, fields:
       return ["Take my snapshot", `of entries 1 to ${message.lastIncludedIndex}`]
     case "InstallSnapshotResponse":
       return ["I have it", `up to entry ${message.lastIncludedIndex}`]
+    case "Confirm":
+      return ["Am I still the leader?", `round ${message.round}`]
+    case "ConfirmResponse":
+      return ["Yes, you are", `round ${message.round}`]
   }
 }
 
@@ -48,6 +52,7 @@ export function label(message: AnyMessage): string {
     return message.type.endsWith("Response") ? "reply" : message.type === "RequestVote" ? "vote?" : "append"
   if (message.type === "RequestVote") return "vote?"
   if (message.type === "InstallSnapshot") return "snapshot"
+  if (message.type === "Confirm") return "leader?"
   if (message.type === "AppendEntries")
     return message.entries.length === 0 ? "heartbeat" : commandsIn(message.entries, 1)
   return isYes(message) ? "yes" : "no"
@@ -71,8 +76,9 @@ export function describeAction(action: Action): Markup {
     propose: `receives a command from a client: ${action.type === "propose" ? commandName(action.command) : ""}`,
     compact: "replaces the applied entries with a snapshot",
     members: "is asked by an operator to change the membership",
+    read: "is asked by a client to read",
   } as const
-  return html`<b>${action.server}</b> ${text[operatorCommandOf(action) ?? action.type]}`
+  return html`<b>${action.server}</b> ${text[requestOf(action) ?? action.type]}`
 }
 
 /** Formats a server's fields. For the log, only the terms are included. */
@@ -85,13 +91,6 @@ export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, st
       .replace(/["{}[\]]/g, "")
       .replaceAll(",", ", ")
   return Object.fromEntries(fields.map(([name, value]) => [name, textOf(value)]))
-}
-
-/** Returns the type of an operator request (sent as a client command); `null` for other actions. */
-export function operatorCommandOf(action: Action): "members" | "compact" | null {
-  const command = action.type === "propose" ? action.command : null
-  const [word] = typeof command === "string" ? command.split(" ") : []
-  return word === "members" || word === "compact" ? word : null
 }
 
 const [replication, election, rest] = ["05-log-replication", "07-leader-election", "11-the-rest-of-raft"]
@@ -110,11 +109,14 @@ const references: Readonly<Record<string, readonly [paper: string, project: stri
   InstallSnapshotResponse: ["7", rest, "12 and 17"],
   members: ["6", rest, "18 to 28"],
   compact: ["7", rest, "10 and 11"],
+  read: ["8", rest, "29 to 32"],
+  Confirm: ["8", rest, "31"],
+  ConfirmResponse: ["8", rest, "30 to 32"],
 }
 
 /** Links to further reading about an action. */
 export function referencesView(action: Action): Markup | false {
-  const kind = operatorCommandOf(action) ?? ("message" in action ? action.message.type : action.type)
+  const kind = requestOf(action) ?? ("message" in action ? action.message.type : action.type)
   const [section = "", project = "", rules = ""] = references[kind] ?? []
   const paper = html`<a href="https://raft.github.io/raft.pdf" target="_blank" rel="noreferrer">the paper</a>`
   const spec = html`<a href="../projects/${project}/" target="_blank">project ${Number(project.slice(0, 2))}</a>`

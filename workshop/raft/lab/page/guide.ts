@@ -91,12 +91,12 @@ const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
   ["yes", "no"].map((word) => html`<button class="next" data-${what}="${to ?? word}">${word}</button>`)
 
 /** A button that runs the same scene on another Raft, shown only if the comparison is useful. */
-function otherRaftView({ scene, raft, difference, data: { bugs, isSite } }: Session): Markup | false {
+function otherRaftView({ scene, raft, difference, data: { changed, isSite } }: Session): Markup | false {
   const button = (other: string, name: string): Markup =>
     html`<button class="next" data-raft="${other}">Try it on ${name}</button>`
   if (scene.notes.length === 0) return false
   if (difference && raft !== scene.raft) return button(scene.raft, "the story's Raft")
-  const isBug = raft === scene.raft && bugs.some(({ id }) => id === raft)
+  const isBug = raft === scene.raft && changed.some(({ id, isSafe }) => id === raft && !isSafe)
   return (
     isBug &&
     (isSite ? button("solutions", "a correct Raft") : button("projects", "your Raft (or ours, until you write it)"))

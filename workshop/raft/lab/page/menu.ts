@@ -1,3 +1,4 @@
+import type { ChangedRaft } from "../changed-rafts.ts"
 import { course } from "../course.ts"
 import { counterparts, sizes } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
@@ -5,6 +6,15 @@ import type { Session } from "./lab-session.ts"
 
 const option = (value: string, label: string, chosen: string): Markup =>
   html`<option value="${value}" ${value === chosen && "selected"}>${label}</option>`
+
+function changedOptions(changed: readonly ChangedRaft[], chosen: string): readonly Markup[] {
+  const groupOf = ({ isFull, isSafe }: ChangedRaft): string =>
+    isSafe ? "ours with a harmless change" : `ours with a planted bug${isFull ? " in project 11" : ""}`
+  return [...new Set(changed.map(groupOf))].map((group) => {
+    const options = changed.filter((each) => groupOf(each) === group).map(({ id, what }) => option(id, what, chosen))
+    return html`<optgroup label="${group}">${options}</optgroup>`
+  })
+}
 
 const button = (name: string, label: string, what: string): Markup =>
   html`<button id="${name}" data-do="${name}">${label}<small>${what}</small></button>`
@@ -15,11 +25,11 @@ const link = (hash: string, label: string, isCurrent: boolean): Markup =>
 
 /** The header: the scene's title and the menus. */
 export function menuView(session: Session): Markup {
-  const { bugs, scenes } = session.data
+  const { changed, scenes } = session.data
   const { raft, replay, running, isPredicting, showsFields } = session
   const { title, servers } = session.scene
   const { what, filledIn = "" } = replay
-  const known = [...counterparts.flat(), ...bugs.map(({ id }) => id)]
+  const known = [...counterparts.flat(), ...changed.map(({ id }) => id)]
   const counts = Array.from({ length: sizes.max - sizes.min + 1 }, (_, i) => sizes.min + i)
   const sceneLink = (name: string): Markup =>
     link(`scene=${name}`, scenes[name]?.title ?? name, scenes[name]?.title === title)
@@ -42,7 +52,7 @@ export function menuView(session: Session): Markup {
         >Which Raft to run
         <select id="raft">
           ${!known.includes(raft) && option(raft, raft, raft)}${option("projects", "yours", raft)}${option("solutions", "ours", raft)}${option("project-11", "yours, with project 11", raft)}${option("solutions-11", "ours, with project 11", raft)}
-          <optgroup label="ours with a planted bug">${bugs.map(({ id, what }) => option(id, what, raft))}</optgroup>
+          ${changedOptions(changed, raft)}
         </select></label
       >
       ${filledIn !== "" && html`<small>${what}${filledIn}</small>`}

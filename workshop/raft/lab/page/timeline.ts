@@ -1,7 +1,8 @@
 import type { Action } from "../../../../projects/08-testing/contract.ts"
 import { violationOf, type ClusterState } from "../replay.ts"
+import { requestOf } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
-import { colour, label, operatorCommandOf } from "./descriptions.ts"
+import { colour, label } from "./descriptions.ts"
 
 /** A space-time diagram: one line per server, with arrows for messages. Time goes from left to right. */
 export interface Timeline {
@@ -89,11 +90,19 @@ function eventView(timeline: Timeline, step: number): readonly [lines: Markup | 
   const { server } = action
   const [x, y] = pointOf(timeline, step, server)
   const style = colour(nodes.find(({ id }) => id === server)?.currentTerm ?? 0)
-  const symbol = textView([x, y], 4, "symbol", symbols[operatorCommandOf(action) ?? action.type])
+  const symbol = textView([x, y], 4, "symbol", symbols[requestOf(action) ?? action.type])
   return [false, html`<g style="${style}"><circle cx="${x}" cy="${y}%" r="10" class="event" />${symbol}</g>`]
 }
 
-const symbols = { timeout: "T", heartbeat: "♥", propose: "+", crash: "↯", members: "M", compact: "S" } as const
+const symbols = {
+  timeout: "T",
+  heartbeat: "♥",
+  propose: "+",
+  crash: "↯",
+  members: "M",
+  compact: "S",
+  read: "R",
+} as const
 
 export const legend =
   "filled box: committed, as far as that server knows · T: an election timer fires · ♥: a heartbeat · +: a client's command · ↯: a crash and restart · ✕: a lost message · thick line: a leader · colour: a term"
