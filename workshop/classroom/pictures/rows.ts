@@ -1,13 +1,15 @@
 /** Draws the rows of a picture: a server with its log, a message, and what a leader believes about a follower. */
 import type { Entry, RaftNode } from "../../../projects/03-planning/contract.ts"
+import { box, drawEntry, entrySize, group, labelOf, lines, rect, termColour, text } from "../../raft/lab/drawing.ts"
+import type { Place } from "../../raft/lab/drawing.ts"
 import { entryAt } from "../../raft/lab/replay.ts"
-import { commandName, type AnyMessage } from "../../raft/lab/scene.ts"
+import type { AnyMessage } from "../../raft/lab/scene.ts"
 import type { Series } from "./series.ts"
-import { group, path, rect, text } from "./svg.ts"
+import { path } from "./svg.ts"
 
 /** Distances in pixels. A picture is narrow so that its text can still be read when a phone shrinks it. */
 export const [serverX, labelX, logX, radius] = [42, 66, 174, 17]
-const [boxHeight, gap] = [42, 6]
+const [boxHeight, gap] = [entrySize.height, 6]
 
 /** The columns of a series: one for each index. */
 export interface Layout extends Series {
@@ -22,7 +24,7 @@ export interface Remark {
   readonly style: string
 }
 
-export const widePitch = 58
+export const widePitch = entrySize.width + gap
 
 export const shows = ({ hide }: Series, detail: Series["hide"][number]): boolean => !hide.includes(detail)
 
@@ -32,24 +34,11 @@ export const centre = (layout: Layout, index: number): number => left(layout, in
 
 function colour(layout: Layout, term: number): string {
   if (!shows(layout, "terms")) return "t1"
-  return term === 0 ? "grey" : `t${((term - 1) % 8) + 1}`
+  return term === 0 ? "grey" : termColour(term)
 }
 
-/** One or two lines of text, centred on (x, y). */
-function lines(x: number, y: number, [first = "", second]: readonly string[]): string {
-  if (second === undefined) return text(x, y + 5, first.length > 5 && first.length < 8 ? "mid b s" : "mid b", first)
-  return text(x, y - 2, "mid b", first) + text(x, y + 14, "mid s", second)
-}
-
-function box(layout: Layout, index: number, y: number, words: readonly string[], outline = "box"): string {
-  const height = layout.pitch < widePitch ? 30 : boxHeight
-  const shape = rect(left(layout, index), y - height / 2, layout.pitch - gap, height, outline)
-  return shape + lines(centre(layout, index), y, words)
-}
-
-function labelOf({ command }: Entry): string {
-  if (typeof command !== "object" || command === null || !("oldVoters" in command)) return commandName(command)
-  return Array.isArray(command.oldVoters) && command.oldVoters.length > 0 ? "both" : "new"
+function placeOf(layout: Layout, index: number, y: number): Place {
+  return { x: left(layout, index), y, width: layout.pitch - gap, height: layout.pitch < widePitch ? 30 : boxHeight }
 }
 
 function entry(layout: Layout, index: number, y: number, found: Entry, isCommitted = false): string {
@@ -57,8 +46,8 @@ function entry(layout: Layout, index: number, y: number, found: Entry, isCommitt
     ...(shows(layout, "commands") ? [labelOf(found)] : []),
     ...(shows(layout, "terms") ? [`term ${found.term}`] : []),
   ]
-  const style = `${colour(layout, found.term)}${isCommitted ? " full" : ""}`
-  return group(style, box(layout, index, y, layout.pitch < widePitch ? [String(found.term)] : words))
+  const shown = layout.pitch < widePitch ? [String(found.term)] : words
+  return drawEntry(placeOf(layout, index, y), shown, colour(layout, found.term), isCommitted)
 }
 
 /** Up to three short lines beside the servers' circles, centred on `y`. */
@@ -114,7 +103,11 @@ function entriesRow(layout: Layout, message: Extract<AnyMessage, { type: "Append
   const first = Math.max(1, prevLogIndex)
   const cells = Math.max(1, entries.length + Math.min(1, prevLogIndex))
   const after = shows(layout, "terms") ? ["prev", `term ${prevLogTerm}`] : ["after", `entry ${prevLogIndex}`]
-  const previous = box(layout, prevLogIndex, y, layout.pitch < widePitch ? [String(prevLogTerm)] : after, "dashed")
+  const previous = box(
+    placeOf(layout, prevLogIndex, y),
+    layout.pitch < widePitch ? [String(prevLogTerm)] : after,
+    "dashed",
+  )
   return [
     bubble(left(layout, first) - 5, y, cells * layout.pitch + 4, centre(layout, first), sign),
     prevLogIndex > 0 ? group(shows(layout, "terms") ? colour(layout, prevLogTerm) : "grey", previous) : "",

@@ -75,6 +75,6 @@ export async function serveLab(
 
 /** Serves the traffic light page. @param name  see `loadCrossing` */
 export async function serveCrossing(after: After, name: string, place: Place): Promise<string> {
-  const files = await pageFiles("crossing", { graphs: [await loadCrossing(name)], isSite: false })
+  const files = await pageFiles({ name: "crossing" }, { graphs: [await loadCrossing(name)], isSite: false })
   return await serveAndWatch(after, { place, files, handle: () => loadCrossing(name) }, name)
 }

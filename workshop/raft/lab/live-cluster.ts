@@ -48,7 +48,7 @@ export async function serveCluster(
   const { connectCluster } = await linkClient(reference)
   const live = new LiveCluster(after, cluster, connectCluster)
   const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))
-  const { address, broadcast } = await serve(after, { place, files: await pageFiles("cluster", {}), handle })
+  const { address, broadcast } = await serve(after, { place, files: await pageFiles({ name: "cluster" }, {}), handle })
   const sendUpdates = async (): Promise<void> => {
     while (!isInterrupted()) {
       broadcast(JSON.stringify({ what, ...(await live.inspect()) } satisfies ClusterData))

@@ -6,6 +6,7 @@ import { reference } from "../../run/code-source.ts"
 import { linkedText } from "../link/link.ts"
 import { changedRafts, raftText, type ChangedRaft } from "./changed-rafts.ts"
 import { loadCrossing } from "./crossing-graph.ts"
+import { styles } from "./drawing.ts"
 import { newScene, type Scene } from "./scene.ts"
 import { courseScenes } from "./saved-scenes.ts"
 import type { Files } from "../../lib/files.ts"
@@ -25,32 +26,52 @@ export interface LabData {
 const pageFolder = join(root, "workshop/raft/lab/page")
 
 export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promise<Files> {
-  return await pageFiles("lab", { ...data, changed: changedRafts(), scenes: courseScenes() } satisfies LabData)
+  return await pageFiles({ name: "lab" }, {
+    ...data,
+    changed: changedRafts(),
+    scenes: courseScenes(),
+  } satisfies LabData)
 }
 
 /** The documentation font. Kits do not include it and use the system font instead. */
 const font = join(root, "node_modules/vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2")
 
-/** Returns a page's files. @param data  passed to its script as JSON */
+/** Where a page's sources are. */
+export interface PageOptions {
+  /** The script is `NAME-page.ts`, and is served as `NAME.js`. */
+  readonly name: string
+  /** The absolute path of the folder with the script, the stylesheet and `index.html`. Default: the lab's. */
+  readonly folder?: string
+  /** It is served under the same name, with the styles that all pages share in front. Default: `lab.css`. */
+  readonly stylesheet?: string
+  /** The name under which `index.html` is served. Default: `index.html`. */
+  readonly htmlFile?: string
+}
+
+/**
+ * Returns a page's files. In its `index.html`, `page.js` stands for the script, and the first `{}` for the data.
+ * @param data  passed to its script as JSON
+ */
 export async function pageFiles(
-  page: "lab" | "crossing" | "cluster",
+  { name, folder = pageFolder, stylesheet = "lab.css", htmlFile = "index.html" }: PageOptions,
   data: unknown,
-  htmlFile = "index.html",
 ): Promise<Files> {
   const { outputFiles } = await build({
-    entryPoints: [join(pageFolder, `${page}-page.ts`)],
+    entryPoints: [join(folder, `${name}-page.ts`)],
     bundle: true,
+    minify: true,
     format: "esm",
     target: "es2023",
     write: false,
   })
-  const read = (file: string): string => readFileSync(join(pageFolder, file), "utf8")
+  const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8")
   const json = JSON.stringify(data).replaceAll("<", "\\u003c")
-  const html = read("index.html").replace("page.js", `${page}.js`)
+  const html = read(folder, "index.html").replace('"page.js"', `"${name}.js"`)
+  const entries = `.entry{${Object.values(styles).join("")}}\n`
   const files = new Map<string, string | Uint8Array>([
     [htmlFile, html.replace("{}", () => json)],
-    [`${page}.js`, outputFiles[0]?.text ?? ""],
-    ["lab.css", read("colours.css") + read("lab.css")],
+    [`${name}.js`, outputFiles[0]?.text ?? ""],
+    [stylesheet, read(pageFolder, "colours.css") + read(pageFolder, "base.css") + entries + read(folder, stylesheet)],
   ])
   return existsSync(font) ? files.set("inter.woff2", readFileSync(font)) : files
 }
@@ -60,7 +81,7 @@ export async function staticLabFiles(): Promise<Files> {
   const graphs = await Promise.all(["solutions", "green-before-red"].map(loadCrossing))
   const files = new Map([
     ...(await labFiles({ scene: newScene(3), raft: "projects", isSite: true })),
-    ...(await pageFiles("crossing", { graphs, isSite: true }, "traffic-light.html")),
+    ...(await pageFiles({ name: "crossing", htmlFile: "traffic-light.html" }, { graphs, isSite: true })),
   ])
   const toExpression = (commonJs: string): string => `((module) => {\n${commonJs}\nreturn module.exports\n})({})`
   const testing = toExpression(await linkedText(reference, "testing"))

@@ -1,5 +1,6 @@
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
+import { termColour } from "../drawing.ts"
 import { commandName, isYes, requestOf, type AnyMessage } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 
@@ -7,11 +8,8 @@ import { html, type Markup } from "./markup.ts"
 export const isOpaque = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
   "body" in message
 
-/** Returns the style for a term's colour. Terms 1 to 8 use the same colours as the slides; later terms use variations of them. */
-export function colour(term: number): string {
-  const [index, round] = term === 0 ? [0, 0] : [((term - 1) % 8) + 1, Math.floor((term - 1) / 8)]
-  return `--c:oklch(from var(--t${index}) l c calc(h + ${25 * round}))`
-}
+/** Returns the style for a term's colour. */
+export const colour = (term: number): string => `--c:var(--${termColour(term)})`
 
 /** Returns a plain-language version of a message and its key fields. */
 export function paraphrase(message: AnyMessage): readonly [text: string, fields: string] {

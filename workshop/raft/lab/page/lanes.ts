@@ -1,6 +1,7 @@
 import type { Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
 import { commandName, formatAction } from "../scene.ts"
+import { entryView, snapshotView } from "./log-view.ts"
 import { html, type Markup } from "./markup.ts"
 import { colour, fieldsOf, paraphrase } from "./descriptions.ts"
 
@@ -51,8 +52,8 @@ const actionButton = (action: string, label: string | Markup, name: string, { ne
     ${label}<span class="visually-hidden"> ${name}</span>
   </button>`
 
-/** The maximum number of entries shown, and the maximum log length at which there is room to show commands. */
-const cells = { terms: 12, commands: 4 } as const
+/** The maximum number of entries shown, and the maximum log length at which there is room for wide ones. */
+const cells = { most: 12, wide: 4 } as const
 
 function logView(
   { id, log, commitIndex }: RaftNode,
@@ -62,26 +63,24 @@ function logView(
 ): Markup {
   const longest = Math.max(...nodes.map((node) => lastIndexOf(node.log)))
   const old = before?.nodes.find((node) => node.id === id)?.log
-  const hidden = Math.max(log.base.index, lastIndexOf(log) - cells.terms)
-  const shown = log.entries.slice(hidden - log.base.index).map(({ term, command }, i) => {
+  const hidden = Math.max(log.base.index, lastIndexOf(log) - cells.most)
+  const shown = log.entries.slice(hidden - log.base.index).map((entry, i) => {
     const index = hidden + i + 1
-    const isNew = old && entryAt(old, index)?.term !== term
+    const isNew = old && entryAt(old, index)?.term !== entry.term
     const state = index <= commitIndex ? "committed" : "not known to be committed"
     return html`<li
-      class="${index <= commitIndex && "committed"} ${isNew && "added"}"
-      style="${colour(term)}"
+      class="${isNew && "added"}"
+      style="${colour(entry.term)}"
       data-field="${id} log.${index}"
-      data-details="entry ${index}, term ${term}: ${commandName(command)}, ${state}"
+      data-details="entry ${index}, term ${entry.term}: ${commandName(entry.command)}, ${state}"
     >
-      ${longest <= cells.commands ? html`${commandName(command)}<small>term ${term}</small>` : term}<span
-        class="visually-hidden"
-        >, ${state}</span
-      >
+      ${entryView(entry, index <= commitIndex, { isNarrow: longest > cells.wide })}
     </li>`
   })
-  const isSnapshot = hidden > 0 && hidden === log.base.index
-  return html`<ol class="log ${longest > cells.commands && "terms"}" aria-label="${id}'s log">
-    ${isSnapshot && html`<li class="committed" style="${colour(log.base.term)}">1–${hidden}<span class="visually-hidden">: a snapshot</span></li>`}${hidden > 0 && !isSnapshot && html`<li class="rest">${hidden} +</li>`}${shown.length > 0 || hidden > 0 ? shown : html`<li class="rest">empty</li>`}${isIsolated && html`<li class="rest">cut off</li>`}
+  const rest = (words: string): Markup => html`<li class="rest">${words}</li>`
+  const start = hidden === log.base.index ? html`<li>${snapshotView(log.base)}</li>` : rest(`${hidden} +`)
+  return html`<ol class="log" aria-label="${id}'s log">
+    ${hidden > 0 && start}${shown}${lastIndexOf(log) === 0 && rest("empty")}${isIsolated && rest("cut off")}
   </ol>`
 }
 
