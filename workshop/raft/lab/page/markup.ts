@@ -30,19 +30,31 @@ export function show(id: string, markup: Markup): void {
   if (element.querySelector("button:active")) return // replacing a button while it is pressed would lose the click
   shown.set(element, markup.text)
   const active = document.activeElement
-  const controls = (): readonly HTMLElement[] => [
-    ...element.querySelectorAll<HTMLElement>("button, select, input, summary"),
-  ]
-  const focusIndex = active instanceof HTMLElement ? controls().indexOf(active) : -1
+  const focused = active !== element && element.contains(active) ? active : null
+  const isByKeyboard = focused?.matches(":focus-visible") ?? false
   const open = element.querySelector("details")?.open ?? false
   const popover = element.querySelector(":popover-open")?.id ?? ""
   element.innerHTML = markup.text
   if (popover !== "") document.getElementById(popover)?.showPopover()
   if (open) element.querySelector("details")?.setAttribute("open", "")
-  if (focusIndex === -1) return
-  const now = controls()
-  const same = now.find((each) => each.id !== "" && each.id === active?.id)
-  ;(same ?? now[Math.min(focusIndex, now.length - 1)])?.focus()
+  if (focused) restoreFocus(element, focused, { preventScroll: !isByKeyboard })
+}
+
+/**
+ * Gives the focus back to the same control. If that is gone, or was inside `data-once`, the focus goes to the highlighted action or to
+ * `parent`. It never goes to whatever took the control's place, because one more Enter could then crash a server.
+ */
+function restoreFocus(parent: HTMLElement, old: Element, options: FocusOptions): void {
+  const nameOf = ({ id, textContent }: Element): string => (id === "" ? textContent : id)
+  const controls = old.closest("[data-once]") ? [] : [...parent.querySelectorAll<HTMLElement>(old.localName)]
+  controls.find((each) => nameOf(each) === nameOf(old))?.focus(options)
+  // The highlighted action may be in a part of the page that is drawn after this one.
+  queueMicrotask(() => {
+    if (document.activeElement !== document.body) return
+    const next = [...document.querySelectorAll<HTMLElement>(".next")].find((each) => each.checkVisibility())
+    if (!next) parent.tabIndex = -1
+    ;(next ?? parent).focus(options)
+  })
 }
 
 const shown = new WeakMap<Element, string>()
