@@ -129,7 +129,7 @@ programOptions(program.command("lab"), "cluster")
   .argument("[scene]", "a scene file or name; use traffic-light for project 2")
   .option("--subject <what>", `the Raft implementation to use: ${subjectHelp}`)
   .addOption(onOption("which version of the earlier projects to use with your project 7"))
-  .option("--bug <id>", "use the reference with this planted bug instead")
+  .option("--bug <id>", "use the reference with this planted bug instead, such as vote-twice or read-no-quorum")
   .option("--servers <n>", "the number of servers, 2 to 7", integer(2, 7), 3)
   .option(
     "--cluster",

@@ -101,6 +101,21 @@ inBrowser("a command can be committed in six steps using only the keyboard; a re
   await choose(page, "projects")
 })
 
+inBrowser("if the button with the focus goes away, the highlighted action gets it, and no other", async () => {
+  const other = await open(`${address}#servers=3`)
+  let step = 0
+  const press = async (action: string): Promise<string | null> => {
+    await other.locator(`[data-act="${action}"]`).press("Enter")
+    await says(`step ${++step} of ${step}`, other)
+    return await other.locator(":focus").getAttribute("data-act")
+  }
+  const focused = []
+  for (const action of ["t1", "t1", "V13-", "V12", "v21", "c3"]) focused.push(await press(action))
+  expect(focused).toEqual(["t1", "t1", "V12", "v21", "p1", "c3"])
+  expect(await other.locator("header a:visible").allInnerTexts()).toEqual(["Play the game"]) // only the site has a home
+  await other.close()
+})
+
 inBrowser("a picture's link opens its scene at its step; the menu is in the order of the course", async () => {
   const other = await open(`${address}#scene=tour&step=24`)
   await says(/^n3 never received x=2/, other)
@@ -204,6 +219,15 @@ inBrowser(
     expect(await other.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
     await choose(other, "candidate-no-own-vote")
     await other.getByText(/The result differs at step \d/).waitFor()
+    const linkTo = (name: string) => other.getByRole("link", { name }).getAttribute("href")
+    expect([await linkTo("Home"), await linkTo("Play the game")]).toEqual(["../", "play.html"])
+    await other.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
+    await says(/They run our Raft with a planted bug: a leader serves reads/, other)
+    await says("✘ Fresh Reads", other)
+    expect(await other.locator("#lane-n1 .reads").innerText()).toBe("answers read 1: x=1")
+    await other.getByRole("button", { name: "Try it on a correct Raft" }).click()
+    await says("read 1 waits", other)
+    await says("✔ Fresh Reads", other)
     await other.getByRole("button", { name: "Scenes", exact: true }).click()
     await other.getByRole("link", { name: "From three servers to five" }).click()
     await other.getByRole("heading", { name: "From three servers to five" }).waitFor()
@@ -252,7 +276,7 @@ inBrowser("a Raft of another design is shown with its own messages", async ({ sk
   for (const action of ["t1", "V12", "v21", "p1"]) await other.locator(`#do-${action}`).click()
   await says(/n1: Sync/, other)
   await says(/the program python3/, other)
-  expect(await other.locator("#lane-n1 .log").innerText()).toContain("x=1")
+  expect(await other.locator("#lane-n1 .log").textContent()).toContain("x=1")
   expect(await other.locator("body").innerText()).not.toMatch(/undefined|NaN/)
   await other.close()
   own.kill("SIGINT")

@@ -4,6 +4,7 @@ import { raftMutants } from "../run/load-mutants.ts"
 import { reference } from "../run/code-source.ts"
 import { linkMutant, linkRaft, linkTesting } from "../raft/link/link.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
+import { changedRafts } from "../raft/lab/changed-rafts.ts"
 import { loadRaft } from "../raft/lab/load-raft.ts"
 import { applyFrames, firstViolation, SceneReplayer, type ClusterState, type Replay } from "../raft/lab/replay.ts"
 import { courseScenes } from "../raft/lab/saved-scenes.ts"
@@ -15,7 +16,7 @@ const testing = await linkTesting(reference)
 /** The scenes that a learner's projects 4 to 7 can play, each with its replay on the Raft that its notes describe. */
 const stories: { readonly name: string; readonly scene: Scene; readonly story: Replay }[] = []
 for (const [name, scene] of Object.entries(courseScenes())) {
-  if (scene.raft === "solutions-11") continue
+  if (scene.raft === "solutions-11" || changedRafts().some(({ id, isFull }) => id === scene.raft && isFull)) continue
   const { servers, actions } = scene
   const { initial, frames } = (await loadRaft(scene.raft)).replay({ servers, actions, seed: 0 })
   stories.push({ name, scene, story: { actions, states: applyFrames(initial, frames, actions) } })

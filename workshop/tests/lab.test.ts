@@ -1,12 +1,21 @@
 import { expect, test } from "vitest"
 import { findBug } from "../run/load-mutants.ts"
 import { reference } from "../run/code-source.ts"
-import { linkMutant, linkRaft, linkTesting } from "../raft/link/link.ts"
+import { linkFull, linkMutant, linkRaft, linkTesting } from "../raft/link/link.ts"
 import { withFrozenInput } from "../raft/link/wrap-raft.ts"
 import { advise } from "../raft/lab/advice.ts"
+import { changedRafts, findChangedRaft } from "../raft/lab/changed-rafts.ts"
 import { loadRaft } from "../raft/lab/load-raft.ts"
 import { applyFrames, SceneReplayer, isNotable, type ClusterState } from "../raft/lab/replay.ts"
-import { fromLink, parseScene, toLink, formatScene, formatSchedule, type Scene } from "../raft/lab/scene.ts"
+import {
+  formatAction,
+  fromLink,
+  parseScene,
+  toLink,
+  formatScene,
+  formatSchedule,
+  type Scene,
+} from "../raft/lab/scene.ts"
 import { firstDifference } from "../raft/lab/story.ts"
 import { courseScenes } from "../raft/lab/saved-scenes.ts"
 import { currentBranch, addAction, createTree } from "../raft/lab/action-tree.ts"
@@ -62,14 +71,82 @@ test("following the advice leads to a committed command: in six steps from the s
   }
 })
 
-test("all actions in the course's scenes are possible; only two scenes violate a property, each at the expected step", async () => {
+test("all actions in the course's scenes are possible; only three scenes violate a property, each at the expected step", async () => {
   for (const [name, { servers, actions, notes, ...scene }] of Object.entries(courseScenes())) {
     const { frames } = (await loadRaft(scene.raft)).replay({ servers, actions, seed: 0 })
     expect([name, frames.filter(({ possible }) => !possible)]).toEqual([name, []])
     const broken = frames.findIndex(({ broken }) => broken) + 1
-    expect([name, broken]).toEqual([name, { "figure-8": 46, "forgotten-vote": 7 }[name] ?? 0])
+    expect([name, broken]).toEqual([name, { "figure-8": 46, "forgotten-vote": 7, "stale-read": 24 }[name] ?? 0])
     expect(notes.every(({ at }) => at <= actions.length)).toBe(true)
   }
+})
+
+const [elected, deposed] = ["t1 V12 v21 A12 a21 A13 a31 p1 A12 a21", "t2 V23 v32"]
+const newWrite = `${deposed} A23 a32 A23 a32 p2 A23 a32`
+
+/** For each listed Raft that no search examines: the servers, the actions, and the property that the last one violates. */
+const harms: Readonly<Record<string, readonly [number, string, string]>> = {
+  "cfg-jump": [
+    5,
+    `t1 V12 v21 A12 a21 m1 h1 A14 a41 A14 a41 A15 a51 A15 a51 A14 a41 A15 a51 ${deposed}`,
+    "Leader Completeness",
+  ],
+  "read-no-quorum": [3, `${elected} ${newWrite} g1`, "Fresh Reads"],
+  "read-no-own-commit": [3, `${elected} ${deposed} g2 Q23 q32`, "Fresh Reads"],
+  "read-before-apply": [3, `${elected} ${deposed} g2 Q23 q32`, "Fresh Reads"],
+  "read-reused-ack": [3, `${elected} g1 Q12 Q13 q21 ${newWrite} g1 q31`, "Fresh Reads"],
+}
+
+test.each(changedRafts().filter(({ isFull }) => isFull))(
+  "$id does harm where our project 11 does none",
+  async ({ id }) => {
+    const [servers, actions, property] = harms[id] ?? expect.fail("add actions that show the harm")
+    const brokenOn = async (name: string) => {
+      const { frames } = (await loadRaft(name)).replay({ servers, actions: actions.split(" "), seed: 0 })
+      return frames.flatMap(({ broken }, at) => (broken ? [[frames.length - at, broken.property]] : []))
+    }
+    expect([await brokenOn(id), await brokenOn("solutions-11")]).toEqual([[[1, property]], []])
+  },
+)
+
+test("the lab also runs bugs that it does not list, unless they are in a part of project 11 that it lacks", () => {
+  expect(findChangedRaft("read-local")).toMatchObject({ isFull: true, isSafe: false })
+  expect(() => findChangedRaft("read-anyway")).toThrow("--cluster")
+})
+
+test("a read may miss what is committed while it waits; the advice leads to its answer", async () => {
+  const replayer = new SceneReplayer(testing, await linkFull(reference))
+  const lastOf = (actions: string) => play(replayer, actions.split(" ")).at(-1) ?? expect.fail()
+  const answered = { type: "answered", read: 1, upTo: 2, command: "x=1" }
+  expect(lastOf(`${elected} g1 Q12 ${newWrite} q21`).frame).toMatchObject({ broken: null, reads: [answered] })
+  expect(lastOf(`${elected} g1 g2`).frame?.reads).toEqual([{ type: "refused", read: 2, leader: "n1" }])
+  const advice = ["g1", "g1 Q13", "g1 Q13 q31", "g1 Q12- Q13-"].map(
+    (more) => advise(lastOf(`${elected} ${more}`)).action,
+  )
+  expect(advice).toEqual(["Q13", "q31", null, "h1"])
+  for (const text of ["g1", "m1", "k1", "p1"])
+    expect(formatAction(lastOf(`${elected} ${text}`).action ?? expect.fail(), { inFlight: [] })).toBe(text)
+})
+
+test("random play on our project 11 answers reads, and raises no alarm", async () => {
+  const replayer = new SceneReplayer(testing, await linkFull(reference))
+  let answered = 0
+  for (let seed = 0; seed < 20; seed++) {
+    const servers = 3 + (seed % 3)
+    let actions: readonly string[] = []
+    while (actions.length < 300) actions = [...actions, replayer.respond({ servers, actions, seed: seed * 1_000 }).next]
+    const frames = replayer.play(servers, actions)
+    expect([seed, frames.filter(({ broken }) => broken)]).toEqual([seed, []])
+    answered += frames.flatMap(({ reads }) => reads).filter(({ type }) => type === "answered").length
+  }
+  expect(answered).toBeGreaterThan(10)
+})
+
+test("a scene without reads does not need chapter 5 of project 11", async () => {
+  const edit = { find: "const { waiting, round, leaseUntil } = reading", replace: 'throw new Error("not written")' }
+  const unwritten = await linkFull({ ...reference, edits: { "solutions/11-the-rest-of-raft/reads.ts": [edit] } })
+  const frames = new SceneReplayer(testing, unwritten).play(3, `${elected} h1 k1 g1`.split(" "))
+  expect(frames.findIndex(({ broken }) => broken)).toBe(frames.length - 1)
 })
 
 test("only new actions are computed; impossible actions and invalid results are reported", () => {

@@ -1,6 +1,7 @@
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { lastIndexOf, entryAt, lastTermOf, type ClusterState } from "./replay.ts"
-import { commandName, formatAction } from "./scene.ts"
+import { hasProject11 } from "./reads.ts"
+import { commandName, formatAction, type AnyMessage } from "./scene.ts"
 import { expectedAnswer } from "./expected-answer.ts"
 
 export interface Advice {
@@ -63,11 +64,38 @@ function adviseCandidate({ id, currentTerm, votesGranted }: RaftNode, state: Clu
   return { situation, instruction, action: deliver(request, state) }
 }
 
+/** Returns advice that brings a waiting read closer to its answer; `null` if no read waits. */
+function adviseRead(leader: RaftNode, state: ClusterState): Advice | null {
+  if (!hasProject11(leader) || leader.reading.waiting.length === 0) return null
+  const { id, currentTerm, reading } = leader
+  const inFlight: readonly AnyMessage[] = state.inFlight
+  const find = (type: AnyMessage["type"], own: "from" | "to"): Message | undefined =>
+    state.inFlight[
+      inFlight.findLastIndex(
+        (each) =>
+          each.type === type &&
+          "round" in each &&
+          each.round === reading.round &&
+          each.term === currentTerm &&
+          each[own] === id &&
+          !reading.acks.includes(own === "to" ? each.from : each.to),
+      )
+    ]
+  const [answer, request] = [find("ConfirmResponse", "to"), find("Confirm", "from")]
+  if (answer) return adviseAnswer(answer, state)
+  const situation = `A read waits at ${id}, which must first hear from a majority that it is still the leader.`
+  return request
+    ? { situation, instruction: `Deliver its question to ${request.to}.`, action: deliver(request, state) }
+    : { situation, instruction: "Make it send a heartbeat.", action: `h${id.slice(1)}` }
+}
+
 function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
   const { id, log, commitIndex, currentTerm, matchIndex, voters } = leader
   const [last, n] = [lastIndexOf(log), id.slice(1)]
   const name = commandName(entryAt(log, last)?.command)
   if (last > 0 && commitIndex === last) {
+    const read = adviseRead(leader, state)
+    if (read) return read
     const situation = `A majority has ${name}, so it is committed (filled box). Now ${name} survives the loss of any one server.`
     return {
       situation,

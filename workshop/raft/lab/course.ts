@@ -13,6 +13,6 @@ export const course: readonly (readonly [heading: string, scenes: readonly strin
   ["10 · The system", ["counted-twice"]],
   [
     "11 · The rest of Raft",
-    ["snapshot", "snapshot-keeps", "joint-configuration", "old-leader", "comes-back", "one-at-a-time"],
+    ["snapshot", "snapshot-keeps", "joint-configuration", "old-leader", "stale-read", "comes-back", "one-at-a-time"],
   ],
 ]

@@ -2,6 +2,7 @@ import type { Entry, Log, Message, RaftNode } from "../../../projects/03-plannin
 import type { Action, Raft, Violation, World } from "../../../projects/08-testing/contract.ts"
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
 import type { TestingWithLaws } from "../link/link.ts"
+import { hasProject11, readResults, staleRead, type ReadResult } from "./reads.ts"
 import { parseAction, formatAction } from "./scene.ts"
 import { commonPrefixLength } from "./action-tree.ts"
 
@@ -15,7 +16,8 @@ export interface Frame {
   readonly sent: readonly Message[]
   /** The guards, handlers and rules that applied. */
   readonly because: readonly string[]
-  /** The Figure 3 property that the action violates. */
+  readonly reads: readonly ReadResult[]
+  /** The property that the action violates: one of Figure 3, or Fresh Reads. */
   readonly broken: Violation | null
   /** The law (see project 8's `laws.ts`) that the action breaks. This often leads to a violation later. */
   readonly brokenLaw: Violation | null
@@ -57,6 +59,7 @@ export const emptyFrame: Frame = {
   removed: -1,
   sent: [],
   because: [],
+  reads: [],
   broken: null,
   brokenLaw: null,
 }
@@ -133,7 +136,8 @@ export class SceneReplayer {
         removed,
         sent,
         because: this.#because,
-        broken: inspect(properties, moment),
+        reads: readResults(moment),
+        broken: inspect(properties, moment) ?? staleRead(moment, (read) => this.#committedBefore(read, at)),
         brokenLaw: inspect(laws, moment),
       }
     } catch (error) {
@@ -142,12 +146,18 @@ export class SceneReplayer {
     }
   }
 
+  /** The highest index committed before a read arrived. @param now  the current action, for a read that no `g` has sent */
+  #committedBefore(read: number, now: number): number {
+    const arrivals = this.#actions.slice(0, now + 1).flatMap((each, at) => (each.startsWith("g") ? [at] : []))
+    return this.world(arrivals[read - 1] ?? now).history.committed.length
+  }
+
   #suggest(seed: number): string {
     const world = this.world(this.#actions.length)
     const next = random(seed + this.#actions.length)
-    const leader = world.nodes.findIndex(({ role }) => role === "leader") + 1
-    const hasOperator = world.nodes.some((node) => "snapshot" in node) // project 11
-    if (hasOperator && leader > 0 && next() < 0.1) return `${pick(["m", "k"], next)}${leader}`
+    const leaders = world.nodes.filter((node) => node.role === "leader" && hasProject11(node))
+    if (leaders.length > 0 && next() < 0.15)
+      return `${pick(["m", "k", "g"], next)}${pick(leaders, next)?.id.slice(1) ?? ""}`
     const action = this.#tools.suggest(world, next)
     const isRepeated = action.type === "propose" && this.#actions.some((each) => each.startsWith("p")) && next() < 0.5
     return isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)
@@ -171,7 +181,7 @@ export function applyFrames(
   return states
 }
 
-/** Returns the index of the first state that violates Figure 3 or, failing that, the first that breaks a law; otherwise -1. */
+/** Returns the index of the first state that violates a property or, failing that, the first that breaks a law; otherwise -1. */
 export function firstViolation(states: readonly ClusterState[]): number {
   const index = states.findIndex(({ frame }) => frame?.broken)
   return index === -1 ? states.findIndex(({ frame }) => frame?.brokenLaw) : index

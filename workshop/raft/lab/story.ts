@@ -39,7 +39,7 @@ export const notesBefore = (notes: readonly Note[], difference: Difference | nul
   notes.filter(({ at }) => at < (difference?.at ?? Infinity))
 
 /**
- * The visible result of an action: terms, roles, client commands, and whether a server accepts a request. Correct implementations
+ * The visible result of an action: terms, roles, client commands, reads, and whether a server accepts a request. Correct implementations
  * may differ in everything else, such as the order of messages and fields, the value of `nextIndex`, or the use of blank entries.
  */
 function visibleResult({ frame, nodes }: ClusterState): string {
@@ -52,7 +52,17 @@ function visibleResult({ frame, nodes }: ClusterState): string {
   )
   const { possible, broken } = frame ?? {}
   const ownVote = role === "candidate" && votedFor // for a follower, only its reply matters
-  return JSON.stringify([possible, broken?.property, role, currentTerm, ownVote, commands, answers?.includes(true)])
+  const reads = frame?.reads.map(({ type }) => type)
+  return JSON.stringify([
+    possible,
+    broken?.property,
+    role,
+    currentTerm,
+    ownVote,
+    commands,
+    answers?.includes(true),
+    reads,
+  ])
 }
 
 function differingDetail(note: Note, old: ClusterState, now: ClusterState): string | null {

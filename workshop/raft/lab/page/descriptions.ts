@@ -1,6 +1,8 @@
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
+import type { FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { termColour } from "../drawing.ts"
+import { hasProject11 } from "../reads.ts"
 import { commandName, isYes, requestOf, type AnyMessage } from "../scene.ts"
 import { html, type Markup } from "./markup.ts"
 
@@ -67,14 +69,15 @@ export function describeMessage(message: AnyMessage): Markup {
 export function describeAction(action: Action): Markup {
   const ends = { deliver: "arrives", duplicate: "arrives, and a copy stays in flight", drop: "is lost" } as const
   if ("message" in action) return html`${describeMessage(action.message)} ${ends[action.type]}`
+  const command = action.type === "propose" ? commandName(action.command) : ""
   const text = {
     timeout: "has not heard from a leader, so its election timer fires",
     heartbeat: "sends a heartbeat",
     crash: "crashes and restarts with what it has on disk",
-    propose: `receives a command from a client: ${action.type === "propose" ? commandName(action.command) : ""}`,
+    propose: `receives a command from a client: ${command}`,
     compact: "replaces the applied entries with a snapshot",
     members: "is asked by an operator to change the membership",
-    read: "is asked by a client to read",
+    read: `receives ${command} from a client`,
   } as const
   return html`<b>${action.server}</b> ${text[requestOf(action) ?? action.type]}`
 }
@@ -83,13 +86,26 @@ export function describeAction(action: Action): Markup {
 export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, string>> {
   if (!node) return {}
   const { log, ...others } = node
-  const fields = Object.entries({ ...others, "terms in the log": log.entries.map(({ term }) => term) })
+  const all = {
+    ...others,
+    ...(hasProject11(node) && readingOf(node)),
+    "terms in the log": log.entries.map(({ term }) => term),
+  }
+  const fields = Object.entries(all).filter(([name]) => name !== "reading")
   const textOf = (value: unknown): string =>
     JSON.stringify(value)
       .replace(/["{}[\]]/g, "")
       .replaceAll(",", ", ")
   return Object.fromEntries(fields.map(([name, value]) => [name, textOf(value)]))
 }
+
+/** The parts of `reading` that matter without leases. As one field, it is too long to compare. */
+const readingOf = ({ reading: { waiting, round, confirmed, acks } }: FullNode) => ({
+  "waiting reads": waiting.map(({ read }) => read),
+  round,
+  "confirmed round": confirmed,
+  acks,
+})
 
 const [replication, election, rest] = ["05-log-replication", "07-leader-election", "11-the-rest-of-raft"]
 

@@ -1,7 +1,8 @@
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import type { TestingWithLaws } from "../../link/link.ts"
+import type { LabData } from "../page-files.ts"
 import { applyFrames, SceneReplayer, type Replay, type ReplayRequest, type ReplayResponse } from "../replay.ts"
-import { counterparts } from "../scene.ts"
+import { counterparts, describeChange } from "../scene.ts"
 import { post } from "./common.ts"
 
 export interface FetchedReplay extends Replay, Pick<ReplayResponse, "next"> {
@@ -14,19 +15,25 @@ export interface FetchedReplay extends Replay, Pick<ReplayResponse, "next"> {
 type NamedResponse = ReplayResponse & Pick<FetchedReplay, "what" | "filledIn">
 
 /** Replays actions on a Raft, either on the lab server or (on the built site) in the browser. */
-export async function fetchReplay(raft: string, request: ReplayRequest, isSite: boolean): Promise<FetchedReplay> {
+export async function fetchReplay(
+  raft: string,
+  request: ReplayRequest,
+  { isSite, changed }: LabData,
+): Promise<FetchedReplay> {
   const { actions } = request
   const { initial, frames, ...rest } = isSite
-    ? await replayInPage(raft, request)
+    ? await replayInPage(raft, request, changed)
     : ((await post({ raft, ...request })) as NamedResponse)
   return { ...rest, actions, states: applyFrames(initial, frames, actions) }
 }
 
-async function replayInPage(name: string, request: ReplayRequest): Promise<NamedResponse> {
+async function replayInPage(name: string, request: ReplayRequest, changed: LabData["changed"]): Promise<NamedResponse> {
   const file = counterparts.find(([, theirs]) => theirs === name)?.[0] ?? name
   const { tools, raft } = (await import(new URL(`raft-${file}.js`, location.href).href).catch(() => {
     throw new Error(`Unknown Raft “${file}”. Choose another under “More”.`)
   })) as { readonly tools: TestingWithLaws; readonly raft: Raft }
-  const what = name !== file ? "our Raft; to run yours, use npx workshop lab on your machine" : ""
+  const change = changed.find(({ id }) => id === name)
+  const ours = name === file ? "our Raft" : "our Raft; to run yours, use npx workshop lab on your machine"
+  const what = change ? describeChange(change) : ours
   return { ...new SceneReplayer(tools.withLaws(tools), raft).respond(request), what }
 }

@@ -1,5 +1,5 @@
 import { firstViolation, violationOf, type ClusterState } from "../replay.ts"
-import { parseAction, programInScenes, type Note } from "../scene.ts"
+import { counterparts, parseAction, programInScenes, type Note } from "../scene.ts"
 import { currentBranch, commonPrefixLength } from "../action-tree.ts"
 import { advise } from "../advice.ts"
 import { describeEnding, notesBefore } from "../story.ts"
@@ -91,14 +91,18 @@ const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
   ["yes", "no"].map((word) => html`<button class="next" data-${what}="${to ?? word}">${word}</button>`)
 
 /** A button that runs the same scene on another Raft, shown only if the comparison is useful. */
-function otherRaftView({ scene, raft, difference, data: { changed, isSite } }: Session): Markup | false {
+function otherRaftView({ scene, raft, difference, replay, data: { changed, isSite } }: Session): Markup | false {
   const button = (other: string, name: string): Markup =>
     html`<button class="next" data-raft="${other}">Try it on ${name}</button>`
-  if (scene.notes.length === 0) return false
-  if (difference && raft !== scene.raft) return button(scene.raft, "the story's Raft")
-  const isBug = raft === scene.raft && changed.some(({ id, isSafe }) => id === raft && !isSafe)
-  return (
-    isBug &&
-    (isSite ? button("solutions", "a correct Raft") : button("projects", "your Raft (or ours, until you write it)"))
-  )
+  const isStory = scene.notes.length > 0
+  const bug = changed.find(({ id, isSafe }) => id === scene.raft && !isSafe)
+  if (raft !== scene.raft)
+    return (
+      difference !== null &&
+      (isStory || bug !== undefined) &&
+      button(scene.raft, `the ${isStory ? "story's" : "faulty"} Raft`)
+    )
+  if (!bug || (!isStory && firstViolation(replay.states) === -1)) return false
+  const [ours, yours] = counterparts[bug.isFull ? 1 : 0]
+  return isSite ? button(ours, "a correct Raft") : button(yours, "your Raft (or ours, until you write it)")
 }

@@ -4,7 +4,7 @@ import { attempt, onClick, onSave, pageData, showMessage } from "./common.ts"
 import { describeAction } from "./descriptions.ts"
 import { guide } from "./guide.ts"
 import { Session, type SavedSession } from "./lab-session.ts"
-import { laneView, lanesView } from "./lanes.ts"
+import { laneView, lanesView, mostEntries } from "./lanes.ts"
 import { html, show, toText } from "./markup.ts"
 import { menuView } from "./menu.ts"
 import { lastChangeOf } from "./reasons.ts"
@@ -23,6 +23,7 @@ function draw(): void {
   const [before, state] = [states[at - 1], states[at]]
   const { view, action, isWatching, isAsking, isolated } = guide(session)
   document.body.classList.toggle("watching", isWatching)
+  document.body.style.setProperty("--entries", String(mostEntries(states)))
   if (state) show("lanes", lanesView(state))
   const width = document.getElementById("time")?.clientWidth ?? 0 // read before other changes, since reading it forces a layout
   show("head", menuView(session))

@@ -132,7 +132,7 @@ export class Session {
   async #update(): Promise<void> {
     const { scene, raft, replay: before } = this
     const replayOn = (raft: string, actions: readonly string[]): Promise<FetchedReplay> =>
-      fetchReplay(raft, { servers: scene.servers, actions, seed: this.#seed }, this.data.isSite)
+      fetchReplay(raft, { servers: scene.servers, actions, seed: this.#seed }, this.data)
     try {
       this.replay = await replayOn(raft, currentBranch(this.tree))
       this.problem = null

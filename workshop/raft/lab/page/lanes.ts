@@ -1,5 +1,6 @@
 import type { Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
+import { describeRead, freshReads, hasProject11, waitingReads } from "../reads.ts"
 import { commandName, formatAction } from "../scene.ts"
 import { entryView, snapshotView } from "./log-view.ts"
 import { html, type Markup } from "./markup.ts"
@@ -30,7 +31,8 @@ export function laneView(
     role === "leader"
       ? [actionButton(`p${n}`, "send a command", id, lane), actionButton(`h${n}`, "heartbeat", id, lane)]
       : [actionButton(`t${n}`, "time out", id, lane)]
-  const operatorButtons = "snapshot" in node && [
+  const moreButtons = hasProject11(node) && [
+    actionButton(`g${n}`, "read", `from ${id}`, lane),
     role === "leader" && actionButton(`m${n}`, "members", `of ${id}`, lane),
     actionButton(`k${n}`, "compact", `${id}'s log`, lane),
   ]
@@ -40,10 +42,24 @@ export function laneView(
         >${field(id, "role", role)}${currentTerm > 0 && html` · ${field(id, "currentTerm", `term ${currentTerm}`)}`}</span
       >
       ${first}${logView(node, state, before, lane)}
-      <span class="actions">${others}${actionButton(`c${n}`, "crash", id, lane)}${operatorButtons}</span>
-      ${lane.showsFields && html`<small>${fieldsView(node)}</small>`}
+      <span class="actions">${others}${actionButton(`c${n}`, "crash", id, lane)}${moreButtons}</span>
+      ${readsView(node, state)} ${lane.showsFields && html`<small>${fieldsView(node)}</small>`}
     </div>
     <div class="inbox">${inboxView(node, state, lane)}</div>`
+}
+
+/** The reads that the server has just answered or refused, and those that wait. */
+function readsView(node: RaftNode, { frame }: ClusterState): Markup | false {
+  const results = frame?.after?.id === node.id ? frame.reads.map(describeRead) : []
+  const waiting = waitingReads(node)
+  const all = [
+    ...results,
+    ...(waiting.length === 0
+      ? []
+      : [waiting.length === 1 ? `read ${waiting.join()} waits` : `${waiting.length} reads wait`]),
+  ]
+  const isStale = results.length > 0 && frame?.broken?.property === freshReads.name
+  return all.length > 0 && html`<b class="reads ${isStale && "bad"}">${all.join(" · ")}</b>`
 }
 
 /** A button for an action. `data-act` contains the action in scene notation. */
@@ -55,13 +71,19 @@ const actionButton = (action: string, label: string | Markup, name: string, { ne
 /** The maximum number of entries shown, and the maximum log length at which there is room for wide ones. */
 const cells = { most: 12, wide: 4 } as const
 
+const longestLog = ({ nodes }: ClusterState): number => Math.max(...nodes.map(({ log }) => lastIndexOf(log)))
+
+/** The most entries that a lane shows in any of these states. The lanes keep room for them, so that the timeline stays in place. */
+export const mostEntries = (states: readonly ClusterState[]): number =>
+  Math.min(cells.most, Math.max(0, ...states.map(longestLog)))
+
 function logView(
   { id, log, commitIndex }: RaftNode,
-  { nodes }: ClusterState,
+  cluster: ClusterState,
   before: ClusterState | undefined,
   { isIsolated }: LaneOptions,
 ): Markup {
-  const longest = Math.max(...nodes.map((node) => lastIndexOf(node.log)))
+  const longest = longestLog(cluster)
   const old = before?.nodes.find((node) => node.id === id)?.log
   const hidden = Math.max(log.base.index, lastIndexOf(log) - cells.most)
   const shown = log.entries.slice(hidden - log.base.index).map((entry, i) => {
@@ -79,7 +101,7 @@ function logView(
   })
   const rest = (words: string): Markup => html`<li class="rest">${words}</li>`
   const start = hidden === log.base.index ? html`<li>${snapshotView(log.base)}</li>` : rest(`${hidden} +`)
-  return html`<ol class="log" aria-label="${id}'s log">
+  return html`<ol class="log ${longest >= cells.wide && "long"}" aria-label="${id}'s log">
     ${hidden > 0 && start}${shown}${lastIndexOf(log) === 0 && rest("empty")}${isIsolated && rest("cut off")}
   </ol>`
 }
@@ -94,7 +116,7 @@ const fields = {
 
 function fieldsView(node: RaftNode): Markup {
   const values = fieldsOf(node)
-  const names = [...fields[node.role], ...("snapshot" in node ? fields.full : [])].filter((name) => values[name] !== "")
+  const names = [...fields[node.role], ...(hasProject11(node) ? fields.full : [])].filter((name) => values[name] !== "")
   return html`${names.map((name, i) => [i > 0 && " · ", field(node.id, name, `${name} ${values[name] ?? ""}`)])}`
 }
 
@@ -117,7 +139,7 @@ function inboxView({ id }: RaftNode, { inFlight }: ClusterState, lane: LaneOptio
   return html`${messages.slice(0, visibleMessages).map((message) => messageView(message, lane))}${
     rest.length > 0 &&
     html`<details>
-      <summary title="${rest.length} more messages">+${rest.length} more</summary>
+      <summary id="more-${id}" title="${rest.length} more messages">+${rest.length} more</summary>
       <div class="panel">${isOpen && rest.map((message) => messageView(message, lane))}</div>
     </details>`
   }`
@@ -127,7 +149,8 @@ function messageView([action, message]: readonly [string, Message], lane: LaneOp
   const name = `${message.type} from ${message.from} to ${message.to}`
   const [summary, fields] = paraphrase(message)
   const label = html`<b>${message.from}: ${summary}</b><small>${message.type}, ${fields}</small>`
-  return html`<div class="message" style="${colour(message.term)}">
+  // Once a message is gone, its notation stands for an older one, so these buttons must not keep the focus.
+  return html`<div class="message" data-once style="${colour(message.term)}">
     ${actionButton(action, label, `: deliver ${name}`, lane)}${actionButton(`${action}-`, "✕", `drop ${name}`, lane)}${actionButton(`${action}+`, "×2", `deliver ${name} and keep a copy`, lane)}
   </div>`
 }

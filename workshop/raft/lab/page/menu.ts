@@ -25,7 +25,7 @@ const link = (hash: string, label: string, isCurrent: boolean): Markup =>
 
 /** The header: the scene's title and the menus. */
 export function menuView(session: Session): Markup {
-  const { changed, scenes } = session.data
+  const { changed, scenes, isSite } = session.data
   const { raft, replay, running, isPredicting, showsFields } = session
   const { title, servers } = session.scene
   const { what, filledIn = "" } = replay
@@ -33,11 +33,15 @@ export function menuView(session: Session): Markup {
   const counts = Array.from({ length: sizes.max - sizes.min + 1 }, (_, i) => sizes.min + i)
   const sceneLink = (name: string): Markup =>
     link(`scene=${name}`, scenes[name]?.title ?? name, scenes[name]?.title === title)
-  return html`<h1>${title}</h1>
-    <span class="soft"
+  const isFaulty = changed.some(({ id, isSafe }) => id === raft && !isSafe)
+  // A page of the site may show the lab in a frame, which these links must leave.
+  return html`${isSite && html`<a href="../" target="_top">Home</a>`}
+    <h1>${title}</h1>
+    <span class="whose ${isFaulty ? "bad" : "soft"}"
       >${what !== "" && `You see ${servers} simulated servers. They run ${what}${filledIn === "" ? "" : ", and ours where yours is not written yet"}.`}</span
     >
     ${running?.isRandom && html`<button data-do="play">Stop</button>`}
+    ${changed.length > 0 && html`<a class="button" href="play.html" target="_top">Play the game</a>`}
     <button popovertarget="scenes">Scenes</button>
     <nav id="scenes" class="panel" popover aria-label="Scenes">
       ${course.map(

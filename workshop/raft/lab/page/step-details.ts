@@ -1,5 +1,6 @@
 import { meanings } from "../../meanings.ts"
 import { firstViolation, violationOf, type ClusterState } from "../replay.ts"
+import { describeRead, freshReads, hasProject11 } from "../reads.ts"
 import type { Difference } from "../story.ts"
 import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
 import { programInScenes } from "../scene.ts"
@@ -44,6 +45,7 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
   return html`<table>
     <tbody>
       ${changed.map((name) => row(name, html`<s>${old[name]}</s> → ${now[name]}`))} ${sent !== "" && row("sends", sent)}
+      ${frame?.reads.map((result) => row("to the client", describeRead(result)))}
     </tbody>
   </table>`
 }
@@ -68,13 +70,15 @@ export function differenceView(
 export function propertiesView(states: readonly ClusterState[], at: number): Markup {
   const step = firstViolation(states.slice(0, at + 1))
   const broken = violationOf(states[step])
-  const kept = [...meanings].filter(([name]) => name !== broken?.property)
+  const watched = new Map(meanings)
+  if (states[0]?.nodes.some(hasProject11)) watched.set(freshReads.name, freshReads.meaning)
+  const kept = [...watched].filter(([name]) => name !== broken?.property)
   return html`<h2>What must hold</h2>
     <ul class="holds">
       ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`}
       ${kept.map(([name, meaning]) => html`<li>✔ ${name} <span class="soft">· ${meaning}</span></li>`)}
     </ul>
-    <p class="soft">${legend}</p>`
+    <p class="soft">${legend(watched.has(freshReads.name))}</p>`
 }
 
 export function branchesView({ branches, current }: ActionTree): Markup {

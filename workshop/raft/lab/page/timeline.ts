@@ -104,8 +104,17 @@ const symbols = {
   read: "R",
 } as const
 
-export const legend =
-  "filled box: committed, as far as that server knows · T: an election timer fires · ♥: a heartbeat · +: a client's command · ↯: a crash and restart · ✕: a lost message · thick line: a leader · colour: a term"
+export const legend = (isFull: boolean): string =>
+  [
+    "filled box: committed, as far as that server knows · the number in a narrow box: its term",
+    "T: an election timer fires · ♥: a heartbeat · +: a client's command",
+    ...(isFull
+      ? [
+          "R: a read · M: a membership change · S: a snapshot is taken · both, new, ±: a configuration · –: a blank entry",
+        ]
+      : []),
+    "↯: a crash and restart · ✕: a lost message · thick line: a leader · colour: a term",
+  ].join(" · ")
 
 /** Draws a message. The label is placed past the arrowhead so that it does not cover a line. */
 function arrowView(
