@@ -1,4 +1,4 @@
-/** Stores each stage's last result on the student's own projects, and the hints shown, in `.workshop/memory.json`. */
+/** Stores each stage's last result on the student's own projects, the hints shown and the levels won, in `.workshop/memory.json`. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -49,6 +49,8 @@ const schema = z.object({
   results: z.record(z.string(), remembered),
   /** How many hints have been shown for the check that was last asked about. */
   hints: z.record(z.string(), z.object({ check: z.string(), shown: z.number() })).catch({}),
+  /** The ids of the game's levels that have been won. */
+  won: z.array(z.string()).readonly().catch([]),
 })
 
 type Memory = z.infer<typeof schema>
@@ -65,7 +67,7 @@ function load(): Memory {
     if (parsed?.text !== text) parsed = { text, memory: schema.parse(JSON.parse(text)) }
     return parsed.memory
   } catch {
-    return { results: {}, hints: {} } // missing or corrupt; the next run creates it
+    return { results: {}, hints: {}, won: [] } // missing or corrupt; the next run creates it
   }
 }
 
@@ -156,16 +158,23 @@ export function passingWork(stage: Stage): readonly Work[] {
 }
 
 export function removeResult({ n }: Stage): void {
-  const { results, hints } = load()
-  save({ results: Object.fromEntries(Object.entries(results).filter(([key]) => key !== String(n))), hints })
+  const memory = load()
+  save({ ...memory, results: Object.fromEntries(Object.entries(memory.results).filter(([key]) => key !== String(n))) })
 }
 
 /** Counts one more hint for a check, or for none in particular. @returns how many it has had before */
 export function countHint({ n }: Stage, check = ""): number {
-  const { results, hints } = load()
+  const { hints, ...rest } = load()
   const shown = hints[n]?.check === check ? hints[n].shown : 0
-  save({ results, hints: { ...hints, [n]: { check, shown: shown + 1 } } })
+  save({ ...rest, hints: { ...hints, [n]: { check, shown: shown + 1 } } })
   return shown
+}
+
+export const wonLevels = (): readonly string[] => load().won
+
+export function saveWin(level: string): void {
+  const memory = load()
+  if (!memory.won.includes(level)) save({ ...memory, won: [...memory.won, level] })
 }
 
 const ownAndSuite = (stage: Stage): ReadonlyMap<string, Buffer> =>

@@ -58,7 +58,8 @@ export const describeChange = ({ what, isSafe }: { readonly what: string; readon
   `our Raft with ${isSafe ? "a harmless change" : "a planted bug"}: ${what}`
 
 /** A course scene that was written for our Raft opens on the learner's. */
-export const raftForLearner = ({ raft }: Scene): string => counterparts.find(([ours]) => ours === raft)?.[1] ?? raft
+export const raftForLearner = ({ raft }: Pick<Scene, "raft">): string =>
+  counterparts.find(([ours]) => ours === raft)?.[1] ?? raft
 
 export const newScene = (servers: number): Scene => ({
   title: "The Raft lab",

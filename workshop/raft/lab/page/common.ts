@@ -43,7 +43,7 @@ export async function post(request: unknown): Promise<unknown> {
   const response = await fetch("api", { method: "POST", body: JSON.stringify(request) }).catch(() => null)
   if (!response)
     throw new Error(
-      "The lab server has stopped. Run npx workshop lab again. If it uses the same port, this page will reconnect.",
+      "The server has stopped. Run npx workshop lab or npx workshop play again. If it uses the same port, this page will reconnect.",
     )
   if (!response.ok) throw new Error(await response.text())
   return await response.json()

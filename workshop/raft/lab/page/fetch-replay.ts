@@ -27,11 +27,16 @@ export async function fetchReplay(
   return { ...rest, actions, states: applyFrames(initial, frames, actions) }
 }
 
+/** Loads one of the built site's Rafts, with project 8's tools. */
+export async function importRaft(name: string): Promise<{ readonly tools: TestingWithLaws; readonly raft: Raft }> {
+  return (await import(new URL(`raft-${name}.js`, location.href).href)) as Awaited<ReturnType<typeof importRaft>>
+}
+
 async function replayInPage(name: string, request: ReplayRequest, changed: LabData["changed"]): Promise<NamedResponse> {
   const file = counterparts.find(([, theirs]) => theirs === name)?.[0] ?? name
-  const { tools, raft } = (await import(new URL(`raft-${file}.js`, location.href).href).catch(() => {
+  const { tools, raft } = await importRaft(file).catch(() => {
     throw new Error(`Unknown Raft “${file}”. Choose another under “More”.`)
-  })) as { readonly tools: TestingWithLaws; readonly raft: Raft }
+  })
   const change = changed.find(({ id }) => id === name)
   const ours = name === file ? "our Raft" : "our Raft; to run yours, use npx workshop lab on your machine"
   const what = change ? describeChange(change) : ours

@@ -26,8 +26,15 @@ export function toText({ text }: Markup): string {
 /** Replaces an element's content if it has changed. Preserves the focus and any open lists and menus. */
 export function show(id: string, markup: Markup): void {
   const element = document.getElementById(id)
-  if (!element || shown.get(element) === markup.text) return
-  if (element.querySelector("button:active")) return // replacing a button while it is pressed would lose the click
+  if (!element) return
+  cancelAnimationFrame(retries.get(element) ?? 0)
+  if (shown.get(element) === markup.text) return
+  // Replacing a button while it is pressed would lose the click. On a touch screen, it stays pressed until after the click.
+  if (element.querySelector("button:active"))
+    return void retries.set(
+      element,
+      requestAnimationFrame(() => show(id, markup)),
+    )
   shown.set(element, markup.text)
   const active = document.activeElement
   const focused = active !== element && element.contains(active) ? active : null
@@ -58,3 +65,4 @@ function restoreFocus(parent: HTMLElement, old: Element, options: FocusOptions):
 }
 
 const shown = new WeakMap<Element, string>()
+const retries = new WeakMap<Element, number>()

@@ -1,0 +1,72 @@
+/** What a level consists of. The levels themselves are in `levels/`. */
+import type { Goal } from "./harm.ts"
+import { parseMoves, type Tool } from "./moves.ts"
+import { playAll } from "./play.ts"
+import { newPosition, type GameRaft, type Position } from "./position.ts"
+
+/** A Raft, and where the player finds it. */
+export interface Setup {
+  /** The name in addresses and commands. It stays for good. */
+  readonly id: string
+  readonly title: string
+  /** A name from the lab's `changedRafts`, or `solutions`. */
+  readonly raft: string
+  /** The Raft without the flaw. */
+  readonly real: "solutions" | "solutions-11"
+  readonly servers: number
+  /** The moves that lead to the first position. */
+  readonly start: string
+  readonly tools: readonly Tool[]
+}
+
+export interface Level extends Setup {
+  readonly flaw: string
+  readonly goal: Goal
+  /** A word or a move that is new here. */
+  readonly news?: string
+  /** Each says more than the one before. After the last, a hint is the next move. */
+  readonly hints: readonly string[]
+  /** A shortest win, whose length is the par; `null` if this Raft cannot be broken. */
+  readonly solution: string | null
+  readonly rule: Rule
+  /** The reasons that a player can give for "it cannot be broken". A level with these keeps its par a secret. */
+  readonly claims?: readonly Claim[]
+  /** The export of a project that follows the rule. With this, a win can be replayed on the learner's own Raft. */
+  readonly decidedIn?: { readonly project: number; readonly name: string }
+  /** The part of the course that ends with this level. `chapter` is for project 11. */
+  readonly challenge?: { readonly project: number; readonly chapter?: number }
+}
+
+/** What a level teaches. */
+export interface Rule {
+  readonly name: string
+  readonly text: string
+  /** In the paper. */
+  readonly section: string
+}
+
+export interface Claim {
+  readonly reason: string
+  readonly isRight: boolean
+  readonly reply: string
+}
+
+export interface Part {
+  readonly title: string
+  readonly levels: readonly Level[]
+}
+
+export const parOf = ({ solution }: Level): number | null => (solution === null ? null : parseMoves(solution).length)
+
+export function startOf(setup: Setup, raft: GameRaft): Position {
+  const empty = newPosition(raft, setup.servers)
+  return playAll(raft, empty, parseMoves(setup.start)).at(-1)?.after ?? empty
+}
+
+/** Most levels have three servers, and begin after n1 has been elected. */
+export const usual = {
+  real: "solutions",
+  servers: 3,
+  start: "elect n1 with n2",
+  tools: ["elect", "write", "copy"],
+} as const

@@ -1,0 +1,73 @@
+import { usual, type Part } from "../level.ts"
+
+export const votes: Part = {
+  title: "One leader for each term",
+  levels: [
+    {
+      ...usual,
+      id: "vote-often",
+      title: "Vote often",
+      raft: "vote-twice",
+      decidedIn: { project: 7, name: "election" },
+      start: "",
+      tools: ["timeout", "ask"],
+      flaw: "A server can vote for more than one candidate in the same term.",
+      goal: "two leaders",
+      news: "Now you run elections step by step. A server that starts an election adds 1 to its own term, and becomes a candidate. Then it asks for votes.",
+      hints: [
+        "All servers are in term 0. Any of them that starts an election is a candidate for term 1.",
+        "Let n1 and n3 each start one election. Then let both ask n2.",
+      ],
+      solution: "n1 times out; n1 asks n2; n3 times out; n3 asks n2",
+      rule: {
+        name: "One vote in each term",
+        text: "A server has one vote in each term. Any two majorities have a server in common, so only one candidate can win.",
+        section: "5.2",
+      },
+    },
+    {
+      ...usual,
+      id: "forgotten-vote",
+      title: "A forgotten vote",
+      raft: "vote-not-saved",
+      start: "",
+      tools: ["timeout", "ask", "restart"],
+      flaw: "A server does not write its vote to disk, so it forgets the vote when it restarts.",
+      goal: "two leaders",
+      news: "You can now restart a server, as after a power cut. It comes back as a follower, with what it has on disk: its log and its term.",
+      hints: [
+        "This time a server refuses a second vote in the same term, as long as it remembers the first.",
+        "Let n2 vote for n1 in term 1. Restart n2 before n3 asks for its vote in that term.",
+      ],
+      solution: "n1 times out; n1 asks n2; restart n2; n3 times out; n3 asks n2",
+      rule: {
+        name: "The vote is on disk",
+        text: "A server writes its term, its vote and its log to disk before it replies. A restart cannot give it a second vote.",
+        section: "5.2 and Figure 2",
+      },
+    },
+    {
+      ...usual,
+      id: "echo",
+      title: "Echo",
+      raft: "count-dup-votes",
+      decidedIn: { project: 7, name: "election" },
+      servers: 5,
+      start: "elect n1 with n2 n3",
+      tools: ["timeout", "ask"],
+      flaw: "A candidate counts how often it hears “yes”, and not who said it.",
+      goal: "two leaders",
+      news: "With five servers, a majority is three. A network can deliver a message twice, so a server that is asked again repeats its answer.",
+      hints: [
+        "n1, n2 and n3 have used their votes for term 1. Only n4 and n5 have not.",
+        "n4 has its own vote, and needs to hear “yes” twice. Nothing stops it from asking the same server again.",
+      ],
+      solution: "n4 times out; n4 asks n5; n4 asks n5",
+      rule: {
+        name: "Count voters, not replies",
+        text: "Any message can arrive twice. So a candidate notes who has voted for it, and counts each server once.",
+        section: "5.2 and 5.5",
+      },
+    },
+  ],
+}

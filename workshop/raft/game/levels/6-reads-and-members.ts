@@ -1,0 +1,78 @@
+import { usual, type Part } from "../level.ts"
+
+/** These levels run on project 11, in which a leader begins its term with a blank entry. All members have n1's. */
+const settled = { ...usual, real: "solutions-11", start: "elect n1 with n2; n1 copies to n2; n1 copies to n3" } as const
+
+export const readsAndMembers: Part = {
+  title: "Reads and new servers",
+  levels: [
+    {
+      ...settled,
+      id: "old-news",
+      title: "Old news",
+      raft: "read-no-quorum",
+      decidedIn: { project: 11, name: "reads" },
+      tools: [...usual.tools, "read"],
+      flaw: "A leader answers a read without first asking the others whether it still leads.",
+      goal: "stale read",
+      news: "A client can now read: the leader answers with the writes that it treats as saved. Also, a new leader now adds a blank entry, to have one from its own term.",
+      hints: [
+        "A leader that has been replaced does not know what was saved after that.",
+        "Elect n2 without n1, and get a write saved there. Then read from n1, without letting it reach anyone.",
+      ],
+      solution: "elect n2 with n3; write to n2; n2 copies to n3; read from n1",
+      rule: {
+        name: "Ask a majority before a read",
+        text: "A leader cannot know by itself that it has not been replaced. So it answers a read only after a majority has confirmed that it still leads.",
+        section: "8",
+      },
+    },
+    {
+      ...settled,
+      id: "first-day",
+      title: "First day in office",
+      raft: "read-no-own-commit",
+      decidedIn: { project: 11, name: "reads" },
+      tools: [...usual.tools, "read", "restart"],
+      flaw: "A new leader answers reads before the blank entry of its own term is saved.",
+      goal: "stale read",
+      news: "A server's disk has its log, but not which entries are saved. After a restart, it has to find that out again. A read gets only the entries that are filled.",
+      hints: [
+        "Every new leader has all saved writes in its log. But does it know that they are saved?",
+        "Get a write saved. Then restart a server that has it, and elect that server.",
+        "Read from the new leader before it copies anything. It does need to reach one other server.",
+      ],
+      solution: "write to n1; n1 copies to n2; restart n2; elect n2 with n3; read from n2 with n3",
+      rule: {
+        name: "Save a blank entry first",
+        text: "A new leader has every saved write, but does not know which ones they are. It finds out by getting an entry of its own term saved, and answers no read until then.",
+        section: "8",
+      },
+      challenge: { project: 11, chapter: 5 },
+    },
+    {
+      ...settled,
+      id: "two-majorities",
+      title: "Two majorities",
+      raft: "cfg-jump",
+      decidedIn: { project: 11, name: "membership" },
+      servers: 5,
+      tools: [...usual.tools, "grow"],
+      flaw: "When servers are added, a leader switches to the new list of members in one step.",
+      goal: "lost write",
+      news: "Only n1, n2 and n3 are members. A leader can add n4 and n5: it copies its log to them, and then adds an entry with the new list. Each server counts majorities by the last list in its own log.",
+      hints: [
+        "Two of the old three are a majority, and so are three of the new five. Can you pick both, with no server in common?",
+        "Let n1 add the servers, and get a write saved on n1, n4 and n5. Tell n2 and n3 nothing.",
+        "n2 and n3 still believe that there are three members. Let them hold an election.",
+      ],
+      solution: "write to n1; n1 adds servers; n1 copies to n4; n1 copies to n5; elect n2 with n3",
+      rule: {
+        name: "Both majorities during a change",
+        text: "Servers learn of a new list at different times. So Raft goes through a stage in which every decision needs a majority of the old members and a majority of the new ones.",
+        section: "6",
+      },
+      challenge: { project: 11, chapter: 4 },
+    },
+  ],
+}

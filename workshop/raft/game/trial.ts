@@ -1,0 +1,48 @@
+/** Replays a win on another Raft, and finds the step at which that Raft saves the day. */
+import { differenceIn, resultOn, type Difference } from "./flaw.ts"
+import type { Rafts } from "./game.ts"
+import { anyHarmIn, type Harm } from "./harm.ts"
+import { startOf, type Setup } from "./level.ts"
+import type { Move } from "./moves.ts"
+import { playAll, type Played } from "./play.ts"
+import type { GameRaft } from "./position.ts"
+import { tell, type Story } from "./story.ts"
+
+export interface TurningPoint extends Difference {
+  /** The move, counted from 0. */
+  readonly at: number
+  /** The guards, handlers and rules that acted in the step. */
+  readonly because: readonly string[]
+}
+
+export interface Trial {
+  readonly stories: readonly Story[]
+  /** The first harm of any kind, or the first error, with the move in which it happens. */
+  readonly broken: (Harm & { readonly at: number }) | null
+  /** The first step that the flawed Raft would get wrong and this one does not; `null` if the moves lead to none. */
+  readonly turningPoint: TurningPoint | null
+}
+
+/** A move that this Raft refuses still has its effects, and the replay goes on. So no harm hides behind a refusal. */
+export function tryOn(raft: GameRaft, level: Setup, rafts: Rafts, moves: readonly Move[]): Trial {
+  const all = playAll(raft, startOf(level, raft), moves)
+  const [broken = null] = all.flatMap(({ after, failure }, at) => {
+    if (failure?.kind === "throws")
+      return [{ at, sentence: `${failure.server} stops with an error: ${failure.error}`, servers: [failure.server] }]
+    const harm = anyHarmIn(after)
+    return harm ? [{ at, ...harm }] : []
+  })
+  const stories = all.map((played) => tell(played, () => [], []))
+  return { stories, broken, turningPoint: turningPointIn(all, rafts) }
+}
+
+function turningPointIn(all: readonly Played[], { flawed, real }: Rafts): TurningPoint | null {
+  for (const [at, { steps }] of all.entries())
+    for (const step of steps) {
+      const wrong = resultOn(flawed, step)
+      // A learner's Raft may differ from ours in harmless ways. Those are not what saves it.
+      const difference = differenceIn(step, wrong, resultOn(real, step)) && differenceIn(step, wrong, step.result)
+      if (difference) return { ...difference, at, because: step.result.because }
+    }
+  return null
+}
