@@ -1,5 +1,6 @@
 import { join } from "node:path"
 import { defineConfig } from "vitepress"
+import { gameFiles } from "../../workshop/raft/game/server.ts"
 import { staticLabFiles } from "../../workshop/raft/lab/page-files.ts"
 import { documents, linkedSources } from "./pages.ts"
 import { deckNames, slideFiles } from "../../workshop/classroom/slides/build.ts"
@@ -43,6 +44,7 @@ export default defineConfig({
   },
   buildEnd: async ({ outDir }) => {
     writeFiles(outDir, await staticLabFiles())
+    writeFiles(join(outDir, "lab"), await gameFiles({ isSite: true }))
     if (!forStudents) writeFiles(outDir, await slideFiles(deckNames(), true, (path) => pageOf(path, pages, sources)))
   },
   vite: {

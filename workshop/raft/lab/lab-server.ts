@@ -5,6 +5,8 @@ import type { After } from "../../lib/clean-up.ts"
 import { stampOf } from "../../lib/files.ts"
 import { folder, parseStage, root, stages } from "../../lib/stages.ts"
 import type { EarlierProjects } from "../../run/code-source.ts"
+import { answerOnServer, gameFiles, gameQuestion } from "../game/server.ts"
+import { changedRafts } from "./changed-rafts.ts"
 import { loadCrossing } from "./crossing-graph.ts"
 import { labFiles, pageFiles } from "./page-files.ts"
 import { loadProgram, loadRaft, type LoadedRaft } from "./load-raft.ts"
@@ -44,7 +46,7 @@ async function serveAndWatch(
 }
 
 /**
- * Serves the lab on this machine.
+ * Serves the lab on this machine, and the game beside it.
  * @param raft  the Raft to run the scene on. Default: the one specified by the scene
  * @param program  from the command line. A scene or a request can choose it, but never name a command
  * @returns the page's URL
@@ -59,10 +61,13 @@ export async function serveLab(
 ): Promise<string> {
   const rafts = new Map<string, Promise<LoadedRaft>>()
   const files = new Map(await labFiles({ scene, raft, isSite: false }))
+  if (changedRafts().length > 0) for (const [name, file] of await gameFiles({ isSite: false })) files.set(name, file)
   // The page links to the specs, which have the same paths as on the built site.
   for (const stage of stages)
     files.set(`projects/${stage.name}/`, readFileSync(join(root, folder("projects", stage), "README.md")))
   const handle = async (body: unknown) => {
+    const question = gameQuestion.safeParse(body)
+    if (question.success) return await answerOnServer(question.data, on)
     const { raft: name, ...request } = replayRequest.parse(body)
     if (/[./\\]/.test(name) && name !== raft) throw new Error(`to run ${name}, start the lab with --subject ${name}`)
     const loaded = rafts.get(name) ?? (name === programInScenes ? loadProgram(program) : loadRaft(name, on))

@@ -1,0 +1,41 @@
+import { withCleanUp } from "../lib/clean-up.ts"
+import { kit } from "../lib/sealed/kit-info.ts"
+import { UsageError } from "../lib/stages.ts"
+import { bold, cyan, dim } from "../lib/text/style.ts"
+import { guide } from "../raft/game/guide.ts"
+import { findLevel, levels, numberOf } from "../raft/game/levels/index.ts"
+import { gamePage } from "../raft/game/server.ts"
+import type { Place } from "../raft/lab/http-server.ts"
+import { serveLab } from "../raft/lab/lab-server.ts"
+import { newScene } from "../raft/lab/scene.ts"
+import type { EarlierProjects } from "../run/code-source.ts"
+import { openBrowser } from "./lab.ts"
+
+export interface PlayOptions extends Place {
+  readonly open: boolean
+  readonly on: EarlierProjects | undefined
+}
+
+/** `workshop play`: serves the game, and the lab in which a game can be opened. Runs until Ctrl-C. */
+export async function play(name: string | undefined, options: PlayOptions): Promise<void> {
+  const level = name === undefined ? undefined : name === guide.id ? guide : findLevel(name)
+  if (name !== undefined && !level)
+    throw new UsageError(`${name}: no such level. Expected a number or a name:\n${formatLevels()}`)
+  if (kit?.suites === false) {
+    const address = level ? `lab/${gamePage}#${level.id}` : `lab/${gamePage}`
+    throw new UsageError(
+      `the game needs Rafts with planted bugs, and this kit has none: they are part of the suites, which your instructor keeps. Play it on your course's website for students, at ${address}. Your instructor has the site's address`,
+    )
+  }
+  await withCleanUp(async (after) => {
+    const address = `${await serveLab(after, newScene(3), options, options.on)}${gamePage}${level ? `#${level.id}` : ""}`
+    process.stdout.write(
+      `${bold("Break Raft")}${level ? ` · ${level.title}` : ""}\n${cyan(address)}\n${dim("Press Ctrl-C to stop.")}\n`,
+    )
+    if (options.open) openBrowser(address)
+    await new Promise(() => undefined)
+  })
+}
+
+const formatLevels = (): string =>
+  [`      ${guide.id}`, ...levels.map((level) => `  ${String(numberOf(level)).padStart(2)}  ${level.id}`)].join("\n")

@@ -1,0 +1,59 @@
+import type { Level } from "../level.ts"
+import type { Address } from "./address.ts"
+import { LevelState } from "./level-state.ts"
+import { levelView } from "./level-view.ts"
+import type { Screen } from "./screen.ts"
+
+/** Connects a level's buttons to its state. */
+export function levelScreen(level: Level, address: Address, draw: () => void): Screen {
+  const state = new LevelState(level, draw)
+  const commands: Readonly<Record<string, () => Promise<void> | void>> = {
+    skip: () => state.stage.skip(),
+    undo: () => state.keep(state.moves.length - 1),
+    again: () => state.keep(0),
+    hint: () => state.hint(),
+    "go-back": () =>
+      typeof state.advice === "object" && state.advice?.kind === "undo" ? state.keep(state.advice.keep) : undefined,
+    claim: () => void (state.claim = "choosing"),
+    "no-claim": () => void (state.claim = null),
+    real: () => state.replayOnReal(),
+    yours: () => state.replayOnYours(),
+    share: async () => {
+      // Browsers offer the clipboard only on secure pages.
+      if ("clipboard" in navigator)
+        await navigator.clipboard.writeText(location.href).then(
+          () => (state.isCopied = true),
+          () => undefined,
+        )
+      if (!state.isCopied)
+        throw new Error("The link could not be copied. Copy this page's address instead: it holds the whole game.")
+    },
+  }
+  return {
+    title: level.title,
+    view: () => levelView(state),
+    open: async () => {
+      try {
+        await state.open(address)
+      } catch (error) {
+        await state.open({ ...address, moves: "" }) // a damaged link still opens the level
+        throw error
+      }
+    },
+    close: () => state.stage.skip(),
+    onSave: async () => {
+      if (state.replay?.on === "yours") await state.replayOnYours()
+    },
+    clicks: {
+      server: (id) => {
+        state.stage.skip()
+        state.chosen = id
+        if (!state.isWon) state.claim = null
+      },
+      move: (move) => state.move(move),
+      claim: (index) => state.giveReason(Number(index)),
+      step: (at) => state.showMove(Number(at)),
+      do: (name) => commands[name]?.(),
+    },
+  }
+}
