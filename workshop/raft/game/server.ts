@@ -6,7 +6,8 @@ import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/stages.ts"
 import type { EarlierProjects } from "../../run/code-source.ts"
 import { saveWin, wonLevels } from "../../run/saved-results.ts"
-import { loadCode } from "../lab/load-raft.ts"
+import { raftText } from "../lab/changed-rafts.ts"
+import { evaluateRaft } from "../lab/load-raft.ts"
 import { pageFiles } from "../lab/page-files.ts"
 import { answer, raftsOf, type Answers } from "./answers.ts"
 import { playGame } from "./game.ts"
@@ -42,7 +43,7 @@ export const gameQuestion = z.object({
 })
 
 /** Only the names in the levels are ever loaded, and the code stays here: a kit's Rafts are sealed. */
-const load = memoize(async (name: string) => (await loadCode(name)).raft)
+const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
 
 export async function answerOnServer(
   { kind, ...game }: z.infer<typeof gameQuestion>,
