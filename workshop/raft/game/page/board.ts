@@ -5,7 +5,7 @@ import { entryView } from "../../lab/page/log-view.ts"
 import { html, type Markup } from "../../lab/page/markup.ts"
 import { formatMessage } from "../narration.ts"
 import type { Position } from "../position.ts"
-import { formatNames, majorityOf } from "../reasons.ts"
+import { formatNames } from "../reasons.ts"
 
 export interface BoardOptions {
   /** Whether the servers can be chosen, which one is, and which one the player is told to choose. */
@@ -79,14 +79,14 @@ function roleOf({ id, role, voters }: RaftNode, isReplaced: boolean): string {
 
 function detailOf(node: RaftNode, { nodes }: Position, { showsVotes }: BoardOptions): string {
   const { id, role, votedFor, votesGranted, voters, oldVoters } = node
-  if (role === "candidate") return `has ${votesGranted.length} of ${majorityOf(node)} votes needed`
+  if (role === "candidate") return `votes: ${votesGranted.length} of ${voters.length}`
   const hasChanges = nodes.some(
     (each) =>
       each.voters.length !== nodes.length ||
       each.log.entries.some(({ command }) => command !== null && typeof command === "object"),
   )
   if (hasChanges && voters.includes(id))
-    return `knows ${oldVoters.length > 0 ? `${oldVoters.length} and ` : ""}${voters.length} members`
+    return `${oldVoters.length > 0 ? `${oldVoters.length} and ` : ""}${voters.length} members`
   if (!showsVotes) return ""
   return votedFor === null ? "no vote given" : `voted for ${votedFor === id ? "itself" : votedFor}`
 }

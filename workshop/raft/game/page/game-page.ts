@@ -15,14 +15,26 @@ import { showView, type Screen } from "./screen.ts"
 let screen: Screen = menuScreen
 /** A learner who comes for one level, and takes the guided round first, is led back to that level. */
 let lastLevel: Level | undefined
+/** Until the player does something, the top of the screen stays in view, since it has the flaw and the goal. */
+let hasActed = false
+let lastClicked = ""
 const enqueue = createQueue()
 
 function draw(): void {
-  const hadFocus = document.querySelector("main")?.contains(document.activeElement) ?? false
+  const story = document.getElementById("story")
+  const before = story?.textContent
   showView(screen.view())
-  if (hadFocus && document.activeElement === document.body)
-    focusOn("#dock .next, .suggested, [aria-pressed=true], #dock button")
-  document.body.ariaBusy = String(document.querySelector("#skip, .flight") !== null)
+  if (story?.textContent !== before) uncoverStory()
+}
+
+/** On a small screen, the dock may cover what was just said. Scrolls as far as needed, while the board stays in view. */
+function uncoverStory(): void {
+  const [table, story, dock] = ["table", "story", "dock"].map((id) =>
+    document.getElementById(id)?.getBoundingClientRect(),
+  )
+  if (!table || !story || !dock || !hasActed) return
+  const covered = Math.min(story.bottom - dock.top, table.top)
+  if (covered > 1) scrollBy(0, covered)
 }
 
 /** Focuses on the first of the selectors that matches anything. */
@@ -54,6 +66,7 @@ async function openAddress(): Promise<void> {
   const found = screenFor(address)
   screen.close?.()
   screen = found ?? menuScreen
+  hasActed = false
   document.title = `${screen.title} · Break Raft`
   draw()
   scrollTo(0, 0)
@@ -64,12 +77,12 @@ async function openAddress(): Promise<void> {
 
 for (const name of ["server", "move", "do", "claim", "step"] as const)
   onClick(name, (value, { detail, target }) => {
-    if (name === "move" && detail > 1 && lastMove !== value) return // a double click, and the button has changed under it
+    if (name === "move" && detail > 1 && lastClicked !== value) return // a double click, and the button has changed under it
     if (target instanceof Element && target.closest("[aria-disabled=true]")) return
-    lastMove = value
+    lastClicked = value
+    hasActed = true
     void run(() => screen.clicks[name]?.(value))
   })
-let lastMove = ""
 
 document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   if (ctrlKey || metaKey || altKey) return

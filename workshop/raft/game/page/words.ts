@@ -5,7 +5,7 @@ import type { Goal } from "../harm.ts"
 /** `task` is what to do, and `cost` why anybody would mind. */
 export const goalTexts: Readonly<Record<Goal, { readonly task: string; readonly cost: string }>> = {
   "lost write": {
-    task: "*Lose a saved write.* Get a write called “saved”, then elect a leader that does not have it.",
+    task: "*Lose a saved write:* after the client is told “saved”, elect a leader without it.",
     cost: "A leader makes all logs like its own, so the write can be gone for good. Imagine that it was your payment.",
   },
   "two leaders": {
@@ -17,7 +17,7 @@ export const goalTexts: Readonly<Record<Goal, { readonly task: string; readonly 
     cost: "The servers have acted on different data. Imagine that your balance depends on which one you ask.",
   },
   "stale read": {
-    task: "*Give a client old data.* Get a write called “saved”, then get an answer to a read without it.",
+    task: "*Give a client old data:* after it is told “saved”, get a read answered without that write.",
     cost: "Time has run backwards for the client. Imagine that you change your password, and the old one still works.",
   },
 }
