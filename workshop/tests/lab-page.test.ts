@@ -1,23 +1,15 @@
 import { readFileSync } from "node:fs"
-import { createRequire } from "node:module"
 import { once } from "node:events"
 import type { ChildProcess } from "node:child_process"
 import { join } from "node:path"
-import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
-import { afterAll, beforeAll, expect, test } from "vitest"
+import type { Browser, BrowserContextOptions, Page } from "playwright-core"
+import { afterAll, beforeAll, expect } from "vitest"
 import { writeFiles } from "../lib/files.ts"
 import { root } from "../lib/stages.ts"
-import { browserPath } from "../raft/lab/browser-path.ts"
 import { staticLabFiles } from "../raft/lab/page-files.ts"
+import { accessibilityProblems, hasBrowser, inBrowser, launchBrowser } from "./browser.ts"
 import { Clone, patience } from "./clone.ts"
 import { isInstalled } from "./fixtures.ts"
-
-const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
-
-/** Without an installed browser, these tests are skipped. */
-const hasBrowser = browserPath !== ""
-if (!hasBrowser) console.warn("no browser: skipping the lab page tests (apt-get install chromium-headless-shell)")
-const inBrowser = test.skipIf(!hasBrowser)
 
 let clone: Clone
 let browser: Browser
@@ -31,10 +23,7 @@ beforeAll(async () => {
   clone = new Clone()
   clone.solve("07-leader-election")
   lab = clone.start("lab", "--no-open")
-  ;[browser, address] = await Promise.all([
-    chromium.launch({ executablePath: browserPath, args: ["--no-sandbox", "--disable-gpu"] }),
-    addressOf(lab),
-  ])
+  ;[browser, address] = await Promise.all([launchBrowser(), addressOf(lab)])
   page = await open(address)
 })
 afterAll(async () => {
@@ -242,14 +231,6 @@ inBrowser(
     await context.close()
   },
 )
-
-/** Returns the accessibility problems that axe finds in a page. */
-async function accessibilityProblems(other: Page): Promise<unknown> {
-  await other.evaluate(axe)
-  return await other.evaluate(
-    "axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ' ' + nodes[0].html))",
-  )
-}
 
 inBrowser("the live cluster: clients detect the data loss when buggy servers are killed and restarted", async () => {
   const cluster = clone.start("lab", "--cluster", "--bug", "journal-not-used", "--no-open")

@@ -13,7 +13,7 @@ export const votes: Part = {
       tools: ["timeout", "ask"],
       flaw: "A server can vote for more than one candidate in the same term.",
       goal: "two leaders",
-      news: "Now you run elections step by step. A server that starts an election adds 1 to its own term, and becomes a candidate. Then it asks for votes.",
+      news: "Now you run elections step by step. A server that hears no leader for a while times out: it adds 1 to its own term, and becomes a candidate. Then it asks for votes.",
       hints: [
         "All servers are in term 0. Any of them that starts an election is a candidate for term 1.",
         "Let n1 and n3 each start one election. Then let both ask n2.",

@@ -16,7 +16,7 @@ export interface BoardOptions {
   readonly marked?: readonly string[]
   /** Whether to keep a row free for a held message, so that nothing moves when there is one. */
   readonly canHold: boolean
-  /** Whether followers show whom they have voted for. */
+  /** In a level about votes, servers show whom they have voted for, and there is no client. */
   readonly showsVotes: boolean
 }
 
@@ -25,7 +25,7 @@ const wideEntries = 4
 
 export function boardView(position: Position, options: BoardOptions): Markup {
   const isNarrow = position.nodes.some(({ log }) => log.entries.length > wideEntries)
-  return html`${clientView(position)}${position.nodes.map((node) => serverView(node, position, isNarrow, options))}${options.canHold && networkView(position)}`
+  return html`${!options.showsVotes && clientView(position)}${position.nodes.map((node) => serverView(node, position, isNarrow, options))}${options.canHold && networkView(position)}`
 }
 
 function clientView({ saved, reads }: Position): Markup {

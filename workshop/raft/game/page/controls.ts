@@ -40,7 +40,7 @@ function labelOf(move: Move, { writes }: Position): Label {
     case "write":
       return { row: "", button: `Send it write ${writeName(writes)}` }
     case "timeout":
-      return { row: "", button: "Start an election" }
+      return { row: "", button: "Time out: start an election" }
     case "restart":
       return { row: "", button: "Restart it" }
     case "grow":

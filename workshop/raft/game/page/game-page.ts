@@ -24,16 +24,18 @@ function draw(): void {
   const story = document.getElementById("story")
   const before = story?.textContent
   showView(screen.view())
+  // While messages travel, there may be no button for the focus. It waits on the dock until there is.
+  if (document.activeElement?.id === "dock") focusOn("#dock .next, .suggested")
   if (story?.textContent !== before) uncoverStory()
 }
 
 /** On a small screen, the dock may cover what was just said. Scrolls as far as needed, while the board stays in view. */
 function uncoverStory(): void {
-  const [table, story, dock] = ["table", "story", "dock"].map((id) =>
-    document.getElementById(id)?.getBoundingClientRect(),
+  const [table, story, dock] = ["#table", "#story > :last-child", "#dock"].map((selector) =>
+    document.querySelector(selector)?.getBoundingClientRect(),
   )
   if (!table || !story || !dock || !hasActed) return
-  const covered = Math.min(story.bottom - dock.top, table.top)
+  const covered = Math.min(story.bottom + 6 - dock.top, table.top)
   if (covered > 1) scrollBy(0, covered)
 }
 
