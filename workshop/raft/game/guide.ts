@@ -15,13 +15,13 @@ export interface Lesson {
 
 export const lessons: readonly Lesson[] = [
   {
-    text: "Three servers keep copies of the same data, so that it survives when one of them fails. *Raft* is the set of rules that they follow. One server has to be in charge: the *leader*. So far, all three are *followers*.",
+    text: "Three servers keep copies of the same data, so that it survives when one of them fails. *Raft* is the set of rules that they follow. One server has to be in charge: the *leader*. So far, all three are *followers*. The other words on the board come in a moment.",
     task: "Let's elect n1, with a vote from n2.",
     move: "elect n1 with n2",
   },
   {
     text: "n1 has its own vote and n2's. Two of three is a *majority*, so n1 has won. Every election starts a new *term*: a numbered period with at most one leader. n3 has heard nothing, so it is still in term 0.",
-    task: "A *client* wants to store something, which is called a *write*. Send it to the leader.",
+    task: "A *client*, such as an app, wants to store something. That is called a *write*. Send it to the leader.",
     move: "write to n1",
   },
   {

@@ -1,8 +1,13 @@
 import { usual, type Part } from "../level.ts"
 
-/** Each level says this, since a learner may come to any of them straight from a project. */
-const news =
-  "You can hold back one message, and deliver it later. One of the four Rafts in this part cannot be broken at all. Win that level by saying why."
+/** Each level explains its new move, since a learner may come to it straight from a project. */
+const [holdReply, holdRequest] = [
+  "Messages can be late. Here, you can let a request arrive, but hold back the reply, and deliver it later.",
+  "Messages can be late. Here, you can hold back a leader's request before it arrives, and deliver it later.",
+]
+
+/** The right reason in one level, and a wrong one in the others. */
+const likeTheNetwork = "By losing or delaying messages, I could make real Raft behave just like this one."
 
 export const lateMessages: Part = {
   title: "Late messages",
@@ -17,7 +22,7 @@ export const lateMessages: Part = {
       tools: ["timeout", "ask", "ask, hold reply"],
       flaw: "A candidate counts a vote even if it was given in an earlier term.",
       goal: "two leaders",
-      news,
+      news: holdReply,
       hints: [
         "It can be broken. A server that has voted in term 1 is free to vote for another one in term 2.",
         "Hold back n2's vote for n1 in term 1. Then let n1 start another election, for term 2.",
@@ -36,7 +41,7 @@ export const lateMessages: Part = {
           reply: "It wanted this candidate in that term. It has promised nothing for the next one.",
         },
         {
-          reason: "The network could make real Raft do the same.",
+          reason: likeTheNetwork,
           isRight: false,
           reply: "The network can delay a vote, but it cannot change the term that is written on it.",
         },
@@ -57,7 +62,7 @@ export const lateMessages: Part = {
       tools: [...usual.tools, "copy, hold reply"],
       flaw: "When a follower replies “Got it”, the leader assumes that the follower has its whole log.",
       goal: "lost write",
-      news,
+      news: holdReply,
       hints: [
         "It can be broken. The leader's log can grow while a reply is on its way.",
         "Hold back a “Got it” from n2. Send a write to n1, and only then deliver the reply.",
@@ -76,7 +81,7 @@ export const lateMessages: Part = {
           reply: "It waits until it believes that a majority has the write. This leader can be wrong about that.",
         },
         {
-          reason: "The network could make real Raft do the same.",
+          reason: likeTheNetwork,
           isRight: false,
           reply: "The network can delay a reply, but it cannot make it confirm more than it did.",
         },
@@ -96,7 +101,7 @@ export const lateMessages: Part = {
       tools: [...usual.tools, "copy, hold request"],
       flaw: "A server ignores a message from an older term without a reply, so it does not tell an old leader to stop.",
       goal: "lost write",
-      news,
+      news: holdRequest,
       hints: [
         "Replace n1 without telling it. Can it still get a write saved?",
         "You decide which messages arrive. Could you make real Raft look just like this one?",
@@ -115,9 +120,10 @@ export const lateMessages: Part = {
           reply: "That does not show that none can. Some flaws need nine exact moves.",
         },
         {
-          reason: "The network could make real Raft do the same.",
+          reason: likeTheNetwork,
           isRight: true,
-          reply: "Right. It only has to lose those replies, and real Raft is safe whatever the network loses.",
+          reply:
+            "Right. If you lose every reply to an old leader, real Raft looks exactly like this one. And real Raft is safe whatever is lost.",
         },
       ],
       rule: {
@@ -135,7 +141,7 @@ export const lateMessages: Part = {
       tools: [...usual.tools, "copy, hold request"],
       flaw: "When a follower is sent entries, it deletes everything that comes after them in its log.",
       goal: "lost write",
-      news,
+      news: holdRequest,
       hints: [
         "It can be broken. An older message from the same leader has fewer entries.",
         "Hold back the request that carries A to n2. Then get a second write, B, saved on n2.",
@@ -155,7 +161,7 @@ export const lateMessages: Part = {
           reply: "Only if it gets the chance. There can be an election first.",
         },
         {
-          reason: "The network could make real Raft do the same.",
+          reason: likeTheNetwork,
           isRight: false,
           reply: "The network can lose an entry on its way, but it cannot take one out of a log.",
         },

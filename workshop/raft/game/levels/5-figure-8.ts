@@ -13,7 +13,7 @@ export const figureEight: Part = {
       tools: [...usual.tools, "restart"],
       flaw: "A leader says “saved” for any entry that a majority has, even one from an earlier term.",
       goal: "lost write",
-      news: "This flaw sounds like the right rule. It is named after the picture in the Raft paper that shows why it is not. Remember: a server votes for a log that ends in a later term than its own.",
+      news: "This flaw sounds like the right rule. Raft's inventors needed a whole figure in their paper to show why it is not. Remember: a log that ends in a later term gets the vote.",
       hints: [
         "You need a server that lacks the saved write, and still gets a vote from one that has it. So its last entry must be from a later term.",
         "Elect n1, and give it A. Then elect n3 with n2's vote, and give it B. Copy neither of them.",
@@ -23,7 +23,7 @@ export const figureEight: Part = {
       solution:
         "elect n1 with n2; write to n1; elect n3 with n2; write to n3; restart n1; elect n1 with n2; n1 copies to n2; restart n3; elect n3 with n2",
       rule: {
-        name: "Count copies only for your own term",
+        name: "An old entry is saved only with a new one",
         text: "An old entry can be on a majority and still lose to a log that ends in a later term. So a leader counts copies only for an entry of its own term. That saves all entries before it too.",
         section: "5.4.2",
       },

@@ -13,12 +13,12 @@ export const readsAndMembers: Part = {
       raft: "read-no-quorum",
       decidedIn: { project: 11, name: "reads" },
       tools: [...usual.tools, "read"],
-      flaw: "A leader answers a read without first asking the others whether it still leads.",
+      flaw: "A leader answers a read at once, without checking with the others that it still leads.",
       goal: "stale read",
-      news: "A client can now read: the leader answers with the writes that it treats as saved. Also, a new leader now adds a blank entry, to have one from its own term.",
+      news: "A client can now read. The leader answers with the writes that are filled in its log, and you decide whom it can check with first. Ignore the blank entries until the next level.",
       hints: [
         "A leader that has been replaced does not know what was saved after that.",
-        "Elect n2 without n1, and get a write saved there. Then read from n1, without letting it reach anyone.",
+        "Elect n2 without n1, and get a write saved there. Then read from n1, and let it check with nobody.",
       ],
       solution: "elect n2 with n3; write to n2; n2 copies to n3; read from n1",
       rule: {
@@ -36,11 +36,11 @@ export const readsAndMembers: Part = {
       tools: [...usual.tools, "read", "restart"],
       flaw: "A new leader answers reads before the blank entry of its own term is saved.",
       goal: "stale read",
-      news: "A server's disk has its log, but not which entries are saved. After a restart, it has to find that out again. A read gets only the entries that are filled.",
+      news: "A new leader adds a blank entry, to have one from its own term. A restart keeps a server's log, but not which entries are filled. A read gets only filled entries, once the leader has checked with a majority.",
       hints: [
         "Every new leader has all saved writes in its log. But does it know that they are saved?",
         "Get a write saved. Then restart a server that has it, and elect that server.",
-        "Read from the new leader before it copies anything. It does need to reach one other server.",
+        "Read from the new leader before it copies anything. It does need to check with one other server.",
       ],
       solution: "write to n1; n1 copies to n2; restart n2; elect n2 with n3; read from n2 with n3",
       rule: {
@@ -60,7 +60,7 @@ export const readsAndMembers: Part = {
       tools: [...usual.tools, "grow"],
       flaw: "When servers are added, a leader switches to the new list of members in one step.",
       goal: "lost write",
-      news: "Only n1, n2 and n3 are members. A leader can add n4 and n5: it copies its log to them, and then adds an entry with the new list. Each server counts majorities by the last list in its own log.",
+      news: "Only n1 to n3 are members. To add n4 and n5, a leader copies its log to them, and then adds the new list of members as an entry, “new”. Each server counts majorities by the last list that it has.",
       hints: [
         "Two of the old three are a majority, and so are three of the new five. Can you pick both, with no server in common?",
         "Let n1 add the servers, and get a write saved on n1, n4 and n5. Tell n2 and n3 nothing.",
@@ -69,7 +69,7 @@ export const readsAndMembers: Part = {
       solution: "write to n1; n1 adds servers; n1 copies to n4; n1 copies to n5; elect n2 with n3",
       rule: {
         name: "Both majorities during a change",
-        text: "Servers learn of a new list at different times. So Raft goes through a stage in which every decision needs a majority of the old members and a majority of the new ones.",
+        text: "Servers learn of a new list at different times. So Raft first adds an entry with both lists, “both”, under which every decision needs a majority of the old members and a majority of the new ones.",
         section: "6",
       },
       challenge: { project: 11, chapter: 4 },

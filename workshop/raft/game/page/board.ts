@@ -34,7 +34,7 @@ function clientView({ saved, reads }: Position): Markup {
   return html`<div class="row side">
     <span class="place" data-place="client">Client</span>
     <span>
-      ${told.length === 0 ? html`<span class="soft">has not been told “saved” yet</span>` : html`was told “saved” for <b>${formatNames(told)}</b>`}${answer && html`, and last read <b>${answer.length === 0 ? "no writes" : formatNames(answer)}</b>`}
+      ${told.length === 0 ? html`<span class="soft">has not been told “saved” yet</span>` : html`was told “saved” for <b>${formatNames(told)}</b>`}${answer && html`, and its last read got <b>${answer.length === 0 ? "nothing" : formatNames(answer)}</b>`}
     </span>
   </div>`
 }
@@ -54,7 +54,7 @@ function serverView(node: RaftNode, position: Position, isNarrow: boolean, optio
   ]
   const content = html`<span class="place" data-place="${id}">${role === "leader" && crown}${id}</span>
     <span class="state">
-      <span class="role">${roleOf(node, isReplaced)}</span>
+      <span class="role">${isReplaced ? "old leader" : roleOf(node, position)}</span>
       <span class="term">term ${currentTerm}</span>
       <small>${detailOf(node, position, options)}</small>
     </span>
@@ -72,9 +72,9 @@ const crown = html`<svg class="crown" viewBox="0 0 20 12" aria-hidden="true">
   <path d="M2 12 0 2l6 4 4-6 4 6 6-4-2 10z" />
 </svg>`
 
-function roleOf({ id, role, voters }: RaftNode, isReplaced: boolean): string {
-  if (isReplaced) return "old leader"
-  return voters.includes(id) ? role : "not a member"
+function roleOf({ id, role, voters }: RaftNode, { nodes }: Position): string {
+  if (voters.includes(id)) return role
+  return nodes.some((each) => each.role === "leader" && id in each.nextIndex) ? "joining" : "not a member"
 }
 
 function detailOf(node: RaftNode, { nodes }: Position, { showsVotes }: BoardOptions): string {

@@ -67,6 +67,7 @@ async function openAddress(): Promise<void> {
   const address = readAddress()
   const found = screenFor(address)
   screen.close?.()
+  document.getElementById("words")?.hidePopover()
   screen = found ?? menuScreen
   hasActed = false
   document.title = `${screen.title} · Break Raft`

@@ -2,7 +2,7 @@
 import { html, type Markup } from "../../lab/page/markup.ts"
 import type { Game } from "../game.ts"
 import { parOf, type Claim, type Level } from "../level.ts"
-import { numberOf } from "../levels/index.ts"
+import { levels, numberOf } from "../levels/index.ts"
 import { serversIn } from "../moves.ts"
 import { offeredMoves } from "../offers.ts"
 import { nodeIn } from "../position.ts"
@@ -35,6 +35,17 @@ export function levelView(state: LevelState): View {
   return isWon ? { ...view, ...winView(state, game, options) } : { ...view, dock: dockView(state, game) }
 }
 
+/** Whether the player cannot yet know if this level can be broken. */
+function isInDoubt(level: Level): boolean {
+  const safe = levels.find(({ solution }) => solution === null)
+  return level.claims !== undefined && (level === safe || !progress().won.includes(safe?.id ?? ""))
+}
+
+function describeDoubt(): string {
+  const numbers = levels.filter(({ claims }) => claims !== undefined).map(numberOf)
+  return `One of the levels ${numbers[0] ?? ""} to ${numbers.at(-1) ?? ""} cannot be broken at all. You win it by saying why. Until then, their par is a secret.`
+}
+
 function briefView({ flaw, goal }: Level, { stories }: Game): Markup {
   const { hasSeenGuide, won } = progress()
   const isNew = !hasSeenGuide && won.length === 0 && stories.length === 0
@@ -49,6 +60,7 @@ function briefView({ flaw, goal }: Level, { stories }: Game): Markup {
 
 /** What the player has asked for last: a hint, the reply to a claim, or the story of a move. */
 function textView({ level, hints, advice, claim }: LevelState, { stories, refused }: Game): Markup {
+  if (claim === "choosing") return html``
   const wrong = typeof claim === "number" ? level.claims?.[claim] : undefined
   if (wrong)
     return html`<p class="failure">That is not right, and it costs this level's star.</p>
@@ -68,7 +80,9 @@ function textView({ level, hints, advice, claim }: LevelState, { stories, refuse
     </p>`
   if (hints.isOpen) return html`<p class="hint"><b>Hint ${hints.given}:</b> ${level.hints[hints.given - 1]}</p>`
   const story = refused ?? stories.at(-1)
-  return story ? storyView(story) : html`${level.news !== undefined && html`<p class="lesson">${level.news}</p>`}`
+  return story
+    ? storyView(story)
+    : html`${level.news !== undefined && html`<p class="lesson">${level.news}</p>`}${isInDoubt(level) && html`<p>${describeDoubt()}</p>`}`
 }
 
 function dockView(state: LevelState, { position, stories }: Game): Markup {
@@ -87,8 +101,8 @@ function dockView(state: LevelState, { position, stories }: Game): Markup {
     <div class="tools">
       <button id="undo" data-do="undo" aria-disabled="${String(stories.length === 0)}">Undo</button>
       <button id="hint" data-do="hint">${hasMoreHints ? "Hint" : "Next move"}</button>
-      ${level.claims && html`<button id="claim" data-do="claim">Can't be broken</button>`}
-      <small>${level.claims ? count : `${count} · par ${parOf(level) ?? ""}`}</small>
+      ${isInDoubt(level) && html`<button id="claim" data-do="claim">Can't be broken</button>`}
+      <small>${isInDoubt(level) ? count : `${count} · par ${parOf(level) ?? ""}`}</small>
     </div>`
 }
 

@@ -80,7 +80,8 @@ export const endScreen: Screen = {
         </p>
         <p>
           Each flaw in this game is a line or two of code, and does no harm until messages arrive in just the wrong
-          order. So how would you know that a Raft of your own has none? That is what the course is about.
+          order. So how would you know that a Raft of your own has none? This game belongs to a free course in which you
+          build Raft, and find that out.
         </p>
         ${isSite ? html`<div class="moves"><a class="button next wide" href="../">Build Raft yourself</a><a class="button wide" href="../docs/introduction.html">Read “Raft in twenty minutes”</a></div>` : html`<p><b>Build Raft yourself:</b> <code>npm start</code> shows your next step.</p>`}
         ${known?.length !== 0 && html`<h2>Your rules</h2>`}

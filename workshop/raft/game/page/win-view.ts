@@ -76,7 +76,7 @@ function replayView({ level, stage }: LevelState, replay: Replay, options: Board
     story: html`${verdictView(level, replay)}${
       story &&
       html`<div class="soft">
-        <p><b>In move ${at + 1}:</b></p>
+        <p><b>All of move ${at + 1}:</b></p>
         ${storyView(story)}
       </div>`
     }`,
@@ -97,8 +97,8 @@ function verdictView({ rule }: Level, replay: Replay): Markup {
       <p>${broken.sentence} That is a bug of ours: please send us this page's address.</p>`
   return html`<h2 class="good">Real Raft holds.</h2>
     <p>
-      ${turningPoint && html`In move ${turningPoint.at + 1}, <b>${turningPoint.instead}</b>. `}None of your moves does
-      any harm.
+      ${turningPoint && html`In move ${turningPoint.at + 1}, <b>${turningPoint.instead}</b>. `}Played to the end, your
+      moves do no harm.
     </p>
     ${ruleView(rule)}`
 }

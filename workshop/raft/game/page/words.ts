@@ -70,5 +70,7 @@ export const glossaryView = (): Markup =>
               <dd>${richText(meaning)}</dd>`,
         )}
       </dl>
-      <p class="soft">With a keyboard: 1 to 5 choose a server, Tab and Enter a move, U undoes, and H gives a hint.</p>
+      <p class="soft keys">
+        With a keyboard: 1 to 5 choose a server, Tab and Enter a move, U undoes, and H gives a hint.
+      </p>
     </div>`
