@@ -1,6 +1,6 @@
 import { join } from "node:path"
 import { defineConfig } from "vitepress"
-import { gameFiles } from "../../workshop/raft/game/server.ts"
+import { gameFiles, gamePage } from "../../workshop/raft/game/server.ts"
 import { staticLabFiles } from "../../workshop/raft/lab/page-files.ts"
 import { documents, linkedSources } from "./pages.ts"
 import { deckNames, slideFiles } from "../../workshop/classroom/slides/build.ts"
@@ -55,6 +55,7 @@ export default defineConfig({
     nav: [
       { text: "Introduction", link: "/docs/introduction" },
       { text: "Projects", link: "/projects/01-kv-server/" },
+      { text: "Game", link: `/lab/${gamePage}`, target: "_self" },
       { text: "Lab", link: "/lab/index.html", target: "_self" },
       { text: "Docs", link: "/docs/" },
       ...(repository === undefined ? [] : [{ text: "Code", link: repository }]),

@@ -1,6 +1,7 @@
 import { basename } from "node:path/posix"
 import type { MarkdownOptions } from "vitepress"
 import { pictureSources } from "../../workshop/classroom/pictures/series.ts"
+import { gamePage } from "../../workshop/raft/game/server.ts"
 import { anchorOf, type Document } from "./markdown.ts"
 import { documentFor, targetOf } from "./pages.ts"
 
@@ -12,7 +13,7 @@ const elements = new Set(
   [
     "a b br caption cite code col colgroup dd del details div dl dt em figcaption figure h1 h2 h3 h4 h5 h6 hr i img ins",
     "kbd li ol p picture pre q s samp small span strong sub summary sup table tbody td tfoot th thead tr u ul var",
-    "FigureEight iframe svg g path line polyline polygon rect circle ellipse text tspan defs marker title desc use",
+    "iframe svg g path line polyline polygon rect circle ellipse text tspan defs marker title desc use",
   ].flatMap((names) => names.split(" ")),
 )
 
@@ -59,6 +60,7 @@ export function markdownOptions(
         linkToSlides(state, from)
         if (from === "README.md") makeFrontPage(state, repository)
         linkPicturesToLab(state, from)
+        linkCommandsToGame(state, from)
       })
     },
   }
@@ -107,15 +109,14 @@ function linkToPages(
 const drawnFrom = pictureSources()
 
 /** Makes each picture that is drawn from a scene a link to the lab, at the step that it shows. */
-function linkPicturesToLab({ tokens, Token }: State, from: string): void {
-  const html = (content: string) => Object.assign(new Token("html_inline", "", 0), { content })
-  for (const token of tokens) {
+function linkPicturesToLab(state: State, from: string): void {
+  for (const token of state.tokens) {
     token.children &&= token.children.flatMap((child) => {
       const source = child.type === "image" && drawnFrom.get(targetOf(from, child.attrGet("src") ?? "")?.path ?? "")
       if (!source) return [child]
       const address = `${pathToRoot(from)}lab/index.html#scene=${source.scene}&amp;step=${source.at}`
-      const open = html(`<a class="picture" href="${address}" target="_blank">`)
-      return [open, child, html("<small>Open this step in the lab</small></a>")]
+      const open = htmlInline(state, `<a class="picture" href="${address}" target="_blank">`)
+      return [open, child, htmlInline(state, "<small>Open this step in the lab</small></a>")]
     })
   }
 }
@@ -128,19 +129,36 @@ function linkToSlides(state: State, from: string): void {
   state.tokens.unshift(htmlBlock(state, `<p>${link} (S opens the speaker view)</p>\n`))
 }
 
-/** Turns the README into the front page: replaces its picture with a live figure and adds `git clone` if the repository URL is known. */
+/** Makes each `npx workshop play` in a sentence a link to the game, at the level that it names. */
+function linkCommandsToGame(state: State, from: string): void {
+  for (const token of state.tokens) {
+    token.children &&= token.children.flatMap((child) => {
+      const command = child.type === "code_inline" && /^npx workshop play(?: ([a-z\d-]+))?$/.exec(child.content)
+      if (!command) return [child]
+      const address = `${pathToRoot(from)}lab/${gamePage}${command[1] === undefined ? "" : `#${command[1]}`}`
+      const open = htmlInline(state, `<a href="${address}" target="_blank" title="Play it in your browser">`)
+      return [open, child, htmlInline(state, "</a>")]
+    })
+  }
+}
+
+/** Turns the README into the front page: adds a button that leads into the game, and `git clone` if the repository URL is known. */
 function makeFrontPage(state: State, repository: string | undefined): void {
-  const picture = state.tokens.findIndex(({ children }) =>
-    children?.[0]?.attrGet("src")?.endsWith("docs/pictures/figure-8.svg"),
-  )
+  const button = `<a class="play" href="lab/${gamePage}" target="_self">Play “Break Raft”</a>`
+  const note = "<small>A game in your browser. You need not know Raft.</small>"
+  const afterIntroduction = state.tokens.findIndex(({ type }) => type === "paragraph_close") + 1
+  state.tokens.splice(afterIntroduction, 0, htmlBlock(state, `<p>${button}${note}</p>\n`))
+  const picture = state.tokens.findIndex(({ children }) => children?.[0]?.attrGet("src")?.endsWith("docs/game.png"))
   if (picture === -1) return // a kit has a different README
-  state.tokens.splice(picture - 1, 3, htmlBlock(state, "<FigureEight />\n"))
+  state.tokens[picture - 1]?.attrSet("class", "game")
   const commands = state.tokens.find(({ type }) => type === "fence")
   if (commands && repository !== undefined)
     commands.content = `$ git clone ${repository}\n$ cd ${basename(repository, ".git")}\n${commands.content}`
 }
 
 const htmlBlock = ({ Token }: State, content: string) => Object.assign(new Token("html_block", "", 0), { content })
+
+const htmlInline = ({ Token }: State, content: string) => Object.assign(new Token("html_inline", "", 0), { content })
 
 const pathToRoot = (from: string): string => "../".repeat(from.split("/").length - 1)
 

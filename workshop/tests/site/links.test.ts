@@ -93,7 +93,9 @@ async function follow(link: Locator): Promise<Page> {
   const page = await opened
   await page.waitForURL((url) => fileAt(url.href) === file && url.hash === new URL(address).hash)
   const heading = /<h1 id="([^"]+)"/.exec(readFileSync(file, "utf8"))?.[1]
-  const content = page.locator(heading === undefined ? "#lanes *, #whose, .reveal.ready" : `h1[id="${heading}"]`)
+  const content = page.locator(
+    heading === undefined ? "#lanes *, #whose, #dock *, .reveal.ready" : `h1[id="${heading}"]`,
+  )
   const missing = page.getByText("PAGE NOT FOUND", { exact: true })
   await content.or(missing).first().waitFor({ state: "attached" })
   expect(await missing.count(), `${address} is not found`).toBe(0)
@@ -113,12 +115,17 @@ inBrowser.each(firstOfEachKind)("$kind", async ({ from, href, address, kind }) =
   await follow(page.locator(`a${look}:is([href="${href}"], [href="${absolute}"]):visible`).first())
 })
 
-inBrowser("the link at the end of the front page's quiz, also after coming from another page", async () => {
-  const page = await follow((await visit("docs/introduction.html")).locator("a.title"))
-  for (const name of ["Yes, it can", "Next", "Next"]) await page.getByRole("button", { name, exact: true }).click()
-  await follow(page.getByRole("link", { name: "Run these servers yourself" }))
-  await page.getByText("Watch x=2").waitFor()
-})
+inBrowser(
+  "the front page's button is in sight on a phone, and opens the game after coming from another page",
+  async () => {
+    const page = await follow((await visit("docs/introduction.html")).locator("a.title"))
+    await page.setViewportSize({ width: 390, height: 660 })
+    const button = page.getByRole("link", { name: "Play “Break Raft”" })
+    const { y, height } = (await button.boundingBox()) ?? expect.fail("the button is not shown")
+    expect(y + height).toBeLessThan(660)
+    await follow(button)
+  },
+)
 
 inBrowser("a page's outline, and a search result", async () => {
   const page = await visit("projects/04-the-log/")
