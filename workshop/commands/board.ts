@@ -6,6 +6,7 @@ import { currentStage, isDone, isStarted } from "../run/progress.ts"
 import { stages, type Stage } from "../lib/stages.ts"
 import { placeOf } from "../lib/files.ts"
 import { languageFor } from "../run/language.ts"
+import { formatChallengesWon } from "./challenges.ts"
 import { formatFirstStep } from "./start.ts"
 import { bold, clip, cyan, dim, formatList, green, mark, wrap, yellow } from "../lib/text/style.ts"
 
@@ -17,7 +18,8 @@ export function board(): string {
     const sign = stage === current ? mark.next : isDone(stage) ? mark.pass : mark.todo
     const number = String(stage.n).padStart(2)
     const title = stage.title.padEnd(18)
-    return `${sign} ${number}  ${stage === current ? bold(title) : title} ${wrap(formatState(stage, started), 25)}`.trimEnd()
+    const state = [formatState(stage, started), formatChallengesWon(stage)].filter(Boolean).join("  ")
+    return `${sign} ${number}  ${stage === current ? bold(title) : title} ${wrap(state, 25)}`.trimEnd()
   })
   const started = current !== undefined && isStarted(current)
   const title = bold("Raft, in eleven projects") + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")

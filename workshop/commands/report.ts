@@ -8,6 +8,7 @@ import { projectsInUse } from "../run/stand-ins.ts"
 import type { Session } from "../run/test-session.ts"
 import { chosenRoute, skippedProjects, stagesOnRoute, type Route } from "../lib/routes.ts"
 import { type Stage, titleOf } from "../lib/stages.ts"
+import { formatOpenChallenges } from "./challenges.ts"
 import type { RunRecord } from "./results/run-record.ts"
 import { describeWhoseCode, formatProjects } from "./whose-code.ts"
 
@@ -46,9 +47,11 @@ export function formatNextStep({ outcome, session, part, printed, next }: RunRec
   const command = (words: string): string =>
     cyan(`npx workshop test ${words}${on === "reference" ? " --on reference" : ""}`)
   if (next.kind !== "fix") {
-    if (part.only.length === 0)
-      return wrap(formatCompletion(stage, next.kind === "optional" ? next.check : undefined), 0)
-    return `${describeRest(next)}Next: run all checks, with ${command(mode === "watch" ? `${n} --watch` : n)}`
+    const isWhole = part.only.length === 0
+    const step = isWhole
+      ? wrap(formatCompletion(stage, next.kind === "optional" ? next.check : undefined), 0)
+      : `${describeRest(next)}Next: run all checks, with ${command(mode === "watch" ? `${n} --watch` : n)}`
+    return [step, ...formatOpenChallenges(outcome, isWhole)].join("\n")
   }
   const first = next.check
   if (doesNotLoad(outcome)) return `Next: fix that, then ${mode === "watch" ? "save" : `run ${command(n)} again`}`

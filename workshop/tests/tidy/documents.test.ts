@@ -5,6 +5,7 @@ import { parseDocument } from "../../../docs/.vitepress/markdown.ts"
 import { documents } from "../../../docs/.vitepress/pages.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { root, stages } from "../../lib/stages.ts"
+import { levels } from "../../raft/game/levels/index.ts"
 import { commandProblems } from "../documents/commands.ts"
 import { linkProblems } from "../documents/links.ts"
 
@@ -22,6 +23,24 @@ test("every project and chapter opens with its idea, a picture and a prediction;
         /^# .*(\n(?!## ).*)*\n## The idea\n[^]*!\[[^]*\*\*Predict\.\*\*[^]*<details>[^]*## First step/,
       )
   }
+})
+
+test("the sections called Challenge name the levels that the game has for those projects and chapters", () => {
+  const inSpecs = stages.flatMap((stage) =>
+    readSpec(stage).pages.flatMap(({ path, text }) => {
+      const id = /^## Challenge\n\n.*`npx workshop play (\S+)`/m.exec(text)?.[1]
+      const chapter = /\/(\d)-[^/]*$/.exec(path)?.[1]
+      return id === undefined ? [] : [[id, { project: stage.n, ...(chapter && { chapter: Number(chapter) }) }] as const]
+    }),
+  )
+  expect(new Map(inSpecs)).toEqual(new Map(levels.flatMap(({ id, challenge }) => (challenge ? [[id, challenge]] : []))))
+})
+
+test("every level that a document names exists", () => {
+  const named = all.flatMap(
+    ({ path }) => readFileSync(join(root, path), "utf8").match(/(?<=workshop play )[a-z][a-z\d-]*/g) ?? [],
+  )
+  expect(named.filter((id) => id !== "guide" && !levels.some((level) => level.id === id))).toEqual([])
 })
 
 test("every command is valid, including its options and arguments, in every shell", () => {
