@@ -4,7 +4,7 @@ import { spawn } from "node:child_process"
 import console from "node:console"
 import { once } from "node:events"
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
-import { get } from "node:http"
+import { get, request } from "node:http"
 import { text } from "node:stream/consumers"
 import { setTimeout as wait } from "node:timers/promises"
 import { parseArgs } from "node:util"
@@ -118,6 +118,16 @@ async function page(words, pattern) {
   const address = await start(`${words} --no-open`).shows(/(http:\S+)\s/)
   const [response] = await once(get(address), "response")
   if (!pattern.test(await text(response))) throw new Error(`${address}: expected ${pattern}`)
+  return address
+}
+
+async function game() {
+  const address = await page("play hasty-promise", /<title>Break Raft/)
+  const win = { kind: "won", level: "hasty-promise", moves: "write to n1; elect n2 with n3" }
+  const post = request(address.replace(/play\.html.*/, "api"), { method: "POST" }).end(JSON.stringify(win))
+  const [response] = await once(post, "response")
+  const won = await text(response)
+  if (!won.includes('"hasty-promise"')) throw new Error(`expected the level to be won, got ${won}`)
 }
 
 const suite = (n) => [`suite ${n}`, () => run(`test ${n} --subject solutions`, 0, /✔/)]
@@ -128,6 +138,7 @@ const steps = [
   ["search", () => run("search --bug commit-old-term", 1, /Leader Completeness/)],
   ["simulate", () => run("simulate --subject solutions --seconds 5", 0, /linearizable/)],
   ["lab", () => page("lab figure-8", /<script/)],
+  ["the game", game],
   ["cluster of project 10", () => cluster(10, 18_001)],
   ["cluster of project 11", () => cluster(11, 18_011)],
   ...(isKit ? [] : [["present", () => page("present day-1", /<section/)]]),

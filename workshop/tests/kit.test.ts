@@ -5,10 +5,16 @@ import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { kit } from "../commands/kit.ts"
 import { filesIn, sourcesIn } from "../lib/files.ts"
+import { freePort } from "../lib/ports.ts"
 import { unseal } from "../lib/sealed/seal.ts"
 import { readSkeletons } from "../lib/skeletons.ts"
 import { root, stages } from "../lib/stages.ts"
-import { Clone, Repository } from "./clone.ts"
+import { findLevel } from "../raft/game/levels/index.ts"
+import { gameFiles } from "../raft/game/server.ts"
+import { raftText } from "../raft/lab/changed-rafts.ts"
+import { labFiles } from "../raft/lab/page-files.ts"
+import { newScene } from "../raft/lab/scene.ts"
+import { Clone, Repository, Terminal } from "./clone.ts"
 import { linkProblems } from "./documents/links.ts"
 import { documents } from "../../docs/.vitepress/pages.ts"
 import { git } from "../lib/git.ts"
@@ -152,6 +158,32 @@ describe("a student", () => {
     await student.prints("", 0, /✔ 1 .*core done/)
   })
 
+  test("is sent to a challenge, wins it, and replays it on their own Raft; the browser gets no Raft", async () => {
+    student.solve("04-the-log")
+    await student.prints("test 4", 0, /Project 4 is done.* challenge: npx workshop play late-post/)
+    const server = new Terminal(student.start("play", "late-post", "--no-open", "--port", String(await freePort())))
+    const address = await server.shows(/(http:\S+\/)play\.html#late-post/)
+    const ask = async (kind: string): Promise<unknown> => {
+      const body = JSON.stringify({ kind, level: "late-post", moves: findLevel("late-post")?.solution })
+      return await (await fetch(`${address}api`, { method: "POST", body })).json()
+    }
+    expect(await ask("won")).toEqual(["late-post"])
+    expect(await ask("real")).toMatchObject({ broken: null })
+    expect(await ask("yours")).toMatchObject({ outcome: "holds" })
+    // Minifying keeps the names of a Raft's guards and rules.
+    const raftCode = /\b(olderTerm|sendNewEntries|becomeLeader)\b/
+    expect(await raftText("solutions")).toMatch(raftCode)
+    const pages = [
+      await gameFiles({ isSite: false }),
+      await labFiles({ scene: newScene(3), raft: "projects", isSite: false }),
+    ]
+    for (const name of pages.flatMap((page) => [...page.keys()]))
+      expect([name, raftCode.test(await (await fetch(address + name)).text())]).toEqual([name, false])
+    expect((await fetch(`${address}raft-solutions.js`)).status).toBe(404)
+    await student.prints("", 0, /4 The log done ★ challenge won/)
+    expect(await student.prints("test 4", 0, "Project 4 is done")).not.toContain("challenge")
+  })
+
   test("has no unreleased solution on disk afterwards", () => {
     const made = filesIn(".workshop", student.path).filter((path) => !/^\.workshop\/(command|zod)\//.test(path))
     expect(made.filter((path) => /\.[cm]?[jt]s$/.test(path))).toEqual([])
@@ -198,6 +230,7 @@ test("a kit without suites or solutions explains that the instructor has them", 
   await student.prints("start 5", 0, /your instructor runs it on what you push.*your projects 3 and 4\. $/)
   await student.prints("start --route raft-first", 2, "not in this kit: our solution to projects 3, 5 and 6")
   await student.prints("test 1", 2, "no suites")
+  await student.prints("play late-post", 2, /this kit has none.* website for students, at lab\/play\.html#late-post/)
   await student.prints("search --bug commit-old-term", 2, "no planted bugs")
   await student.prints("simulate --subject solutions", 2, "not in this kit: our solution to projects 3, 4, 5, 6 and 7")
   await student.prints("solution 2 --yes", 0, "")
