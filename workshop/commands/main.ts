@@ -147,7 +147,7 @@ program
   .command("play")
   .description("play Break Raft in the browser: each level's Raft lacks one rule, and you show what that costs")
   .argument("[level]", "a level's number or name, or guide for the guided round")
-  .addOption(onOption("when you replay a win on your Raft: which version of the earlier projects to use"))
+
   .option("--port <port>", "the port to listen on (default: 8020, or any free one)", integer(1, 65_535))
   .addOption(allowHostOption())
   .addOption(listenOption())

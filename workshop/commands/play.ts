@@ -8,12 +8,10 @@ import { gamePage } from "../raft/game/server.ts"
 import type { Place } from "../raft/lab/http-server.ts"
 import { serveLab } from "../raft/lab/lab-server.ts"
 import { newScene } from "../raft/lab/scene.ts"
-import type { EarlierProjects } from "../run/code-source.ts"
 import { openBrowser } from "./lab.ts"
 
 export interface PlayOptions extends Place {
   readonly open: boolean
-  readonly on: EarlierProjects | undefined
 }
 
 /** `workshop play`: serves the game, and the lab in which a game can be opened. Runs until Ctrl-C. */
@@ -28,7 +26,7 @@ export async function play(name: string | undefined, options: PlayOptions): Prom
     )
   }
   await withCleanUp(async (after) => {
-    const address = `${await serveLab(after, newScene(3), options, options.on)}${gamePage}${level ? `#${level.id}` : ""}`
+    const address = `${await serveLab(after, newScene(3), options, undefined)}${gamePage}${level ? `#${level.id}` : ""}`
     process.stdout.write(
       `${bold("Break Raft")}${level ? ` · ${level.title}` : ""}\n${cyan(address)}\n${dim("Press Ctrl-C to stop.")}\n`,
     )

@@ -4,7 +4,6 @@ import * as z from "zod"
 import type { Files } from "../../lib/files.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/stages.ts"
-import type { EarlierProjects } from "../../run/code-source.ts"
 import { saveWin, wonLevels } from "../../run/saved-results.ts"
 import { raftText } from "../lab/changed-rafts.ts"
 import { evaluateRaft } from "../lab/load-raft.ts"
@@ -45,10 +44,10 @@ export const gameQuestion = z.object({
 /** Only the names in the levels are ever loaded, and the code stays here: a kit's Rafts are sealed. */
 const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
 
-export async function answerOnServer(
-  { kind, ...game }: z.infer<typeof gameQuestion>,
-  on: EarlierProjects | undefined,
-): Promise<ServerAnswers[keyof ServerAnswers]> {
+export async function answerOnServer({
+  kind,
+  ...game
+}: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {
   if (kind !== "yours" && kind !== "won") return await answer({ kind, ...game }, load)
   const [level, moves] = [findLevel(game.level), parseMoves(game.moves)]
   if (kind === "won") {
@@ -56,5 +55,5 @@ export async function answerOnServer(
     return wonLevels()
   }
   if (!level) throw new Error(`There is no level “${game.level}”.`)
-  return await tryOnYours(level, await raftsOf(level, load), moves, on)
+  return await tryOnYours(level, await raftsOf(level, load), moves)
 }

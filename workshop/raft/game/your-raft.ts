@@ -1,11 +1,11 @@
 /** Replays a win on the learner's own Raft, and says what in their code decided. */
 import { loadCode, timeLimit } from "../lab/load-raft.ts"
 import { raftForLearner } from "../lab/scene.ts"
-import type { EarlierProjects } from "../../run/code-source.ts"
 import { runWithin } from "../../suite/time-limit.ts"
 import type { Rafts } from "./game.ts"
 import type { Level } from "./level.ts"
 import type { Move } from "./moves.ts"
+import type { GameRaft } from "./position.ts"
 import { tryOn, type Trial } from "./trial.ts"
 
 export interface Verdict {
@@ -17,21 +17,19 @@ export interface Verdict {
 }
 
 /** @throws UsageError if the learner's files do not load */
-export async function tryOnYours(
-  level: Level,
-  rafts: Rafts,
-  moves: readonly Move[],
-  on: EarlierProjects | undefined,
-): Promise<Verdict> {
+export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Move[]): Promise<Verdict> {
   const undecided = (text: string): Verdict => ({ trial: null, outcome: "undecided", text })
   if (!level.decidedIn) return undecided("This level is not about the code of your `step`.")
   const { project, name } = level.decidedIn
-  const code = await loadCode(raftForLearner({ raft: level.real }), on)
+  const code = await loadCode(raftForLearner({ raft: level.real }))
   if (code.isOurs(project, name))
     return undecided(
       `You have not written \`${name}\` in project ${project} yet. Come back when you have: this game is in its address.`,
     )
-  const trial = runWithin(() => tryOn(code.raft, level, rafts, moves), timeLimit)?.value
+  const unwritten: string[] = []
+  const trial = runWithin(() => tryOn(noting(unwritten, code.raft), level, rafts, moves), timeLimit)?.value
+  // A kit without solutions has nothing to put in place of the learner's later projects.
+  if (unwritten[0] !== undefined) return undecided(`These moves need more of your Raft: ${unwritten[0]}`)
   if (!trial)
     return {
       trial: null,
@@ -39,6 +37,19 @@ export async function tryOnYours(
       text: "Your Raft did not finish within two seconds. Is there an infinite loop?",
     }
   return { trial, ...judge(trial, project, name) }
+}
+
+/** Adds to `unwritten` the message of each part of the skeleton that a step runs into. */
+function noting(unwritten: string[], raft: GameRaft): GameRaft {
+  const step: GameRaft["step"] = (node, event) => {
+    try {
+      return raft.step(node, event)
+    } catch (error) {
+      if (error instanceof Error && error.name === "NotImplemented") unwritten.push(error.message)
+      throw error
+    }
+  }
+  return { ...raft, step }
 }
 
 function judge({ broken, turningPoint }: Trial, project: number, name: string): Omit<Verdict, "trial"> {

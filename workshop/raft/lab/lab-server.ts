@@ -67,7 +67,7 @@ export async function serveLab(
     files.set(`projects/${stage.name}/`, readFileSync(join(root, folder("projects", stage), "README.md")))
   const handle = async (body: unknown) => {
     const question = gameQuestion.safeParse(body)
-    if (question.success) return await answerOnServer(question.data, on)
+    if (question.success) return await answerOnServer(question.data)
     const { raft: name, ...request } = replayRequest.parse(body)
     if (/[./\\]/.test(name) && name !== raft) throw new Error(`to run ${name}, start the lab with --subject ${name}`)
     const loaded = rafts.get(name) ?? (name === programInScenes ? loadProgram(program) : loadRaft(name, on))
