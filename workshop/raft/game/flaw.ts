@@ -7,7 +7,8 @@ import { entryAt, lastIndexOf } from "../lab/replay.ts"
 import { isYes } from "../lab/scene.ts"
 import type { Step } from "./play.ts"
 import { isReply, replyTo, respond, type GameRaft, type Input, type Result } from "./position.ts"
-import { describeRefusal, describeUncounted, describeUnsaved, describeWaiting, entryNames } from "./reasons.ts"
+import { describeRefusal, describeUncounted, describeUnsaved, describeUnsure, describeWaiting } from "./reasons.ts"
+import { entryNames } from "./reasons.ts"
 
 export interface Difference {
   /** What the correct Raft does, as a clause. */
@@ -24,6 +25,17 @@ export function resultOn(raft: GameRaft, { before, input }: Step): Result | null
     return null
   }
 }
+
+/** What real Raft does in place of a step of the flawed Raft. */
+export function flawIn(step: Step, real: GameRaft): Difference | null {
+  const { state } = step.result
+  // The decision to answer was taken unseen, in an earlier step. From that state on, real Raft would answer too.
+  const isHasty = answersIn(step.result) > 0 && entryAt(state.log, state.commitIndex)?.term !== state.currentTerm
+  if (isHasty) return { instead: describeUnsure(state), how: "waits" }
+  return differenceIn(step, step.result, resultOn(real, step))
+}
+
+const answersIn = ({ effects }: Result): number => effects.filter(({ type }) => type === "readable").length
 
 export function differenceIn(
   { before, input }: Step,
@@ -74,6 +86,5 @@ function otherPromise(flawed: Result, correct: Result): string | null {
   const entry = entryAt(correct.state.log, index)
   if (entry && index > correct.state.commitIndex && correct.state.role === "leader")
     return describeUnsaved(correct.state, index, entry)
-  const answers = ({ effects }: Result): number => effects.filter(({ type }) => type === "readable").length
-  return answers(flawed) > answers(correct) ? describeWaiting(correct.state) : null
+  return answersIn(flawed) > answersIn(correct) ? describeWaiting(correct.state) : null
 }

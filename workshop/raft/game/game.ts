@@ -1,10 +1,11 @@
 /** A game is a level and a list of moves. This file works out everything else from those two. */
 import { formatAction, type Scene } from "../lab/scene.ts"
-import { differenceIn, resultOn } from "./flaw.ts"
+import { flawIn } from "./flaw.ts"
 import { harmIn, type Goal, type Harm } from "./harm.ts"
 import { startOf, type Setup } from "./level.ts"
-import { formatMove, parseMoves, toolOf, type Move } from "./moves.ts"
+import { formatMove, parseMoves, serversIn, toolOf, type Move, type Tool } from "./moves.ts"
 import { nearMissesIn } from "./near-misses.ts"
+import { offeredMoves } from "./offers.ts"
 import { play, playAll, type Played, type Step } from "./play.ts"
 import { messagesIn, newPosition, type GameRaft, type Position } from "./position.ts"
 import { sentencesIn, tell, type Sentence, type Story } from "./story.ts"
@@ -46,8 +47,21 @@ export function playGame(level: Playable, rafts: Rafts, moves: readonly Move[]):
 
 /** An address can hold any move, but a par is only for those that the level has. */
 function playInLevel({ tools }: Setup, raft: GameRaft, before: Position, move: Move): Played {
-  if (move.kind === "deliver" || tools.includes(toolOf(move))) return play(raft, before, move)
+  if (move.kind === "deliver" || tools.includes(toolOf(move))) {
+    const played = play(raft, before, move)
+    // The reason for a failure says more than "not in this level".
+    if (played.failure !== null || isOffered(move, before, tools)) return played
+  }
   return { move, before, steps: [], after: before, failure: { kind: "not in this level" } }
+}
+
+/** The order in which a move names its voters does not matter. */
+function isOffered(move: Move, position: Position, tools: readonly Tool[]): boolean {
+  const keyOf = (each: Move): string => {
+    const [server, ...others] = serversIn(each)
+    return [toolOf(each), server, ...others.toSorted()].join(" ")
+  }
+  return offeredMoves(position, tools).map(keyOf).includes(keyOf(move))
 }
 
 const counts = ({ failure, before, after }: Played): boolean =>
@@ -55,7 +69,7 @@ const counts = ({ failure, before, after }: Played): boolean =>
 
 function tellInLevel({ goal }: Playable, { real }: Rafts, played: Played): Story {
   // A flaw may matter in several steps of one move. The first explains the others.
-  const differences = played.steps.map((step) => differenceIn(step, step.result, resultOn(real, step)))
+  const differences = played.steps.map((step) => flawIn(step, real))
   const first = differences.findIndex((each) => each !== null)
   const flaw = (step: Step): readonly Sentence[] =>
     step === played.steps[first]

@@ -38,18 +38,20 @@ function describeAnswer({ input, before, result }: Step): string | null {
 }
 
 function describeRole({ input, before, result: { state } }: Step): string | null {
-  const { id, role, currentTerm, votesGranted, voters } = state
+  const { id, role, currentTerm, votesGranted, voters, oldVoters } = state
   if (input.type === "restart") return null
-  if (currentTerm < before.currentTerm) return `${id} goes back to term ${currentTerm}`
+  const stops = role !== "leader" && before.role === "leader" ? ", and stops leading" : ""
+  if (currentTerm < before.currentTerm) return `${id} goes back to term ${currentTerm}${stops}`
   if (role === "candidate" && currentTerm > before.currentTerm)
     return `${id} starts an election for term ${currentTerm}, and votes for itself`
   if (role === "leader" && before.role !== "leader") return `${id} has won the election, and leads term ${currentTerm}`
-  if (role !== "leader" && before.role === "leader") return `${id} hears of term ${currentTerm}, and stops leading`
+  if (stops !== "") return `${id} hears of term ${currentTerm}${stops}`
   if (role === "follower" && before.role === "candidate") return `${id} gives up its election`
   if (input.type !== "RequestVoteResponse" || !input.voteGranted) return null
   if (votesGranted.length === before.votesGranted.length)
     return role === "leader" && input.term === currentTerm ? null : describeUncounted(before, input)
-  return `${id} counts ${votesGranted.length} votes, and needs ${majorityOf(state)} of ${voters.length}`
+  const old = oldVoters.length === 0 ? "" : `, including a majority of the old ${oldVoters.length}`
+  return `${id} counts ${votesGranted.length} votes, and needs ${majorityOf(state)} of ${voters.length}${old}`
 }
 
 function describeLog({ before, result: { state } }: Step): string | null {
@@ -64,7 +66,7 @@ function describeMembers({ before, result: { state } }: Step): string | null {
   const { id, role, voters, oldVoters, nextIndex } = state
   if (role !== "leader") return null
   if (voters.length !== before.voters.length || oldVoters.length !== before.oldVoters.length) {
-    const old = oldVoters.length === 0 ? "" : `, and also one of the old ${oldVoters.length}`
+    const old = oldVoters.length === 0 ? "" : `, and also a majority of the old ${oldVoters.length}`
     return `${id} now needs a majority of ${voters.length} servers${old}`
   }
   const newcomers = Object.keys(nextIndex).filter((each) => !voters.includes(each) && !(each in before.nextIndex))
@@ -120,7 +122,7 @@ export function describeFailure(failure: Failure, after: Position): string {
     case "named twice":
       return "The move names a server twice."
     case "not in this level":
-      return "This level does not have that kind of move."
+      return "This level does not have that move."
     case "nothing held":
       return "No message is held back."
     case "already holding":

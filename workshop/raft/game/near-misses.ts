@@ -21,7 +21,8 @@ const newestFirst = (position: Position) => leadersIn(position).toSorted((a, b) 
 function twoCrowns(position: Position): string | null {
   const [newest, older] = newestFirst(position)
   if (!newest || !older) return null
-  return `${older.id} has not heard of term ${newest.currentTerm}, and still thinks that it leads. That is normal, and no harm by itself.`
+  // Not "has not heard of": a flawed server may have heard of the newer term, and gone back.
+  return `${newest.id} leads term ${newest.currentTerm}, and ${older.id} still thinks that it leads term ${older.currentTerm}. That is normal, and no harm by itself: the terms differ.`
 }
 
 function tooFewCopies({ nodes, saved }: Position): string | null {

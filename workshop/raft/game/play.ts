@@ -3,7 +3,7 @@ import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { isYes } from "../lab/scene.ts"
 import { serversIn, type Hold, type Move } from "./moves.ts"
-import { isReply, messagesIn, nodeIn, replyTo, respond, writeName, writesIn } from "./position.ts"
+import { isReply, messagesIn, nodeIn, replyTo, respond, withResult, writeName } from "./position.ts"
 import type { GameRaft, Input, Position, Result } from "./position.ts"
 
 /** One of the lab's actions, and what it did. */
@@ -255,23 +255,3 @@ class Turn {
 }
 
 const isSame = (a: RaftNode, b: RaftNode): boolean => a === b || JSON.stringify(a) === JSON.stringify(b)
-
-/** Notes a server's new state, and what it has told the clients. */
-function withResult(position: Position, before: RaftNode, { state, effects }: Result): Position {
-  let { saved, reads } = position
-  for (const effect of effects) {
-    if (effect.type === "readable") {
-      const answer = writesIn(state.log.entries.slice(0, state.lastApplied))
-      reads = reads.map((read, i) => (i + 1 === effect.read ? { ...read, answer } : read))
-    }
-    if (effect.type !== "apply") continue
-    const { index, entry } = effect
-    const { term, command } = entry
-    if (typeof command !== "string" || saved.some((each) => each.index === index && each.entry.command === command))
-      continue
-    const by = { by: state.id, term: state.currentTerm, byLeader: state.role === "leader" }
-    saved = [...saved, { index, entry: { term, command }, ...by }]
-  }
-  const nodes = position.nodes.map((node) => (node === before ? state : node))
-  return { nodes, held: position.held, ballots: position.ballots, saved, writes: position.writes, reads }
-}

@@ -93,3 +93,36 @@ export const writesIn = (entries: readonly Entry[]): readonly string[] =>
 
 /** The name of the write that follows `count` others. */
 export const writeName = (count: number): string => "ABCDEFGHIJKLMNOPQRSTUVWXYZ"[count] ?? `W${count + 1}`
+
+/** Notes a server's new state, and what it has told the clients. */
+export function withResult(position: Position, before: RaftNode, result: Result): Position {
+  const { state, effects } = result
+  let { saved, reads } = position
+  for (const effect of effects) {
+    if (effect.type !== "readable") continue
+    const answer = writesIn(state.log.entries.slice(0, state.lastApplied))
+    reads = reads.map((read, i) => (i + 1 === effect.read ? { ...read, answer } : read))
+  }
+  for (const { index, entry } of filledIn(before, result)) {
+    const { term, command } = entry
+    if (typeof command !== "string" || saved.some((each) => each.index === index && each.entry.command === command))
+      continue
+    const by = { by: state.id, term: state.currentTerm, byLeader: state.role === "leader" }
+    saved = [...saved, { index, entry: { term, command }, ...by }]
+  }
+  const nodes = position.nodes.map((node) => (node === before ? state : node))
+  return { nodes, held: position.held, ballots: position.ballots, saved, writes: position.writes, reads }
+}
+
+/**
+ * The entries that a step applies. A flawed Raft can also put an entry in the place of one that it has applied. It does not
+ * apply that one, but it does treat it as saved, and the player sees it filled.
+ */
+function filledIn(before: RaftNode, { state, effects }: Result): readonly { index: Index; entry: Entry }[] {
+  const { base, entries } = state.log
+  const rewritten = state.log === before.log ? [] : entries.slice(0, Math.max(0, before.lastApplied - base.index))
+  return [
+    ...rewritten.map((entry, i) => ({ index: base.index + i + 1, entry })),
+    ...effects.filter((effect) => effect.type === "apply"),
+  ]
+}

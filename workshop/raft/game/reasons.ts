@@ -1,5 +1,6 @@
 /** Why a server does not do something. Each reason is a fact about its state, so it is true of a flawed Raft too. */
 import type { Entry, Index, RaftNode } from "../../../projects/03-planning/contract.ts"
+import { hasProject11 } from "../lab/reads.ts"
 import { entryAt, lastIndexOf, lastTermOf } from "../lab/replay.ts"
 import type { AnyMessage } from "../lab/scene.ts"
 
@@ -45,8 +46,9 @@ function describeNoVote(node: RaftNode, request: Extract<AnyMessage, { type: "Re
 export function describeUncounted(node: RaftNode, { from, term }: AnyMessage): string {
   const { id, role, currentTerm, votesGranted } = node
   const start = `${id} does not count this vote`
-  if (term < currentTerm) return `${start}: it is for term ${term}, and ${id} is in term ${currentTerm}`
+  // This comes first, since it is also the reason of a Raft that pays no attention to a vote's term.
   if (role !== "candidate") return `${start}: ${id} is no longer a candidate`
+  if (term < currentTerm) return `${start}: it is for term ${term}, and ${id} is in term ${currentTerm}`
   return votesGranted.includes(from) ? `${start}: it has counted ${from} already` : start
 }
 
@@ -62,14 +64,20 @@ export function describeUnsaved(leader: RaftNode, index: Index, entry: Entry): s
   const copies = copiesOf(leader, index)
   if (copies < majorityOf(leader))
     return `${start}: as far as it knows, only ${copies} of ${voters.length} servers ${copies === 1 ? "has" : "have"} it`
-  if (entry.term === currentTerm) return start
+  // Only a change of members is left as a reason, unless the Raft is a learner's.
+  if (entry.term === currentTerm)
+    return leader.oldVoters.length === 0 ? start : `${start}: it also needs a majority of the old members`
   return `${start}: a majority has it, but it is from an earlier term. It waits for an entry from term ${currentTerm} to reach a majority`
 }
 
 /** A clause on a read that a leader has not answered (section 8). */
-export function describeWaiting({ id, log, commitIndex, currentTerm }: RaftNode): string {
-  const start = `${id} does not answer the read yet`
-  return entryAt(log, commitIndex)?.term === currentTerm
-    ? `${start}: no majority has confirmed that it still leads`
-    : `${start}: it has not saved an entry from its own term, so it cannot know what is saved`
+export function describeWaiting(leader: RaftNode): string {
+  // A read has an index once this Raft, flawed or not, believes that it knows what is saved.
+  const isUnsure = hasProject11(leader) && leader.reading.waiting.at(-1)?.index === null
+  return isUnsure
+    ? describeUnsure(leader)
+    : `${leader.id} does not answer the read yet: no majority has confirmed that it still leads`
 }
+
+export const describeUnsure = ({ id }: RaftNode): string =>
+  `${id} does not answer the read yet: it has not saved an entry from its own term, so it cannot know what is saved`

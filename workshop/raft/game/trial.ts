@@ -2,10 +2,10 @@
 import { differenceIn, resultOn, type Difference } from "./flaw.ts"
 import type { Rafts } from "./game.ts"
 import { anyHarmIn, type Harm } from "./harm.ts"
-import { startOf, type Setup } from "./level.ts"
-import type { Move } from "./moves.ts"
+import type { Setup } from "./level.ts"
+import { parseMoves, type Move } from "./moves.ts"
 import { playAll, type Played } from "./play.ts"
-import type { GameRaft } from "./position.ts"
+import { newPosition, type GameRaft } from "./position.ts"
 import { tell, type Story } from "./story.ts"
 
 export interface TurningPoint extends Difference {
@@ -25,8 +25,12 @@ export interface Trial {
 
 /** A move that this Raft refuses still has its effects, and the replay goes on. So no harm hides behind a refusal. */
 export function tryOn(raft: GameRaft, level: Setup, rafts: Rafts, moves: readonly Move[]): Trial {
-  const all = playAll(raft, startOf(level, raft), moves)
-  const [broken = null] = all.flatMap(({ after, failure }, at) => {
+  const opening = parseMoves(level.start)
+  const withOpening = playAll(raft, newPosition(raft, level.servers), [...opening, ...moves])
+  const all = withOpening.slice(opening.length)
+  const [broken = null] = withOpening.flatMap(({ after, failure }, i) => {
+    // An error on the way to the level's first position counts for the first move.
+    const at = Math.max(0, i - opening.length)
     if (failure?.kind === "throws")
       return [{ at, sentence: `${failure.server} stops with an error: ${failure.error}`, servers: [failure.server] }]
     const harm = anyHarmIn(after)
