@@ -1,0 +1,69 @@
+/** What the tests of the game have in common: its Rafts, random games, and the lab's view of a game. */
+import { expect } from "vitest"
+import { pick, random } from "../../../projects/08-testing/given/random.ts"
+import { memoize } from "../../lib/memoize.ts"
+import { raftsOf } from "../../raft/game/answers.ts"
+import { playGame, type Playable, type Rafts } from "../../raft/game/game.ts"
+import { harmIn } from "../../raft/game/harm.ts"
+import { startOf, type Level } from "../../raft/game/level.ts"
+import { findLevel } from "../../raft/game/levels/index.ts"
+import { parseMoves, type Move } from "../../raft/game/moves.ts"
+import { offeredMoves } from "../../raft/game/offers.ts"
+import { play } from "../../raft/game/play.ts"
+import { raftText } from "../../raft/lab/changed-rafts.ts"
+import { evaluateRaft, loadRaft } from "../../raft/lab/load-raft.ts"
+import { applyFrames } from "../../raft/lab/replay.ts"
+import type { Scene } from "../../raft/lab/scene.ts"
+
+const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
+const loadInLab = memoize((name: string) => loadRaft(name))
+
+export const raftsFor = (level: Playable): Promise<Rafts> => raftsOf(level, load)
+
+export const levelOf = (id: string): Level => findLevel(id) ?? expect.fail(`there is no level ${id}`)
+
+export const solutionOf = ({ solution }: Level): readonly Move[] => parseMoves(solution ?? "")
+
+export interface RandomGame {
+  /** The moves that count. They end with the win, if there is one. */
+  readonly moves: readonly Move[]
+  /** Games that end with a move that is taken back. */
+  readonly refused: readonly (readonly Move[])[]
+}
+
+/** Few random moves would ever meet a flaw. So the moves of the solution are mixed in, in their order. */
+export function randomGame(level: Level, { flawed }: Rafts, seed: number, length: number): RandomGame {
+  const next = random(seed)
+  const [plan, eagerness] = [[...solutionOf(level)], pick([0, 0.5, 0.8], next)]
+  const moves: Move[] = []
+  const refused: Move[][] = []
+  let position = startOf(level, flawed)
+  for (let i = 0; i < length && !harmIn(position, level.goal); i++) {
+    const offered = offeredMoves(position, level.tools)
+    const planned = next() < eagerness ? plan.shift() : undefined
+    const move = offered.find((each) => isSame(each, planned)) ?? pick(offered, next)
+    const { after, failure } = play(flawed, position, move)
+    if (failure || isSame(after, position)) {
+      refused.push([...moves, move])
+    } else {
+      moves.push(move)
+      position = after
+    }
+  }
+  return { moves, refused }
+}
+
+export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+
+export const gameOf = async (level: Playable, moves: string) =>
+  playGame(level, await raftsFor(level), parseMoves(moves))
+
+/** Replays a scene in the lab's own replayer. */
+export async function inLab({ servers, actions }: Scene, raft: string) {
+  const { initial, frames } = (await loadInLab(raft)).replay({ servers, actions, seed: 0 })
+  return {
+    impossible: actions.filter((_, at) => frames[at]?.possible !== true),
+    broken: frames.flatMap(({ broken }) => (broken ? [broken.property] : [])),
+    nodes: applyFrames(initial, frames, actions).at(-1)?.nodes,
+  }
+}
