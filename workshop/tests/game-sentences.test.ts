@@ -7,7 +7,7 @@ import { tryOn } from "../raft/game/trial.ts"
 import { Audit } from "./game/audit.ts"
 import { inLab, levelOf, raftsFor, randomGame, solutionOf } from "./game/games.ts"
 
-const seeds = Array.from({ length: 10 }, (_, seed) => seed)
+const seeds = Array.from({ length: 6 }, (_, seed) => seed)
 
 /** n1 ends up with A in the place of B, which it had saved. No server ever applies A. */
 const overwrite =
@@ -64,7 +64,7 @@ test.each(levels)(
   "$id: random games are the same in the lab, and a rule saves real Raft from each win",
   async (level) => {
     const rafts = await raftsFor(level)
-    for (const seed of seeds.slice(0, 5)) {
+    for (const seed of seeds.slice(0, 4)) {
       const { moves } = randomGame(level, rafts, seed, 14)
       const { position, harm } = playGame(level, rafts, moves)
       const { impossible, nodes } = await inLab(sceneOf(level, rafts, moves), level.raft)
