@@ -57,7 +57,7 @@ export function differenceIn(
 function otherReply(before: RaftNode, input: Input, flawed: Result, correct: Result): string | null {
   if (!("from" in input) || isReply(input)) return null
   const [theirs, right] = [replyTo(input, flawed), replyTo(input, correct)]
-  if (!right || (theirs && isYes(theirs) === isYes(right))) return null
+  if (!right || (theirs && isYes(theirs) === isYes(right) && theirs.term === right.term)) return null
   if (!theirs) return `${before.id} tells ${input.from} that it is in term ${right.term}`
   if (!isYes(right)) return describeRefusal(before, input)
   return input.type === "RequestVote" ? `${before.id} votes for ${input.from}` : null
@@ -65,7 +65,6 @@ function otherReply(before: RaftNode, input: Input, flawed: Result, correct: Res
 
 function otherState(before: RaftNode, input: Input, flawed: RaftNode, correct: RaftNode): string | null {
   const { id } = before
-  if (flawed.currentTerm < correct.currentTerm) return `${id} stays in term ${correct.currentTerm}`
   if (input.type === "RequestVoteResponse" && flawed.votesGranted.length > correct.votesGranted.length)
     return describeUncounted(before, input)
   if (flawed.oldVoters.length < correct.oldVoters.length)

@@ -4,7 +4,7 @@ import { flawIn } from "./flaw.ts"
 import { harmIn, type Goal, type Harm } from "./harm.ts"
 import { startOf, type Setup } from "./level.ts"
 import { formatMove, parseMoves, serversIn, toolOf, type Move, type Tool } from "./moves.ts"
-import { nearMissesIn } from "./near-misses.ts"
+import { newNearMisses } from "./near-misses.ts"
 import { offeredMoves } from "./offers.ts"
 import { play, playAll, type Played, type Step } from "./play.ts"
 import { messagesIn, newPosition, type GameRaft, type Position } from "./position.ts"
@@ -79,12 +79,7 @@ function tellInLevel({ goal }: Playable, { real }: Rafts, played: Played): Story
     const text = played.failure ? "The move is taken back." : "Nothing changes, so the move does not count."
     return tell(played, flaw, [{ text, kind: "failure" }])
   }
-  const [old = [], now = []] = goal ? [played.before, played.after].map((each) => nearMissesIn(each, goal)) : []
-  return tell(
-    played,
-    flaw,
-    now.filter((text) => !old.includes(text)).map((text) => ({ text, kind: "near miss" })),
-  )
+  return tell(played, flaw, newNearMisses(played, goal))
 }
 
 /** The same game in the lab's actions, with a note after each move. Messages that the game loses stay in flight there. */

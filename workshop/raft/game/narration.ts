@@ -5,7 +5,14 @@ import { entryAt, lastIndexOf } from "../lab/replay.ts"
 import { isYes, type AnyMessage } from "../lab/scene.ts"
 import type { Failure, Played, Step } from "./play.ts"
 import { isReply, nodeIn, replyTo, writesIn, type Position } from "./position.ts"
-import { copiesOf, describeRefusal, describeUncounted, describeUnsaved, describeWaiting } from "./reasons.ts"
+import {
+  copiesOf,
+  describeMismatch,
+  describeRefusal,
+  describeUncounted,
+  describeUnsaved,
+  describeWaiting,
+} from "./reasons.ts"
 import { entryName, entryNames, formatNames, majorityOf } from "./reasons.ts"
 
 /** The sentences on one step. @param earlier  the position before it */
@@ -34,7 +41,9 @@ function describeAnswer({ input, before, result }: Step): string | null {
   const reply = replyTo(input, result)
   if (!reply) return `${before.id} does not reply`
   if (!isYes(reply)) return result.state.currentTerm < before.currentTerm ? null : describeRefusal(before, input)
-  return input.type === "RequestVote" ? `${before.id} votes for ${input.from}` : null
+  if (input.type === "RequestVote") return `${before.id} votes for ${input.from}`
+  const mismatch = describeMismatch(before, input)
+  return mismatch === null ? null : `${before.id} says yes, although ${mismatch}`
 }
 
 function describeRole({ input, before, result: { state } }: Step): string | null {
@@ -89,7 +98,7 @@ function describeReads({ result: { state, effects }, after }: Step, earlier: Pos
   const answers = after.reads.flatMap(({ answer }, i) => (answer && !earlier.reads[i]?.answer ? [answer] : []))
   return [
     ...answers.map(
-      (answer) => `${state.id} answers the read with ${answer.length === 0 ? "no writes" : formatNames(answer)}`,
+      (answer) => `${state.id} answers the read with ${answer.length === 0 ? "nothing" : formatNames(answer)}`,
     ),
     ...(effects.some(({ type }) => type === "notReadable") ? [`${state.id} turns the read away`] : []),
   ]
@@ -158,7 +167,8 @@ export function formatMessage(message: AnyMessage, position: Position): string {
     case "AppendEntries":
       return formatRequest(message, position)
     case "AppendEntriesResponse":
-      return message.success ? "Got it" : "No"
+      if (message.success) return "Got it"
+      return message.term > nodeIn(position, message.to).currentTerm ? `No, it is term ${message.term}` : "No"
     case "Confirm":
       return "Do I still lead?"
     case "ConfirmResponse":

@@ -1,10 +1,21 @@
 /** Explains positions that a player may take for a win. */
 import { entryAt } from "../lab/replay.ts"
 import { anyHarmIn, harmIn, has, leadersIn, type Goal } from "./harm.ts"
+import type { Played } from "./play.ts"
+import type { Sentence } from "./story.ts"
 import { writesIn, type Position } from "./position.ts"
 import { formatNames, majorityOf } from "./reasons.ts"
 
-export function nearMissesIn(position: Position, goal: Goal): readonly string[] {
+/** Those that a move brings about. The player has read the others already. */
+export function newNearMisses({ before, after }: Played, goal: Goal | undefined): readonly Sentence[] {
+  if (goal === undefined) return []
+  const old = nearMissesIn(before, goal)
+  return nearMissesIn(after, goal)
+    .filter((text) => !old.includes(text))
+    .map((text) => ({ text, kind: "near miss" }))
+}
+
+function nearMissesIn(position: Position, goal: Goal): readonly string[] {
   if (harmIn(position, goal)) return []
   const other = anyHarmIn(position)
   if (other) return [`${other.sentence} That is harm too, but it is not this level's goal.`]

@@ -20,14 +20,20 @@ export const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.le
 
 /** A clause such as `n2 refuses to vote: …`. `null` if `node` only lacks the entries before the new ones, as is usual. */
 export function describeRefusal(node: RaftNode, request: AnyMessage): string | null {
-  const { id, currentTerm, log } = node
+  const { id, currentTerm } = node
   if (request.term < currentTerm)
     return `${id} refuses: it is in term ${currentTerm}, and the message is from term ${request.term}`
   if (request.type === "RequestVote") return `${id} refuses to vote${describeNoVote(node, request)}`
+  const mismatch = describeMismatch(node, request)
+  return mismatch === null ? null : `${id} refuses: ${mismatch}. So ${request.from} has to go further back`
+}
+
+/** A clause on an entry before the new ones that is not the leader's (section 5.3). */
+export function describeMismatch({ log }: RaftNode, request: AnyMessage): string | null {
   if (request.type !== "AppendEntries") return null
   const own = entryAt(log, request.prevLogIndex)
   if (!own || own.term === request.prevLogTerm) return null
-  return `${id} refuses: its entry ${request.prevLogIndex} is from term ${own.term}, and ${request.from}'s is from term ${request.prevLogTerm}`
+  return `its entry ${request.prevLogIndex} is from term ${own.term}, and ${request.from}'s is from term ${request.prevLogTerm}`
 }
 
 /** Sections 5.2 and 5.4.1. */
@@ -59,11 +65,13 @@ export function copiesOf({ id, voters, matchIndex }: RaftNode, index: Index): nu
 
 /** A clause on an entry that a leader has, and does not commit (sections 5.3 and 5.4.2). */
 export function describeUnsaved(leader: RaftNode, index: Index, entry: Entry): string {
-  const { id, currentTerm, voters } = leader
+  const { id, currentTerm, voters, nextIndex } = leader
+  // The copies of servers that are about to join do not count.
+  const servers = Object.keys(nextIndex).every((each) => voters.includes(each)) ? "servers" : "members"
   const start = `${id} does not call ${entryName(entry)} saved yet`
   const copies = copiesOf(leader, index)
   if (copies < majorityOf(leader))
-    return `${start}: as far as it knows, only ${copies} of ${voters.length} servers ${copies === 1 ? "has" : "have"} it`
+    return `${start}: as far as it knows, only ${copies} of ${voters.length} ${servers} ${copies === 1 ? "has" : "have"} it`
   // Only a change of members is left as a reason, unless the Raft is a learner's.
   if (entry.term === currentTerm)
     return leader.oldVoters.length === 0 ? start : `${start}: it also needs a majority of the old members`

@@ -49,7 +49,8 @@ export function tell(played: Played, remarks: (step: Step) => readonly Sentence[
     // An election may need several timeouts to get past its voters' terms. Only the last is worth telling.
     if (step.action.type === "timeout" && steps[i + 1]?.action.type === "timeout") return []
     const earlier = steps[i - 1]?.after ?? before
-    const sentences = [...describeStep(step, earlier).map(asEvent), ...remarks(step)]
+    const events = [...describeTimeouts(step, steps), ...describeStep(step, earlier)]
+    const sentences = [...events.map(asEvent), ...remarks(step)]
     const arrival = {
       flight: flightOf(step, earlier, move.kind === "deliver" && i === 0),
       sentences,
@@ -72,6 +73,13 @@ export function tell(played: Played, remarks: (step: Step) => readonly Sentence[
   return { move: formatMove(move), before, beats: [...beats, { flight, sentences, after }], after }
 }
 
+function describeTimeouts({ action, before }: Step, steps: readonly Step[]): readonly string[] {
+  const count = steps.filter((step) => step.action.type === "timeout").length
+  return action.type === "timeout" && count > 1
+    ? [`${before.id} times out ${count} times, to get a term that is new to its voters.`]
+    : []
+}
+
 function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean): Flight | null {
   if ("message" in action) {
     const { from, to, term } = action.message
@@ -87,5 +95,5 @@ function wordsForClient({ after }: Step, earlier: Position): string | null {
   const told = after.saved.slice(earlier.saved.length).filter(({ byLeader }) => byLeader)
   if (told.length > 0) return `Saved: ${formatNames(writesIn(told.map(({ entry }) => entry)))}`
   const answer = after.reads.find((read, i) => read.answer && !earlier.reads[i]?.answer)?.answer
-  return answer ? `Answer: ${answer.length === 0 ? "no writes" : formatNames(answer)}` : null
+  return answer ? `Answer: ${answer.length === 0 ? "nothing" : formatNames(answer)}` : null
 }

@@ -1,9 +1,10 @@
 /** Replays a win on another Raft, and finds the step at which that Raft saves the day. */
 import { differenceIn, resultOn, type Difference } from "./flaw.ts"
-import type { Rafts } from "./game.ts"
+import type { Playable, Rafts } from "./game.ts"
 import { anyHarmIn, type Harm } from "./harm.ts"
-import type { Setup } from "./level.ts"
+
 import { parseMoves, type Move } from "./moves.ts"
+import { newNearMisses } from "./near-misses.ts"
 import { playAll, type Played } from "./play.ts"
 import { newPosition, type GameRaft } from "./position.ts"
 import { tell, type Story } from "./story.ts"
@@ -24,7 +25,7 @@ export interface Trial {
 }
 
 /** A move that this Raft refuses still has its effects, and the replay goes on. So no harm hides behind a refusal. */
-export function tryOn(raft: GameRaft, level: Setup, rafts: Rafts, moves: readonly Move[]): Trial {
+export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: readonly Move[]): Trial {
   const opening = parseMoves(level.start)
   const withOpening = playAll(raft, newPosition(raft, level.servers), [...opening, ...moves])
   const all = withOpening.slice(opening.length)
@@ -36,7 +37,7 @@ export function tryOn(raft: GameRaft, level: Setup, rafts: Rafts, moves: readonl
     const harm = anyHarmIn(after)
     return harm ? [{ at, ...harm }] : []
   })
-  const stories = all.map((played) => tell(played, () => [], []))
+  const stories = all.map((played) => tell(played, () => [], newNearMisses(played, level.goal)))
   return { stories, broken, turningPoint: turningPointIn(all, rafts) }
 }
 

@@ -18,7 +18,7 @@ const falseReasons: Readonly<Record<string, RegExp>> = {
   echo: /has counted/,
   "old-king": /the message is from term/,
   "longest-log": /its last entry is from/,
-  "bad-join": /refuses: its entry/,
+  "close-enough": /refuses: its entry/,
   "yesterdays-vote": /it is for term/,
   "figure-8": /from an earlier term/,
   "old-news": /no majority has confirmed/,

@@ -130,6 +130,10 @@ export const flightRows: readonly Row[] = [
     (m) => /^(RequestVote|Confirm)Response$/.test(m.input?.type ?? "") && agrees(messageOf(m), requestIn(m)) === true,
   ],
   [/^No$/, (m) => m.input?.type.endsWith("Response") === true && agrees(messageOf(m), requestIn(m)) === false],
+  [
+    /^No, it is term (\d+)$/,
+    (m, term) => got(m, "AppendEntriesResponse")?.success === false && messageOf(m)?.term === +term,
+  ],
   [/^Got it$/, (m) => got(m, "AppendEntriesResponse")?.success === true],
   [/^I am the leader$/, (m) => got(m, "AppendEntries")?.entries.length === 0],
   [/^Do you have (.+)\?$/, (m, name) => previousIn(m) === name],

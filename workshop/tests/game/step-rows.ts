@@ -17,6 +17,13 @@ const ignoresVote = (m: Moment, id: string): boolean =>
 
 const elections: readonly Row[] = [
   [
+    /^(n\d) times out (\d+) times, to get a term that is new to its voters$/,
+    (m, id, count) =>
+      m.steps.filter(({ input }) => input.type === "electionTimeout").length === +count &&
+      m.move.kind === "elect" &&
+      Math.max(...m.move.voters.map((voter) => now(m, voter).currentTerm)) + 1 === now(m, id).currentTerm,
+  ],
+  [
     /^(n\d) starts an election for term (\d+), and votes for itself$/,
     (m, id, term) => m.input?.type === "electionTimeout" && now(m, id).currentTerm === +term && voted(now(m, id), id),
   ],
@@ -95,10 +102,6 @@ const terms: readonly Row[] = [
       (was(m, id).role === "leader" && now(m, id).role !== "leader") === (stops !== ""),
   ],
   [
-    /^(n\d) stays in term (\d+)$/,
-    (m, id, term) => was(m, id).currentTerm === +term && now(m, id).currentTerm === +term,
-  ],
-  [
     /^(n\d) restarts as a follower in term (\d+), with its log and (?:no vote|its vote for (itself|n\d))(, but no longer knows what is saved|)$/,
     (m, id, term, whom, forgets) =>
       isSame([m.input?.type, now(m, id).role, now(m, id).currentTerm], ["restart", "follower", +term]) &&
@@ -146,9 +149,10 @@ const logs: readonly Row[] = [
     (m, id, names) => [was, now].every((at) => listed(names).every((name) => namesIn(at(m, id)).includes(name))),
   ],
   [
-    /^(n\d) refuses: its entry (\d+) is from term (\d+), and (n\d)'s is from term (\d+)$/,
-    (m, id, index, own, from, theirs) =>
-      answers(m, id, false) &&
+    /^(n\d) (refuses:|says yes, although) its entry (\d+) is from term (\d+), and (n\d)'s is from term (\d+)(\. So \5 has to go further back|)$/,
+    (m, id, verb, index, own, from, theirs, goesBack) =>
+      answers(m, id, verb !== "refuses:") &&
+      (verb === "refuses:") === (goesBack !== "") &&
       own !== theirs &&
       now(m, id).log.entries[+index - 1]?.term === +own &&
       isSame([messageOf(m)?.from, got(m, "AppendEntries")?.prevLogIndex], [from, +index]) &&
@@ -171,7 +175,7 @@ const logs: readonly Row[] = [
     (m, id, names, verb) => fills(m, id, names, verb) && listed(names).every((name) => wasSaved(m.was, name)),
   ],
   [
-    /^(n\d) does not call (.+) saved yet: as far as it knows, only (\d) of (\d) servers (?:has|have) it$/,
+    /^(n\d) does not call (.+) saved yet: as far as it knows, only (\d) of (\d) (?:servers|members) (?:has|have) it$/,
     (m, id, name, copies, all) =>
       holdsBack(now(m, id), name) &&
       isSame([believedHolders(now(m, id), name), now(m, id).voters.length], [+copies, +all]) &&

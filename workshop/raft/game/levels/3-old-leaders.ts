@@ -47,7 +47,7 @@ export const oldLeaders: Part = {
     },
     {
       ...usual,
-      id: "bad-join",
+      id: "close-enough",
       title: "Close enough",
       raft: "log-prev-term-ignored",
       decidedIn: { project: 4, name: "appendEntries" },
