@@ -33,6 +33,8 @@ const directed: readonly (readonly [string, string])[] = [
   ["old-king", "elect n2 with n3; n1 copies to n2"],
   ["old-king", overwrite],
   ["first-day", "read from n1; elect n2 with n1"],
+  ["first-day", "elect n2 with n3; read from n1 with n3"],
+  ["old-king", "elect n2 with n3; write to n2; n2 copies to n3; write to n1; n1 copies to n2"],
 ]
 
 test("all that the game says is true, and every kind of sentence occurs", async () => {

@@ -76,7 +76,9 @@ function tellInLevel({ goal }: Playable, { real }: Rafts, played: Played): Story
       ? [{ text: `The flaw shows here. In real Raft, ${differences[first]?.instead ?? ""}.`, kind: "flaw" }]
       : []
   if (!counts(played)) {
-    const text = played.failure ? "The move is taken back." : "Nothing changes, so the move does not count."
+    const text = played.failure
+      ? "The move is taken back, with all that it did."
+      : "Nothing changes, so the move does not count."
     return tell(played, flaw, [{ text, kind: "failure" }])
   }
   return tell(played, flaw, newNearMisses(played, goal))

@@ -60,7 +60,8 @@ function disagreement({ saved }: Position): Harm | null {
   for (const first of saved) {
     const second = saved.find((each) => each !== first && each.index === first.index)
     if (!second) continue
-    const sentence = `${first.by} saved ${first.entry.command} as entry ${first.index}, and ${second.by} saved ${second.entry.command} as entry ${first.index}.`
+    const who = second.by === first.by ? "later" : second.by
+    const sentence = `${first.by} saved ${first.entry.command} as entry ${first.index}, and ${who} saved ${second.entry.command} as entry ${first.index}.`
     return { sentence, servers: [first.by, second.by] }
   }
   return null

@@ -39,6 +39,9 @@ function describeRestart({ input, before, result: { state } }: Step): string | n
 function describeAnswer({ input, before, result }: Step): string | null {
   if (!("from" in input) || isReply(input)) return null
   const reply = replyTo(input, result)
+  // Unlike entries, a read's question from an older term gets no refusal in our Raft. Either is correct.
+  if (!reply && input.type.startsWith("Confirm"))
+    return `${before.id} does not confirm: it is in term ${before.currentTerm}`
   if (!reply) return `${before.id} does not reply`
   if (!isYes(reply)) return result.state.currentTerm < before.currentTerm ? null : describeRefusal(before, input)
   if (input.type === "RequestVote") return `${before.id} votes for ${input.from}`
@@ -98,7 +101,7 @@ function describeReads({ result: { state, effects }, after }: Step, earlier: Pos
   const answers = after.reads.flatMap(({ answer }, i) => (answer && !earlier.reads[i]?.answer ? [answer] : []))
   return [
     ...answers.map(
-      (answer) => `${state.id} answers the read with ${answer.length === 0 ? "nothing" : formatNames(answer)}`,
+      (answer) => `${state.id} answers the read with ${answer.length === 0 ? "an empty list" : formatNames(answer)}`,
     ),
     ...(effects.some(({ type }) => type === "notReadable") ? [`${state.id} turns the read away`] : []),
   ]

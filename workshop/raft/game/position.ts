@@ -27,7 +27,7 @@ export interface GameRaft {
 export interface Saved {
   readonly index: Index
   readonly entry: Entry & { readonly command: string }
-  /** The first server to apply it, and that server's term and role at the time. */
+  /** The first leader to apply it or, until there is one, the first server; and that server's term and role at the time. */
   readonly by: ServerId
   readonly term: Term
   readonly byLeader: boolean
@@ -105,10 +105,18 @@ export function withResult(position: Position, before: RaftNode, result: Result)
   }
   for (const { index, entry } of filledIn(before, result)) {
     const { term, command } = entry
-    if (typeof command !== "string" || saved.some((each) => each.index === index && each.entry.command === command))
-      continue
-    const by = { by: state.id, term: state.currentTerm, byLeader: state.role === "leader" }
-    saved = [...saved, { index, entry: { term, command }, ...by }]
+    if (typeof command !== "string") continue
+    const at = saved.findIndex((each) => each.index === index && each.entry.command === command)
+    const write = {
+      index,
+      entry: { term, command },
+      by: state.id,
+      term: state.currentTerm,
+      byLeader: state.role === "leader",
+    }
+    // In a flawed Raft, a follower can be ahead of its leader. Only the leader tells the client.
+    if (at === -1) saved = [...saved, write]
+    else if (write.byLeader && !saved[at]?.byLeader) saved = saved.with(at, write)
   }
   const nodes = position.nodes.map((node) => (node === before ? state : node))
   return { nodes, held: position.held, ballots: position.ballots, saved, writes: position.writes, reads }

@@ -25,7 +25,7 @@ export function describeRefusal(node: RaftNode, request: AnyMessage): string | n
     return `${id} refuses: it is in term ${currentTerm}, and the message is from term ${request.term}`
   if (request.type === "RequestVote") return `${id} refuses to vote${describeNoVote(node, request)}`
   const mismatch = describeMismatch(node, request)
-  return mismatch === null ? null : `${id} refuses: ${mismatch}. So ${request.from} has to go further back`
+  return mismatch === null ? null : `${id} refuses: ${mismatch}. So ${request.from} has to send that entry too`
 }
 
 /** A clause on an entry before the new ones that is not the leader's (section 5.3). */

@@ -76,7 +76,7 @@ export function tell(played: Played, remarks: (step: Step) => readonly Sentence[
 function describeTimeouts({ action, before }: Step, steps: readonly Step[]): readonly string[] {
   const count = steps.filter((step) => step.action.type === "timeout").length
   return action.type === "timeout" && count > 1
-    ? [`${before.id} times out ${count} times, to get a term that is new to its voters.`]
+    ? [`${before.id} needs ${count} elections in a row, to get a term that is new to its voters.`]
     : []
 }
 
@@ -92,8 +92,8 @@ function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean)
 }
 
 function wordsForClient({ after }: Step, earlier: Position): string | null {
-  const told = after.saved.slice(earlier.saved.length).filter(({ byLeader }) => byLeader)
+  const told = after.saved.filter(({ byLeader }, i) => byLeader && !earlier.saved[i]?.byLeader)
   if (told.length > 0) return `Saved: ${formatNames(writesIn(told.map(({ entry }) => entry)))}`
   const answer = after.reads.find((read, i) => read.answer && !earlier.reads[i]?.answer)?.answer
-  return answer ? `Answer: ${answer.length === 0 ? "nothing" : formatNames(answer)}` : null
+  return answer ? `Answer: ${answer.length === 0 ? "an empty list" : formatNames(answer)}` : null
 }

@@ -37,7 +37,7 @@ export const isWrite = (name: string): boolean => /^[A-Z]$/.test(name)
 export const filled = (node: RaftNode): readonly string[] => namesIn(node).slice(0, node.commitIndex)
 
 /** The names in `A, B and C`. */
-export const listed = (text: string): readonly string[] => (text === "nothing" ? [] : text.split(/, | and /))
+export const listed = (text: string): readonly string[] => (text === "an empty list" ? [] : text.split(/, | and /))
 
 export const wasSaved = ({ saved }: Position, name: string): boolean =>
   saved.some(({ entry }) => entry.command === name)

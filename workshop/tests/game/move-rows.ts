@@ -19,9 +19,11 @@ export const harmRows: readonly Row[] = [
       !namesIn(now(m, id)).includes(name),
   ],
   [
-    /^(n\d) saved (\w) as entry (\d+), and (n\d) saved (\w) as entry \3$/,
+    /^(n\d) saved (\w) as entry (\d+), and (n\d|later) saved (\w) as entry \3$/,
     (m, a, first, index, b, second) =>
-      first !== second && saidSaved(m, a, first)?.index === +index && saidSaved(m, b, second)?.index === +index,
+      first !== second &&
+      saidSaved(m, a, first)?.index === +index &&
+      saidSaved(m, b === "later" ? a : b, second)?.index === +index,
   ],
   [
     /^(n\d) said that (\w) was saved. After that, a client read from (n\d), and did not get it$/,

@@ -17,7 +17,7 @@ const ignoresVote = (m: Moment, id: string): boolean =>
 
 const elections: readonly Row[] = [
   [
-    /^(n\d) times out (\d+) times, to get a term that is new to its voters$/,
+    /^(n\d) needs (\d+) elections in a row, to get a term that is new to its voters$/,
     (m, id, count) =>
       m.steps.filter(({ input }) => input.type === "electionTimeout").length === +count &&
       m.move.kind === "elect" &&
@@ -85,6 +85,11 @@ const terms: readonly Row[] = [
     (m, id, term, old) =>
       answers(m, id, false) && now(m, id).currentTerm === +term && messageOf(m)?.term === +old && +old < +term,
   ],
+  [
+    /^(n\d) does not confirm: it is in term (\d+)$/,
+    (m, id, term) =>
+      answers(m, id, undefined) && now(m, id).currentTerm === +term && (messageOf(m)?.term ?? +term) < +term,
+  ],
   [/^(n\d) does not reply$/, (m, id) => answers(m, id, undefined)],
   [
     /^(n\d) tells (n\d) that it is in term (\d+)$/,
@@ -149,7 +154,7 @@ const logs: readonly Row[] = [
     (m, id, names) => [was, now].every((at) => listed(names).every((name) => namesIn(at(m, id)).includes(name))),
   ],
   [
-    /^(n\d) (refuses:|says yes, although) its entry (\d+) is from term (\d+), and (n\d)'s is from term (\d+)(\. So \5 has to go further back|)$/,
+    /^(n\d) (refuses:|says yes, although) its entry (\d+) is from term (\d+), and (n\d)'s is from term (\d+)(\. So \5 has to send that entry too|)$/,
     (m, id, verb, index, own, from, theirs, goesBack) =>
       answers(m, id, verb !== "refuses:") &&
       (verb === "refuses:") === (goesBack !== "") &&

@@ -11,7 +11,7 @@ export const majorities: Part = {
       decidedIn: { project: 6, name: "commitment" },
       flaw: "A leader says “saved” as soon as it has a write itself.",
       goal: "lost write",
-      news: "From here on, each Raft has one flaw. Find the moves that turn it into harm.",
+      news: "From here on, each Raft has one flaw. Find the moves that turn it into harm. “Par” is the fewest moves that can do it.",
       hints: [
         "Send a write to n1, and see who has it when n1 says “saved”.",
         "n2 and n3 are a majority without n1. They can hold an election by themselves.",

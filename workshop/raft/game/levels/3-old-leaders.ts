@@ -32,7 +32,7 @@ export const oldLeaders: Part = {
       tools: [...usual.tools, "restart"],
       flaw: "A server votes for any log that is at least as long as its own, however old its entries are.",
       goal: "lost write",
-      news: "A leader starts no election, so to elect it again, restart it first. “Elect” lets a server time out as often as it takes to get a term above its voters'.",
+      news: "Real Raft asks first which log ends in the later term, as shown on each entry. Here you may need to elect a leader for a second time. To do that, restart it first. It keeps its log, and only forgets which entries were filled.",
       hints: [
         "A leader that nobody hears can still add writes to its own log. They are not saved, but they make it longer.",
         "Give n1 a write that it copies to nobody. Let n2 and n3 save another one without n1.",

@@ -13,7 +13,7 @@ export const figureEight: Part = {
       tools: [...usual.tools, "restart"],
       flaw: "A leader says “saved” for any entry that a majority has, even one from an earlier term.",
       goal: "lost write",
-      news: "This flaw sounds like the right rule. Raft's inventors needed a whole figure in their paper to show why it is not. Remember: a log that ends in a later term gets the vote.",
+      news: "This flaw sounds like the right rule, and Raft's inventors needed a picture, their Figure 8, to show why it is not. Voting works as in real Raft: if a candidate's last entry is from a later term than the voter's, it gets the vote, whatever it lacks.",
       hints: [
         "You need a server that lacks the saved write, and still gets a vote from one that has it. So its last entry must be from a later term.",
         "Elect n1, and give it A. Then elect n3 with n2's vote, and give it B. Copy neither of them.",

@@ -15,7 +15,7 @@ export const readsAndMembers: Part = {
       tools: [...usual.tools, "read"],
       flaw: "A leader answers a read at once, without checking with the others that it still leads.",
       goal: "stale read",
-      news: "A client can now read. The leader answers with the writes that are filled in its log, and you decide whom it can check with first. Ignore the blank entries until the next level.",
+      news: "A client can now read: the leader answers with the writes that are filled in its log. You decide whom it could check with. Each new leader now adds a “blank” entry, which holds no data.",
       hints: [
         "A leader that has been replaced does not know what was saved after that.",
         "Elect n2 without n1, and get a write saved there. Then read from n1, and let it check with nobody.",
@@ -60,7 +60,7 @@ export const readsAndMembers: Part = {
       tools: [...usual.tools, "grow"],
       flaw: "When servers are added, a leader switches to the new list of members in one step.",
       goal: "lost write",
-      news: "Only n1 to n3 are members. To add n4 and n5, a leader copies its log to them, and then adds the new list of members as an entry, “new”. Each server counts majorities by the last list that it has.",
+      news: "Only n1 to n3 are members. Tell the leader to add the new servers, then copy its log to both. It then adds an entry, “new”: the list of all five. Each server counts majorities by the last list that it has.",
       hints: [
         "Two of the old three are a majority, and so are three of the new five. Can you pick both, with no server in common?",
         "Let n1 add the servers, and get a write saved on n1, n4 and n5. Tell n2 and n3 nothing.",

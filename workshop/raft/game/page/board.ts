@@ -34,7 +34,7 @@ function clientView({ saved, reads }: Position): Markup {
   return html`<div class="row side">
     <span class="place" data-place="client">Client</span>
     <span>
-      ${told.length === 0 ? html`<span class="soft">has not been told “saved” yet</span>` : html`was told “saved” for <b>${formatNames(told)}</b>`}${answer && html`, and its last read got <b>${answer.length === 0 ? "nothing" : formatNames(answer)}</b>`}
+      ${told.length === 0 ? html`<span class="soft">has not been told “saved” yet</span>` : html`was told “saved” for <b>${formatNames(told)}</b>`}${answer && html`, and its last read got <b>${answer.length === 0 ? "an empty list" : formatNames(answer)}</b>`}
     </span>
   </div>`
 }
@@ -86,7 +86,7 @@ function detailOf(node: RaftNode, { nodes }: Position, { showsVotes }: BoardOpti
       each.log.entries.some(({ command }) => command !== null && typeof command === "object"),
   )
   if (hasChanges && voters.includes(id))
-    return `${oldVoters.length > 0 ? `${oldVoters.length} and ` : ""}${voters.length} members`
+    return oldVoters.length > 0 ? "has both lists" : `has the list of ${voters.length}`
   if (!showsVotes) return ""
   return votedFor === null ? "no vote given" : `voted for ${votedFor === id ? "itself" : votedFor}`
 }
@@ -98,7 +98,7 @@ function networkView(position: Position): Markup {
     ${
       held
         ? html`<span
-            ><b class="held" style="--c:var(--${termColour(held.term)})">${formatMessage(held, position)}</b>
+            ><b class="held" style="--c:var(--${termColour(held.term)})">“${formatMessage(held, position)}”</b> from
             ${held.from} to ${held.to}, term ${held.term}</span
           >`
         : html`<span class="soft">no message</span>`

@@ -34,7 +34,7 @@ function labelOf(move: Move, { writes }: Position): Label {
       }
     case "read":
       return {
-        row: "Read from it, and let it check with",
+        row: "Read from it, while it can check with",
         button: move.reachable.length === 0 ? "nobody" : move.reachable.join(" + "),
       }
     case "write":

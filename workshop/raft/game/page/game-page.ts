@@ -21,12 +21,10 @@ let lastClicked = ""
 const enqueue = createQueue()
 
 function draw(): void {
-  const story = document.getElementById("story")
-  const before = story?.textContent
   showView(screen.view())
   // While messages travel, there may be no button for the focus. It waits on the dock until there is.
   if (document.activeElement?.id === "dock") focusOn("#dock .next, .suggested")
-  if (story?.textContent !== before) uncoverStory()
+  uncoverStory()
 }
 
 /** On a small screen, the dock may cover what was just said. Scrolls as far as needed, while the board stays in view. */

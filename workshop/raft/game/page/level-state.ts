@@ -64,7 +64,9 @@ export class LevelState {
   }
 
   async keep(count: number): Promise<void> {
+    const { hints } = this
     await this.#load(this.moves.slice(0, Math.max(0, count)))
+    this.hints = hints // somebody who starts over to follow a hint still needs it
   }
 
   async hint(): Promise<void> {

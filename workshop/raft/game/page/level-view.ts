@@ -64,6 +64,7 @@ function textView({ level, hints, advice, claim }: LevelState, { stories, refuse
   const wrong = typeof claim === "number" ? level.claims?.[claim] : undefined
   if (wrong)
     return html`<p class="failure">That is not right, and it costs this level's star.</p>
+      <p class="soft">You said: “${wrong.reason}”</p>
       <p>${wrong.reply}</p>`
   if (advice === "thinking") return html`<p class="hint">Looking for a way …</p>`
   if (advice?.kind === "move")
@@ -78,7 +79,15 @@ function textView({ level, hints, advice, claim }: LevelState, { stories, refuse
         ${advice.keep === 0 ? "Start over" : `Go back to move ${advice.keep}`}
       </button>
     </p>`
-  if (hints.isOpen) return html`<p class="hint"><b>Hint ${hints.given}:</b> ${level.hints[hints.given - 1]}</p>`
+  // These hints continue each other, and know nothing of the position. "Next move" does.
+  const fromStart =
+    stories.length > 0 &&
+    hints.given > 1 &&
+    html`<p class="soft">
+      These hints are one plan, from the start of the level. <button id="from-start" data-do="again">Start over</button>
+    </p>`
+  if (hints.isOpen)
+    return html`${level.hints.slice(Math.min(1, hints.given - 1), hints.given).map((hint) => html`<p class="hint"><b>Hint ${level.hints.indexOf(hint) + 1}:</b> ${hint}</p>`)}${fromStart}`
   const story = refused ?? stories.at(-1)
   return story
     ? storyView(story)

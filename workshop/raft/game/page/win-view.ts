@@ -30,7 +30,7 @@ export function winView(state: LevelState, game: Game, options: BoardOptions): V
   const last = stories.at(-1)
   return {
     board: boardView(position, { ...options, marked: harm.servers }),
-    story: html`<h2 class="bad">You broke it.</h2>
+    story: html`<h2 class="good">You broke it. Well done!</h2>
       <p><b>${harm.sentence}</b> ${goalTexts[level.goal].cost}</p>
       ${last && html`<div class="soft">${storyView(last)}</div>`}`,
     dock: html`<p>${describeScore(level, stories.length)}</p>
@@ -49,7 +49,13 @@ function describeScore(level: Level, moves: number): string {
 }
 
 export const ruleView = ({ name, text, section }: Rule): Markup =>
-  html`<div class="rule"><b>The rule: ${name}.</b> ${text} <small>Raft paper, section ${section}</small></div>`
+  html`<div class="rule">
+    <b>The rule: ${name}.</b> ${text}
+    <small
+      ><a href="https://raft.github.io/raft.pdf" target="_blank" rel="noreferrer">The paper that describes Raft</a>,
+      section ${section}</small
+    >
+  </div>`
 
 function replayView({ level, stage }: LevelState, replay: Replay, options: BoardOptions): View {
   const { trial, at } = replay

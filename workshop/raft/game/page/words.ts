@@ -13,8 +13,8 @@ export const goalTexts: Readonly<Record<Goal, { readonly task: string; readonly 
     cost: "Both take writes, and no server can tell which one to obey. Imagine that each sells the same seat.",
   },
   disagreement: {
-    task: "*Make the copies disagree:* get two servers to treat different writes as saved in the same place of their logs.",
-    cost: "The servers have acted on different data. Imagine that your balance depends on which one you ask.",
+    task: "*Make the copies disagree:* get two different writes treated as saved in the same place of the log.",
+    cost: "Both writes cannot be right. Imagine that your balance depends on which server you ask.",
   },
   "stale read": {
     task: "*Give a client old data:* after it is told “saved”, get a read answered without that write.",
