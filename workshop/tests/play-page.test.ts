@@ -75,7 +75,7 @@ inBrowser("a newcomer can tap through the guided round and all levels to the end
     await page.locator("#onward").tap()
   }
   await says(page, `You have won all ${levels.length} levels, with ${levels.length} stars`)
-  expect(await page.getByRole("link", { name: "Build Raft yourself" }).getAttribute("href")).toBe("../")
+  expect(await page.getByRole("link", { name: "eleven projects" }).getAttribute("href")).toBe("../#the-projects")
 })
 
 inBrowser("a level can be won by keyboard, and its messages travel", async () => {

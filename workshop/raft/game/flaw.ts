@@ -68,7 +68,7 @@ function otherState(before: RaftNode, input: Input, flawed: RaftNode, correct: R
   if (input.type === "RequestVoteResponse" && flawed.votesGranted.length > correct.votesGranted.length)
     return describeUncounted(before, input)
   if (flawed.oldVoters.length < correct.oldVoters.length)
-    return `${id} needs a majority of the old members as well as of the new ones, until both have the new list`
+    return `${id} needs a majority of the old members as well as of the new ones, until the change is saved`
   if (input.type === "AppendEntries" && lastIndexOf(flawed.log) < lastIndexOf(correct.log))
     return `${id} keeps ${entryNames(correct.log.entries.slice(lastIndexOf(flawed.log)))}`
   if (input.type !== "AppendEntriesResponse") return null

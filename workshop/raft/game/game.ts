@@ -100,5 +100,15 @@ export function sceneOf(level: Playable, rafts: Rafts, moves: readonly Move[]): 
     const sentences = sentencesIn(tellInLevel(level, rafts, played)).map(({ text }) => text)
     return { at: actions.length, text: `That was “${formatMove(played.move)}”. ${sentences.join(" ")}` }
   })
-  return { title: `Break Raft: ${level.title}`, servers: level.servers, raft: level.raft, actions, notes }
+  const first = {
+    at: 0,
+    text: "This is your game, one message at a time. What the game calls “saved” is “committed” here.",
+  }
+  return {
+    title: `Break Raft: ${level.title}`,
+    servers: level.servers,
+    raft: level.raft,
+    actions,
+    notes: [first, ...notes],
+  }
 }

@@ -79,7 +79,7 @@ function describeMembers({ before, result: { state } }: Step): string | null {
   if (role !== "leader") return null
   if (voters.length !== before.voters.length || oldVoters.length !== before.oldVoters.length) {
     const old = oldVoters.length === 0 ? "" : `, and also a majority of the old ${oldVoters.length}`
-    return `${id} now needs a majority of ${voters.length} servers${old}`
+    return `${id} now needs ${majorityOf(state)} of ${voters.length} servers${old}`
   }
   const newcomers = Object.keys(nextIndex).filter((each) => !voters.includes(each) && !(each in before.nextIndex))
   return newcomers.length === 0 ? null : `${id} will make ${formatNames(newcomers)} members once they have its log`

@@ -4,7 +4,7 @@ import { requestOf } from "../lab/scene.ts"
 import { formatMove } from "./moves.ts"
 import { describeFailure, describeOutcome, describeStep, formatMessage } from "./narration.ts"
 import type { Played, Step } from "./play.ts"
-import { writesIn, type Position } from "./position.ts"
+import { nodeIn, writesIn, type Position } from "./position.ts"
 import { formatNames } from "./reasons.ts"
 
 export interface Sentence {
@@ -49,7 +49,7 @@ export function tell(played: Played, remarks: (step: Step) => readonly Sentence[
     // An election may need several timeouts to get past its voters' terms. Only the last is worth telling.
     if (step.action.type === "timeout" && steps[i + 1]?.action.type === "timeout") return []
     const earlier = steps[i - 1]?.after ?? before
-    const events = [...describeTimeouts(step, steps), ...describeStep(step, earlier)]
+    const events = [...describeJump(step, played), ...describeStep(step, earlier)]
     const sentences = [...events.map(asEvent), ...remarks(step)]
     const arrival = {
       flight: flightOf(step, earlier, move.kind === "deliver" && i === 0),
@@ -73,11 +73,14 @@ export function tell(played: Played, remarks: (step: Step) => readonly Sentence[
   return { move: formatMove(move), before, beats: [...beats, { flight, sentences, after }], after }
 }
 
-function describeTimeouts({ action, before }: Step, steps: readonly Step[]): readonly string[] {
-  const count = steps.filter((step) => step.action.type === "timeout").length
-  return action.type === "timeout" && count > 1
-    ? [`${before.id} needs ${count} elections in a row, to get a term that is new to its voters.`]
-    : []
+/** Says why a term goes up by more than 1. */
+function describeJump({ action, before }: Step, { move, before: start }: Played): readonly string[] {
+  if (action.type !== "timeout" || move.kind !== "elect" || nodeIn(start, before.id).currentTerm === before.currentTerm)
+    return []
+  const ahead = move.voters.find((id) => nodeIn(start, id).currentTerm === before.currentTerm)
+  return ahead === undefined
+    ? []
+    : [`${ahead} is already in term ${before.currentTerm}, so ${before.id} needs a later one.`]
 }
 
 function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean): Flight | null {

@@ -17,11 +17,12 @@ const ignoresVote = (m: Moment, id: string): boolean =>
 
 const elections: readonly Row[] = [
   [
-    /^(n\d) needs (\d+) elections in a row, to get a term that is new to its voters$/,
-    (m, id, count) =>
-      m.steps.filter(({ input }) => input.type === "electionTimeout").length === +count &&
+    /^(n\d) is already in term (\d+), so (n\d) needs a later one$/,
+    (m, voter, term, id) =>
       m.move.kind === "elect" &&
-      Math.max(...m.move.voters.map((voter) => now(m, voter).currentTerm)) + 1 === now(m, id).currentTerm,
+      m.move.voters.includes(voter) &&
+      now(m, voter).currentTerm === +term &&
+      now(m, id).currentTerm === +term + 1,
   ],
   [
     /^(n\d) starts an election for term (\d+), and votes for itself$/,
@@ -228,11 +229,12 @@ const readsAndMembers: readonly Row[] = [
     (m, id, names) => listed(names).every((each) => each in now(m, id).nextIndex && !now(m, id).voters.includes(each)),
   ],
   [
-    /^(n\d) now needs a majority of (\d) servers(?:, and also a majority of the old (\d))?$/,
-    (m, id, all, old) => isSame([now(m, id).voters.length, now(m, id).oldVoters.length], [+all, +old]),
+    /^(n\d) now needs (\d) of (\d) servers(?:, and also a majority of the old (\d))?$/,
+    (m, id, needed, all, old) =>
+      isSame([now(m, id).voters.length, now(m, id).oldVoters.length, (+all + 1) / 2], [+all, +old, +needed]),
   ],
   [
-    /^(n\d) needs a majority of the old members as well as of the new ones, until both have the new list$/,
+    /^(n\d) needs a majority of the old members as well as of the new ones, until the change is saved$/,
     (m, id) => now(m, id).oldVoters.length > 0,
   ],
 ]

@@ -11,7 +11,7 @@ export const oldLeaders: Part = {
       decidedIn: { project: 7, name: "election" },
       flaw: "A server takes the term of any message that it gets, even an older one, and so obeys a leader that has been replaced.",
       goal: "disagreement",
-      news: "A leader that has not heard of a later term still takes writes. A log's entries are numbered from the left, and a filled one is one that this server treats as saved. Those must be the same on all servers.",
+      news: "A leader that has not heard of a later term still takes writes. A filled box is one that its server treats as saved. Filled boxes above each other must have the same write.",
       hints: [
         "Elect n2 without n1. Then n1 still thinks that it leads, and both take writes.",
         "Each of the two leaders needs just one more server for a majority, and n3 obeys both.",
@@ -32,7 +32,7 @@ export const oldLeaders: Part = {
       tools: [...usual.tools, "restart"],
       flaw: "A server votes for any log that is at least as long as its own, however old its entries are.",
       goal: "lost write",
-      news: "Real Raft asks first which log ends in the later term, as shown on each entry. Here you may need to elect a leader for a second time. To do that, restart it first. It keeps its log, and only forgets which entries were filled.",
+      news: "A real server prefers the log whose last entry is from the later term. Also: a leader that you restart is a follower again, so you can elect it anew. It keeps its log, and only forgets which boxes were filled.",
       hints: [
         "A leader that nobody hears can still add writes to its own log. They are not saved, but they make it longer.",
         "Give n1 a write that it copies to nobody. Let n2 and n3 save another one without n1.",

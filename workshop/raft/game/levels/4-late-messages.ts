@@ -2,7 +2,7 @@ import { usual, type Part } from "../level.ts"
 
 /** Each level explains its new move, since a learner may come to it straight from a project. */
 const [holdReply, holdRequest] = [
-  "Messages can be late. Here, you can let a request arrive, but hold back the reply, and deliver it later.",
+  "Messages can be late. Here, you can let a server's request arrive, but hold back the reply to it, and deliver that later.",
   "Messages can be late. Here, you can hold back a leader's request before it arrives, and deliver it later.",
 ]
 

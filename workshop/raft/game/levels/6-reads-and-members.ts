@@ -15,10 +15,10 @@ export const readsAndMembers: Part = {
       tools: [...usual.tools, "read"],
       flaw: "A leader answers a read at once, without checking with the others that it still leads.",
       goal: "stale read",
-      news: "A client can now read: the leader answers with the writes that are filled in its log. You decide whom it could check with. Each new leader now adds a “blank” entry, which holds no data.",
+      news: "A client can now read: the leader answers with the writes that are filled in its log. You decide whether it is cut off at that moment. The “blank” entries hold no data, and matter only in the next level.",
       hints: [
         "A leader that has been replaced does not know what was saved after that.",
-        "Elect n2 without n1, and get a write saved there. Then read from n1, and let it check with nobody.",
+        "Elect n2 without n1, and get a write saved there. Then read from n1, while it is cut off.",
       ],
       solution: "elect n2 with n3; write to n2; n2 copies to n3; read from n1",
       rule: {
@@ -36,7 +36,7 @@ export const readsAndMembers: Part = {
       tools: [...usual.tools, "read", "restart"],
       flaw: "A new leader answers reads before the blank entry of its own term is saved.",
       goal: "stale read",
-      news: "A new leader adds a blank entry, to have one from its own term. A restart keeps a server's log, but not which entries are filled. A read gets only filled entries, once the leader has checked with a majority.",
+      news: "A new leader adds a blank entry: once that is saved, so is all before it. A restart keeps a server's log, but not which entries are filled. A read gets only filled entries, once the leader has checked with a majority.",
       hints: [
         "Every new leader has all saved writes in its log. But does it know that they are saved?",
         "Get a write saved. Then restart a server that has it, and elect that server.",

@@ -34,11 +34,11 @@ function labelOf(move: Move, { writes }: Position): Label {
       }
     case "read":
       return {
-        row: "Read from it, while it can check with",
-        button: move.reachable.length === 0 ? "nobody" : move.reachable.join(" + "),
+        row: "Read from it while it is",
+        button: move.reachable.length === 0 ? "cut off" : `with ${move.reachable.join(" + ")}`,
       }
     case "write":
-      return { row: "", button: `Send it write ${writeName(writes)}` }
+      return { row: "", button: `Send it a write (${writeName(writes)})` }
     case "timeout":
       return { row: "", button: "Time out: start an election" }
     case "restart":

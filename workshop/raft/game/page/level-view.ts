@@ -101,9 +101,9 @@ function dockView(state: LevelState, { position, stories }: Game): Markup {
     (move) => move.kind === "deliver" || serversIn(move)[0] === chosen,
   )
   const suggested = typeof advice === "object" && advice?.kind === "move" ? advice.move : null
-  const hasOwnMoves = moves.some(({ kind }) => kind !== "deliver")
+
   const prompt =
-    chosen === null ? "Tap a server to see what it can do." : hasOwnMoves ? "" : describeIdle(chosen, position)
+    chosen === null ? "Tap a server to see what it can do." : moves.length > 0 ? "" : describeIdle(chosen, position)
   const hasMoreHints = hints.given < level.hints.length || level.solution === null
   const count = `${stories.length} ${stories.length === 1 ? "move" : "moves"}`
   return html`${prompt !== "" && html`<p class="prompt">${prompt}</p>`}${controlsView(moves, position, suggested)}

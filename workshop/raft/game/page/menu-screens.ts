@@ -83,7 +83,15 @@ export const endScreen: Screen = {
           order. So how would you know that a Raft of your own has none? This game belongs to a free course in which you
           build Raft, and find that out.
         </p>
-        ${isSite ? html`<div class="moves"><a class="button next wide" href="../">Build Raft yourself</a><a class="button wide" href="../docs/introduction.html">Read “Raft in twenty minutes”</a></div>` : html`<p><b>Build Raft yourself:</b> <code>npm start</code> shows your next step.</p>`}
+        ${
+          isSite
+            ? html`<p>For the course, you need a computer and some programming. Its introduction needs neither.</p>
+                <div class="moves">
+                  <a class="button next wide" href="../docs/introduction.html">Read “Raft in twenty minutes”</a
+                  ><a class="button wide" href="../#the-projects">See the course's eleven projects</a>
+                </div>`
+            : html`<p><b>Build Raft yourself:</b> <code>npm start</code> shows your next step.</p>`
+        }
         ${known?.length !== 0 && html`<h2>Your rules</h2>`}
         ${known?.map(
           ({ id, rule }) =>

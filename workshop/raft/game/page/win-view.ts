@@ -42,9 +42,10 @@ export function winView(state: LevelState, game: Game, options: BoardOptions): V
 
 function describeScore(level: Level, moves: number): string {
   const par = parOf(level) ?? 0
-  if (moves > par) return `${moves} moves. It can be done in ${par}, for a star.`
-  return progress().misjudged.includes(level.id)
-    ? `${moves} moves, which is par. No star, since you said that it cannot be broken.`
+  const isMisjudged = progress().misjudged.includes(level.id)
+  if (isMisjudged) return `${moves} moves, and par is ${par}. No star, since you said that it cannot be broken.`
+  return moves > par
+    ? `${moves} moves. It can be done in ${par}, for a star.`
     : `★ ${moves} moves, which is par: nobody can do it in fewer.`
 }
 
@@ -82,7 +83,7 @@ function replayView({ level, stage }: LevelState, replay: Replay, options: Board
     story: html`${verdictView(level, replay)}${
       story &&
       html`<div class="soft">
-        <p><b>All of move ${at + 1}:</b></p>
+        <p><b>What happens in move ${at + 1}:</b></p>
         ${storyView(story)}
       </div>`
     }`,
