@@ -29,12 +29,12 @@ export function show(id: string, markup: Markup): void {
   if (!element) return
   cancelAnimationFrame(retries.get(element) ?? 0)
   if (shown.get(element) === markup.text) return
-  // Replacing a button while it is pressed would lose the click. On a touch screen, it stays pressed until after the click.
-  if (element.querySelector("button:active"))
-    return void retries.set(
-      element,
-      requestAnimationFrame(() => show(id, markup)),
-    )
+  // Replacing a button while it is pressed would lose the click.
+  if (isPressed && element.querySelector("button:active")) {
+    const retry = (): void => show(id, markup)
+    retries.set(element, requestAnimationFrame(retry))
+    return
+  }
   shown.set(element, markup.text)
   const active = document.activeElement
   const focused = active !== element && element.contains(active) ? active : null
@@ -66,3 +66,8 @@ function restoreFocus(parent: HTMLElement, old: Element, options: FocusOptions):
 
 const shown = new WeakMap<Element, string>()
 const retries = new WeakMap<Element, number>()
+
+/** `:active` alone is not enough: on a touch screen, it lasts until well after the click. */
+let isPressed = false
+for (const type of ["pointerdown", "pointerup", "pointercancel", "keydown", "keyup"])
+  addEventListener(type, () => (isPressed = type.endsWith("down")), true)
