@@ -28,10 +28,21 @@ export interface LabOptions extends Place, ProgramChoice {
 
 /** `workshop lab`: serves a page where students step through their own Raft cluster by hand. Runs until Ctrl-C. */
 export async function lab(name: string | undefined, options: LabOptions): Promise<void> {
-  await withCleanUp(async (after) => {
+  await servePage(options.open, async (after) => {
     const { address, title } = await serve(after, name, options)
-    process.stdout.write(`${bold("The lab")} · ${title}\n${cyan(address)}\n${dim("Press Ctrl-C to stop.")}\n`)
-    if (options.open) openBrowser(address)
+    return { address, heading: `${bold("The lab")} · ${title}` }
+  })
+}
+
+/** Starts a page's server, prints its address, and runs until Ctrl-C. @param open  whether to open a browser */
+export async function servePage(
+  open: boolean,
+  start: (after: After) => Promise<{ readonly address: string; readonly heading: string }>,
+): Promise<void> {
+  await withCleanUp(async (after) => {
+    const { address, heading } = await start(after)
+    process.stdout.write(`${heading}\n${cyan(address)}\n${dim("Press Ctrl-C to stop.")}\n`)
+    if (open) openBrowser(address)
     await new Promise(() => undefined)
   })
 }

@@ -1,14 +1,13 @@
-import { withCleanUp } from "../lib/clean-up.ts"
 import { kit } from "../lib/sealed/kit-info.ts"
 import { UsageError } from "../lib/stages.ts"
-import { bold, cyan, dim } from "../lib/text/style.ts"
+import { bold } from "../lib/text/style.ts"
 import { guide } from "../raft/game/guide.ts"
 import { findLevel, levels, numberOf } from "../raft/game/levels/index.ts"
 import { gamePage } from "../raft/game/server.ts"
 import type { Place } from "../raft/lab/http-server.ts"
 import { serveLab } from "../raft/lab/lab-server.ts"
 import { newScene } from "../raft/lab/scene.ts"
-import { openBrowser } from "./lab.ts"
+import { servePage } from "./lab.ts"
 
 export interface PlayOptions extends Place {
   readonly open: boolean
@@ -19,20 +18,15 @@ export async function play(name: string | undefined, options: PlayOptions): Prom
   const level = name === undefined ? undefined : name === guide.id ? guide : findLevel(name)
   if (name !== undefined && !level)
     throw new UsageError(`${name}: no such level. Expected a number or a name:\n${formatLevels()}`)
-  if (kit?.suites === false) {
-    const address = level ? `lab/${gamePage}#${level.id}` : `lab/${gamePage}`
+  const page = level ? `${gamePage}#${level.id}` : gamePage
+  if (kit?.suites === false)
     throw new UsageError(
-      `the game needs Rafts with planted bugs, and this kit has none: they are part of the suites, which your instructor keeps. Play it on your course's website for students, at ${address}. Your instructor has the site's address`,
+      `the game needs Rafts with planted bugs, and this kit has none: they are part of the suites, which your instructor keeps. Play it on your course's website for students, at lab/${page}. Your instructor has the site's address`,
     )
-  }
-  await withCleanUp(async (after) => {
-    const address = `${await serveLab(after, newScene(3), options, undefined)}${gamePage}${level ? `#${level.id}` : ""}`
-    process.stdout.write(
-      `${bold("Break Raft")}${level ? ` · ${level.title}` : ""}\n${cyan(address)}\n${dim("Press Ctrl-C to stop.")}\n`,
-    )
-    if (options.open) openBrowser(address)
-    await new Promise(() => undefined)
-  })
+  await servePage(options.open, async (after) => ({
+    address: (await serveLab(after, newScene(3), options, undefined)) + page,
+    heading: `${bold("Break Raft")}${level ? ` · ${level.title}` : ""}`,
+  }))
 }
 
 const formatLevels = (): string =>

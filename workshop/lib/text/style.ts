@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from "node:util"
 import pc from "picocolors"
+import { formatList } from "./list.ts"
 
 /** The marks have different shapes, so they are also readable without colour. */
 export const mark = {
@@ -58,10 +59,7 @@ export function count(n: number, noun: string): string {
   return `${n.toLocaleString("en-US")} ${noun}${n === 1 ? "" : "s"}`
 }
 
-/** `4`, `4 and 6`, `4, 5 and 6` */
-export function formatList(all: readonly (string | { readonly n: number })[]): string {
-  return new Intl.ListFormat("en-GB").format(all.map((each) => (typeof each === "string" ? each : String(each.n))))
-}
+export { formatList }
 
 /** `a, b, c, d, e and 3 more` */
 export function formatSome(all: readonly string[]): string {

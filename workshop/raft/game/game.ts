@@ -6,7 +6,7 @@ import { startOf, type Setup } from "./level.ts"
 import { formatMove, parseMoves, serversIn, toolOf, type Move, type Tool } from "./moves.ts"
 import { newNearMisses } from "./near-misses.ts"
 import { offeredMoves } from "./offers.ts"
-import { play, playAll, type Played, type Step } from "./play.ts"
+import { counts, play, playAll, type Played, type Step } from "./play.ts"
 import { messagesIn, newPosition, type GameRaft, type Position } from "./position.ts"
 import { sentencesIn, tell, type Sentence, type Story } from "./story.ts"
 import type { Message } from "../../../projects/03-planning/contract.ts"
@@ -63,9 +63,6 @@ function isOffered(move: Move, position: Position, tools: readonly Tool[]): bool
   }
   return offeredMoves(position, tools).map(keyOf).includes(keyOf(move))
 }
-
-const counts = ({ failure, before, after }: Played): boolean =>
-  failure === null && JSON.stringify(before) !== JSON.stringify(after)
 
 function tellInLevel({ goal }: Playable, { real }: Rafts, played: Played): Story {
   // A flaw may matter in several steps of one move. The first explains the others.

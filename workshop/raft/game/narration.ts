@@ -1,5 +1,6 @@
 /** Says what happened in a move. Every sentence is read from the servers' states and messages, never from the level. */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
+import { formatList } from "../../lib/text/list.ts"
 import { commonPrefixLength } from "../lab/action-tree.ts"
 import { entryAt, lastIndexOf } from "../lab/replay.ts"
 import { isYes, type AnyMessage } from "../lab/scene.ts"
@@ -13,7 +14,7 @@ import {
   describeUnsaved,
   describeWaiting,
 } from "./reasons.ts"
-import { entryName, entryNames, formatNames, majorityOf } from "./reasons.ts"
+import { entryName, entryNames, majorityOf } from "./reasons.ts"
 
 /** The sentences on one step. @param earlier  the position before it */
 export function describeStep(step: Step, earlier: Position): readonly string[] {
@@ -82,15 +83,14 @@ function describeMembers({ before, result: { state } }: Step): string | null {
     return `${id} now needs ${majorityOf(state)} of ${voters.length} servers${old}`
   }
   const newcomers = Object.keys(nextIndex).filter((each) => !voters.includes(each) && !(each in before.nextIndex))
-  return newcomers.length === 0 ? null : `${id} will make ${formatNames(newcomers)} members once they have its log`
+  return newcomers.length === 0 ? null : `${id} will make ${formatList(newcomers)} members once they have its log`
 }
 
 function describeSaved({ result: { state, effects }, after }: Step, earlier: Position): readonly string[] {
   const applied = writesIn(effects.flatMap((effect) => (effect.type === "apply" ? [effect.entry] : [])))
   const first = writesIn(after.saved.slice(earlier.saved.length).map(({ entry }) => entry))
   const known = applied.filter((write) => !first.includes(write))
-  const saved = (writes: readonly string[]): string =>
-    `${formatNames(writes)} ${writes.length > 1 ? "are" : "is"} saved`
+  const saved = (writes: readonly string[]): string => `${formatList(writes)} ${writes.length > 1 ? "are" : "is"} saved`
   return [
     ...(known.length > 0 ? [`${state.id} learns that ${saved(known)}`] : []),
     ...(first.length > 0 ? [`${state.id} ${state.role === "leader" ? "says" : "believes"} that ${saved(first)}`] : []),
@@ -101,7 +101,7 @@ function describeReads({ result: { state, effects }, after }: Step, earlier: Pos
   const answers = after.reads.flatMap(({ answer }, i) => (answer && !earlier.reads[i]?.answer ? [answer] : []))
   return [
     ...answers.map(
-      (answer) => `${state.id} answers the read with ${answer.length === 0 ? "an empty list" : formatNames(answer)}`,
+      (answer) => `${state.id} answers the read with ${answer.length === 0 ? "an empty list" : formatList(answer)}`,
     ),
     ...(effects.some(({ type }) => type === "notReadable") ? [`${state.id} turns the read away`] : []),
   ]
@@ -130,7 +130,7 @@ export function describeOutcome({ move, before, after, steps }: Played): readonl
 export function describeFailure(failure: Failure, after: Position): string {
   switch (failure.kind) {
     case "no such server":
-      return `There are only the servers ${formatNames(after.nodes.map(({ id }) => id))}.`
+      return `There are only the servers ${formatList(after.nodes.map(({ id }) => id))}.`
     case "named twice":
       return "The move names a server twice."
     case "not in this level":

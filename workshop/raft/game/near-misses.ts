@@ -1,10 +1,11 @@
 /** Explains positions that a player may take for a win. */
+import { formatList } from "../../lib/text/list.ts"
 import { entryAt } from "../lab/replay.ts"
 import { anyHarmIn, harmIn, has, leadersIn, type Goal } from "./harm.ts"
 import type { Played } from "./play.ts"
 import type { Sentence } from "./story.ts"
 import { writesIn, type Position } from "./position.ts"
-import { formatNames, majorityOf } from "./reasons.ts"
+import { majorityOf } from "./reasons.ts"
 
 /** Those that a move brings about. The player has read the others already. */
 export function newNearMisses({ before, after }: Played, goal: Goal | undefined): readonly Sentence[] {
@@ -41,7 +42,7 @@ function tooFewCopies({ nodes, saved }: Position): string | null {
     const holders = nodes.filter((node) => has(node, write))
     const [first] = holders
     if (!write.byLeader || !first || holders.length >= majorityOf(first)) continue
-    const who = `${formatNames(holders.map(({ id }) => id))} ${holders.length === 1 ? "has" : "have"}`
+    const who = `${formatList(holders.map(({ id }) => id))} ${holders.length === 1 ? "has" : "have"}`
     return `${write.entry.command} was called saved, and only ${who} it. It is lost once a server is elected without it.`
   }
   return null

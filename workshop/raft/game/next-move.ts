@@ -3,7 +3,7 @@ import { harmIn } from "./harm.ts"
 import { startOf, type Level } from "./level.ts"
 import { formatMove, parseMoves, type Move } from "./moves.ts"
 import { offeredMoves } from "./offers.ts"
-import { play, playAll } from "./play.ts"
+import { counts, play, playAll } from "./play.ts"
 import type { GameRaft, Position } from "./position.ts"
 import { solve, type Puzzle } from "./solve.ts"
 
@@ -58,9 +58,9 @@ function wins({ raft, tools, isWon }: Puzzle, start: Position, moves: readonly M
   let position = start
   for (const move of moves) {
     if (!offeredMoves(position, tools).map(formatMove).includes(formatMove(move))) return false
-    const { after, failure } = play(raft, position, move)
-    if (failure || JSON.stringify(after) === JSON.stringify(position)) return false
-    position = after
+    const played = play(raft, position, move)
+    if (!counts(played)) return false
+    position = played.after
   }
   return isWon(position)
 }

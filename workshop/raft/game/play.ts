@@ -1,7 +1,7 @@
 /** Expands a move into the lab's actions, and performs them. It has no I/O, clock or randomness. */
 import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
-import { isYes } from "../lab/scene.ts"
+import { isSame, isYes } from "../lab/scene.ts"
 import { serversIn, type Hold, type Move } from "./moves.ts"
 import { isReply, messagesIn, nodeIn, replyTo, respond, withResult, writeName } from "./position.ts"
 import type { GameRaft, Input, Position, Result } from "./position.ts"
@@ -49,6 +49,9 @@ export function play(raft: GameRaft, before: Position, move: Move): Played {
   }
   return { move, before, steps: turn.steps, after: turn.position, failure }
 }
+
+/** A move that fails or changes nothing is taken back. */
+export const counts = ({ failure, before, after }: Played): boolean => failure === null && !isSame(before, after)
 
 /** Plays moves one after the other, and goes on after one that fails. */
 export function playAll(raft: GameRaft, start: Position, moves: readonly Move[]): readonly Played[] {
@@ -253,5 +256,3 @@ class Turn {
     return nodeIn(this.position, id)
   }
 }
-
-const isSame = (a: RaftNode, b: RaftNode): boolean => a === b || JSON.stringify(a) === JSON.stringify(b)

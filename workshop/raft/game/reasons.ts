@@ -1,19 +1,16 @@
 /** Why a server does not do something. Each reason is a fact about its state, so it is true of a flawed Raft too. */
 import type { Entry, Index, RaftNode } from "../../../projects/03-planning/contract.ts"
+import { formatList } from "../../lib/text/list.ts"
 import { hasProject11 } from "../lab/reads.ts"
 import { entryAt, lastIndexOf, lastTermOf } from "../lab/replay.ts"
 import type { AnyMessage } from "../lab/scene.ts"
-
-/** `A`, `A and B`, `A, B and C` */
-export const formatNames = (names: readonly string[]): string =>
-  names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1) ?? ""}`
 
 export function entryName({ command }: Entry): string {
   if (typeof command === "string") return command
   return command === null ? "a blank entry" : "a list of members"
 }
 
-export const entryNames = (entries: readonly Entry[]): string => formatNames(entries.map(entryName))
+export const entryNames = (entries: readonly Entry[]): string => formatList(entries.map(entryName))
 
 /** The number of votes or copies that make a majority. */
 export const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.length / 2) + 1

@@ -1,11 +1,11 @@
 /** A move as a page shows it: messages that travel, positions, and sentences. It is plain data, so a server can send it. */
 import type { Term } from "../../../projects/03-planning/contract.ts"
+import { formatList } from "../../lib/text/list.ts"
 import { requestOf } from "../lab/scene.ts"
 import { formatMove } from "./moves.ts"
 import { describeFailure, describeOutcome, describeStep, formatMessage } from "./narration.ts"
 import type { Played, Step } from "./play.ts"
 import { nodeIn, writesIn, type Position } from "./position.ts"
-import { formatNames } from "./reasons.ts"
 
 export interface Sentence {
   readonly text: string
@@ -96,7 +96,7 @@ function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean)
 
 function wordsForClient({ after }: Step, earlier: Position): string | null {
   const told = after.saved.filter(({ byLeader }, i) => byLeader && !earlier.saved[i]?.byLeader)
-  if (told.length > 0) return `Saved: ${formatNames(writesIn(told.map(({ entry }) => entry)))}`
+  if (told.length > 0) return `Saved: ${formatList(writesIn(told.map(({ entry }) => entry)))}`
   const answer = after.reads.find((read, i) => read.answer && !earlier.reads[i]?.answer)?.answer
-  return answer ? `Answer: ${answer.length === 0 ? "an empty list" : formatNames(answer)}` : null
+  return answer ? `Answer: ${answer.length === 0 ? "an empty list" : formatList(answer)}` : null
 }

@@ -184,7 +184,7 @@ export function formatSchedule(
 const matches = (message: Message, type: string, from: string, to: string): boolean =>
   message.type === type && message.from === from && message.to === to
 
-const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+export const isSame = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b)
 
 function letterOf(letters: Readonly<Record<string, string>>, type: string): string {
   return Object.keys(letters).find((letter) => letters[letter] === type) ?? "?"

@@ -1,11 +1,11 @@
 /** Draws a position: the client, then a row for each server, then the message that is held back. */
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
+import { formatList } from "../../../lib/text/list.ts"
 import { termColour } from "../../lab/drawing.ts"
 import { entryView } from "../../lab/page/log-view.ts"
 import { html, type Markup } from "../../lab/page/markup.ts"
 import { formatMessage } from "../narration.ts"
 import type { Position } from "../position.ts"
-import { formatNames } from "../reasons.ts"
 
 export interface BoardOptions {
   /** Whether the servers can be chosen, which one is, and which one the player is told to choose. */
@@ -34,7 +34,7 @@ function clientView({ saved, reads }: Position): Markup {
   return html`<div class="row side">
     <span class="place" data-place="client">Client</span>
     <span>
-      ${told.length === 0 ? html`<span class="soft">has not been told “saved” yet</span>` : html`was told “saved” for <b>${formatNames(told)}</b>`}${answer && html`, and its last read got <b>${answer.length === 0 ? "an empty list" : formatNames(answer)}</b>`}
+      ${told.length === 0 ? html`<span class="soft">has not been told “saved” yet</span>` : html`was told “saved” for <b>${formatList(told)}</b>`}${answer && html`, and its last read got <b>${answer.length === 0 ? "an empty list" : formatList(answer)}</b>`}
     </span>
   </div>`
 }

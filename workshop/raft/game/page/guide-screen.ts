@@ -21,14 +21,12 @@ export class GuideScreen implements Screen {
   #chosen: string | null = null
   readonly #then: Level | undefined
   readonly #stage: Stage
-  readonly #draw: () => void
 
   /** @param then  the level to offer at the end */
   constructor(done: number, then: Level | undefined, draw: () => void) {
     this.#done = Number.isInteger(done) ? Math.max(0, Math.min(done, lessons.length)) : 0
     this.#then = then
     this.#stage = new Stage(draw)
-    this.#draw = draw
   }
 
   readonly clicks: Clicks = {
@@ -49,7 +47,6 @@ export class GuideScreen implements Screen {
 
   async open(): Promise<void> {
     await this.#load(this.#done)
-    this.#draw()
   }
 
   close(): void {

@@ -49,7 +49,7 @@ function describeScore(level: Level, moves: number): string {
     : `★ ${moves} moves, which is par: nobody can do it in fewer.`
 }
 
-export const ruleView = ({ name, text, section }: Rule): Markup =>
+const ruleView = ({ name, text, section }: Rule): Markup =>
   html`<div class="rule">
     <b>The rule: ${name}.</b> ${text}
     <small
