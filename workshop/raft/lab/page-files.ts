@@ -36,6 +36,14 @@ export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promi
 /** The documentation font. Kits do not include it and use the system font instead. */
 const font = join(root, "node_modules/vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2")
 
+const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8")
+
+/** Returns the styles that all pages share, followed by those in a file. */
+export function withSharedStyles(file: string): string {
+  const entries = `.entry{${Object.values(styles).join("")}}\n`
+  return read(pageFolder, "colours.css") + read(pageFolder, "base.css") + entries + read(file)
+}
+
 /** Where a page's sources are. */
 export interface PageOptions {
   /** The script is `NAME-page.ts`, and is served as `NAME.js`. */
@@ -64,14 +72,12 @@ export async function pageFiles(
     target: "es2023",
     write: false,
   })
-  const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8")
   const json = JSON.stringify(data).replaceAll("<", "\\u003c")
   const html = read(folder, "index.html").replace('"page.js"', `"${name}.js"`)
-  const entries = `.entry{${Object.values(styles).join("")}}\n`
   const files = new Map<string, string | Uint8Array>([
     [htmlFile, html.replace("{}", () => json)],
     [`${name}.js`, outputFiles[0]?.text ?? ""],
-    [stylesheet, read(pageFolder, "colours.css") + read(pageFolder, "base.css") + entries + read(folder, stylesheet)],
+    [stylesheet, withSharedStyles(join(folder, stylesheet))],
   ])
   return existsSync(font) ? files.set("inter.woff2", readFileSync(font)) : files
 }

@@ -2,8 +2,8 @@
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { formatList } from "../../../lib/text/list.ts"
 import { termColour } from "../../lab/drawing.ts"
-import { entryView } from "../../lab/page/log-view.ts"
-import { html, type Markup } from "../../lab/page/markup.ts"
+import { entryView } from "../../lab/log-view.ts"
+import { html, type Markup } from "../../lab/markup.ts"
 import { formatMessage } from "../narration.ts"
 import type { Position } from "../position.ts"
 

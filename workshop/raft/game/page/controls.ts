@@ -1,5 +1,5 @@
 /** The buttons for the moves of the chosen server. */
-import { html, type Markup } from "../../lab/page/markup.ts"
+import { html, type Markup } from "../../lab/markup.ts"
 import { formatMove, type Move } from "../moves.ts"
 import { writeName, type Position } from "../position.ts"
 

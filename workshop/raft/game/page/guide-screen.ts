@@ -1,5 +1,5 @@
 /** The guided round: one move at a time, on real Raft. */
-import { html } from "../../lab/page/markup.ts"
+import { html } from "../../lab/markup.ts"
 import type { Game } from "../game.ts"
 import { guide, lastLesson, lessons, movesBefore } from "../guide.ts"
 import type { Level } from "../level.ts"

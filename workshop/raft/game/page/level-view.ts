@@ -1,5 +1,5 @@
 /** Draws a level while it is being played. `win-view.ts` takes over when it is won. */
-import { html, type Markup } from "../../lab/page/markup.ts"
+import { html, type Markup } from "../../lab/markup.ts"
 import type { Game } from "../game.ts"
 import { parOf, type Claim, type Level } from "../level.ts"
 import { levels, numberOf } from "../levels/index.ts"

@@ -1,5 +1,5 @@
 /** The list of levels, and the ending. */
-import { html, type Markup } from "../../lab/page/markup.ts"
+import { html, type Markup } from "../../lab/markup.ts"
 import { guide } from "../guide.ts"
 import type { Level } from "../level.ts"
 import { levels, numberOf, parts } from "../levels/index.ts"

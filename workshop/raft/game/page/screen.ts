@@ -1,4 +1,5 @@
-import { html, show, type Markup } from "../../lab/page/markup.ts"
+import { html, type Markup } from "../../lab/markup.ts"
+import { show } from "../../lab/page/show.ts"
 import { glossaryView } from "./words.ts"
 
 /** The regions of `index.html`, from top to bottom. The dock stays at the bottom of the window. */

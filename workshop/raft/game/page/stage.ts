@@ -1,6 +1,6 @@
 /** Plays a story on the board: each message travels, and then its effects appear. */
 import { termColour } from "../../lab/drawing.ts"
-import { html, type Markup } from "../../lab/page/markup.ts"
+import { html, type Markup } from "../../lab/markup.ts"
 import type { Position } from "../position.ts"
 import { sentencesIn, type Flight, type Sentence, type Story } from "../story.ts"
 

@@ -1,5 +1,5 @@
 /** Draws a level that is won: first the harm, then the same moves on real Raft, and on the learner's. */
-import { html, type Markup } from "../../lab/page/markup.ts"
+import { html, type Markup } from "../../lab/markup.ts"
 import type { Game } from "../game.ts"
 import { parOf, type Level, type Rule } from "../level.ts"
 import { levels, numberOf } from "../levels/index.ts"

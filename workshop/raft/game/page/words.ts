@@ -1,5 +1,5 @@
 /** The texts that are the same in all levels. */
-import { html, type Markup } from "../../lab/page/markup.ts"
+import { html, type Markup } from "../../lab/markup.ts"
 import type { Goal } from "../harm.ts"
 
 /** `task` is what to do, and `cost` why anybody would mind. */

@@ -1,6 +1,7 @@
 /* The live cluster page. Everything on it is derived from the latest `ClusterData`. */
 import { historyLength, type ClusterCommand, type ClusterData, type ServerData, type Period } from "../cluster-data.ts"
-import { html, show, type Markup } from "./markup.ts"
+import { html, type Markup } from "../markup.ts"
+import { show } from "./show.ts"
 import { attempt, onClick, post, showMessage } from "./common.ts"
 import { colour } from "./descriptions.ts"
 

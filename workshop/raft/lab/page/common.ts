@@ -1,5 +1,6 @@
 /* Code shared by the lab, the traffic light and the live cluster: data, theme, errors, clicks, and requests to the server. */
-import { html, show } from "./markup.ts"
+import { html } from "../markup.ts"
+import { show } from "./show.ts"
 
 /** The data that `pageFiles` has embedded in the page. */
 export const pageData: unknown = JSON.parse(document.getElementById("data")?.textContent ?? "{}")

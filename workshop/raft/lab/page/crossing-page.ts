@@ -1,6 +1,7 @@
 /* The traffic light page. Everything on it is derived from the graph and the events so far. */
 import type { CrossingGraph, CrossingState } from "../crossing-graph.ts"
-import { html, show, type Markup } from "./markup.ts"
+import { html, type Markup } from "../markup.ts"
+import { show } from "./show.ts"
 import { attempt, onClick, onSave, pageData, post } from "./common.ts"
 
 interface CrossingData {

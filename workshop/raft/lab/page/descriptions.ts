@@ -4,7 +4,7 @@ import type { FullNode } from "../../../../projects/11-the-rest-of-raft/contract
 import { termColour } from "../drawing.ts"
 import { hasProject11 } from "../reads.ts"
 import { commandName, isYes, requestOf, type AnyMessage } from "../scene.ts"
-import { html, type Markup } from "./markup.ts"
+import { html, type Markup } from "../markup.ts"
 
 /** A message of a Raft behind `--program` has none of our fields, only a name and a description. */
 export const isOpaque = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>

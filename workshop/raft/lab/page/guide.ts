@@ -3,7 +3,7 @@ import { counterparts, parseAction, programInScenes, type Note } from "../scene.
 import { currentBranch, commonPrefixLength } from "../action-tree.ts"
 import { advise } from "../advice.ts"
 import { describeEnding, notesBefore } from "../story.ts"
-import { html, type Markup } from "./markup.ts"
+import { html, type Markup } from "../markup.ts"
 import { questionView, reasonView, requestsIn } from "./reasons.ts"
 import type { Session } from "./lab-session.ts"
 import { differenceView } from "./step-details.ts"

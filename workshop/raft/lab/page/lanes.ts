@@ -2,8 +2,8 @@ import type { Message, RaftNode } from "../../../../projects/03-planning/contrac
 import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
 import { describeRead, freshReads, hasProject11, waitingReads } from "../reads.ts"
 import { commandName, formatAction } from "../scene.ts"
-import { entryView, snapshotView } from "./log-view.ts"
-import { html, type Markup } from "./markup.ts"
+import { entryView, snapshotView } from "../log-view.ts"
+import { html, type Markup } from "../markup.ts"
 import { colour, fieldsOf, paraphrase } from "./descriptions.ts"
 
 /** An empty lane for each server, and the diagram that spans all of them. */

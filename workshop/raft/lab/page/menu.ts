@@ -1,7 +1,7 @@
 import type { ChangedRaft } from "../changed-rafts.ts"
 import { course } from "../course.ts"
 import { counterparts, sizes } from "../scene.ts"
-import { html, type Markup } from "./markup.ts"
+import { html, type Markup } from "../markup.ts"
 import type { Session } from "./lab-session.ts"
 
 const option = (value: string, label: string, chosen: string): Markup =>

@@ -2,7 +2,7 @@ import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
 import { expectedAnswer, type Request } from "../expected-answer.ts"
-import { html, type Markup } from "./markup.ts"
+import { html, type Markup } from "../markup.ts"
 import { isYes } from "../scene.ts"
 import { describeAction, fieldsOf, isOpaque } from "./descriptions.ts"
 

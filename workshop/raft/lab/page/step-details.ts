@@ -6,7 +6,7 @@ import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
 import { programInScenes } from "../scene.ts"
 import { legend } from "./timeline.ts"
 import type { Session } from "./lab-session.ts"
-import { html, type Markup } from "./markup.ts"
+import { html, type Markup } from "../markup.ts"
 import { reasonView } from "./reasons.ts"
 import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
 

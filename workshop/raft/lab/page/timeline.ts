@@ -1,7 +1,7 @@
 import type { Action } from "../../../../projects/08-testing/contract.ts"
 import { violationOf, type ClusterState } from "../replay.ts"
 import { requestOf } from "../scene.ts"
-import { html, type Markup } from "./markup.ts"
+import { html, type Markup } from "../markup.ts"
 import { colour, label } from "./descriptions.ts"
 
 /** A space-time diagram: one line per server, with arrows for messages. Time goes from left to right. */

@@ -1,7 +1,7 @@
-/** The parts of a log, for any page. Each is an inline SVG that needs only the styles that `pageFiles` always includes. */
-import type { Entry, Log } from "../../../../projects/03-planning/contract.ts"
-import { drawEntry, entrySize, labelOf, termColour } from "../drawing.ts"
-import { commandName } from "../scene.ts"
+/** The parts of a log, for any page. Each is an inline SVG that needs only the styles of `withSharedStyles`. */
+import type { Entry, Log } from "../../../projects/03-planning/contract.ts"
+import { drawEntry, entrySize, labelOf, termColour } from "./drawing.ts"
+import { commandName } from "./scene.ts"
 import { html, Markup } from "./markup.ts"
 
 const narrowWidth = 26
