@@ -92,7 +92,7 @@ test("the search does find a win, and says when it has given up", async () => {
 test("the level without a solution has no harm of any kind within six moves", async () => {
   const level = levelOf("no-reply")
   const { flawed: raft } = await raftsFor(level)
-  const found = solve({ raft, tools: level.tools, isWon: (at) => anyHarmIn(at) !== null }, startOf(level, raft), {
+  const found = solve({ ...puzzleOf(level, raft), isWon: (at) => anyHarmIn(at) !== null }, startOf(level, raft), {
     depth: 6,
   })
   expect(found).toEqual({ kind: "none" })

@@ -58,7 +58,7 @@ export interface Part {
 
 export const parOf = ({ solution }: Level): number | null => (solution === null ? null : parseMoves(solution).length)
 
-export function startOf(setup: Setup, raft: GameRaft): Position {
+export function startOf(setup: Pick<Setup, "servers" | "start">, raft: GameRaft): Position {
   const empty = newPosition(raft, setup.servers)
   return playAll(raft, empty, parseMoves(setup.start)).at(-1)?.after ?? empty
 }

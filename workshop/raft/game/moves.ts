@@ -94,3 +94,15 @@ export function serversIn(move: Move): readonly ServerId[] {
   if (move.kind === "read") return [move.server, ...move.reachable]
   return "other" in move ? [move.server, move.other] : [move.server]
 }
+
+/** The same moves, with the servers in each other's roles in all possible ways. */
+export function renamingsOf(moves: string, servers: readonly ServerId[]): readonly (readonly Move[])[] {
+  return ordersOf(servers).map((order) =>
+    parseMoves(moves.replace(/\bn\d\b/g, (id) => order[servers.indexOf(id)] ?? id)),
+  )
+}
+
+function ordersOf(servers: readonly ServerId[]): readonly (readonly ServerId[])[] {
+  if (servers.length < 2) return [servers]
+  return servers.flatMap((first, i) => ordersOf(servers.toSpliced(i, 1)).map((rest) => [first, ...rest]))
+}

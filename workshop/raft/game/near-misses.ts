@@ -19,7 +19,7 @@ export function newNearMisses({ before, after }: Played, goal: Goal | undefined)
 function nearMissesIn(position: Position, goal: Goal): readonly string[] {
   if (harmIn(position, goal)) return []
   const other = anyHarmIn(position)
-  if (other) return [`${other.sentence} That is harm too, but it is not this level's goal.`]
+  if (other) return [`${other.sentence} That is harm too, but it is not the goal here.`]
   const sentences = [
     twoCrowns(position),
     goal === "lost write" ? (tooFewCopies(position) ?? unsavedWriteLeftBehind(position)) : null,

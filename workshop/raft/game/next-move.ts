@@ -1,7 +1,7 @@
 /** The last hint: what to do next, from wherever the player has got to. */
 import { harmIn } from "./harm.ts"
 import { startOf, type Level } from "./level.ts"
-import { formatMove, parseMoves, type Move } from "./moves.ts"
+import { formatMove, renamingsOf, type Move } from "./moves.ts"
 import { offeredMoves } from "./offers.ts"
 import { counts, play, playAll } from "./play.ts"
 import type { GameRaft, Position } from "./position.ts"
@@ -18,7 +18,7 @@ const tries = 30_000
 
 export const puzzleOf = ({ tools, goal }: Level, raft: GameRaft): Puzzle => ({
   raft,
-  tools,
+  movesIn: (position) => offeredMoves(position, tools),
   isWon: (position) => harmIn(position, goal) !== null,
 })
 
@@ -43,21 +43,14 @@ export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): 
 
 /** The last moves of the level's solution, with the servers in any roles, shortest first. A search cannot see that far in time. */
 function endingsOf({ solution }: Level, servers: readonly string[]): readonly (readonly Move[])[] {
-  const renamed = ordersOf(servers).map((order) =>
-    parseMoves((solution ?? "").replace(/\bn\d\b/g, (id) => order[servers.indexOf(id)] ?? id)),
-  )
+  const renamed = renamingsOf(solution ?? "", servers)
   return renamed.flatMap((line) => line.map((_, i) => line.slice(i))).toSorted((a, b) => a.length - b.length)
 }
 
-function ordersOf(servers: readonly string[]): readonly (readonly string[])[] {
-  if (servers.length < 2) return [servers]
-  return servers.flatMap((first, i) => ordersOf(servers.toSpliced(i, 1)).map((rest) => [first, ...rest]))
-}
-
-function wins({ raft, tools, isWon }: Puzzle, start: Position, moves: readonly Move[]): boolean {
+function wins({ raft, movesIn, isWon }: Puzzle, start: Position, moves: readonly Move[]): boolean {
   let position = start
   for (const move of moves) {
-    if (!offeredMoves(position, tools).map(formatMove).includes(formatMove(move))) return false
+    if (!movesIn(position, Infinity).map(formatMove).includes(formatMove(move))) return false
     const played = play(raft, position, move)
     if (!counts(played)) return false
     position = played.after

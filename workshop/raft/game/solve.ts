@@ -1,13 +1,13 @@
-/** Finds the shortest win by breadth-first search. It proves each par, and gives hints. */
+/** Finds the shortest win by breadth-first search. It proves each par, gives hints, and tells how near an answer came. */
 import type { RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Move, Tool } from "./moves.ts"
-import { offeredMoves } from "./offers.ts"
+import type { Move } from "./moves.ts"
 import { play } from "./play.ts"
 import { respond, type GameRaft, type Position, type Result } from "./position.ts"
 
 export interface Puzzle {
   readonly raft: GameRaft
-  readonly tools: readonly Tool[]
+  /** The moves to try. `left` is the number of moves that the search may still make, including this one. */
+  readonly movesIn: (position: Position, left: number) => readonly Move[]
   readonly isWon: (position: Position) => boolean
 }
 
@@ -28,7 +28,7 @@ interface Line {
   readonly moves: readonly Move[]
 }
 
-export function solve({ raft: plain, tools, isWon }: Puzzle, start: Position, limits: Limits): Solution {
+export function solve({ raft: plain, movesIn, isWon }: Puzzle, start: Position, limits: Limits): Solution {
   const raft = new RememberingRaft(plain)
   const first = { ...start, nodes: start.nodes.map((node) => raft.unique(node)) }
   const seen = new Set([raft.keyOf(first)])
@@ -37,7 +37,7 @@ export function solve({ raft: plain, tools, isWon }: Puzzle, start: Position, li
   for (let depth = 1; depth <= limits.depth && layer.length > 0; depth++) {
     const next: Line[] = []
     for (const { position, moves } of layer) {
-      for (const move of offeredMoves(position, tools)) {
+      for (const move of movesIn(position, limits.depth - depth + 1)) {
         if (tries-- === 0) return { kind: "unknown" }
         const { after, failure } = play(raft, position, move)
         if (failure) continue

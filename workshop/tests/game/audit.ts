@@ -100,7 +100,7 @@ export class Audit {
     }
     for (const { text, kind } of sentences) {
       if (kind === "flaw" || text === "The move is taken back, with all that it did.") continue
-      const [, harm] = /^(.+) That is harm too, but it is not this level's goal\.$/.exec(text) ?? []
+      const [, harm] = /^(.+) That is harm too, but it is not the goal here\.$/.exec(text) ?? []
       this.#check(harm === undefined ? rows : harmRows, harm ?? text, moment)
     }
   }
