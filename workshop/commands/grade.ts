@@ -7,9 +7,18 @@ import { formatTotal, partsOf, totalOf } from "../classroom/grade/feedback.ts"
 import { findSubmissions } from "../classroom/grade/find-submissions.ts"
 import { grade as run, type GradeProgress } from "../classroom/grade/grading.ts"
 import { readScheme, type Scheme } from "../classroom/grade/marks.ts"
+import { findPeople, formatPerson, type Person } from "../classroom/grade/person.ts"
+import { withPlaces } from "../classroom/grade/places.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
 import type { Class, Submission } from "../classroom/grade/read-submission.ts"
-import { allRecords, commonFailureOf, isGraded, notGradedIn, type StudentRecord } from "../classroom/grade/record.ts"
+import {
+  allRecords,
+  commonFailureOf,
+  isGraded,
+  notGradedIn,
+  placesIn,
+  type StudentRecord,
+} from "../classroom/grade/record.ts"
 import { writeReports } from "../classroom/grade/reports.ts"
 import { formatProgress } from "../lib/core.ts"
 import { writeAtomically } from "../lib/files.ts"
@@ -83,20 +92,21 @@ async function gradeForClassroom50(path: string, options: GradeOptions, found: C
 
 async function gradeAll(path: string, options: GradeOptions, found: Class): Promise<readonly StudentRecord[]> {
   const { on, out, jobs = availableParallelism(), seconds, memory, watch = false } = options
-  const { submissions, left } = found
   const stages = parseStages(options.stages)
   requireOutFolder(out, path)
   const own = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
-  const names = namesOf(submissions)
-  const trusted = trustedAmong(names, options)
-  warnAbout(left, "skipped because they contain no submission")
+  const submissions = withPlaces(out, found.submissions)
+  const isInClass = ({ place }: StudentRecord): boolean => submissions.some((each) => each.place === place)
+  const trusted = trustedAmong(submissions, options)
+  warnAbout(found.left, "skipped because they contain no submission")
+  for (const warning of found.warnings ?? []) print(yellow(`! ${warning}`))
   warnAboutMissingTimes(submissions, stages, scheme)
   const line = progressLine()
   const started = Date.now()
   const results: GradeProgress[] = []
   const report = (): readonly StudentRecord[] => {
-    const students = allRecords(out).filter(({ student }) => names.includes(student))
+    const students = allRecords(out).filter(isInClass)
     writeReports(out, students, watch)
     return students
   }
@@ -113,14 +123,17 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   line.clear()
   printTotals(students)
   const what = "these checks start the students' programs, so they are run and counted only with --trust"
-  if (trusted.length < names.length)
+  if (trusted.length < submissions.length)
     warnAbout(
       needTrust.map(({ id }) => id),
       what,
     )
   warnAboutFiles(students)
-  const others = allRecords(out).filter(({ student }) => !names.includes(student))
-  warnAbout(namesOf(others), `no longer in ${path}, so omitted from the reports`)
+  warnAboutOthers(
+    allRecords(out).filter((record) => !isInClass(record)),
+    students,
+    path,
+  )
   warnIfStale(found)
   printNotGraded(students)
   const unchanged = results.filter(({ known }) => known).length
@@ -130,11 +143,19 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   return students
 }
 
-function trustedAmong(names: readonly string[], { trust = [] }: GradeOptions): readonly string[] {
-  if (trust === true) return names
-  const unknown = trust.find((name) => !names.includes(name))
-  if (unknown === undefined) return names.filter((name) => trust.includes(name))
-  throw new UsageError(`--trust ${unknown}: no such student; expected names separated by spaces: ${formatSome(names)}`)
+/** Trust is for the code, so it includes a student's partners. */
+function trustedAmong(all: readonly Submission[], { trust = [] }: GradeOptions): readonly Submission[] {
+  if (trust === true) return all
+  const named = trust.flatMap((text) => {
+    const found = findPeople(all, text)
+    if (found.length === 1) return found
+    const problem =
+      found.length === 0
+        ? `no such student; expected names, ids or emails separated by spaces: ${formatSome(namesOf(all))}`
+        : `this could be ${formatSome(namesOf(found))}; use the id or the email`
+    throw new UsageError(`--trust ${text}: ${problem}`)
+  })
+  return all.filter(({ folder }) => named.some((each) => each.folder === folder))
 }
 
 /** Throws if the folder contains other files or is inside the submissions folder. */
@@ -143,7 +164,7 @@ function requireOutFolder(out: string, submissions: string): void {
     throw new UsageError(`--out ${out}: this folder is inside ${submissions}, so it would be graded next time`)
   if (!existsSync(out)) return
   if (!statSync(out).isDirectory()) throw new UsageError(`--out ${out}: not a folder`)
-  if (readdirSync(out).length > 0 && !existsSync(join(out, "students")))
+  if (readdirSync(out).length > 0 && placesIn(out).length === 0)
     throw new UsageError(`--out ${out}: contains other files; expected a new folder or one with earlier results`)
 }
 
@@ -160,12 +181,20 @@ function warnAboutFiles(students: readonly StudentRecord[]): void {
   warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
 }
 
+/** @param others  the records of students who are not among these submissions */
+function warnAboutOthers(others: readonly StudentRecord[], students: readonly StudentRecord[], path: string): void {
+  warnAbout(namesOf(others), `no longer in ${path}, so omitted from the reports`)
+  const namesakes = students.filter(({ student }) => others.some((other) => other.student === student))
+  const why = "(Moodle has other ids in each assignment: use an --out for each)"
+  warnAbout(namesOf(namesakes), `earlier results have the same name but not this id, so they are kept apart ${why}`)
+}
+
 function warnIfStale({ fetchError }: Class): void {
   if (fetchError !== undefined)
     print(yellow(`! git fetch failed, so the branches are graded as they were last fetched: ${fetchError}`))
 }
 
-const namesOf = (all: readonly { readonly student: string }[]): readonly string[] => all.map(({ student }) => student)
+const namesOf = (all: readonly Person[]): readonly string[] => all.map(formatPerson)
 
 function warnAbout(names: readonly string[], what: string): void {
   if (names.length > 0) print(`${mark.todo} ${what}: ${formatSome(names)}`)
@@ -175,10 +204,10 @@ function warnAbout(names: readonly string[], what: string): void {
 function printResult(
   line: ReturnType<typeof progressLine>,
   count: string,
-  { student, result, known }: GradeProgress,
+  { person, result, known }: GradeProgress,
 ): void {
   const what = isGraded(result) ? formatProgress(partsOf(result)) : "not graded"
-  const text = `${count} ${student}, project ${result.stage}: ${what}${known ? " (unchanged)" : ""}`
+  const text = `${count} ${formatPerson(person)}, project ${result.stage}: ${what}${known ? " (unchanged)" : ""}`
   if (process.stdout.isTTY) line.show(() => text)
   else print(text)
 }
@@ -186,22 +215,22 @@ function printResult(
 function printTotals(students: readonly StudentRecord[]): void {
   for (const student of students) {
     const { mark: got, worth } = totalOf(student)
-    if (got === null) print(yellow(`  ! ${student.student} ${formatTotal(student)}`))
+    if (got === null) print(yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`))
     else {
       const sign = got >= worth ? mark.pass : got === 0 ? mark.fail : mark.todo
-      print(`  ${sign} ${student.student} ${dim(formatTotal(student))}`)
+      print(`  ${sign} ${formatPerson(student)} ${dim(formatTotal(student))}`)
     }
   }
 }
 
 function printNotGraded(students: readonly StudentRecord[]): void {
   const all = students.flatMap((record) =>
-    notGradedIn(record).map((result) => ({ student: record.student, ...result })),
+    notGradedIn(record).map((result) => ({ student: formatPerson(record), ...result })),
   )
   if (all.length === 0) return
   print(bold(yellow(`\nNot graded: ${count(all.length, "project")}. The next run that includes them tries again.`)))
   for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
-  const names = new Set(namesOf(all.filter(({ needsTrust }) => needsTrust)))
+  const names = new Set(all.filter(({ needsTrust }) => needsTrust).map(({ student }) => student))
   const words = [...names].map((name) => (/^[\w.-]+$/.test(name) ? name : `"${name}"`)).join(" ")
   if (names.size > 0) print(`Python and Go cannot run in the cage. Read docs/grading.md, then add: --trust ${words}`)
 }

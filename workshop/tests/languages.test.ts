@@ -118,7 +118,7 @@ test.skipIf(!hasGo)("our Go solutions pass and buggy versions fail", async () =>
 test.skipIf(!hasPython)("`grade` runs other languages only with --trust", async () => {
   const stage = parseStage("4")
   const { tree } = solved("python")
-  const { files } = readSubmission({ student: "ann", folder: tree, submitted: null }, [stage])
+  const { files } = readSubmission({ folder: tree }, [stage])
   const judged = async (trust: boolean): Promise<readonly unknown[]> =>
     (await makeJudge({ trust }).judge(stage, files, only("4d.3"))).map(({ failure }) => failure?.summary)
   expect(await judged(true)).toEqual([undefined])

@@ -59,7 +59,7 @@ describe("an instructor's private folder", () => {
 
 test.each(["1", "5"])("in the cage, our project %s passes a check from each group", async (n) => {
   const stage = parseStage(n)
-  const { files } = readSubmission({ student: "x", folder: join(root, "solutions"), submitted: null }, [stage])
+  const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
   const checks = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
@@ -86,7 +86,7 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
     // Students usually omit `not-implemented.ts`.
     for (const { name } of [parseStage("2"), parseStage("4")])
       cpSync(join(root, student, name), join(folder, "projects", name), { recursive: true })
-    return { student, folder, submitted: null }
+    return { student, id: null, email: null, place: student, folder, submitted: null }
   })
   const known: boolean[] = []
   const marks = async (n: string, worth = 10, from = submissions) => {

@@ -80,7 +80,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
         1,
         new RegExp(`ann 0 of 10 ! bo not graded .* --trust bo 2 results in \\S+ s${unchanged} `),
       )
-    expect(read("grades.csv")).toContain("ann,,,0,0,10\r\nbo,,,not graded,not graded,10\r\n")
+    expect(read("grades.csv")).toContain("ann,,,,,0,0,10\r\nbo,,,,,not graded,not graded,10\r\n")
     expect(read("report.html")).toContain("<li>bo, project 4: it uses python")
     expect(read("students/bo/feedback.md")).toMatch(/^# bo: not graded(?![^]*--trust)/)
     expect(read("students/bo/results.json")).not.toContain("score")

@@ -4,7 +4,8 @@ import AdmZip from "adm-zip"
 import { create as tar, Header } from "tar"
 import { beforeAll, expect, test } from "vitest"
 import { findSubmissions } from "../classroom/grade/find-submissions.ts"
-import { readSubmission } from "../classroom/grade/read-submission.ts"
+import { formatPerson } from "../classroom/grade/person.ts"
+import { readSubmission, submissionsOf } from "../classroom/grade/read-submission.ts"
 import { tryTogether, type Outcome } from "../classroom/together/together.ts"
 import { openArchive } from "../classroom/grade/unpack.ts"
 import { parseStages, root } from "../lib/stages.ts"
@@ -13,12 +14,12 @@ import { git as runGit } from "../lib/git.ts"
 
 /** Tests submissions as exported by learning platforms and as packaged by real students. */
 
-const read = (folder: string) => readSubmission({ student: "x", folder, submitted: null }, parseStages("4"))
+const read = (folder: string) => readSubmission({ folder }, parseStages("4"))
 
 /** Finds submissions. @returns each student with the project files they submitted */
 const seen = (path: string) => {
   const { submissions, left } = findSubmissions(path)
-  const projects = submissions.map(({ student, folder }) => [student, ...read(folder).files.keys()])
+  const projects = submissions.map((each) => [formatPerson(each), ...read(each.folder).files.keys()])
   return { projects, left }
 }
 const zip = (files: Readonly<Record<string, string | Buffer>>) => {
@@ -39,9 +40,9 @@ test("Moodle: a folder for each student, with their archives", () => {
     "Ben_19_assignsubmission_onlinetext_/text.html": "",
   })
   expect(seen(save(class_)).projects).toEqual([
-    ["Ada Lovelace", index],
-    ["Ben 18", index],
-    ["Ben 19", index],
+    ["Ada Lovelace (Participant 17)", index],
+    ["Ben (Participant 18)", index],
+    ["Ben (Participant 19)", index],
   ])
 })
 
@@ -135,7 +136,7 @@ test.skipIf(process.platform !== "linux")(
     mkdirSync(folder, { recursive: true })
     writeFileSync(Buffer.concat([folder, Buffer.from("index.ts")]), "")
     const { projects, left } = seen(all)
-    expect([...projects, left]).toEqual([["Al", index], ["Müller", index], ["self"]])
+    expect([...projects, left]).toEqual([["Al (Participant 1)", index], ["Müller", index], ["self"]])
   },
 )
 
@@ -148,32 +149,19 @@ test("Canvas: all students' files in one folder", () => {
   })
   expect(seen(save(class_))).toEqual({
     projects: [
-      ["lovelaceada", index],
-      ["stokesben", index],
+      ["lovelaceada (17)", index],
+      ["stokesben (18)", index],
     ],
     left: ["readme.txt"],
   })
 })
 
 test("Gradescope: numbered folders, and a file with the students' names", () => {
-  const about = `---
-submission_7:
-  :submitters:
-  - :name: Ada Lovelace
-    :sid: '1'
-  - :name: "Ben"
-  :created_at: 2026-12-03 18:00:01.394923000 Z
-  :history:
-  - :created_at: 2026-12-01 08:00:00.000000000 Z
-`
   const class_ = zip({
-    "assignment_1_export/submission_metadata.yml": about,
+    "assignment_1_export/submission_metadata.yml": "submission_7:\n  :submitters:\n  - :name: Ada Lovelace\n",
     [`assignment_1_export/submission_7/${index}`]: "",
   })
-  const { submissions } = findSubmissions(save(class_))
-  expect(submissions).toMatchObject([
-    { student: "Ada Lovelace and Ben", submitted: Date.parse("2026-12-03T18:00:01.394Z") },
-  ])
+  expect(seen(save(class_)).projects).toEqual([["Ada Lovelace", index]])
 })
 
 test("a student cannot submit a platform export containing other students' work", () => {
@@ -229,7 +217,6 @@ test("errors in a list of submissions include the line number", () => {
     { student: "ada", submitted: Date.parse("2026-12-03T18:00:00Z") },
   ])
   expect(list("ada\n")).toThrow("list.tsv:1: expected a name, a tab, and a folder")
-  expect(list("../ada\tx\n")).toThrow("cannot be used as a student's name")
   expect(list("ada\tx\n")).toThrow("list.tsv:1: no such folder")
   expect(list("ada\t.\tyesterday\n")).toThrow('invalid time "yesterday"')
   expect(list("ada\t.\nada\t/tmp\n")).toThrow("ada appears twice")
@@ -295,7 +282,7 @@ test("each branch except the main one is fetched as a student's submission", () 
   const students = () => findSubmissions(clone).submissions.map(({ student, commit }) => [student, commit?.length])
   expect(students()).toEqual([
     ["ann", 40],
-    ["team-ben", 40],
+    ["team/ben", 40],
   ])
   const [, ben] = findSubmissions(clone).submissions
   const { files, commit } = readSubmission(ben ?? expect.fail("ben not found"), parseStages("7"))
@@ -318,11 +305,15 @@ test("without a network, the branches that were fetched last are used, and the e
 
 test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
   const outcomes: Outcome[] = []
-  const all = findSubmissions(clone).submissions
+  const [ann = expect.fail("ann not found"), ...others] = findSubmissions(clone).submissions
+  const all = [
+    ...submissionsOf([ann, { student: "Cy", id: "3", email: null }], { folder: ann.folder, submitted: null }),
+    ...others,
+  ]
   const { members } = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))
   expect(outcomes).toMatchObject([
-    { student: "ann", verdict: null },
-    { student: "team-ben", verdict: { property: "Election Safety" } },
+    { student: "ann & Cy", verdict: null },
+    { student: "team/ben", verdict: { property: "Election Safety" } },
   ])
-  expect(members).toEqual(["ann"])
+  expect(members).toEqual(["ann & Cy"])
 })

@@ -32,7 +32,7 @@ export function submissionsInBranches(clone: string, scratch: string): Class {
   const submissions = begun.map(({ commit, name }) => {
     const folder = join(scratch, `${commit}.tar`)
     if (!existsSync(folder)) run("archive", "--format=tar", `--output=${folder}`, commit, "projects")
-    return { student: name.replaceAll("/", "-"), folder, submitted: null, commit }
+    return { student: name, id: name, email: null, folder, submitted: null, commit }
   })
   if (submissions.length === 0 && fetchError !== undefined) throw new UsageError(`${clone}: ${fetchError}`)
   return { submissions, left: branches.filter((each) => !begun.includes(each)).map(({ name }) => name), fetchError }

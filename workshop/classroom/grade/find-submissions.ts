@@ -1,20 +1,12 @@
 import { isUtf8 } from "node:buffer"
-import {
-  copyFileSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  symlinkSync,
-} from "node:fs"
+import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, symlinkSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { folder as folderOf, stages, UsageError } from "../../lib/stages.ts"
 import { oneLine, messageOf } from "../../lib/text/style.ts"
 import { makeTree } from "../../lib/trees.ts"
+import { exportMetadata, findInExport } from "./gradescope.ts"
 import { time } from "./marks.ts"
+import { formatPerson, isSamePerson, moodleId, personOf } from "./person.ts"
 import type { Class, Submission } from "./read-submission.ts"
 import { submissionsInBranches } from "./branches.ts"
 import { isArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts"
@@ -26,10 +18,13 @@ export function findSubmissions(path: string): Class {
   const found = folder === undefined ? { submissions: readList(path), left: [] } : findInFolder(folder)
   if (found.submissions.length === 0)
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
-  const names = found.submissions.map(({ student }) => student)
-  const twice = names.find((name, i) => names.indexOf(name) !== i)
-  if (twice !== undefined) throw new UsageError(`${path}: ${twice} appears twice`)
-  const byName = (a: Submission, b: Submission) => a.student.localeCompare(b.student, "en", { numeric: true })
+  const twice = found.submissions.find((each, i, all) => all.slice(0, i).some((other) => isSamePerson(each, other)))
+  if (twice !== undefined)
+    throw new UsageError(
+      `${path}: ${formatPerson(twice)} appears twice; keep one, or give each student their own id and email in a list`,
+    )
+  const byName = (a: Submission, b: Submission) =>
+    formatPerson(a).localeCompare(formatPerson(b), "en", { numeric: true })
   return { ...found, submissions: found.submissions.toSorted(byName) }
 }
 
@@ -61,42 +56,44 @@ function findInFolder(path: string): Class {
     ([name]) => !name.startsWith(".") && name !== "__MACOSX",
   )
   const only = entries.length === 1 ? entries : [] // if there are several entries, a metadata file inside one of them belongs to a student
-  const top = [path, ...only.map(([name]) => join(path, name))].find((each) => existsSync(join(each, metadata)))
+  const top = [path, ...only.map(([name]) => join(path, name))].find((each) => existsSync(join(each, exportMetadata)))
   return top === undefined ? groupByStudent(entries) : findInExport(top)
 }
 
-/** The file name patterns that learning platforms use for submissions. */
-const namings = [
-  /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/, // Moodle, with or without folders
-  /^(?<student>[^_]+)(?:_late)?_(?<id>\d+)_\d+_(?<file>.+\.\w+)$/i, // Canvas
-]
+/** The names that learning platforms give to submissions. Moodle's are the same with or without folders. */
+const moodleName = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/
+const canvasName = /^(?<student>[^_]+)(?:_late)?_(?<id>\d+)_\d+_(?<file>.+\.\w+)$/i
+
+/** Whose file or folder this is, and what the student called it. Only a platform's names have an id. */
+function parseName(name: string): { readonly student: string; readonly id: string | null; readonly file: string } {
+  const moodle = moodleName.exec(name)?.groups
+  const { student = withoutExtension(name), id, file = name } = moodle ?? canvasName.exec(name)?.groups ?? {}
+  return { student, id: id === undefined ? null : moodle ? moodleId(id) : id, file }
+}
 
 /** Groups the submissions in a folder by student. Loose files are copied into a folder for each student. */
 function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
-  const people = new Map<string, { student: string; id: string; folder: string }>()
+  const people = new Map<string, { student: string; id: string | null; folder: string }>()
   const left: string[] = []
   const scratch = scratchFolder()
   for (const [name, path] of entries) {
     const there = isUtf8(path) ? String(path) : linkTo(path)
     const stat = existsSync(there) ? statSync(there) : undefined // follows links, since the instructor made this folder
-    const found = namings.map((naming) => naming.exec(name)?.groups).find((groups) => groups !== undefined)
-    const { student = withoutExtension(name), id = "", file = name } = found ?? {}
-    const key = `${student}\0${id}`
+    const { student, id, file } = parseName(name)
+    const key = `${student}\0${id ?? ""}`
     const known = people.get(key)?.folder
     const folder = known?.startsWith(scratch) === true ? known : join(scratch, String(people.size))
     if (stat?.isDirectory() === true) {
       if (!/_onlinetext_?$/.test(name)) people.set(key, { student, id, folder: there })
-    } else if (stat?.isFile() === true && (found !== undefined || isArchive(name))) {
+    } else if (stat?.isFile() === true && (id !== null || isArchive(name))) {
       people.set(key, { student, id, folder })
       mkdirSync(folder, { recursive: true })
       if (known !== undefined && known !== folder) cpSync(known, join(folder, "folder"), { recursive: true }) // `ada/` and `ada.zip`
       copyFileSync(there, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts"))) // Canvas adds a number to resubmitted files
     } else left.push(oneLine(name))
   }
-  const all = [...people.values()]
-  const isAlone = (name: string) => all.filter(({ student }) => student === name).length === 1
-  const submissions = all.map(({ student, id, folder }) => {
-    return { student: oneLine(isAlone(student) ? student : `${student} ${id}`), folder, submitted: null }
+  const submissions = [...people.values()].map(({ student, id, folder }) => {
+    return { student: oneLine(student), id, email: null, folder, submitted: null }
   })
   return { submissions, left }
 }
@@ -108,41 +105,31 @@ function linkTo(path: Buffer): string {
   return link
 }
 
-/** The file in a Gradescope export that lists the student and time for each submission. */
-const metadata = "submission_metadata.yml"
-
-function findInExport(path: string): Class {
-  const parts = readFileSync(join(path, metadata), "utf8").split(/^(?=\S.*:\s*$)/m)
-  const submissions = parts.flatMap((part) => {
-    const name = /^(submission_\d+):/.exec(part)?.[1]
-    if (name === undefined || !existsSync(join(path, name))) return []
-    const all = (key: string) =>
-      [...part.matchAll(new RegExp(`^ +(?:- )?:${key}: (.+)$`, "gm"))].map(([, value]) => value)
-    const people = all("name").map((each = "") => oneLine(each.replace(/^(["'])(.*)\1$/, "$2")))
-    const when = Date.parse(/^ {2}:created_at: (.+)$/m.exec(part)?.[1]?.replace(/(\.\d{3})\d*/, "$1") ?? "")
-    const student = people.length === 0 ? name : people.join(" and ").replaceAll("/", "-")
-    return [{ student, folder: join(path, name), submitted: Number.isNaN(when) ? null : when }]
-  })
-  const known = new Set([metadata, ...submissions.map(({ folder }) => folder.slice(path.length + 1))])
-  return { submissions, left: readdirSync(path).filter((name) => !known.has(name) && !name.startsWith(".")) }
-}
-
-/** Reads a tab-separated list. Each line has a student's name, a folder or archive, and optionally the submission time. */
+/**
+ * Reads a tab-separated list. Each line has a student's name, a folder or archive, and optionally the submission time, an id and an
+ * email address. Students with the same folder worked together.
+ */
 function readList(path: string): readonly Submission[] {
   const lines = readFileSync(path, "utf8").split("\n")
-  return lines.flatMap((line, i) => {
-    if (line.trim() === "" || line.startsWith("#")) return []
-    const [student = "", folder = "", when = ""] = line.split("\t").map((part) => part.trim())
-    const place = `${path}:${i + 1}`
-    if (folder === "") throw new UsageError(`${place}: expected a name, a tab, and a folder`)
-    if (!/^[^/\\]+$/.test(student) || student.startsWith("."))
-      throw new UsageError(
-        `${place}: "${oneLine(student)}" cannot be used as a student's name: it must be a valid folder name`,
-      )
-    const where = resolve(dirname(path), folder) // relative to the list
-    if (!existsSync(where)) throw new UsageError(`${place}: no such folder: ${where}`)
-    if (when !== "" && !time.safeParse(when).success)
-      throw new UsageError(`${place}: invalid time "${when}"; expected a time such as 2026-12-03T18:00:00Z`)
-    return [{ student: oneLine(student), folder: where, submitted: when === "" ? null : Date.parse(when) }]
+  const all = lines.flatMap((line, i) =>
+    /^\s*(#|$)/.test(line) ? [] : [readLine(line, `${path}:${i + 1}`, dirname(path))],
+  )
+  return all.map((each) => {
+    const partners = all.filter((other) => other !== each && other.folder === each.folder)
+    return { ...each, partners: partners.map(personOf) }
   })
+}
+
+function readLine(line: string, place: string, base: string): Submission {
+  const [name = "", folder = "", when = "", id = "", email = ""] = line.split("\t").map((part) => part.trim())
+  if (name === "" || folder === "") throw new UsageError(`${place}: expected a name, a tab, and a folder`)
+  const where = resolve(base, folder)
+  if (!existsSync(where)) throw new UsageError(`${place}: no such folder: ${where}`)
+  const columns = "the columns are name, folder, time, id and email, and the last three may be empty"
+  if (when !== "" && !time.safeParse(when).success)
+    throw new UsageError(`${place}: invalid time "${when}"; expected a time such as 2026-12-03T18:00:00Z (${columns})`)
+  if (email !== "" && !/^\S+@\S+$/.test(email))
+    throw new UsageError(`${place}: "${oneLine(email)}" is not an email address (${columns})`)
+  const person = { student: oneLine(name), id: oneLine(id) || null, email: oneLine(email) || null }
+  return { ...person, folder: where, submitted: when === "" ? null : Date.parse(when) }
 }

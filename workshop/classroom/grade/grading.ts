@@ -9,22 +9,32 @@ import { limitBundler } from "../../run/compile/bundler-process.ts"
 import { NotGraded } from "../../run/time/watchdog.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
 import { markOf, worthOf, type Scheme } from "./marks.ts"
+import { personOf, type Person } from "./person.ts"
+import type { Placed } from "./places.ts"
 import { readSubmission, type Submission, type SubmittedFiles } from "./read-submission.ts"
-import { isGraded, readRecord, toCheckRecord, writeRecord, type StageRecord, type StageResult } from "./record.ts"
+import {
+  isGraded,
+  readRecord,
+  toCheckRecord,
+  writeRecord,
+  type CheckRecord,
+  type StageRecord,
+  type StageResult,
+} from "./record.ts"
 import { NeedsTrust, SubmissionJudge, type JudgeOptions } from "./submission-judge.ts"
 
 export interface GradeOptions extends Omit<JudgeOptions, "trust"> {
-  readonly submissions: readonly Submission[]
+  readonly submissions: readonly (Submission & Placed)[]
   readonly stages: readonly Stage[]
   readonly out: string
   readonly jobs: number
   readonly scheme: Scheme
-  /** The students whose submissions run without a cage. */
-  readonly trusted: readonly string[]
+  /** Those of the submissions that run without a cage. */
+  readonly trusted: readonly Submission[]
 }
 
 export interface GradeProgress {
-  readonly student: string
+  readonly person: Person
   readonly result: StageResult
   /** Whether the result comes from an earlier run. */
   readonly known: boolean
@@ -53,7 +63,7 @@ export async function grade(
     })
     const first = judgeFor(trusted.length === submissions.length)
     const all = await Promise.all(stages.map((stage) => first.checksOf(stage)))
-    const context = { ...options, judgeFor, version: versionOf() }
+    const context: Context = { ...options, judgeFor, version: versionOf(), runs: new Map() }
     await inParallel([...submissions], jobs, (submission) => gradeStudent(context, submission, onProgress))
     return all.flat().filter(({ startsPrograms }) => startsPrograms)
   })
@@ -63,16 +73,19 @@ interface Context extends GradeOptions {
   readonly judgeFor: (trust: boolean) => SubmissionJudge
   /** A hash of the suites, the solutions and the command. */
   readonly version: string
+  /** The runs that have been started, by key, so that a pair's work runs once. */
+  readonly runs: Map<string, Promise<CheckRecord[]>>
 }
 
 async function gradeStudent(
   context: Context,
-  submission: Submission,
+  submission: Submission & Placed,
   onProgress: (progress: GradeProgress) => void,
 ): Promise<void> {
   const { stages, out, scheme } = context
-  const { student, submitted } = submission
-  const results = new Map(readRecord(out, student)?.stages.map((result) => [result.stage, result]))
+  const { place, submitted } = submission
+  const person = personOf(submission)
+  const results = new Map(readRecord(out, place)?.stages.map((result) => [result.stage, result]))
   let read: SubmittedFiles | undefined
   for (const stage of stages) {
     const before = results.get(stage.n)
@@ -80,7 +93,7 @@ async function gradeStudent(
     let result: StageResult
     try {
       read ??= readSubmission(submission, stages)
-      const { key, commit, checks } = await runUnlessKnown(context, student, stage, read, earlier)
+      const { key, commit, checks } = await runUnlessKnown(context, submission, stage, read, earlier)
       // The marks are always recomputed, since the scheme may have changed.
       result = { stage: stage.n, key, commit, checks, ...markOf(stage, checks, submitted, scheme) }
     } catch (error) {
@@ -88,14 +101,15 @@ async function gradeStudent(
       result = { stage: stage.n, worth: worthOf(stage, scheme), notGraded, needsTrust: error instanceof NeedsTrust }
     }
     const sorted = [...results.set(stage.n, result).values()].toSorted((a, b) => a.stage - b.stage)
-    writeRecord(out, { student, commit: read?.commit ?? null, submitted, remarks: read?.remarks ?? [], stages: sorted })
-    onProgress({ student, result, known: isGraded(result) && result.key === earlier?.key })
+    const { commit = null, remarks = [] } = read ?? {}
+    writeRecord(out, { ...person, place, commit, submitted, remarks, stages: sorted })
+    onProgress({ person, result, known: isGraded(result) && result.key === earlier?.key })
   }
 }
 
 async function runUnlessKnown(
-  { version, private: own, on, seconds, memory, scheme, trusted, judgeFor }: Context,
-  student: string,
+  { version, private: own, on, seconds, memory, scheme, trusted, judgeFor, runs }: Context,
+  submission: Submission,
   stage: Stage,
   { files, digest, commit }: SubmittedFiles,
   earlier: StageRecord | undefined,
@@ -104,10 +118,14 @@ async function runUnlessKnown(
     const parts = [version, own.digest, on, seconds, memory, scheme.seeds, trust, digest, stage.name]
     return createHash("sha256").update(parts.join("\n")).digest("hex")
   }
-  const trust = trusted.includes(student)
-  if (earlier?.key === keyFor(trust)) return earlier
+  const trust = trusted.includes(submission)
+  const key = keyFor(trust)
+  if (earlier?.key === key) return earlier
+  const start = async () => (await judgeFor(trust).judge(stage, files)).map(toCheckRecord)
+  const run = runs.get(key) ?? start()
+  runs.set(key, run)
   try {
-    return { key: keyFor(trust), commit, checks: (await judgeFor(trust).judge(stage, files)).map(toCheckRecord) }
+    return { key, commit, checks: await run }
   } catch (error) {
     if (error instanceof NeedsTrust && earlier?.key === keyFor(true)) return earlier // from a run with --trust, perhaps in a container
     throw error

@@ -1,5 +1,6 @@
 import { isComplete, formatProgress } from "../../lib/core.ts"
 import { formatFeedback, formatTotal, partsOf, headingOf } from "./feedback.ts"
+import { formatPerson } from "./person.ts"
 import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "./record.ts"
 import { count } from "../../lib/text/style.ts"
 
@@ -16,7 +17,7 @@ export function formatReportPage(
     return formatCell(sum / records.length, `${records.length} graded`)
   })
   const rows = students.map((student) => {
-    const name = `<a href="#${anchor(student)}">${escapeHtml(student.student)}</a>`
+    const name = `<a href="#${anchor(student)}">${escapeHtml(formatPerson(student))}</a>`
     return `<tr><th>${name}</th>${formatCells(student, graded)}<td>${formatTotal(student)}</td></tr>`
   })
   return formatPage(
@@ -62,7 +63,7 @@ const recordsOf = (students: readonly StudentRecord[], n: number): readonly Stag
 
 function formatNotGraded(students: readonly StudentRecord[]): string {
   const lines = students.flatMap((each) =>
-    notGradedIn(each).map(({ stage, notGraded }) => `${each.student}, project ${stage}: ${notGraded}`),
+    notGradedIn(each).map(({ stage, notGraded }) => `${formatPerson(each)}, project ${stage}: ${notGraded}`),
   )
   if (lines.length === 0) return ""
   const items = lines.map((line) => `<li>${escapeHtml(line)}</li>`).join("")
@@ -102,7 +103,7 @@ function formatCommonFailures(title: string, records: readonly StageRecord[]): s
   return `<h3>Project ${title}</h3><ul>${items.join("")}</ul>`
 }
 
-const anchor = ({ student }: StudentRecord): string => `student-${encodeURIComponent(student).replaceAll("%", "-")}`
+const anchor = ({ place }: StudentRecord): string => `student-${Buffer.from(place).toString("hex")}`
 
 export const escapeHtml = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;")

@@ -20,7 +20,7 @@ export const ourSubmission = memoize((language: string | undefined): ProjectFile
     addShared(language, tree)
     copy(`solutions/${language}`, `projects/${language}`)
   }
-  const { files } = readSubmission({ student: "", folder: tree, submitted: null }, stages)
+  const { files } = readSubmission({ folder: tree }, stages)
   removeTree(tree)
   return files
 })

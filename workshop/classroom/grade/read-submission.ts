@@ -4,9 +4,12 @@ import { stages, type Stage } from "../../lib/stages.ts"
 import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
 import { hasCode, hashFiles } from "../../lib/files.ts"
+import type { Person } from "./person.ts"
 
-export interface Submission {
-  readonly student: string
+/** One student's work. A pair has two of these, with the same folder. */
+export interface Submission extends Person {
+  /** The others who submitted it. */
+  readonly partners?: readonly Person[]
   /** A folder or archive that contains the student's `projects/`, at any depth. */
   readonly folder: string
   /** In milliseconds since 1970, or `null` if unknown. */
@@ -15,10 +18,17 @@ export interface Submission {
   readonly commit?: string
 }
 
+/** Returns a submission for each of the students who worked together. */
+export function submissionsOf(people: readonly Person[], work: Omit<Submission, keyof Person>): readonly Submission[] {
+  return people.map((person) => ({ ...person, ...work, partners: people.filter((other) => other !== person) }))
+}
+
 /** A class's submissions, and the names of any other files in the folder. */
 export interface Class {
   readonly submissions: readonly Submission[]
   readonly left: readonly string[]
+  /** What else the instructor should know about them. */
+  readonly warnings?: readonly string[]
   /** Why the branches of a clone may be out of date. */
   readonly fetchError?: string | undefined
 }
@@ -50,7 +60,10 @@ const otherLanguage = /^projects\/[a-z]+\//
  * which can start programs.
  * @param wanted  the projects to grade. If there is only one, a standalone `index.ts` is treated as that project
  */
-export function readSubmission({ folder, commit }: Submission, wanted: readonly Stage[]): SubmittedFiles {
+export function readSubmission(
+  { folder, commit }: Pick<Submission, "folder" | "commit">,
+  wanted: readonly Stage[],
+): SubmittedFiles {
   const remarks: string[] = []
   const all = filesIn(folder, remarks)
   const places = placesOf(all, wanted, remarks)

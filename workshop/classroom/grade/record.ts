@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, readdirSync } from "node:fs"
+import { existsSync, readFileSync, readdirSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
@@ -48,6 +48,8 @@ const notGradedRecord = z.object({
 
 const studentRecord = z.object({
   student: z.string(),
+  id: z.string().nullable().default(null),
+  email: z.string().nullable().default(null),
   commit: z.string().nullable(),
   submitted: z.number().nullable(),
   remarks: z.array(z.string()).readonly(),
@@ -59,7 +61,10 @@ export type CheckRecord = z.infer<typeof check>
 export type StageRecord = z.infer<typeof stageRecord>
 export type NotGradedRecord = z.infer<typeof notGradedRecord>
 export type StageResult = StageRecord | NotGradedRecord
-export type StudentRecord = z.infer<typeof studentRecord>
+export type StudentRecord = z.infer<typeof studentRecord> & {
+  /** The name of the student's folders in `records/` and `students/`. It is not stored in the file. */
+  readonly place: string
+}
 
 export const isGraded = (result: StageResult): result is StageRecord => !("notGraded" in result)
 
@@ -85,20 +90,31 @@ function formatFailure(failure: Failure): string {
   return text.length > maxLength ? `${text.slice(0, maxLength)}…` : text
 }
 
-export const folderOf = (out: string, student: string): string => join(out, "students", student)
+/** The folder with the files that a student may get. */
+export const folderOf = (out: string, place: string): string => join(out, "students", place)
 
-export function readRecord(out: string, student: string): StudentRecord | undefined {
-  const file = join(folderOf(out, student), "result.json")
-  if (!existsSync(file)) return undefined
+/** A record has everything about the private checks, so it is not in the student's folder. Earlier versions kept it there. */
+const recordFile = (out: string, place: string): string => join(out, "records", place, "result.json")
+const oldRecordFile = (out: string, place: string): string => join(folderOf(out, place), "result.json")
+
+export function readRecord(out: string, place: string): StudentRecord | undefined {
+  const file = [recordFile(out, place), oldRecordFile(out, place)].find(existsSync)
+  if (file === undefined) return undefined
   const result = studentRecord.safeParse(JSON.parse(readFileSync(file, "utf8")))
-  return result.success ? result.data : undefined
+  return result.success ? { ...result.data, place } : undefined
 }
 
-export function writeRecord(out: string, record: StudentRecord): void {
-  writeAtomically(join(folderOf(out, record.student), "result.json"), formatJson(record))
+export function writeRecord(out: string, { place, ...record }: StudentRecord): void {
+  writeAtomically(recordFile(out, place), formatJson(record))
+  rmSync(oldRecordFile(out, place), { force: true })
 }
 
-export function allRecords(out: string): readonly StudentRecord[] {
-  const students = readdirSync(join(out, "students")).toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }))
-  return students.flatMap((student) => readRecord(out, student) ?? [])
+/** The names of all students' folders in `out`, sorted. */
+export function placesIn(out: string): readonly string[] {
+  const folders = ["records", "students"].map((name) => join(out, name)).filter(existsSync)
+  const names = new Set(folders.flatMap((folder) => readdirSync(folder)))
+  return [...names].toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }))
 }
+
+export const allRecords = (out: string): readonly StudentRecord[] =>
+  placesIn(out).flatMap((place) => readRecord(out, place) ?? [])

@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs"
+import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { formatReportPage, formatWallPage } from "./html-reports.ts"
 import { formatFeedback, formatStageFeedback, headingOf, totalOf } from "./feedback.ts"
@@ -10,17 +10,19 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
   const graded = new Set(students.flatMap(({ stages }) => stages.map(({ stage }) => stage)))
   const stages = [...graded].toSorted((a, b) => a - b)
   writeFileSync(join(out, "grades.csv"), formatCsv(students, stages))
+  writeFileSync(join(out, "addresses.tsv"), students.map(({ place, email }) => `${place}\t${email ?? ""}\n`).join(""))
   writeFileSync(join(out, "report.html"), formatReportPage(students, stages, isLive))
   if (isLive) writeFileSync(join(out, "wall.html"), formatWallPage(students, stages))
   for (const student of students) {
-    const folder = folderOf(out, student.student)
+    const folder = folderOf(out, student.place)
+    mkdirSync(folder, { recursive: true })
     writeFileSync(join(folder, "feedback.md"), formatFeedback(student))
     writeFileSync(join(folder, "results.json"), formatJson(toGradescope(student)))
   }
 }
 
 function formatCsv(students: readonly StudentRecord[], graded: readonly number[]): string {
-  const head = ["student", "commit", "submitted", ...graded.map((n) => `project ${n}`), "total", "of"]
+  const head = ["student", "id", "email", "commit", "submitted", ...graded.map((n) => `project ${n}`), "total", "of"]
   const rows = students.map((student) => {
     const { mark, worth } = totalOf(student)
     const marks = graded.map((n) => {
@@ -28,7 +30,8 @@ function formatCsv(students: readonly StudentRecord[], graded: readonly number[]
       return result === undefined ? "" : isGraded(result) ? result.mark : "not graded"
     })
     const when = student.submitted === null ? "" : new Date(student.submitted).toISOString()
-    return [student.student, student.commit ?? "", when, ...marks, mark ?? "not graded", worth]
+    const who = [student.student, student.id ?? "", student.email ?? ""]
+    return [...who, student.commit ?? "", when, ...marks, mark ?? "not graded", worth]
   })
   return [head, ...rows].map((row) => row.map(formatCsvCell).join(",") + "\r\n").join("")
 }

@@ -41,8 +41,8 @@ export async function tryTogether(
     const { outputFiles } = await bundleText(reference, 'import "./workshop/classroom/together/trial.ts"', {})
     writeFileSync(program, outputFiles[0]?.text ?? "")
     const passed: { student: string; module: string }[] = []
-    for (const [i, submission] of submissions.entries()) {
-      const { student } = submission
+    for (const [i, submission] of withoutPartners(submissions).entries()) {
+      const student = describeAuthors(submission, submissions)
       const { module, problem } = await bundleRaft(submission, join(folder, String(i)))
       const verdict = problem ?? (await runTrial(program, { modules: [module, null, null], schedules }))
       onOutcome({ student, verdict })
@@ -53,6 +53,23 @@ export async function tryTogether(
     const verdict = members.length < 2 ? null : await runTrial(program, { modules, schedules })
     return { members: members.map(({ student }) => student), verdict }
   })
+}
+
+/** A pair has one server. */
+const withoutPartners = (all: readonly Submission[]): readonly Submission[] =>
+  all.filter(
+    ({ folder, partners = [] }, i) => partners.length === 0 || all.findIndex((each) => each.folder === folder) === i,
+  )
+
+/** The page is for a projector, so students of one name are numbered, and their ids are not shown. */
+function describeAuthors(submission: Submission, all: readonly Submission[]): string {
+  const { folder, partners = [] } = submission
+  const authors = partners.length === 0 ? [submission] : all.filter((each) => each.folder === folder)
+  const names = authors.map((author) => {
+    const namesakes = all.filter(({ student }) => student === author.student)
+    return namesakes.length === 1 ? author.student : `${author.student} ${namesakes.indexOf(author) + 1}`
+  })
+  return names.join(" & ")
 }
 
 /** Bundles a student's projects 3 to 7 as `grade` does, but fills in all unwritten functions. */

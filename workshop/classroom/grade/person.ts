@@ -1,0 +1,54 @@
+/** Who a student is. A name is only for display, since two students can have the same one. */
+export interface Person {
+  /** The name. */
+  readonly student: string
+  /** The id in the export or the list, or the name of the branch. */
+  readonly id: string | null
+  readonly email: string | null
+}
+
+export const personOf = ({ student, id, email }: Person): Person => ({ student, id, email })
+
+/** `Ada Lovelace (0017)`, which tells two students of one name apart. */
+export function formatPerson({ student, id, email }: Person): string {
+  const mark = id ?? email ?? student
+  return mark === student ? student : `${student} (${mark})`
+}
+
+/** Compares two students by id and email. Returns `undefined` if they have neither in common, so that only the name is left. */
+export function compareIds(a: Person, b: Person): "same" | "different" | undefined {
+  const haveEmails = a.email !== null && b.email !== null
+  if (haveEmails && fold(a.email) === fold(b.email)) return "same"
+  if (a.id === null || b.id === null) return haveEmails ? "different" : undefined
+  // On Gradescope, students may type their own ids, so two accounts can have the same one.
+  return a.id === b.id && (!haveEmails || a.student === b.student) ? "same" : "different"
+}
+
+export function isSamePerson(a: Person, b: Person): boolean {
+  const byIds = compareIds(a, b)
+  return byIds === undefined ? formatPerson(a) === formatPerson(b) : byIds === "same"
+}
+
+/** The students that an instructor may mean by `text`: an id, an email address, a name, or what `formatPerson` returns. */
+export function findPeople<T extends Person>(people: readonly T[], text: string): readonly T[] {
+  const found = people.filter(
+    (each) =>
+      [text, moodleId(text)].some((id) => each.id === id) ||
+      (each.email !== null && fold(each.email) === fold(text)) ||
+      [each.student, formatPerson(each)].some((name) => name.normalize() === text.normalize()),
+  )
+  return found.length > 0 ? found : people.filter(({ student }) => fold(toFolderName(student)) === fold(text))
+}
+
+/** The identifier in Moodle's grading worksheet, for the number in a file's name. */
+export const moodleId = (number: string): string => `Participant ${number}`
+
+/** Texts with the same result are the same file name on macOS or Windows. */
+export const fold = (text: string): string => text.normalize().toUpperCase().toLowerCase()
+
+/** Replaces what Linux, macOS or Windows does not allow in a folder's name. Different texts can have the same result. */
+export function toFolderName(text: string): string {
+  const short = Array.from(text.normalize()).slice(0, 60).join("") // a character has up to 4 bytes, and a name up to 255
+  const allowed = short.replace(/[/\\:*?"<>|\p{Cc}\p{Surrogate}]|^[. ]|[. ]$/gu, "-")
+  return /^(con|prn|aux|nul|com\d|lpt\d|)(\.|$)/i.test(allowed) ? `_${allowed}` : allowed
+}

@@ -1,0 +1,53 @@
+import { compareIds, fold, formatPerson, toFolderName, type Person } from "./person.ts"
+import { allRecords, placesIn, type StudentRecord } from "./record.ts"
+
+export interface Placed {
+  /** The name of the student's folders in the output folder. */
+  readonly place: string
+}
+
+/** Gives each student the folder with their earlier results in `out`, or else one that nobody has used. */
+export function withPlaces<T extends Person>(out: string, people: readonly T[]): readonly (T & Placed)[] {
+  const earlier = matchRecords(people, allRecords(out))
+  const taken = new Set(placesIn(out).map(fold))
+  return people.map((person) => {
+    const known = earlier.get(person)?.place
+    if (known !== undefined) return { ...person, place: known }
+    const wanted = toFolderName(formatPerson(person))
+    let place = wanted
+    for (let n = 2; taken.has(fold(place)); n++) place = `${wanted} ${n}`
+    taken.add(fold(place))
+    return { ...person, place }
+  })
+}
+
+/** The ways to recognize a student, from the most certain to the least. */
+const ways: readonly ((person: Person, record: Person) => boolean)[] = [
+  (a, b) => a.student === b.student && a.id === b.id && a.email === b.email,
+  (a, b) => compareIds(a, b) === "same",
+  (a, b) => compareIds(a, b) === undefined && namesOf(a).includes(b.student.normalize()),
+]
+
+/** Records without an id have a slash in a name replaced, or a number after a name that two students had. */
+function namesOf({ student, id }: Person): readonly string[] {
+  const name = student.normalize()
+  return [name, name.replaceAll("/", "-"), `${name} ${id?.split(" ").at(-1) ?? ""}`]
+}
+
+/** A record belongs to a student only if it could be nobody else's, and no other record could be theirs. */
+function matchRecords(
+  people: readonly Person[],
+  records: readonly StudentRecord[],
+): ReadonlyMap<Person, StudentRecord> {
+  const matched = new Map<Person, StudentRecord>()
+  for (const fits of ways) {
+    const used = new Set(matched.values())
+    const [open, free] = [people.filter((each) => !matched.has(each)), records.filter((each) => !used.has(each))]
+    for (const person of open) {
+      const [record, ...others] = free.filter((each) => fits(person, each))
+      if (record && others.length === 0 && open.filter((each) => fits(each, record)).length === 1)
+        matched.set(person, record)
+    }
+  }
+  return matched
+}
