@@ -6,27 +6,30 @@ import { readIdentity, toClassroom50 } from "../classroom/grade/classroom50.ts"
 import { formatTotal, partsOf, totalOf } from "../classroom/grade/feedback.ts"
 import { findSubmissions } from "../classroom/grade/find-submissions.ts"
 import { grade as run, type GradeProgress } from "../classroom/grade/grading.ts"
-import { readScheme, type Scheme } from "../classroom/grade/marks.ts"
-import { findPeople, formatPerson, type Person } from "../classroom/grade/person.ts"
+import { checkExtensions } from "../classroom/grade/lateness.ts"
+import { readScheme } from "../classroom/grade/marks.ts"
+import { findPeople, formatPerson } from "../classroom/grade/person.ts"
 import { withPlaces } from "../classroom/grade/places.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
 import type { Class, Submission } from "../classroom/grade/read-submission.ts"
-import {
-  allRecords,
-  commonFailureOf,
-  isGraded,
-  notGradedIn,
-  placesIn,
-  type StudentRecord,
-} from "../classroom/grade/record.ts"
+import { allRecords, isGraded, notGradedIn, placesIn, type StudentRecord } from "../classroom/grade/record.ts"
 import { writeReports } from "../classroom/grade/reports.ts"
 import { formatProgress } from "../lib/core.ts"
 import { writeAtomically } from "../lib/files.ts"
-import { UsageError, parseStages, type Stage } from "../lib/stages.ts"
+import { UsageError, parseStages } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
 import { bold, count, dim, formatJson, formatSome, mark, messageOf, yellow } from "../lib/text/style.ts"
 import { requireCage } from "../run/cage/cage.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
+import {
+  namesOf,
+  warn,
+  warnAbout,
+  warnAboutDeadlines,
+  warnAboutFiles,
+  warnAboutOthers,
+  warnIfStale,
+} from "./grade-warnings.ts"
 
 interface GradeOptions {
   readonly stages: string
@@ -100,8 +103,8 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const isInClass = ({ place }: StudentRecord): boolean => submissions.some((each) => each.place === place)
   const trusted = trustedAmong(submissions, options)
   warnAbout(found.left, "skipped because they contain no submission")
-  for (const warning of found.warnings ?? []) print(yellow(`! ${warning}`))
-  warnAboutMissingTimes(submissions, stages, scheme)
+  for (const warning of [...(found.warnings ?? []), ...checkExtensions(found, scheme)]) warn(warning)
+  const before = allRecords(out)
   const line = progressLine()
   const started = Date.now()
   const results: GradeProgress[] = []
@@ -129,8 +132,9 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
       what,
     )
   warnAboutFiles(students)
+  warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(
-    allRecords(out).filter((record) => !isInClass(record)),
+    before.filter((record) => !isInClass(record)),
     students,
     path,
   )
@@ -166,38 +170,6 @@ function requireOutFolder(out: string, submissions: string): void {
   if (!statSync(out).isDirectory()) throw new UsageError(`--out ${out}: not a folder`)
   if (readdirSync(out).length > 0 && placesIn(out).length === 0)
     throw new UsageError(`--out ${out}: contains other files; expected a new folder or one with earlier results`)
-}
-
-function warnAboutMissingTimes(submissions: readonly Submission[], stages: readonly Stage[], { due }: Scheme): void {
-  const timeless = submissions.filter(({ submitted }) => submitted === null)
-  if (stages.some(({ n }) => due[n] !== undefined))
-    warnAbout(namesOf(timeless), "no late penalty because the submission time is unknown (specify it in a list)")
-}
-
-function warnAboutFiles(students: readonly StudentRecord[]): void {
-  const partly = students.filter(({ remarks }) => remarks.length > 0)
-  warnAbout(namesOf(partly), "some files were ignored, or a project was submitted twice; see the students' feedback")
-  const unloadable = students.filter(({ stages }) => stages.filter(isGraded).some((each) => commonFailureOf(each)))
-  warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
-}
-
-/** @param others  the records of students who are not among these submissions */
-function warnAboutOthers(others: readonly StudentRecord[], students: readonly StudentRecord[], path: string): void {
-  warnAbout(namesOf(others), `no longer in ${path}, so omitted from the reports`)
-  const namesakes = students.filter(({ student }) => others.some((other) => other.student === student))
-  const why = "(Moodle has other ids in each assignment: use an --out for each)"
-  warnAbout(namesOf(namesakes), `earlier results have the same name but not this id, so they are kept apart ${why}`)
-}
-
-function warnIfStale({ fetchError }: Class): void {
-  if (fetchError !== undefined)
-    print(yellow(`! git fetch failed, so the branches are graded as they were last fetched: ${fetchError}`))
-}
-
-const namesOf = (all: readonly Person[]): readonly string[] => all.map(formatPerson)
-
-function warnAbout(names: readonly string[], what: string): void {
-  if (names.length > 0) print(`${mark.todo} ${what}: ${formatSome(names)}`)
 }
 
 /** Prints a single progress line on a terminal, and one line per result otherwise. */

@@ -70,7 +70,7 @@ test("Gradescope: two students of one name, a pair, and a student in two submiss
     "Wei Li (18) is in several submissions; the latest counts: submission_2",
     "Gone: the export has no folder submission_4, so it is not graded",
   ])
-  expect(() => findSubmissions(makeFolder({ "submission_metadata.yml": "a: [" }))).toThrow("as Gradescope exports it")
+  expect(() => findSubmissions(makeFolder({ "submission_metadata.yml": "a: [" }))).toThrow("as Gradescope writes it")
 })
 
 test("a list has ids, emails and pairs", () => {

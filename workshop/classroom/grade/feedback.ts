@@ -9,6 +9,7 @@ import {
   type StageResult,
   type StudentRecord,
 } from "./record.ts"
+import { describeLateness } from "./lateness.ts"
 import { hundredths } from "./marks.ts"
 
 export function formatFeedback(student: StudentRecord): string {
@@ -29,7 +30,7 @@ export function formatStageFeedback(record: StageResult): string {
   const parts = partsOf(record)
   const off = late === 0 ? "" : `, ${late}% late penalty`
   const at = commit === null ? "" : ` Commit ${commit.slice(0, 12)}.`
-  const head = `Checks: ${formatProgress(parts)} (${points} of ${maxPoints} points${off}).${at}\n`
+  const head = `Checks: ${formatProgress(parts)} (${points} of ${maxPoints} points${off}).${at}\n${describeLateness(record)}`
   const obstacle = commonFailureOf(record)
   if (obstacle !== undefined) return `${head}\nNo check could run:\n\n${quoted(obstacle)}\n`
   const failed = checks.filter((check) => !check.passed && !check.unwritten)

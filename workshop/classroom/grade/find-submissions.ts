@@ -1,10 +1,10 @@
 import { isUtf8 } from "node:buffer"
 import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, symlinkSync } from "node:fs"
-import { dirname, join, resolve } from "node:path"
+import { basename, dirname, join, resolve } from "node:path"
 import { folder as folderOf, stages, UsageError } from "../../lib/stages.ts"
-import { oneLine, messageOf } from "../../lib/text/style.ts"
+import { formatList, oneLine, messageOf } from "../../lib/text/style.ts"
 import { makeTree } from "../../lib/trees.ts"
-import { exportMetadata, findInExport } from "./gradescope.ts"
+import { autograderMetadata, exportMetadata, findInAutograder, findInExport } from "./gradescope.ts"
 import { time } from "./marks.ts"
 import { formatPerson, isSamePerson, moodleId, personOf } from "./person.ts"
 import type { Class, Submission } from "./read-submission.ts"
@@ -15,7 +15,7 @@ import { isArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts
 export function findSubmissions(path: string): Class {
   if (!existsSync(path)) throw new UsageError(`${path}: no such file or folder`)
   const folder = statSync(path).isDirectory() ? path : isArchive(path) ? unpacked(path) : undefined
-  const found = folder === undefined ? { submissions: readList(path), left: [] } : findInFolder(folder)
+  const found = folder === undefined ? findInFile(path) : findInFolder(folder)
   if (found.submissions.length === 0)
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
   const twice = found.submissions.find((each, i, all) => all.slice(0, i).some((other) => isSamePerson(each, other)))
@@ -27,6 +27,9 @@ export function findSubmissions(path: string): Class {
     formatPerson(a).localeCompare(formatPerson(b), "en", { numeric: true })
   return { ...found, submissions: found.submissions.toSorted(byName) }
 }
+
+const findInFile = (path: string): Class =>
+  basename(path) === autograderMetadata ? findInAutograder(path) : { submissions: readList(path), left: [] }
 
 let scratch: string | undefined
 
@@ -62,7 +65,7 @@ function findInFolder(path: string): Class {
 
 /** The names that learning platforms give to submissions. Moodle's are the same with or without folders. */
 const moodleName = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/
-const canvasName = /^(?<student>[^_]+)(?:_late)?_(?<id>\d+)_\d+_(?<file>.+\.\w+)$/i
+const canvasName = /^(?<student>[^_]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+\.\w+)$/i
 
 /** Whose file or folder this is, and what the student called it. Only a platform's names have an id. */
 function parseName(name: string): { readonly student: string; readonly id: string | null; readonly file: string } {
@@ -95,7 +98,15 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
   const submissions = [...people.values()].map(({ student, id, folder }) => {
     return { student: oneLine(student), id, email: null, folder, submitted: null }
   })
-  return { submissions, left }
+  return { submissions, left, warnings: describeCanvasLate(entries.map(([name]) => name)) }
+}
+
+/** The times of the files in a download are not those of the submissions, so this mark is all that is known. */
+function describeCanvasLate(names: readonly string[]): readonly string[] {
+  const late = names.filter((name) => canvasName.exec(name)?.groups?.late !== undefined).map(parseName)
+  const who = new Set(late.map(({ student, id }) => formatPerson({ student: oneLine(student), id, email: null })))
+  if (who.size === 0) return []
+  return [`Canvas says that these were late, but not how late, so there is no penalty: ${formatList([...who])}`]
 }
 
 /** Returns a path to the same file that is valid UTF-8. */

@@ -1,10 +1,11 @@
 /** What Gradescope says about submissions: who made them, and when. */
-import { readdirSync, readFileSync } from "node:fs"
-import { basename, join } from "node:path"
+import { existsSync, readdirSync, readFileSync } from "node:fs"
+import { basename, dirname, join, resolve } from "node:path"
 import { parse } from "yaml"
 import * as z from "zod"
 import { UsageError } from "../../lib/stages.ts"
 import { messageOf, oneLine } from "../../lib/text/style.ts"
+import { time } from "./marks.ts"
 import { formatPerson, isSamePerson, type Person } from "./person.ts"
 import { submissionsOf, type Class, type Submission } from "./read-submission.ts"
 
@@ -13,7 +14,7 @@ export const exportMetadata = "submission_metadata.yml"
 
 /** Ruby writes nothing, or `~`, for a value that is missing. */
 const optionalText = z
-  .string()
+  .union([z.string(), z.number().transform(String)])
   .nullish()
   .transform((text) => (/^(~|null|)$/.test(text?.trim() ?? "") ? null : oneLine(text?.trim() ?? "")))
 
@@ -26,6 +27,19 @@ const rubyTime = z
   })
   .pipe(z.number({ error: "expected a time such as 2026-12-03 18:00:00 Z" }))
 
+/** The versions in a `results.json` that we wrote for an earlier submission. Other autograders' results have none. */
+const versionsInResults = z
+  .object({ tests: z.array(z.unknown()) })
+  .transform(({ tests }) => tests.flatMap((test) => testResult.safeParse(test).data?.extra_data ?? []))
+  .catch([])
+
+/** In an export, numbers are read as strings. */
+const numeric = z.union([z.number(), z.string().regex(/^\d+$/).transform(Number)])
+
+const testResult = z.object({
+  extra_data: z.object({ stage: numeric, submitted: numeric, digest: z.string(), failed: z.array(z.string()) }),
+})
+
 const exported = z.record(
   z.string(),
   z.object({
@@ -33,6 +47,7 @@ const exported = z.record(
       .array(z.object({ ":name": optionalText, ":sid": optionalText, ":email": optionalText }))
       .default([]),
     ":created_at": rubyTime.optional(),
+    ":results": versionsInResults.default([]),
   }),
 )
 
@@ -42,20 +57,22 @@ const binaryTags = ["!binary", "tag:yaml.org,2002:binary"].map((tag) => ({
   resolve: (text: string) => Buffer.from(text, "base64").toString(),
 }))
 
-function readExported(file: string): z.infer<typeof exported> {
-  // With the failsafe schema, every value is a string, so an id keeps its leading zeros.
-  const options = { schema: "failsafe", customTags: binaryTags, logLevel: "error", maxAliasCount: -1 } as const
+/** With the failsafe schema, every value is a string, so an id keeps its leading zeros. */
+const parseYaml = (text: string): unknown =>
+  parse(text, { schema: "failsafe", customTags: binaryTags, logLevel: "error", maxAliasCount: -1 })
+
+function readMetadata<T>(file: string, schema: z.ZodType<T>, parseText: (text: string) => unknown): T {
   try {
-    return exported.parse(parse(readFileSync(file, "utf8"), options))
+    return schema.parse(parseText(readFileSync(file, "utf8")))
   } catch (error) {
     const reason = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error)
-    throw new UsageError(`${exportMetadata}: expected the file as Gradescope exports it; download it again\n${reason}`)
+    throw new UsageError(`${basename(file)}: expected the file as Gradescope writes it\n${reason}`)
   }
 }
 
 /** Finds the submissions in an export. Of a student who is in several, it takes the latest. */
 export function findInExport(path: string): Class {
-  const entries = Object.entries(readExported(join(path, exportMetadata)))
+  const entries = Object.entries(readMetadata(join(path, exportMetadata), exported, parseYaml))
   const there = new Set(readdirSync(path).filter((name) => name !== exportMetadata && !name.startsWith(".")))
   const named = entries.map(([name, about]) => {
     const people = about[":submitters"].map((each) => toPerson(each[":name"], each[":sid"], each[":email"], name))
@@ -65,7 +82,11 @@ export function findInExport(path: string): Class {
   const all = named.flatMap(({ name, people, about }) => {
     if (!there.has(name)) return []
     const distinct = people.map((each, i) => (isOnlyName(each, everyone) ? { ...each, id: `${name}.${i + 1}` } : each))
-    return submissionsOf(distinct, { folder: join(path, name), submitted: about[":created_at"] ?? null })
+    return submissionsOf(distinct, {
+      folder: join(path, name),
+      submitted: about[":created_at"] ?? null,
+      versions: about[":results"],
+    })
   })
   const missing = named.filter(({ name }) => !there.has(name))
   const { submissions, warnings } = latestOfEach(all)
@@ -79,6 +100,27 @@ export function findInExport(path: string): Class {
       ),
     ],
   }
+}
+
+/** What an autograder is told: https://gradescope-autograders.readthedocs.io/en/latest/submission_metadata/ */
+export const autograderMetadata = "submission_metadata.json"
+
+const forAutograder = z.object({
+  created_at: time,
+  users: z.array(z.object({ name: optionalText, sid: optionalText, email: optionalText })).default([]),
+  previous_submissions: z.array(z.object({ results: versionsInResults.default([]) })).default([]),
+})
+
+/** Finds the submission in an autograder. It is next to the file. An instructor's trial has no users. */
+export function findInAutograder(file: string): Class {
+  const { created_at, users, previous_submissions } = readMetadata(file, forAutograder, JSON.parse)
+  const folder = resolve(dirname(file), "submission")
+  if (!existsSync(folder)) throw new UsageError(`${file}: expected the student's files in ${folder}`)
+  const people = users.map(({ name, sid, email }) => toPerson(name, sid, email, "submission"))
+  const versions = previous_submissions.flatMap(({ results }) => results)
+  const work = { folder, submitted: Date.parse(created_at), versions }
+  const submissions = submissionsOf(people.length > 0 ? people : [toPerson(null, null, null, "submission")], work)
+  return { submissions, left: [], isPartOfClass: true }
 }
 
 function toPerson(name: string | null, id: string | null, email: string | null, otherwise: string): Person {

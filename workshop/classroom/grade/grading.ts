@@ -3,11 +3,12 @@ import { isInterrupted, withCleanUp } from "../../lib/clean-up.ts"
 import { inParallel } from "../../lib/concurrency.ts"
 import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
 import { memoize } from "../../lib/memoize.ts"
-import type { Stage } from "../../lib/stages.ts"
+import { parseStage, type Stage } from "../../lib/stages.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
 import { NotGraded } from "../../run/time/watchdog.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
+import { extensionsOf, toVersion, versionThatCounts, withExtensions } from "./lateness.ts"
 import { markOf, worthOf, type Scheme } from "./marks.ts"
 import { personOf, type Person } from "./person.ts"
 import type { Placed } from "./places.ts"
@@ -20,6 +21,7 @@ import {
   type CheckRecord,
   type StageRecord,
   type StageResult,
+  type Version,
 } from "./record.ts"
 import { NeedsTrust, SubmissionJudge, type JudgeOptions } from "./submission-judge.ts"
 
@@ -82,23 +84,38 @@ async function gradeStudent(
   submission: Submission & Placed,
   onProgress: (progress: GradeProgress) => void,
 ): Promise<void> {
-  const { stages, out, scheme } = context
-  const { place, submitted } = submission
+  const { stages, out, scheme, submissions } = context
+  const { place, submitted, versions = [] } = submission
   const person = personOf(submission)
-  const results = new Map(readRecord(out, place)?.stages.map((result) => [result.stage, result]))
+  const extended = withExtensions(scheme, extensionsOf(submission, submissions, scheme))
+  // The marks are always recomputed, since the scheme may have changed.
+  const marked = (stage: Stage, run: Run, version: Version): StageRecord => {
+    const [usual, own] = [scheme.due[stage.n], extended.due[stage.n]]
+    const due = own === undefined ? undefined : { time: Date.parse(own), isExtended: own !== usual }
+    return { ...run, stage: stage.n, version, due, ...markOf(stage, run.checks, version.submitted, extended) }
+  }
+  const record = readRecord(out, place)
+  const results = new Map(record?.stages.map((result) => [result.stage, result]))
+  // An extension also applies to a project that this run omits.
+  for (const result of record?.stages.filter(isGraded) ?? [])
+    if (result.version && scheme.due[result.stage] !== undefined)
+      results.set(result.stage, marked(parseStage(String(result.stage)), result, result.version))
   let read: SubmittedFiles | undefined
   for (const stage of stages) {
     const before = results.get(stage.n)
     const earlier = before && isGraded(before) ? before : undefined
+    // A record from before versions were kept has one time for all projects.
+    const version = before?.version ?? (earlier && toVersion(record?.submitted ?? null, "", earlier.checks))
     let result: StageResult
     try {
       read ??= readSubmission(submission, stages)
-      const { key, commit, checks } = await runUnlessKnown(context, submission, stage, read, earlier)
-      // The marks are always recomputed, since the scheme may have changed.
-      result = { stage: stage.n, key, commit, checks, ...markOf(stage, checks, submitted, scheme) }
+      const run = await runUnlessKnown(context, submission, stage, read, earlier)
+      const known = [...(version ? [version] : []), ...versions.filter((each) => each.stage === stage.n)]
+      result = marked(stage, run, versionThatCounts(toVersion(submitted, read.digest, run.checks), known))
     } catch (error) {
       const notGraded = error instanceof NotGraded ? error.message : `the grader failed: ${messageOf(error)}`
-      result = { stage: stage.n, worth: worthOf(stage, scheme), notGraded, needsTrust: error instanceof NeedsTrust }
+      const needsTrust = error instanceof NeedsTrust
+      result = { stage: stage.n, worth: worthOf(stage, scheme), notGraded, needsTrust, version }
     }
     const sorted = [...results.set(stage.n, result).values()].toSorted((a, b) => a.stage - b.stage)
     const { commit = null, remarks = [] } = read ?? {}
@@ -107,13 +124,15 @@ async function gradeStudent(
   }
 }
 
+type Run = Pick<StageRecord, "key" | "commit" | "checks">
+
 async function runUnlessKnown(
   { version, private: own, on, seconds, memory, scheme, trusted, judgeFor, runs }: Context,
   submission: Submission,
   stage: Stage,
   { files, digest, commit }: SubmittedFiles,
   earlier: StageRecord | undefined,
-): Promise<Pick<StageRecord, "key" | "commit" | "checks">> {
+): Promise<Run> {
   const keyFor = (trust: boolean): string => {
     const parts = [version, own.digest, on, seconds, memory, scheme.seeds, trust, digest, stage.name]
     return createHash("sha256").update(parts.join("\n")).digest("hex")

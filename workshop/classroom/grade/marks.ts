@@ -11,6 +11,18 @@ export const time = z.iso.datetime({ offset: true, error: "expected a time such 
 
 const project = z.enum(stages.map(({ n }) => String(n)))
 
+/** More time for one student, who is named by id, email or name. Without `projects`, it is for all that have a deadline. */
+const extension = z
+  .strictObject({
+    student: z.string({ error: 'expected an id, an email or a name in quotes, such as "0042"' }).min(1),
+    projects: z.array(z.int()).min(1).optional(),
+    days: z.number().positive().max(1_000).optional(),
+    until: time.optional(),
+  })
+  .refine(({ days, until }) => (days === undefined) !== (until === undefined), 'expected either "days" or "until"')
+
+export type Extension = z.infer<typeof extension>
+
 /** The format of an instructor's `grading.json`, and the defaults. */
 const schema = z.strictObject({
   /** The points for completing each project's core, divided among the core's checks. */
@@ -18,6 +30,7 @@ const schema = z.strictObject({
   /** The bonus for passing all of a project's optional checks, as a percentage. */
   further: z.number().min(0).max(100).default(20),
   due: z.partialRecord(project, time).default({}),
+  extensions: z.array(extension).default([]),
   /** The deduction per day late (a partial day counts as a full day) and the maximum deduction, as percentages. */
   late: z
     .strictObject({ perDay: z.number().min(0).max(100), most: z.number().min(0).max(100) })
@@ -33,10 +46,22 @@ export function readScheme(folder = ""): Scheme {
   const file = join(folder, "grading.json")
   if (folder === "" || !existsSync(file)) return schema.parse({})
   try {
-    return schema.parse(JSON.parse(readFileSync(file, "utf8")))
+    return schema.superRefine(requireLaterDeadlines).parse(JSON.parse(readFileSync(file, "utf8")))
   } catch (error) {
     const reason = error instanceof z.ZodError ? z.prettifyError(error) : `invalid JSON: ${String(error)}`
     throw new UsageError(`${file}: ${reason}`)
+  }
+}
+
+function requireLaterDeadlines({ due, extensions }: Scheme, context: z.RefinementCtx): void {
+  for (const [i, { projects, until }] of extensions.entries()) {
+    const isMoved = (n: number | string): boolean => {
+      const usual = due[n]
+      return usual !== undefined && (until === undefined || Date.parse(until) > Date.parse(usual))
+    }
+    if (projects?.every(isMoved) ?? Object.keys(due).some(isMoved)) continue
+    const message = 'this extension has no effect; expected an earlier deadline in "due" for its projects'
+    context.addIssue({ code: "custom", path: ["extensions", i], message })
   }
 }
 

@@ -5,6 +5,7 @@ import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
 import { hasCode, hashFiles } from "../../lib/files.ts"
 import type { Person } from "./person.ts"
+import type { Version } from "./record.ts"
 
 /** One student's work. A pair has two of these, with the same folder. */
 export interface Submission extends Person {
@@ -14,6 +15,8 @@ export interface Submission extends Person {
   readonly folder: string
   /** In milliseconds since 1970, or `null` if unknown. */
   readonly submitted: number | null
+  /** The earlier versions of the projects that the platform knows. */
+  readonly versions?: readonly (Version & { readonly stage: number })[]
   /** The commit that `folder` was made from. By default, it is read from the submission's `.git`. */
   readonly commit?: string
 }
@@ -29,6 +32,8 @@ export interface Class {
   readonly left: readonly string[]
   /** What else the instructor should know about them. */
   readonly warnings?: readonly string[]
+  /** Whether the class has other students too, as in an autograder. */
+  readonly isPartOfClass?: boolean
   /** Why the branches of a clone may be out of date. */
   readonly fetchError?: string | undefined
 }

@@ -29,12 +29,19 @@ const marks = z.object({
   mark: z.number(),
 })
 
+/** A version of a project: when it was submitted, a hash of the submission's files, and the ids of the checks that it failed. */
+const version = z.object({ submitted: z.number().nullable(), digest: z.string(), failed: z.array(z.string()) })
+
 const stageRecord = marks.extend({
   stage: z.number(),
   /** A hash of everything that the result depends on. If it has not changed, the project is not run again. */
   key: z.string(),
   commit: z.string().nullable(),
   checks: z.array(check),
+  /** The version whose time counts. */
+  version: version.optional(),
+  /** The student's deadline, in milliseconds since 1970. */
+  due: z.object({ time: z.number(), isExtended: z.boolean() }).optional(),
 })
 
 /** A project that has no mark, for a reason that is not the submission's fault. The next run tries again. */
@@ -44,6 +51,8 @@ const notGradedRecord = z.object({
   /** The reason. Students can read it too. */
   notGraded: z.string(),
   needsTrust: z.boolean(),
+  /** From an earlier run, so that its time is not lost. */
+  version: version.optional(),
 })
 
 const studentRecord = z.object({
@@ -56,6 +65,7 @@ const studentRecord = z.object({
   stages: z.array(z.union([stageRecord, notGradedRecord])),
 })
 
+export type Version = z.infer<typeof version>
 export type Marks = z.infer<typeof marks>
 export type CheckRecord = z.infer<typeof check>
 export type StageRecord = z.infer<typeof stageRecord>

@@ -49,6 +49,7 @@ function toGradescope(student: StudentRecord): unknown {
     ...(isGraded(record) && { score: record.mark, max_score: record.worth }),
     output: formatStageFeedback(record),
     output_format: "md",
+    extra_data: { stage: record.stage, ...record.version }, // Gradescope gives this back with the next submission
   }))
   return { score: totalOf(student).mark ?? undefined, output: student.remarks.join("\n"), visibility: "visible", tests }
 }

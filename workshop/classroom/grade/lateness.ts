@@ -1,0 +1,78 @@
+/** Which deadline counts for a student, and which of their submissions counts for the time. */
+import { UsageError } from "../../lib/stages.ts"
+import { count, formatSome } from "../../lib/text/style.ts"
+import type { Extension, Scheme } from "./marks.ts"
+import { findPeople, formatPerson } from "./person.ts"
+import type { Class, Submission } from "./read-submission.ts"
+import type { CheckRecord, StageRecord, Version } from "./record.ts"
+
+const day = 86_400_000
+
+/** The extensions of a student and of their partners. @param all  the class, since a name may mean someone else in it */
+export function extensionsOf(submission: Submission, all: readonly Submission[], scheme: Scheme): readonly Extension[] {
+  const { folder, partners = [] } = submission
+  const authors = partners.length === 0 ? [submission] : all.filter((each) => each.folder === folder)
+  return scheme.extensions.filter(({ student }) => findPeople(all, student).some((each) => authors.includes(each)))
+}
+
+/** Returns the scheme with a student's own deadlines. The latest one counts. */
+export function withExtensions(scheme: Scheme, extensions: readonly Extension[]): Scheme {
+  const deadlines = Object.entries(scheme.due).map(([n, usual = ""]) => {
+    const own = extensions.filter(({ projects }) => projects?.includes(Number(n)) ?? true)
+    const times = own.map(({ until, days = 0 }) => Date.parse(until ?? usual) + days * day)
+    const latest = Math.max(...times)
+    return [n, latest > Date.parse(usual) ? new Date(latest).toISOString() : usual] as const
+  })
+  return { ...scheme, due: Object.fromEntries(deadlines) }
+}
+
+/** Returns a warning for each extension that may not do what was meant. @throws UsageError if one could be for two students */
+export function checkExtensions({ submissions, isPartOfClass = false }: Class, scheme: Scheme): readonly string[] {
+  return scheme.extensions.flatMap(({ student }) => {
+    const found = findPeople(submissions, student)
+    const what = `grading.json: the extension for "${student}"`
+    if (new Set(found.map(({ folder }) => folder)).size > 1)
+      throw new UsageError(`${what} could be for ${formatSome(found.map(formatPerson))}; use the id or the email`)
+    if (!isPartOfClass) return found.length === 0 ? [`${what} has no effect: nobody has this id, email or name`] : []
+    const isByName = found.some((each) => each.student.toLowerCase() === student.toLowerCase())
+    return isByName ? [`${what} also applies to anyone else with this name; use the id or the email`] : []
+  })
+}
+
+export function toVersion(submitted: number | null, digest: string, checks: readonly CheckRecord[]): Version {
+  return { submitted, digest, failed: checks.filter(({ passed }) => !passed).map(({ id }) => id) }
+}
+
+/**
+ * A student submits all projects each time, also those that were due last week. So a project keeps the time of an earlier version, unless
+ * the student has since made it pass a check that failed then.
+ */
+export function versionThatCounts(now: Version, earlier: readonly Version[]): Version {
+  const asGood = earlier.flatMap(({ submitted, digest, failed }) => {
+    if (submitted === null) return []
+    if (digest === now.digest) return [{ ...now, submitted }]
+    return failed.every((id) => now.failed.includes(id)) ? [{ submitted, digest, failed }] : []
+  })
+  return [now, ...asGood].toSorted((a, b) => (a.submitted ?? Infinity) - (b.submitted ?? Infinity))[0] ?? now
+}
+
+/** A sentence about a project's deadline, or nothing if it has none. */
+export function describeLateness({ due, version, late }: StageRecord): string {
+  if (due === undefined) return ""
+  const deadline = `the deadline${due.isExtended ? " with your extension" : ""} was ${formatTime(due.time)}`
+  const submitted = version?.submitted ?? null
+  if (submitted === null) return `The time of your submission is not known, so there is no late penalty; ${deadline}.\n`
+  const minutes = Math.ceil((submitted - due.time) / 60_000)
+  const how = minutes <= 0 ? "on time" : `${formatDuration(minutes)} late`
+  const cost = minutes <= 0 ? "" : late === 0 ? " There is no penalty." : ` That costs ${late}% of the points.`
+  return `Submitted ${formatTime(submitted)}, ${how}: ${deadline}.${cost}\n`
+}
+
+const formatTime = (time: number): string => `${new Date(time).toISOString().slice(0, 16).replace("T", " ")} UTC`
+
+function formatDuration(minutes: number): string {
+  const parts = { day: Math.floor(minutes / 1440), hour: Math.floor(minutes / 60) % 24, minute: minutes % 60 }
+  return Object.entries(parts)
+    .flatMap(([unit, n]) => (n === 0 ? [] : [count(n, unit)]))
+    .join(" ")
+}

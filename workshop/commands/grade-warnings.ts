@@ -1,0 +1,76 @@
+/** What `workshop grade` tells the instructor besides the marks. */
+import type { Scheme } from "../classroom/grade/marks.ts"
+import { formatPerson, type Person } from "../classroom/grade/person.ts"
+import type { Class } from "../classroom/grade/read-submission.ts"
+import { commonFailureOf, isGraded, type StageRecord, type StudentRecord } from "../classroom/grade/record.ts"
+import { print } from "../lib/text/output.ts"
+import { formatList, formatSome, mark, yellow } from "../lib/text/style.ts"
+
+export const namesOf = (all: readonly Person[]): readonly string[] => all.map(formatPerson)
+
+export const warn = (text: string): void => print(yellow(`! ${text}`))
+
+export function warnAbout(names: readonly string[], what: string): void {
+  if (names.length > 0) print(`${mark.todo} ${what}: ${formatSome(names)}`)
+}
+
+export function warnAboutFiles(students: readonly StudentRecord[]): void {
+  const partly = students.filter(({ remarks }) => remarks.length > 0)
+  warnAbout(namesOf(partly), "some files were ignored, or a project was submitted twice; see the students' feedback")
+  const unloadable = students.filter(({ stages }) => stages.filter(isGraded).some((each) => commonFailureOf(each)))
+  warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
+}
+
+/** @param others  the records of students who are not among these submissions */
+export function warnAboutOthers(
+  others: readonly StudentRecord[],
+  students: readonly StudentRecord[],
+  path: string,
+): void {
+  warnAbout(namesOf(others), `no longer in ${path}, so omitted from the reports`)
+  const namesakes = students.filter(({ student }) => others.some((other) => other.student === student))
+  const why = "(Moodle has other ids in each assignment: use an --out for each)"
+  warnAbout(namesOf(namesakes), `earlier results have the same name but not this id, so they are kept apart ${why}`)
+}
+
+export function warnIfStale({ fetchError }: Class): void {
+  if (fetchError !== undefined)
+    warn(`git fetch failed, so the branches are graded as they were last fetched: ${fetchError}`)
+}
+
+/** @param before  the records as they were before this run */
+export function warnAboutDeadlines(
+  students: readonly StudentRecord[],
+  before: readonly StudentRecord[],
+  { due }: Scheme,
+): void {
+  const where = (isSo: (record: StageRecord, student: StudentRecord) => boolean): readonly string[] =>
+    students.flatMap((student) => {
+      const found = student.stages.filter(isGraded).filter((record) => record.due && isSo(record, student))
+      return found.length === 0
+        ? []
+        : [`${formatPerson(student)} in project ${found.map(({ stage }) => stage).join(", ")}`]
+    })
+  const unused = Object.keys(due).filter(
+    (n) => !students.some(({ stages }) => stages.some(({ stage }) => stage === Number(n))),
+  )
+  if (unused.length > 0) warn(`"due" has no effect for project ${formatList(unused)}: not in --stages`)
+  const timeless = where(({ version }) => version?.submitted === null)
+  if (timeless.length > 0)
+    warn(
+      `"due" has no effect for ${formatSome(timeless)}: the submission time is unknown. Only Gradescope and a list give it`,
+    )
+  warnAbout(
+    where(({ late }) => late > 0),
+    "late",
+  )
+  warnAbout(
+    where(({ due }) => due?.isExtended === true),
+    "extensions",
+  )
+  const worse = where(({ stage, late, mark }, { place }) => {
+    const earlier = before.find((each) => each.place === place)?.stages.filter(isGraded)
+    return earlier?.some((each) => each.stage === stage && each.late < late && each.mark > mark) === true
+  })
+  if (worse.length > 0) warn(`a higher late penalty has lowered the mark since the last run: ${formatList(worse)}`)
+}
