@@ -3,7 +3,7 @@ import { defineConfig, globalIgnores } from "eslint/config"
 import tseslint from "typescript-eslint"
 
 export default defineConfig(
-  globalIgnores([".workshop", "docs/.vitepress/.temp"]),
+  globalIgnores([".workshop", "private", "submissions", "docs/.vitepress/.temp"]),
   js.configs.recommended,
   {
     files: ["**/*.ts"],

@@ -1,3 +1,4 @@
+import { readdirSync } from "node:fs"
 import { join } from "node:path"
 import { defineConfig } from "vitepress"
 import { gameFiles, gamePage } from "../../workshop/raft/game/server.ts"
@@ -15,6 +16,9 @@ const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16" fill="
 
 const [pages, sources] = [documents(base), linkedSources(base)]
 
+/** These may include an instructor's private folder, submissions and grades. */
+const otherFolders = readdirSync(base).filter((name) => !/^(docs|projects)$|\.md$/.test(name))
+
 /**
  * The documentation site. Documents are read in place rather than copied.
  *
@@ -28,7 +32,7 @@ export default defineConfig({
   base: "./", // the built site works at any URL, even in a subfolder of another site
   head: [["link", { rel: "icon", href: `data:image/svg+xml,${encodeURIComponent(icon)}` }]],
   srcDir: base,
-  srcExclude: ["**/node_modules/**", "{solutions,tests,workshop,.workshop,.ci}/**"],
+  srcExclude: ["**/node_modules/**", ...otherFolders.map((name) => `${name}/**`)],
   outDir: join(scratch, forStudents ? "site-for-students" : "site"),
   cacheDir: join(scratch, "site-cache"),
   rewrites: rewrite,

@@ -1,10 +1,16 @@
 /** What `workshop grade` tells the instructor besides the marks. */
+import { existsSync } from "node:fs"
+import { join } from "node:path"
 import type { Scheme } from "../classroom/grade/marks.ts"
 import { formatPerson, type Person } from "../classroom/grade/person.ts"
+import { addsChecks, type Private } from "../classroom/grade/private.ts"
 import type { Class } from "../classroom/grade/read-submission.ts"
 import { commonFailureOf, isGraded, type StageRecord, type StudentRecord } from "../classroom/grade/record.ts"
+import { isFurther } from "../lib/core.ts"
+import { specOf } from "../lib/spec.ts"
+import { root, stages, type Stage } from "../lib/stages.ts"
 import { print } from "../lib/text/output.ts"
-import { formatList, formatSome, mark, yellow } from "../lib/text/style.ts"
+import { count, formatList, formatSome, mark, yellow } from "../lib/text/style.ts"
 
 export const namesOf = (all: readonly Person[]): readonly string[] => all.map(formatPerson)
 
@@ -73,4 +79,32 @@ export function warnAboutDeadlines(
     return earlier?.some((each) => each.stage === stage && each.late < late && each.mark > mark) === true
   })
   if (worse.length > 0) warn(`a higher late penalty has lowered the mark since the last run: ${formatList(worse)}`)
+}
+
+/** Says how many private checks ran, and which did not. @param graded  the projects of this run */
+export function printPrivate(students: readonly StudentRecord[], graded: readonly Stage[], own: Private): void {
+  if (own.folder === "") {
+    if (existsSync(join(root, "private"))) warn("the folder private/ was not used; to use it, add --private private")
+    return
+  }
+  const counts = graded
+    .filter((stage) => addsChecks(own, stage))
+    .map(({ n }) => {
+      const checks = students.flatMap(({ stages }) =>
+        stages
+          .filter(isGraded)
+          .filter(({ stage }) => stage === n)
+          .flatMap((each) => each.checks),
+      )
+      const ran = [...new Map(checks.filter(({ isPrivate }) => isPrivate).map((check) => [check.id, check])).values()]
+      const optional = ran.filter((check) => isFurther(specOf(n), check)).map(({ id }) => id)
+      if (optional.length > 0)
+        warn(`these private checks cite an optional rule, so they count only for the bonus: ${formatList(optional)}`)
+      return { n, ran: ran.length }
+    })
+  const each = counts.map(({ n, ran }) => `${ran} in project ${n}`)
+  const total = counts.reduce((sum, { ran }) => sum + ran, 0)
+  print(`${count(total, "private check")} ran${each.length === 0 ? "" : `: ${formatList(each)}`}`)
+  const omitted = stages.filter((stage) => addsChecks(own, stage) && !graded.includes(stage))
+  if (omitted.length > 0) warn(`the private checks for project ${formatList(omitted)} did not run: not in --stages`)
 }

@@ -23,6 +23,7 @@ import { requireCage } from "../run/cage/cage.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import {
   namesOf,
+  printPrivate,
   warn,
   warnAbout,
   warnAboutDeadlines,
@@ -131,6 +132,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
       needTrust.map(({ id }) => id),
       what,
     )
+  printPrivate(students, stages, own)
   warnAboutFiles(students)
   warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(

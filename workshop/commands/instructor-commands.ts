@@ -42,6 +42,13 @@ export function addInstructorCommands(program: Command): void {
     .action(call(async () => (await import("./together.ts")).together))
 
   addGrade(program)
+
+  program
+    .command("gradescope")
+    .description("for instructors: pack this repository and your private folder as an autograder for Gradescope")
+    .argument("<file>", "the zip file to write")
+    .option("--private <dir>", "same as for grade (default: private/, if it exists)")
+    .action(call(async () => (await import("./gradescope.ts")).gradescope))
 }
 
 function addGrade(program: Command): void {

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs"
-import { dirname, join, relative } from "node:path"
+import { isBuiltin } from "node:module"
+import { isAbsolute, join, relative, sep } from "node:path"
 import type { Plugin } from "esbuild"
 import { sourcesIn } from "../lib/files.ts"
 import { kit, sealedPath } from "../lib/sealed/kit-info.ts"
@@ -16,6 +17,8 @@ export class BrokenSuite extends UsageError {
 }
 
 export const suiteName = "suite.mjs"
+
+const entryFolder = join(root, "workshop/run")
 
 /** The files in a stage's suite, relative to the root. Saved results depend on them. */
 export function suiteSources(stage: Stage): readonly string[] {
@@ -40,11 +43,11 @@ export async function bundleSuite(stage: Stage, more: readonly string[] = [], se
 async function bundleProgram(entry: string, more: readonly string[], sealed: boolean): Promise<Compiled> {
   const built = compile(reference, {
     ...(sealed ? minified : { minifyWhitespace: true }), // every new process parses the suite
-    stdin: { contents: entry, resolveDir: join(root, "workshop/run"), loader: "ts" },
+    stdin: { contents: entry, resolveDir: entryFolder, loader: "ts" },
     // With an error, Node prints its line. After a very long line, the error itself may be cut off.
     ...(more.length > 0 && { lineLimit: 500 }),
-    formatPath: belowRoot,
-    plugins: more.length === 0 ? [] : [fromElsewhere(more)],
+    formatPath: (path) => (more.length === 0 || isOurCode(path) ? belowRoot(path) : JSON.stringify(path)),
+    plugins: more.length === 0 ? [] : [instructorsFiles],
     inject: [join(root, "workshop/run/cage/process.ts")],
     external: ["esbuild", "@redis/client"], // these packages call `require`, which ES modules do not have
   })
@@ -57,15 +60,32 @@ async function bundleProgram(entry: string, more: readonly string[], sealed: boo
 const belowRoot = (path: string): string =>
   `(process.env.WORKSHOP_ROOT + ${JSON.stringify(`/${relative(root, path).replaceAll("\\", "/")}`)})`
 
-/** Resolves `#suite`, `#tests/…` and the names of our packages for files outside the repository. */
-const fromElsewhere = (files: readonly string[]): Plugin => ({
-  name: "from elsewhere",
+/** Whether a file belongs to the workshop or its packages. An instructor's private folder may be in the repository too. */
+export const isOurCode = (path: string): boolean =>
+  ["workshop", "tests", "projects", "solutions", "node_modules"].some((name) => path.startsWith(join(root, name, sep)))
+
+/**
+ * Resolves the imports of an instructor's files, wherever they are: `#suite`, `#tests/…` and the names of our packages. A file that only
+ * defines checks exports nothing, so the bundler would drop it if `sideEffects` in the nearest package.json did not list it.
+ */
+const instructorsFiles: Plugin = {
+  name: "the instructor's files",
   setup: (builder) => {
-    const folders = files.map(dirname)
-    builder.onResolve({ filter: /^[^./]/ }, ({ path, importer, kind }) => {
-      if (!folders.some((each) => importer.startsWith(each)) || path.startsWith("node:")) return undefined
-      const ours = path.replace(/^#suite$/, "./workshop/suite/index.ts").replace(/^#tests\//, "./tests/")
-      return builder.resolve(ours, { kind, resolveDir: root })
+    builder.onResolve({ filter: /.*/ }, async ({ path, importer, kind, resolveDir, pluginData }) => {
+      const isEntry = resolveDir === entryFolder && isAbsolute(path)
+      const isTheirs = isAbsolute(importer) && !isOurCode(importer)
+      if (pluginData === instructorsFiles || isBuiltin(path) || !(isEntry || isTheirs)) return undefined
+      const from = (folder: string, what: string) =>
+        builder.resolve(what, { kind, resolveDir: folder, pluginData: instructorsFiles })
+      if (/^[./]/.test(path) || isEntry) {
+        const found = await from(resolveDir, path)
+        return found.errors.length > 0 ? undefined : { ...found, sideEffects: true }
+      }
+      const found = await from(
+        root,
+        path.replace(/^#suite$/, "./workshop/suite/index.ts").replace(/^#tests\//, "./tests/"),
+      )
+      return found.errors.length > 0 ? undefined : found // it may be a package of their own
     })
   },
-})
+}

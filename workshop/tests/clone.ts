@@ -125,7 +125,7 @@ export function environment(): NodeJS.ProcessEnv {
 
 /** From `.workshop`, only bundles are copied, since they are still valid. */
 const leftOut =
-  /^(\.git|node_modules|projects|data|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|suites|zod)(\/|$)).*)$/
+  /^(\.git|node_modules|projects|data|private|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|suites|zod)(\/|$)).*)$/
 
 /**
  * A copy of this repository, including uncommitted changes, but with the skeletons in place of what a learner has written. Create it at

@@ -34,11 +34,13 @@ export function formatStageFeedback(record: StageResult): string {
   const obstacle = commonFailureOf(record)
   if (obstacle !== undefined) return `${head}\nNo check could run:\n\n${quoted(obstacle)}\n`
   const failed = checks.filter((check) => !check.passed && !check.unwritten)
-  // The checks are listed in the order a student would work through them.
-  const shown = failed.slice(0, 10).map((check) => {
-    const part = parts.core.includes(check) ? "" : " (further)"
-    return `### ${check.id} ${check.title}${part}\n\n${formatRules(record.stage, check)}\n${quoted(check.message ?? "")}\n`
-  })
+  // The checks are listed in the order a student would work through them. Private ones cannot be seen anywhere else.
+  const shown = failed
+    .filter((check, i) => i < 10 || check.isPrivate)
+    .map((check) => {
+      const part = parts.core.includes(check) ? "" : " (further)"
+      return `### ${check.id} ${check.title}${part}\n\n${formatRules(record.stage, check)}\n${quoted(check.message ?? "")}\n`
+    })
   const more = failed.length > shown.length ? [`And ${failed.length - shown.length} more.\n`] : []
   const unwritten = checks.filter((check) => check.unwritten).length
   if (unwritten === checks.length) more.push("Not started.\n")

@@ -12,6 +12,8 @@ import { extensionsOf, toVersion, versionThatCounts, withExtensions } from "./la
 import { markOf, worthOf, type Scheme } from "./marks.ts"
 import { personOf, type Person } from "./person.ts"
 import type { Placed } from "./places.ts"
+import { requireUsefulFiles } from "./private-checks.ts"
+import { addsChecks, nothingPrivate, type Private } from "./private.ts"
 import { readSubmission, type Submission, type SubmittedFiles } from "./read-submission.ts"
 import {
   isGraded,
@@ -23,6 +25,7 @@ import {
   type StageResult,
   type Version,
 } from "./record.ts"
+import { withPublicMessages } from "./secrets.ts"
 import { NeedsTrust, SubmissionJudge, type JudgeOptions } from "./submission-judge.ts"
 
 export interface GradeOptions extends Omit<JudgeOptions, "trust"> {
@@ -57,15 +60,18 @@ export async function grade(
     after(() => {
       if (isInterrupted()) process.stderr.write("\ninterrupted: run the same command again to continue\n")
     })
-    const config = { seedShift: options.scheme.seeds, ...options.config }
-    const judgeFor = memoize((trust: boolean) => {
-      const judge = new SubmissionJudge({ ...options, config, trust })
-      after(() => judge.close())
-      return judge
-    })
-    const first = judgeFor(trusted.length === submissions.length)
-    const all = await Promise.all(stages.map((stage) => first.checksOf(stage)))
-    const context: Context = { ...options, judgeFor, version: versionOf(), runs: new Map() }
+    const judges = (own: Private, seedShift: number) =>
+      memoize((trust: boolean) => {
+        const judge = new SubmissionJudge({ ...options, private: own, config: { ...options.config, seedShift }, trust })
+        after(() => judge.close())
+        return judge
+      })
+    const [judgeFor, publicJudgeFor] = [judges(options.private, options.scheme.seeds), judges(nothingPrivate, 0)]
+    const trustsAll = trusted.length === submissions.length
+    const all = await Promise.all(stages.map((stage) => judgeFor(trustsAll).checksOf(stage)))
+    for (const stage of stages.filter((each) => options.private.checks(each).length > 0))
+      await requireUsefulFiles(options.private, stage, await publicJudgeFor(trustsAll).checksOf(stage))
+    const context: Context = { ...options, judgeFor, publicJudgeFor, version: versionOf(), runs: new Map() }
     await inParallel([...submissions], jobs, (submission) => gradeStudent(context, submission, onProgress))
     return all.flat().filter(({ startsPrograms }) => startsPrograms)
   })
@@ -73,6 +79,8 @@ export async function grade(
 
 interface Context extends GradeOptions {
   readonly judgeFor: (trust: boolean) => SubmissionJudge
+  /** Without the instructor's checks and seeds. */
+  readonly publicJudgeFor: (trust: boolean) => SubmissionJudge
   /** A hash of the suites, the solutions and the command. */
   readonly version: string
   /** The runs that have been started, by key, so that a pair's work runs once. */
@@ -117,22 +125,27 @@ async function gradeStudent(
       const needsTrust = error instanceof NeedsTrust
       result = { stage: stage.n, worth: worthOf(stage, scheme), notGraded, needsTrust, version }
     }
-    const sorted = [...results.set(stage.n, result).values()].toSorted((a, b) => a.stage - b.stage)
+    const hasSecrets = usesSecrets(context, stage) && !scheme.showPrivate
+    const sorted = [...results.set(stage.n, { ...result, hasSecrets }).values()].toSorted((a, b) => a.stage - b.stage)
     const { commit = null, remarks = [] } = read ?? {}
     writeRecord(out, { ...person, place, commit, submitted, remarks, stages: sorted })
     onProgress({ person, result, known: isGraded(result) && result.key === earlier?.key })
   }
 }
 
+const usesSecrets = (options: GradeOptions, stage: Stage): boolean =>
+  options.scheme.seeds !== 0 || addsChecks(options.private, stage)
+
 type Run = Pick<StageRecord, "key" | "commit" | "checks">
 
 async function runUnlessKnown(
-  { version, private: own, on, seconds, memory, scheme, trusted, judgeFor, runs }: Context,
+  context: Context,
   submission: Submission,
   stage: Stage,
   { files, digest, commit }: SubmittedFiles,
   earlier: StageRecord | undefined,
 ): Promise<Run> {
+  const { version, private: own, on, seconds, memory, scheme, trusted, judgeFor, publicJudgeFor, runs } = context
   const keyFor = (trust: boolean): string => {
     const parts = [version, own.digest, on, seconds, memory, scheme.seeds, trust, digest, stage.name]
     return createHash("sha256").update(parts.join("\n")).digest("hex")
@@ -140,7 +153,11 @@ async function runUnlessKnown(
   const trust = trusted.includes(submission)
   const key = keyFor(trust)
   if (earlier?.key === key) return earlier
-  const start = async () => (await judgeFor(trust).judge(stage, files)).map(toCheckRecord)
+  const start = async (): Promise<CheckRecord[]> => {
+    const outcomes = await judgeFor(trust).judge(stage, files)
+    if (!usesSecrets(context, stage)) return outcomes.map(toCheckRecord)
+    return await withPublicMessages(outcomes, publicJudgeFor(trust), stage, files)
+  }
   const run = runs.get(key) ?? start()
   runs.set(key, run)
   try {

@@ -22,7 +22,8 @@ export function formatReportPage(
   })
   return formatPage(
     count(students.length, "student"),
-    `${formatNotGraded(students)}<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Click a name to see what failed.</p>
+    `<p><strong>Keep this page to yourself.</strong> It shows everyone's marks, and any private checks and seeds. The students' feedback is in <code>students/</code>.</p>
+${formatNotGraded(students)}<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Click a name to see what failed.</p>
 <div class="scroll"><table>
 <tr><th>student</th>${formatHeadings(graded)}<th>total</th></tr>
 ${rows.join("\n")}

@@ -37,6 +37,8 @@ const schema = z.strictObject({
     .default({ perDay: 10, most: 50 }),
   /** Added to every seed for random schedules and examples. Only the instructor knows it. */
   seeds: z.int().min(0).max(1_000_000_000).default(0),
+  /** Whether the feedback shows the details of private checks, and the seeds. */
+  showPrivate: z.boolean().default(false),
 })
 
 export type Scheme = z.infer<typeof schema>

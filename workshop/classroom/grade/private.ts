@@ -1,10 +1,11 @@
-import { readFileSync } from "node:fs"
-import { join, resolve } from "node:path"
-import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
-import { root, stages, UsageError, type Stage } from "../../lib/stages.ts"
+import { existsSync, readFileSync, realpathSync } from "node:fs"
+import { join } from "node:path"
+import { hashFiles, readFiles } from "../../lib/files.ts"
+import { parseStage, root, stages, UsageError, type Stage } from "../../lib/stages.ts"
 import { loadMutants, codeSourceOf, privateBugs, raftStages } from "../../run/load-mutants.ts"
 import { applyEdits, isNamed } from "../../suite/mutants.ts"
 import { messageOf } from "../../lib/text/style.ts"
+import { filesBelow, pathFrom, seemsMeantToCount, withImports } from "./private-files.ts"
 
 /**
  * An instructor's private folder. All of its files are optional:
@@ -15,11 +16,20 @@ import { messageOf } from "../../lib/text/style.ts"
 export interface Private {
   readonly folder: string
   readonly checks: (stage: Stage) => readonly string[]
-  /** SHA-256 of all files except `grading.json`, which only affects marks. */
+  readonly hasBugs: boolean
+  /** The paths of all files that grading may read, including those that the checks import. */
+  readonly files: readonly string[]
+  /** SHA-256 of these files except `grading.json`, which only affects marks. */
   readonly digest: string
 }
 
-export const nothingPrivate: Private = { folder: "", checks: () => [], digest: "" }
+export const nothingPrivate: Private = { folder: "", checks: () => [], hasBugs: false, files: [], digest: "" }
+
+/** The project in which students' checks must find the planted bugs. */
+const bugHunt: Stage = parseStage("8")
+
+export const addsChecks = ({ checks, hasBugs }: Private, stage: Stage): boolean =>
+  checks(stage).length > 0 || (hasBugs && stage.n === bugHunt.n)
 
 const anyOf = (some: readonly Stage[]): string => some.map(({ name }) => name).join("|")
 const usable = new RegExp(
@@ -28,34 +38,51 @@ const usable = new RegExp(
 
 /** @throws UsageError if the folder has no usable files or contains an unusable one */
 export function openPrivate(path: string): Private {
-  const folder = resolve(path)
-  const files = filesIn(".", folder).filter((file) => !file.startsWith(".git/"))
-  const used = files.filter((file) => usable.test(file))
-  const unused = files.find((file) => /^(checks\/.*\.test\.ts$|bugs\/)/.test(file) && !usable.test(file))
-  if (unused !== undefined || used.length === 0) {
-    const what = unused === undefined ? "no usable files" : `${unused} would not be used`
-    throw new UsageError(
-      `--private ${path}: ${what}; expected grading.json, checks/NN-name/*.test.ts or bugs/NN-name.diff, with names such as 04-the-log`,
+  try {
+    if (!existsSync(path)) throw new Error("no such folder")
+    return readFolder(realpathSync(path))
+  } catch (error) {
+    throw new UsageError(`--private ${path}: ${messageOf(error)}; see docs/grading.md`)
+  }
+}
+
+function readFolder(folder: string): Private {
+  const all = filesBelow(folder)
+  const inFolder = (file: string): string => join(folder, file)
+  const realOf = (file: string): string => realpathSync(inFolder(file))
+  const named = all.filter((file) => usable.test(file))
+  const reached = withImports(named.map(inFolder))
+  const unused = all.find((file) => !reached.has(realOf(file)) && seemsMeantToCount(folder, file))
+  if (unused !== undefined || named.length === 0) {
+    const what = unused === undefined ? "no usable files" : `${unused} would not be used, and no check imports it`
+    throw new Error(
+      `${what}; expected grading.json, checks/NN-name/*.test.ts or bugs/NN-name.diff, with names such as 04-the-log`,
     )
   }
-  requireBugs(folder)
-  const counting = files.filter((file) => file !== "grading.json")
+  const bugs = named.filter((file) => file.startsWith("bugs/"))
+  requireBugs(folder, bugs)
+  // A check may compute the name of a data file, so everything next to it counts.
+  const inside = all.filter((file) => file.startsWith("checks/") || reached.has(realOf(file)))
+  const outside = [...reached].filter((path) => !inside.some((file) => realOf(file) === path))
+  const files = [...inside.map(inFolder), ...outside]
+  const counting = files.map((path) => pathFrom(folder, path)).filter((file) => file !== "grading.json")
   return {
     folder,
-    checks: ({ name }) => used.filter((file) => file.startsWith(`checks/${name}/`)).map((file) => join(folder, file)),
+    checks: ({ name }) => named.filter((file) => file.startsWith(`checks/${name}/`)).map(inFolder),
+    hasBugs: bugs.length > 0,
+    files,
     digest: counting.length === 0 ? nothingPrivate.digest : hashFiles(readFiles(counting, folder)),
   }
 }
 
 /** Validates the planted bugs now, even though they are not needed until project 8. */
-function requireBugs(folder: string): void {
-  try {
-    for (const { stage, bug } of privateBugs(folder)) {
-      if (loadMutants(stage).bugs.some((each) => isNamed(each, bug.id))) throw new Error(`the id ${bug.id} is taken`)
-      for (const [path, edits] of Object.entries(codeSourceOf(stage, bug).edits ?? {}))
-        applyEdits(readFileSync(join(root, path), "utf8"), edits, `${bug.id}, in ${path}`)
-    }
-  } catch (error) {
-    throw new UsageError(`--private ${folder}: ${messageOf(error)}; see docs/grading.md`)
+function requireBugs(folder: string, files: readonly string[]): void {
+  const bugs = privateBugs(folder)
+  const empty = files.find((file) => !bugs.some(({ stage }) => file === `bugs/${stage.name}.diff`))
+  if (empty !== undefined) throw new Error(`${empty} has no planted bug`)
+  for (const { stage, bug } of bugs) {
+    if (loadMutants(stage).bugs.some((each) => isNamed(each, bug.id))) throw new Error(`the id ${bug.id} is taken`)
+    for (const [path, edits] of Object.entries(codeSourceOf(stage, bug).edits ?? {}))
+      applyEdits(readFileSync(join(root, path), "utf8"), edits, `${bug.id}, in ${path}`)
   }
 }

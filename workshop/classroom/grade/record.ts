@@ -17,6 +17,10 @@ const check = z.object({
   passed: z.boolean(),
   message: z.string().optional(),
   unwritten: z.literal(true).optional(),
+  /** Whether the instructor added it. */
+  isPrivate: z.literal(true).optional(),
+  /** What the student gets in place of a `message` that may have secrets. */
+  publicMessage: z.string().optional(),
 })
 
 const marks = z.object({
@@ -40,6 +44,8 @@ const stageRecord = marks.extend({
   checks: z.array(check),
   /** The version whose time counts. */
   version: version.optional(),
+  /** Whether texts in this result must be kept from the student: see `secrets.ts`. */
+  hasSecrets: z.boolean().optional(),
   /** The student's deadline, in milliseconds since 1970. */
   due: z.object({ time: z.number(), isExtended: z.boolean() }).optional(),
 })
@@ -48,8 +54,9 @@ const stageRecord = marks.extend({
 const notGradedRecord = z.object({
   stage: z.number(),
   worth: z.number(),
-  /** The reason. Students can read it too. */
+  /** The reason. Students can read it too, unless it may have secrets. */
   notGraded: z.string(),
+  hasSecrets: z.boolean().optional(),
   needsTrust: z.boolean(),
   /** From an earlier run, so that its time is not lost. */
   version: version.optional(),

@@ -3,6 +3,7 @@ import { join } from "node:path"
 import { formatReportPage, formatWallPage } from "./html-reports.ts"
 import { formatFeedback, formatStageFeedback, headingOf, totalOf } from "./feedback.ts"
 import { folderOf, isGraded, type StudentRecord } from "./record.ts"
+import { forStudent } from "./secrets.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
 /** Writes the HTML report, the CSV file and each student's feedback. `isLive` adds `wall.html` and makes the pages auto-refresh. */
@@ -16,8 +17,8 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
   for (const student of students) {
     const folder = folderOf(out, student.place)
     mkdirSync(folder, { recursive: true })
-    writeFileSync(join(folder, "feedback.md"), formatFeedback(student))
-    writeFileSync(join(folder, "results.json"), formatJson(toGradescope(student)))
+    writeFileSync(join(folder, "feedback.md"), formatFeedback(forStudent(student)))
+    writeFileSync(join(folder, "results.json"), formatJson(toGradescope(forStudent(student))))
   }
 }
 
@@ -51,5 +52,12 @@ function toGradescope(student: StudentRecord): unknown {
     output_format: "md",
     extra_data: { stage: record.stage, ...record.version }, // Gradescope gives this back with the next submission
   }))
-  return { score: totalOf(student).mark ?? undefined, output: student.remarks.join("\n"), visibility: "visible", tests }
+  // What `grade` prints is for the instructor.
+  return {
+    score: totalOf(student).mark ?? undefined,
+    output: student.remarks.join("\n"),
+    visibility: "visible",
+    stdout_visibility: "hidden",
+    tests,
+  }
 }

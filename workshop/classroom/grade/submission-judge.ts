@@ -73,8 +73,8 @@ export class SubmissionJudge {
 
   constructor(options: JudgeOptions) {
     this.#options = options
-    const { checks, folder } = options.private
-    this.#runner = new SuiteRunner({ more: checks, env: { WORKSHOP_PRIVATE: folder } })
+    const { checks, folder, hasBugs } = options.private
+    this.#runner = new SuiteRunner({ more: checks, env: { WORKSHOP_PRIVATE: hasBugs ? folder : "" } })
   }
 
   /** Lists all checks, including the instructor's own. @throws UsageError if the instructor's checks are invalid */
@@ -156,7 +156,7 @@ export class SubmissionJudge {
 
   #test(stage: Stage, subject: Subject, all: readonly CheckInfo[]): Promise<readonly CheckOutcome[]> {
     const { on, seconds, memory, config, trust, private: own } = this.#options
-    const readable = own.folder === "" ? [] : [own.folder]
+    const readable = own.folder === "" ? [] : [own.folder, ...own.files.filter((file) => !file.startsWith(own.folder))]
     const untrusted = !trust && stage.n < 10 // projects 10 and 11 are too large to reload for every check
     return withCleanUp(async (after) => {
       const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {

@@ -94,7 +94,7 @@ function withoutDeadLinks(path: string, text: string, files: Files): string {
 }
 
 const leftOut =
-  /^workshop\/(classroom|tests|run\/(verify|vitest-setup)|raft\/bench|commands\/(verify|kit|grade|grade-warnings|together|present)\.ts$)/
+  /^workshop\/(classroom|tests|run\/(verify|vitest-setup)|raft\/bench|commands\/(verify|kit|grade[\w-]*|together|present)\.ts$)/
 
 export function commandFiles(): Files {
   const paths = filesIn("workshop").filter((path) => !leftOut.test(path))

@@ -3,7 +3,7 @@ import { UsageError } from "../../lib/stages.ts"
 
 /** Replaces `workshop/commands/instructor-commands.ts` in kits, and rejects the instructor-only commands. */
 export function addInstructorCommands(program: Command): void {
-  for (const name of ["verify", "kit", "grade", "together", "present"]) {
+  for (const name of ["verify", "kit", "grade", "gradescope", "together", "present"]) {
     program
       .command(name, { hidden: true })
       .argument("[words...]")

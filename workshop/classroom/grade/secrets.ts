@@ -1,0 +1,63 @@
+/**
+ * Keeps the instructor's checks and seeds from students. A submission sees the arguments of every check, and can repeat them in the
+ * failure of any other. So no text from a run with secrets is for students: theirs comes from a second run without any. See ADR 39.
+ */
+import type { Stage } from "../../lib/stages.ts"
+import type { CheckOutcome } from "../../run/outcome.ts"
+import type { FailureKind } from "../../suite/protocol.ts"
+import type { ProjectFiles } from "./read-submission.ts"
+import { isGraded, toCheckRecord, type CheckRecord, type StageResult, type StudentRecord } from "./record.ts"
+import type { SubmissionJudge } from "./submission-judge.ts"
+
+/** Records the results of a run with secrets. @param publicJudge  one with the public checks and seeds */
+export async function withPublicMessages(
+  outcomes: readonly CheckOutcome[],
+  publicJudge: SubmissionJudge,
+  stage: Stage,
+  files: ProjectFiles,
+): Promise<CheckRecord[]> {
+  const publicIds = new Set((await publicJudge.checksOf(stage)).map(({ id }) => id))
+  const failed = new Set(outcomes.filter(({ id, failure }) => failure && publicIds.has(id)).map(({ id }) => id))
+  const again =
+    failed.size === 0 ? [] : await publicJudge.judge(stage, files, (all) => all.filter(({ id }) => failed.has(id)))
+  const messages = new Map(again.map((check) => [check.id, toCheckRecord(check).message]))
+  // A project that does not load fails every check in the same way.
+  const isAllFailed = outcomes.every(({ failure }) => failure)
+  const common = isAllFailed && new Set(messages.values()).size === 1 ? [...messages.values()][0] : undefined
+  return outcomes.map((outcome) => {
+    const isPrivate = !publicIds.has(outcome.id)
+    const record = { ...toCheckRecord(outcome), ...(isPrivate && { isPrivate }) }
+    if (!outcome.failure) return record
+    const why = isPrivate
+      ? "The details of this check are private. Read the rules again, and look for a case that your code misses."
+      : "It passes with the public seeds, but failed in your instructor's run. Look for a rare case."
+    return {
+      ...record,
+      publicMessage: messages.get(outcome.id) ?? common ?? `${describeKind(outcome.failure.kind)} ${why}`,
+    }
+  })
+}
+
+function describeKind(kind: FailureKind): string {
+  if (kind === "threw" || kind === "crashed") return "Your code threw an error or crashed."
+  if (kind === "hung" || kind === "stuck" || kind === "late") return "Your code did not finish in time."
+  return kind === "mutated" ? "Your code changed an argument." : "Your code did not give the expected result."
+}
+
+/** A record with only what its student may see. Everything that a student gets must be made from this. */
+export const forStudent = (record: StudentRecord): StudentRecord => ({
+  ...record,
+  stages: record.stages.map(withoutSecrets),
+})
+
+function withoutSecrets(result: StageResult): StageResult {
+  if (result.hasSecrets !== true) return result
+  if (!isGraded(result))
+    return result.needsTrust ? result : { ...result, notGraded: "grading failed; your instructor can see why" }
+  const checks = result.checks.map(({ message, publicMessage = "", ...check }) => ({
+    ...check,
+    ...(check.isPrivate && { title: "a private check by your instructor" }),
+    ...(message !== undefined && { message: publicMessage }),
+  }))
+  return { ...result, checks }
+}
