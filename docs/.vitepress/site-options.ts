@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process"
 import { readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { plainFiles } from "../../workshop/classroom/kit/contents.ts"
+import { requireRecorded } from "../../workshop/classroom/kit/up-to-date.ts"
 import { writeFiles } from "../../workshop/lib/files.ts"
 import { root, scratch } from "../../workshop/lib/stages.ts"
 import { linkedSources } from "./pages.ts"
@@ -19,6 +20,8 @@ export const forStudents = audience === "students"
 export const base = forStudents ? writeStudentDocuments() : root
 
 function writeStudentDocuments(): string {
+  const leftOut = requireRecorded(true)
+  if (leftOut !== undefined) console.warn(leftOut)
   const folder = join(scratch, "documents-for-students")
   rmSync(folder, { recursive: true, force: true })
   const isDocument = /^(docs|projects)\/|^(README|AGENTS)\.md$/

@@ -22,7 +22,7 @@ export function warnAbout(names: readonly string[], what: string): void {
 
 export function warnAboutFiles(students: readonly StudentRecord[]): void {
   const partly = students.filter(({ remarks }) => remarks.length > 0)
-  warnAbout(namesOf(partly), "some files were ignored, or a project was submitted twice; see the students' feedback")
+  warnAbout(namesOf(partly), "some files were ignored, submitted twice or out of date; see the students' feedback")
   const unloadable = students.filter(({ stages }) => stages.filter(isGraded).some((each) => commonFailureOf(each)))
   warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
 }

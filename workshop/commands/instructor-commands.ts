@@ -20,6 +20,7 @@ export function addInstructorCommands(program: Command): void {
     .option("--with-reference <which>", "include readable solutions to these projects, such as 1-4 or 1,3,5-7")
     .option("--address <url>", "the repository that you will push the kit to; students get updates from there")
     .option("--update", "bring an existing kit up to date with this repository")
+    .option("--ignore-changes", "go on without your changes in projects/ that npm run skeletons has not recorded")
     .option("--site <folder>", "also build a website with the kit's documents, in a new folder")
     .action(call(async () => (await import("./kit.ts")).kit))
 
@@ -42,6 +43,7 @@ export function addInstructorCommands(program: Command): void {
     .action(call(async () => (await import("./together.ts")).together))
 
   addGrade(program)
+  addTutor(program)
 
   program
     .command("gradescope")
@@ -49,6 +51,14 @@ export function addInstructorCommands(program: Command): void {
     .argument("<file>", "the zip file to write")
     .option("--private <dir>", "same as for grade (default: private/, if it exists)")
     .action(call(async () => (await import("./gradescope.ts")).gradescope))
+}
+
+/** It is for learners, but it needs the kit's templates, which only this repository has. */
+function addTutor(program: Command): void {
+  program
+    .command("tutor")
+    .description("add instructions that ask your coding assistant to act as a tutor, and not to write the solution")
+    .action(call(async () => (await import("./tutor.ts")).tutor))
 }
 
 function addGrade(program: Command): void {

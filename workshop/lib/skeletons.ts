@@ -1,9 +1,10 @@
 /** The projects as they were shipped. Learners edit `projects/` in place, and may have no git, so we ship a copy: see ADR 3. */
+import { isUtf8 } from "node:buffer"
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
+import { join, relative, resolve } from "node:path"
 import { brotliCompressSync, brotliDecompressSync } from "node:zlib"
-import { sourcesIn } from "./files.ts"
-import { folder, root, stages, type Stage } from "./stages.ts"
+import { filesIn, languageOf, sourcesIn } from "./files.ts"
+import { folder, root, stages, UsageError, type Stage } from "./stages.ts"
 import { git } from "./git.ts"
 import { memoize } from "./memoize.ts"
 
@@ -54,17 +55,87 @@ export function changedFiles(stage: Stage, tree = root): readonly string[] {
   )
 }
 
-/** What the record must contain for the projects in a repository. An unchanged file keeps its line, whichever Node compressed it. */
-export function currentRecord(tree = root): string {
+/** The texts in the projects' folders, by path, without the files that git ignores. A downloaded archive has no git. */
+function textsIn(tree: string): ReadonlyMap<string, string> {
   const folders = stages.map((stage) => folder("projects", stage))
-  const listed = git(tree, ["ls-files", "-z", "--cached", "--others", "--exclude-standard", ...folders]).split("\0")
-  const paths = [...new Set(listed)].filter((path) => path !== "" && existsSync(join(tree, path)))
-  const lines = paths.toSorted().map((path) => {
-    const text = withUnixLines(readFileSync(join(tree, path), "utf8"))
-    const before = recordedIn(tree).get(path)
-    return `${path} ${before !== undefined && unpack(before) === text ? before : pack(text)}\n`
+  const listed = existsSync(join(tree, ".git"))
+    ? git(tree, ["ls-files", "-z", "--cached", "--others", "--exclude-standard", ...folders]).split("\0")
+    : folders.flatMap((path) => filesIn(path, tree))
+  const paths = [...new Set(listed)].filter(
+    (path) => path !== "" && !path.includes("/.") && existsSync(join(tree, path)),
+  )
+  return new Map(paths.map((path) => [path, withUnixLines(readFileSync(join(tree, path), "utf8"))]))
+}
+
+const recordedTexts = (tree: string): ReadonlyMap<string, string> =>
+  new Map([...recordedIn(tree)].map(([path, packed]) => [path, unpack(packed)]))
+
+/** How many places in a text are left for students to write. */
+export const stubsIn = (text = ""): number => text.split("notImplemented(").length - 1
+
+/** The files in which `projects/` differs from the record, including new and deleted ones. */
+export interface Unrecorded {
+  readonly corrections: readonly string[]
+  /** The files that seem to have someone's solution. */
+  readonly work: readonly string[]
+}
+
+export function unrecorded(tree: string): Unrecorded {
+  const [before, now] = [recordedTexts(tree), textsIn(tree)]
+  const changed = [...new Set([...before.keys(), ...now.keys()])].filter((path) => before.get(path) !== now.get(path))
+  const stubsLost = (path: string): number => stubsIn(before.get(path)) - stubsIn(now.get(path))
+  const work = stages.flatMap((stage) => {
+    const own = changed.filter((path) => path.startsWith(`${folder("projects", stage)}/`) && isForWriting(path))
+    if (languageOf(stage, tree) !== undefined) return own
+    const isBegun = own.reduce((sum, path) => sum + stubsLost(path), 0) > 0
+    const isWork = (path: string): boolean => stubsLost(path) > 0 || stubsIn(now.get(path)) === 0
+    return isBegun ? own.filter((path) => now.has(path) && isWork(path)) : []
+  })
+  return { corrections: changed.filter((path) => !work.includes(path)).toSorted(), work: work.toSorted() }
+}
+
+const isForWriting = (path: string): boolean =>
+  path.endsWith("/PLAN.md") || !/\/given\/|\/contract\.ts$|\.md$/.test(path)
+
+/**
+ * What the record must contain for the projects in a repository. An unchanged file keeps its line, whichever Node compressed it.
+ * @param only  the files to take from `projects/`; the others stay as they were recorded. Default: all
+ */
+export function currentRecord(tree = root, only?: readonly string[]): string {
+  const [before, now] = [recordedIn(tree), textsIn(tree)]
+  const lines = [...new Set([...before.keys(), ...now.keys()])].toSorted().flatMap((path) => {
+    const [packed, text] = [before.get(path), now.get(path)]
+    const isKept = only?.includes(path) === false || (packed !== undefined && unpack(packed) === text)
+    const wanted = isKept ? packed : text === undefined ? undefined : pack(text)
+    return wanted === undefined ? [] : [`${path} ${wanted}\n`]
   })
   return lines.join("")
 }
 
-if (process.argv[1] === import.meta.filename) writeFileSync(join(root, record), currentRecord())
+/** `npm run skeletons [FILE …]`: records these files, or else all changes that do not look like a solution. @returns what to print */
+export function recordSkeletons(tree: string, named: readonly string[]): string {
+  const { corrections, work } = unrecorded(tree)
+  const paths =
+    named.length === 0 ? corrections : named.map((path) => relative(tree, resolve(tree, path)).replaceAll("\\", "/"))
+  const unknown = paths.find((path) => !recordedIn(tree).has(path) && ![...corrections, ...work].includes(path))
+  if (unknown !== undefined) throw new UsageError(`${unknown}: expected a file such as projects/04-the-log/README.md`)
+  const binary = paths.find((path) => existsSync(join(tree, path)) && !isUtf8(readFileSync(join(tree, path))))
+  if (binary !== undefined) throw new UsageError(`${binary}: expected text in UTF-8; pictures belong in docs/pictures/`)
+  writeFileSync(join(tree, record), currentRecord(tree, paths))
+  const left = work.filter((path) => !paths.includes(path))
+  return [
+    ...paths.map((path) => `recorded ${path}\n`),
+    ...left.map(
+      (path) => `left out ${path}, which looks like a solution. If it is none, run: npm run skeletons ${path}\n`,
+    ),
+  ].join("")
+}
+
+if (process.argv[1] === import.meta.filename)
+  try {
+    process.stdout.write(recordSkeletons(root, process.argv.slice(2)))
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+    process.stderr.write(`${error.message}\n`)
+    process.exitCode = error.exitCode
+  }

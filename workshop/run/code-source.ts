@@ -80,12 +80,14 @@ export function layOut(name: string, stage: Stage, files: ReadonlyMap<string, st
   const copy = (path: string): void => {
     if (existsSync(join(root, path))) cpSync(join(root, path), join(tree, path), { recursive: true, force: false })
   }
+  // The given files that are copied may have a correction that is not recorded yet.
+  const isNotGiven = ([path]: readonly [string, string]): boolean => !path.includes("/given/")
   writeFiles(tree, files)
   const given = stages.slice(0, stage.n).map((each) => `${folder("projects", each)}/given`)
   for (const path of ["projects/not-implemented.ts", ...given]) copy(path)
   for (const earlier of stages.slice(0, stage.n - 1))
     if (!existsSync(join(tree, folder("projects", earlier), "index.ts")))
-      writeFiles(tree, Object.entries(readSkeletons(folder("projects", earlier))))
+      writeFiles(tree, Object.entries(readSkeletons(folder("projects", earlier))).filter(isNotGiven))
   return { name, tree, kind: "projects" }
 }
 

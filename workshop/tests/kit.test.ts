@@ -195,6 +195,7 @@ describe("a student", () => {
 
   test("is told when something is not in the kit", async () => {
     await student.prints("kit elsewhere --without tests", 2, "not in this kit")
+    await student.prints("tutor", 0, "already has the instructions")
     await student.prints("diff 4", 2, "not released")
   })
 })

@@ -59,6 +59,13 @@ test("comments that point to a source map are removed, since the bundler would o
   expect(String(files.get(index))).toBe("// é\n//# source map=/etc/passwd")
 })
 
+test("a given file that differs from the course's is reported", () => {
+  const given = "projects/08-testing/given/random.ts"
+  const remarks = (text: string) => read(makeFolder({ [given]: text })).remarks
+  expect(remarks(readFileSync(join(root, given), "utf8").replaceAll("\n", "\r\n"))).toEqual([])
+  expect(remarks("// old")).toEqual([expect.stringContaining("the course has another version")])
+})
+
 test("names in Windows archives are decoded correctly", () => {
   const odd = { Jörg: [0x94], Jürg: [0x81], Jórg: [0xf3] } // two code pages, and the archive does not say which
   const packed = zip(Object.fromEntries(Object.keys(odd).map((_, i) => [`J${i}rg/${index}`, ""]))).toString("latin1")

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, expect, test, vi } from "vitest"
 import { writeFiles } from "../lib/files.ts"
 import { git } from "../lib/git.ts"
-import { currentRecord } from "../lib/skeletons.ts"
+import { recordSkeletons } from "../lib/skeletons.ts"
 import { root } from "../lib/stages.ts"
 import { addShared } from "../run/language.ts"
 import { Clone, Repository } from "./clone.ts"
@@ -89,7 +89,7 @@ beforeAll(async () => {
 })
 
 test("a release reaches every student", async () => {
-  await follow("Release a solution", instructor)
+  expect(await follow("Release a solution", instructor)).not.toContain("out of date")
   for (const student of all()) {
     expect(await follow("What students do", student)).toContain("our solution to 4")
     expect(student.read("solutions/04-the-log/index.ts")).toContain("appendEntries")
@@ -103,16 +103,25 @@ test("an update brings specs, contracts and given files, and keeps what people w
   appendFileSync(join(instructor.path, "workshop/languages/python/main.py"), "# corrected\n")
   appendFileSync(join(instructor.path, "workshop/classroom/kit/files/README.md.in"), "corrected\n")
   rmSync(join(instructor.path, "docs/scenes/matching.json"))
-  // As `npm run skeletons` would.
-  git(instructor.path, ["init", "--quiet"])
-  instructor.write("workshop/lib/skeletons.txt", currentRecord(instructor.path))
+  appendFileSync(join(instructor.path, "projects/06-consensus/service.ts"), "// corrected\n")
+  instructor.solve("07-leader-election")
+  await instructor.prints(`kit ${course} --update`, 2, /old ones: .*04-the-log\/README.md .*run: npm run skeletons/)
+  recordSkeletons(instructor.path, [])
+  await instructor.prints(`kit ${course} --with-reference 4`, 0, "The rest of the kit is out of date")
   writeFiles(course, [
     ["notes.md", "the instructor's"],
+    ["projects/06-consensus/service.ts", "// the instructor's"],
     ["projects/04-the-log/HINTS.md", "the instructor's"],
   ])
   commitAll(course)
 
-  await follow("Update a kit", instructor)
+  expect(await follow("Update a kit", instructor)).toMatch(
+    /yours were kept:\s+\S+service.ts\n[^]*own work.*\s+\S+07-leader/,
+  )
+  writeFiles(course, [["projects/06-consensus/service.ts", instructor.read("projects/06-consensus/service.ts")]])
+  commitAll(course)
+  git(course, ["push", "--quiet"])
+  expect(readFileSync(join(course, "projects/07-leader-election/index.ts"), "utf8")).toContain("notImplemented(")
   for (const student of all()) {
     const output = await follow("What students do", student)
     for (const path of corrected) expect(student.read(`projects/${path}`)).toContain("// corrected")

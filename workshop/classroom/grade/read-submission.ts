@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
-import { stages, type Stage } from "../../lib/stages.ts"
+import { root, stages, type Stage } from "../../lib/stages.ts"
 import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
 import { hasCode, hashFiles } from "../../lib/files.ts"
@@ -97,9 +97,25 @@ export function readSubmission(
   }
   const [{ from = "" } = {}] = places
   const repository = join(folder, repositoryOf(projectFolder.exec(from)?.[1] ?? from))
+  remarks.push(...describeOtherGiven(files))
   if (remarks.length > limits.remarks) remarks.push(`and ${remarks.splice(limits.remarks).length} more`)
   const digest = hashFiles([...files].toSorted(([a], [b]) => (a < b ? -1 : 1)))
   return { files, digest, commit: commit ?? commitOf(repository), remarks }
+}
+
+/** A project is graded with its own `given/`, as in `workshop test`. That may lack a correction that the suite expects. */
+function describeOtherGiven(files: ProjectFiles): readonly string[] {
+  const textOf = (bytes: Buffer): string => String(withoutMaps(bytes)).replaceAll("\r\n", "\n")
+  const other = [...files].filter(([path, bytes]) => {
+    const ours = join(root, path)
+    const isGiven = path.includes("/given/") && existsSync(ours) && statSync(ours).isFile()
+    return isGiven && textOf(readFileSync(ours)) !== textOf(bytes)
+  })
+  if (other.length === 0) return []
+  const names = formatSome(other.map(([path]) => path))
+  return [
+    `your ${names} was used, but the course has another version; unless you changed it, run \`npx workshop update\``,
+  ]
 }
 
 /** Removes the word `sourceMappingURL`, since the bundler would open any file that such a comment points to. */

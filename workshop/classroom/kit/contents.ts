@@ -48,7 +48,8 @@ const copied = [
 ]
 
 /** Templates in `files/`, with the extension `.in`. */
-const written = ["README.md", "AGENTS.md", "CLAUDE.md", ".github/copilot-instructions.md"]
+const forAssistants = ["AGENTS.md", "CLAUDE.md", ".github/copilot-instructions.md"]
+const written = ["README.md", ...forAssistants]
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
@@ -60,25 +61,29 @@ export function plainFiles(sealed: Sealed): Files {
   // Git must not change line endings in sealed files.
   files.set(".gitattributes", `${read(".gitattributes").trimEnd()}\nsealed/** binary linguist-generated\n`)
   files.set("package.json", packageFor(read("package.json")))
-  for (const path of written) files.set(path, ownFile(path, sealed))
+  const facts = ["kit", sealed.suites ? "suites" : "no suites", sealed.references ? "solutions" : "no solutions"]
+  for (const path of written) files.set(path, ownFile(path, facts))
   for (const [path, text] of files)
     if (path.startsWith("docs/") && path.endsWith(".md")) files.set(path, withoutDeadLinks(path, String(text), files))
   return files
 }
 
-function ownFile(path: string, sealed: Sealed): string {
+/** The instructions for coding assistants, for a full clone. */
+export const tutorFiles = (): ReadonlyMap<string, string> =>
+  new Map(forAssistants.map((path) => [path, ownFile(path, ["clone", "suites", "solutions"])]))
+
+function ownFile(path: string, facts: readonly string[]): string {
   const rows = stages.map(({ n, name, title }) => `| ${n} | [${title}](projects/${name}/README.md) |`)
   const text = read(`workshop/classroom/kit/files/${path.split("/").at(-1) ?? ""}.in`)
-  return partsFor(sealed, text).replace("PROJECTS", rows.join("\n"))
+  return partsFor(facts, text).replace("PROJECTS", rows.join("\n"))
 }
 
-/** Selects the parts of a template for this kit. Parts start at lines such as `<!-- no suites, solutions -->` or `<!-- end -->`. */
-function partsFor({ suites, references }: Sealed, text: string): string {
-  const facts = [suites ? "suites" : "no suites", references ? "solutions" : "no solutions", "end"]
+/** Selects the parts of a template that fit the facts. Parts start at lines such as `<!-- no suites, solutions -->` or `<!-- end -->`. */
+function partsFor(facts: readonly string[], text: string): string {
   let here = true
   const kept = text.split("\n").filter((line) => {
     const conditions = /^<!-- (.*) -->$/.exec(line)?.[1]?.split(", ")
-    if (conditions) here = conditions.every((each) => facts.includes(each))
+    if (conditions) here = conditions.every((each) => each === "end" || facts.includes(each))
     return here && !conditions
   })
   return kept.join("\n")
@@ -94,7 +99,7 @@ function withoutDeadLinks(path: string, text: string, files: Files): string {
 }
 
 const leftOut =
-  /^workshop\/(classroom|tests|run\/(verify|vitest-setup)|raft\/bench|commands\/(verify|kit|grade[\w-]*|together|present)\.ts$)/
+  /^workshop\/(classroom|tests|run\/(verify|vitest-setup)|raft\/bench|commands\/(verify|kit|grade[\w-]*|together|present|tutor)\.ts$)/
 
 export function commandFiles(): Files {
   const paths = filesIn("workshop").filter((path) => !leftOut.test(path))

@@ -1,5 +1,8 @@
+import { existsSync } from "node:fs"
+import { join } from "node:path"
 import type { Command } from "commander"
-import { UsageError } from "../../lib/stages.ts"
+import { root, UsageError } from "../../lib/stages.ts"
+import { print } from "../../lib/text/output.ts"
 
 /** Replaces `workshop/commands/instructor-commands.ts` in kits, and rejects the instructor-only commands. */
 export function addInstructorCommands(program: Command): void {
@@ -12,4 +15,14 @@ export function addInstructorCommands(program: Command): void {
         throw new UsageError(`the ${name} command is not in this kit: only your instructor has it`)
       })
   }
+  program
+    .command("tutor")
+    .description("say where the instructions for your coding assistant are")
+    .action(() => {
+      if (!existsSync(join(root, "AGENTS.md")))
+        throw new UsageError(
+          "this kit came with AGENTS.md, but it is gone: restore it with git, or ask your instructor",
+        )
+      print("This kit already has the instructions that ask a coding assistant to act as a tutor: see AGENTS.md.")
+    })
 }

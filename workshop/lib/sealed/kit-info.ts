@@ -12,6 +12,8 @@ const schema = z.object({
   /** Where `workshop update` finds the course. */
   address: z.string().optional(),
   edition: z.string(),
+  /** A hash of the files that the kit was made from, to tell whether it is out of date. */
+  sources: z.string().optional(),
   suites: z.boolean(),
   /** The projects with a sealed reference solution, and those with a readable one in `solutions/`. */
   sealed: z.array(z.number()).readonly(),

@@ -1,0 +1,38 @@
+/** A kit takes `projects/` from the recorded skeletons, since an instructor's own work may be in that folder: see ADR 39. */
+import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
+import { readSkeletons, stubsIn, unrecorded } from "../../lib/skeletons.ts"
+import { folder, root, stages, UsageError } from "../../lib/stages.ts"
+import { formatList } from "../../lib/text/style.ts"
+import { commandFiles, plainFiles } from "./contents.ts"
+
+const formatLines = (paths: readonly string[]): string => paths.map((path) => `\n  ${path}`).join("")
+
+/**
+ * @param ignoresChanges  whether the instructor has chosen to leave out every change that is not recorded
+ * @returns a notice of the changes in `projects/` that a kit will not have, if there are any
+ * @throws UsageError if a kit would lack a correction, or have a solution in place of a skeleton
+ */
+export function requireRecorded(ignoresChanges: boolean): string | undefined {
+  const solved = stages.filter((stage) => stubsIn(Object.values(readSkeletons(folder("projects", stage))).join()) === 0)
+  if (solved.length > 0)
+    throw new UsageError(
+      `the recorded skeleton of project ${formatList(solved)} leaves nothing to write, so it seems to be a solution. Restore an earlier workshop/lib/skeletons.txt with git`,
+    )
+  const { corrections, work } = unrecorded(root)
+  if (corrections.length > 0 && !ignoresChanges)
+    throw new UsageError(`these files have changed, but students would get the old ones:${formatLines(corrections)}
+To give students all of these changes, run: npm run skeletons
+For only some, run: npm run skeletons FILE …
+Then commit workshop/lib/skeletons.txt, and run this command again.
+To leave out the changes that remain, such as your own work, add --ignore-changes`)
+  if (corrections.length + work.length === 0) return undefined
+  const why = corrections.length === 0 ? "seem to be your own work, so students do not get them" : "are left out"
+  return `Your changes to these files ${why}:${formatLines([...corrections, ...work])}
+If one is a correction, run npm run skeletons FILE, and then update the kit.`
+}
+
+/** A hash of everything that a kit is made from. */
+export function hashSources(): string {
+  const ours = readFiles(["tests", "solutions"].flatMap((path) => filesIn(path)))
+  return hashFiles([...plainFiles({ suites: true, references: true }), ...commandFiles(), ...ours]).slice(0, 16)
+}
