@@ -39,6 +39,10 @@ export function warnAboutOthers(
   warnAbout(namesOf(namesakes), `earlier results have the same name but not this id, so they are kept apart ${why}`)
 }
 
+export function warnAboutExamOnly(people: readonly Person[]): void {
+  warnAbout(namesOf(people), "no submission has the id, email or name, so the exam has a row of its own in grades.csv")
+}
+
 export function warnIfStale({ fetchError }: Class): void {
   if (fetchError !== undefined)
     warn(`git fetch failed, so the branches are graded as they were last fetched: ${fetchError}`)

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
+import { rmSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { join, resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
@@ -6,13 +6,14 @@ import { readIdentity, toClassroom50 } from "../classroom/grade/classroom50.ts"
 import { formatTotal, partsOf, totalOf } from "../classroom/grade/feedback.ts"
 import { findSubmissions } from "../classroom/grade/find-submissions.ts"
 import { grade as run, type GradeProgress } from "../classroom/grade/grading.ts"
+import { requireGradesFolder } from "../classroom/grade/grades-csv.ts"
 import { checkExtensions } from "../classroom/grade/lateness.ts"
 import { readScheme } from "../classroom/grade/marks.ts"
 import { findPeople, formatPerson } from "../classroom/grade/person.ts"
 import { withPlaces } from "../classroom/grade/places.ts"
 import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
 import type { Class, Submission } from "../classroom/grade/read-submission.ts"
-import { allRecords, isGraded, notGradedIn, placesIn, type StudentRecord } from "../classroom/grade/record.ts"
+import { allRecords, isGraded, notGradedIn, type StudentRecord } from "../classroom/grade/record.ts"
 import { writeReports } from "../classroom/grade/reports.ts"
 import { formatProgress } from "../lib/core.ts"
 import { writeAtomically } from "../lib/files.ts"
@@ -27,6 +28,7 @@ import {
   warn,
   warnAbout,
   warnAboutDeadlines,
+  warnAboutExamOnly,
   warnAboutFiles,
   warnAboutOthers,
   warnIfStale,
@@ -109,10 +111,9 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const line = progressLine()
   const started = Date.now()
   const results: GradeProgress[] = []
-  const report = (): readonly StudentRecord[] => {
+  const report = () => {
     const students = allRecords(out).filter(isInClass)
-    writeReports(out, students, watch)
-    return students
+    return { students, examOnly: writeReports(out, students, watch) }
   }
   const needTrust = await run(
     { submissions, stages, on, out, jobs, scheme, seconds, memory, trusted, private: own },
@@ -123,7 +124,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
       if (watch) report() // for anyone watching the page
     },
   )
-  const students = report()
+  const { students, examOnly } = report()
   line.clear()
   printTotals(students)
   const what = "these checks start the students' programs, so they are run and counted only with --trust"
@@ -140,6 +141,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
     students,
     path,
   )
+  warnAboutExamOnly(examOnly)
   warnIfStale(found)
   printNotGraded(students)
   const unchanged = results.filter(({ known }) => known).length
@@ -168,10 +170,7 @@ function trustedAmong(all: readonly Submission[], { trust = [] }: GradeOptions):
 function requireOutFolder(out: string, submissions: string): void {
   if (resolve(out) === resolve(submissions) || resolve(out).startsWith(resolve(submissions) + sep))
     throw new UsageError(`--out ${out}: this folder is inside ${submissions}, so it would be graded next time`)
-  if (!existsSync(out)) return
-  if (!statSync(out).isDirectory()) throw new UsageError(`--out ${out}: not a folder`)
-  if (readdirSync(out).length > 0 && placesIn(out).length === 0)
-    throw new UsageError(`--out ${out}: contains other files; expected a new folder or one with earlier results`)
+  requireGradesFolder("--out", out)
 }
 
 /** Prints a single progress line on a terminal, and one line per result otherwise. */

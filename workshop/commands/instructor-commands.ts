@@ -1,8 +1,8 @@
 import type { Command } from "commander"
-import { allowHostOption, call, integer, listenOption, whose } from "../lib/command-line.ts"
+import { allowHostOption, call, integer, listenOption, whose, withExamOptions } from "../lib/command-line.ts"
 
 /** The commands for instructors and maintainers. In a kit, this file is replaced by `classroom/kit/not-in-kits.ts`. */
-export function addInstructorCommands(program: Command): void {
+export function addInstructorCommands(program: Command, exam: Command): void {
   program
     .command("verify")
     .description("for maintainers: verify that the suites accept correct code and catch the planted bugs")
@@ -43,6 +43,7 @@ export function addInstructorCommands(program: Command): void {
     .action(call(async () => (await import("./together.ts")).together))
 
   addGrade(program)
+  addExam(exam)
   addTutor(program)
 
   program
@@ -51,6 +52,25 @@ export function addInstructorCommands(program: Command): void {
     .argument("<file>", "the zip file to write")
     .option("--private <dir>", "same as for grade (default: private/, if it exists)")
     .action(call(async () => (await import("./gradescope.ts")).gradescope))
+}
+
+function addExam(exam: Command): void {
+  withExamOptions(exam.command("make", { isDefault: true }))
+    .description("for instructors: make a different paper for each student, and a key: see docs/exam.md")
+    .argument("<students>", "a file with a name on each line, or a CSV file with the headings name, id and email")
+    .option("--out <dir>", "a new folder; its name is the exam's in grades.csv", "exam")
+    .option("--seed <secret>", "any text; the same seed gives the same papers (default: a random one)")
+    .option("--title <text>", "the heading of the papers", "Raft exam")
+    .showHelpAfterError("For the other commands, run: npx workshop exam --help")
+    .action(call(async () => (await import("./exam.ts")).make))
+
+  exam
+    .command("mark")
+    .description("for instructors: mark the answers by replaying them, and add the marks to grades.csv")
+    .argument("<exam>", "the folder that make wrote")
+    .argument("[answers...]", "CSV files, text files, or folders of them (default: the exam's answers.csv)")
+    .option("--grades <dir>", "the output folder of grade", "grades")
+    .action(call(async () => (await import("./exam.ts")).mark))
 }
 
 /** It is for learners, but it needs the kit's templates, which only this repository has. */

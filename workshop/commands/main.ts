@@ -5,13 +5,13 @@ import { routes } from "../lib/routes.ts"
 import { framesOf, withoutOurFrames } from "../lib/text/stack.ts"
 import { print } from "../lib/text/output.ts"
 import {
-  allowHostOption,
   call,
   integer,
-  listenOption,
   refuseRepeatedOptions,
   several,
   whose,
+  withExamOptions,
+  withPageOptions,
 } from "../lib/command-line.ts"
 import { addInstructorCommands } from "./instructor-commands.ts"
 import { scratch, UsageError } from "../lib/stages.ts"
@@ -124,7 +124,7 @@ programOptions(raftOptions(program.command("simulate"), 5), "tools")
   )
   .action(call(async () => (await import("./simulate.ts")).simulate))
 
-programOptions(program.command("lab"), "cluster")
+withPageOptions(programOptions(program.command("lab"), "cluster"))
   .description("step through your own Raft cluster in the browser, and see the reason for each server's actions")
   .argument("[scene]", "a scene file or name; use traffic-light for project 2")
   .option("--subject <what>", `the Raft implementation to use: ${subjectHelp}`)
@@ -137,21 +137,11 @@ programOptions(program.command("lab"), "cluster")
     false,
   )
   .addOption(projectOption("with --cluster: the project whose servers to run"))
-  .option("--port <port>", "the port to listen on (default: 8020, or any free one)", integer(1, 65_535))
-  .addOption(allowHostOption())
-  .addOption(listenOption())
-  .option("--no-open", "only print the address")
   .action(call(async () => (await import("./lab.ts")).lab))
 
-program
-  .command("play")
+withPageOptions(program.command("play"))
   .description("play Break Raft in the browser: each level's Raft lacks one rule, and you show what that costs")
   .argument("[level]", "a level's number or name, or guide for the guided round")
-
-  .option("--port <port>", "the port to listen on (default: 8020, or any free one)", integer(1, 65_535))
-  .addOption(allowHostOption())
-  .addOption(listenOption())
-  .option("--no-open", "only print the address")
   .action(call(async () => (await import("./play.ts")).play))
 
 program
@@ -222,7 +212,14 @@ program
   .argument("[address]", "the course's repository; needed at most once")
   .action(call(async () => (await import("./update.ts")).update))
 
-addInstructorCommands(program)
+const exam = program.command("exam").description("practise for an exam on paper; for instructors, make and mark one")
+
+withPageOptions(withExamOptions(exam.command("practice")))
+  .description("answer a paper in the browser, and see at once why an answer is wrong")
+  .option("--seed <n>", "the paper's number; it gives everybody the same paper", integer(0), 1)
+  .action(call(async () => (await import("./practice.ts")).practice))
+
+addInstructorCommands(program, exam)
 
 program
   .command("light")

@@ -41,8 +41,21 @@ export function refuseRepeatedOptions(program: Command, command: Command): void 
 export const whose = (name: string, help: string): Option =>
   new Option(`--${name} <whose>`, help).choices(["mine", "reference"])
 
+/** What an exam is about, and how long it is. Practice takes the same options. */
+export const withExamOptions = (command: Command): Command =>
+  command
+    .option("--topics <which>", "what to ask about, from projects 4 to 7", "log,replication,consensus,elections")
+    .option("--questions <n>", "the number of questions; from 4 on, the last is an explanation", integer(1, 9), 5)
+
 /** Options for commands that serve a page, for when the browser is on another machine or outside a container. */
 export const allowHostOption = (): Option =>
   new Option("--allow-host <name>", "also accept this host name, which a forwarded port may have").argParser(several)
 export const listenOption = (): Option =>
   new Option("--listen <address>", "the address to listen on: 0.0.0.0 in a container (default: only this machine)")
+
+export const withPageOptions = (command: Command): Command =>
+  command
+    .option("--port <port>", "the port to listen on (default: 8020, or any free one)", integer(1, 65_535))
+    .addOption(allowHostOption())
+    .addOption(listenOption())
+    .option("--no-open", "only print the address")

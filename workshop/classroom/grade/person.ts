@@ -1,11 +1,15 @@
+import * as z from "zod"
+
 /** Who a student is. A name is only for display, since two students can have the same one. */
-export interface Person {
+export const person = z.object({
   /** The name. */
-  readonly student: string
+  student: z.string(),
   /** The id in the export or the list, or the name of the branch. */
-  readonly id: string | null
-  readonly email: string | null
-}
+  id: z.string().nullable().default(null),
+  email: z.string().nullable().default(null),
+})
+
+export type Person = Readonly<z.infer<typeof person>>
 
 export const personOf = ({ student, id, email }: Person): Person => ({ student, id, email })
 

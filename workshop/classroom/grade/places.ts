@@ -1,5 +1,5 @@
 import { compareIds, fold, formatPerson, toFolderName, type Person } from "./person.ts"
-import { allRecords, placesIn, type StudentRecord } from "./record.ts"
+import { allRecords, placesIn } from "./record.ts"
 
 export interface Placed {
   /** The name of the student's folders in the output folder. */
@@ -13,12 +13,18 @@ export function withPlaces<T extends Person>(out: string, people: readonly T[]):
   return people.map((person) => {
     const known = earlier.get(person)?.place
     if (known !== undefined) return { ...person, place: known }
-    const wanted = toFolderName(formatPerson(person))
-    let place = wanted
-    for (let n = 2; taken.has(fold(place)); n++) place = `${wanted} ${n}`
-    taken.add(fold(place))
+    const place = takeName(person, taken)
     return { ...person, place }
   })
+}
+
+/** Returns a name for a student's file or folder that is not in `taken`, and adds it there. */
+export function takeName(person: Person, taken: Set<string>): string {
+  const wanted = toFolderName(formatPerson(person))
+  let name = wanted
+  for (let n = 2; taken.has(fold(name)); n++) name = `${wanted} ${n}`
+  taken.add(fold(name))
+  return name
 }
 
 /** The ways to recognize a student, from the most certain to the least. */
@@ -35,11 +41,11 @@ function namesOf({ student, id }: Person): readonly string[] {
 }
 
 /** A record belongs to a student only if it could be nobody else's, and no other record could be theirs. */
-function matchRecords(
+export function matchRecords<T extends Person>(
   people: readonly Person[],
-  records: readonly StudentRecord[],
-): ReadonlyMap<Person, StudentRecord> {
-  const matched = new Map<Person, StudentRecord>()
+  records: readonly T[],
+): ReadonlyMap<Person, T> {
+  const matched = new Map<Person, T>()
   for (const fits of ways) {
     const used = new Set(matched.values())
     const [open, free] = [people.filter((each) => !matched.has(each)), records.filter((each) => !used.has(each))]

@@ -5,6 +5,7 @@ import { writeAtomically } from "../../lib/files.ts"
 import { type Failure, detailsOf } from "../../suite/protocol.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
+import { person } from "./person.ts"
 
 const maxLength = 2_000
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu
@@ -62,10 +63,7 @@ const notGradedRecord = z.object({
   version: version.optional(),
 })
 
-const studentRecord = z.object({
-  student: z.string(),
-  id: z.string().nullable().default(null),
-  email: z.string().nullable().default(null),
+const studentRecord = person.extend({
   commit: z.string().nullable(),
   submitted: z.number().nullable(),
   remarks: z.array(z.string()).readonly(),
@@ -87,6 +85,12 @@ export const isGraded = (result: StageResult): result is StageRecord => !("notGr
 
 export const notGradedIn = ({ stages }: StudentRecord): readonly NotGradedRecord[] =>
   stages.filter((result) => "notGraded" in result)
+
+/** The numbers of the projects that any of these students has a result for, in order. */
+export function projectsIn(students: readonly StudentRecord[]): readonly number[] {
+  const graded = new Set(students.flatMap(({ stages }) => stages.map(({ stage }) => stage)))
+  return [...graded].toSorted((a, b) => a - b)
+}
 
 export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcome): CheckRecord {
   const base = { id, title, rules: [...rules], points, passed: failure === undefined }

@@ -5,16 +5,9 @@ import { root, UsageError } from "../../lib/stages.ts"
 import { print } from "../../lib/text/output.ts"
 
 /** Replaces `workshop/commands/instructor-commands.ts` in kits, and rejects the instructor-only commands. */
-export function addInstructorCommands(program: Command): void {
-  for (const name of ["verify", "kit", "grade", "gradescope", "together", "present"]) {
-    program
-      .command(name, { hidden: true })
-      .argument("[words...]")
-      .allowUnknownOption()
-      .action(() => {
-        throw new UsageError(`the ${name} command is not in this kit: only your instructor has it`)
-      })
-  }
+export function addInstructorCommands(program: Command, exam: Command): void {
+  for (const name of ["verify", "kit", "grade", "gradescope", "together", "present"]) refuse(program, name)
+  for (const name of ["make", "mark"]) refuse(exam, name)
   program
     .command("tutor")
     .description("say where the instructions for your coding assistant are")
@@ -24,5 +17,15 @@ export function addInstructorCommands(program: Command): void {
           "this kit came with AGENTS.md, but it is gone: restore it with git, or ask your instructor",
         )
       print("This kit already has the instructions that ask a coding assistant to act as a tutor: see AGENTS.md.")
+    })
+}
+
+function refuse(parent: Command, name: string): void {
+  parent
+    .command(name, { hidden: true })
+    .argument("[words...]")
+    .allowUnknownOption()
+    .action(() => {
+      throw new UsageError(`the ${name} command is not in this kit: only your instructor has it`)
     })
 }

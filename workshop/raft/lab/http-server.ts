@@ -21,6 +21,8 @@ export interface Place {
 
 export interface ServeOptions {
   readonly files: Files
+  /** Makes the first page from its address's query, for a page that has no script. */
+  readonly render?: (query: URLSearchParams) => string
   /** Handles POST requests from the page. If it throws, the page shows the error message. */
   readonly handle?: (request: unknown) => Promise<unknown>
   readonly place: Place
@@ -39,12 +41,12 @@ const contentTypes: Readonly<Record<string, string>> = {
 /** Serves files on localhost. `broadcast` sends an event to all open pages. */
 export async function serve(
   after: After,
-  { files, handle, place, preferredPort = 8020 }: ServeOptions,
+  { files, render, handle, place, preferredPort = 8020 }: ServeOptions,
 ): Promise<{ readonly address: string; readonly broadcast: (line: string) => void }> {
   const pages = new Set<ServerResponse>()
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const path = new URL(request.url ?? "", "http://localhost").pathname.slice(1) || "index.html"
-    const file = files.get(path)
+    const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost")
+    const path = pathname.slice(1) || "index.html"
     const refusal = refusalOf(request, [...(place.allowHost ?? []), ...codespaceHosts(request.socket.localPort)])
     if (refusal !== undefined) {
       writeHead(response, 403).end(refusal)
@@ -55,6 +57,7 @@ export async function serve(
       writeHead(response, 200, "text/event-stream").write(":\n\n")
       pages.add(response.on("close", () => pages.delete(response)))
     } else {
+      const file = render && path === "index.html" ? render(searchParams) : files.get(path)
       writeHead(response, file === undefined ? 404 : 200, contentTypes[extname(path)]).end(file ?? "not found")
     }
   }

@@ -1,0 +1,121 @@
+/** The files in which answers arrive: a table with a row for each student, or a text file for each. */
+import { existsSync, readdirSync, statSync } from "node:fs"
+import { extname, join, parse } from "node:path"
+import { UsageError } from "../../lib/stages.ts"
+import { formatList, oneLine } from "../../lib/text/style.ts"
+import { rightAnswers } from "../../raft/exam/marking.ts"
+import { fieldsOf, pointsField, type Answers, type Question } from "../../raft/exam/questions.ts"
+import { formatCsv, parseCsv, readText } from "../csv.ts"
+import { formatPerson } from "../grade/person.ts"
+import { headings } from "./class-list.ts"
+import type { Exam, Paper } from "./exam.ts"
+
+/** What one row or one text file says. */
+export interface Entry {
+  /** The file and the row, for messages. */
+  readonly place: string
+  /** The paper's code, or an empty string. */
+  readonly code: string
+  /** Names, ids and email addresses. */
+  readonly who: readonly string[]
+  /** Without empty ones. */
+  readonly answers: Answers
+}
+
+/** What somebody has to type: the students' answers, and a person's points for the explanation. */
+export const neededFields = (questions: readonly Question[]): readonly string[] =>
+  questions.flatMap((each, i) => (each.kind === "explain" ? [pointsField(i + 1)] : fieldsOf(each, i + 1)))
+
+/** The table to fill in. With `isKey`, it has the key's answers. */
+export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
+  const { questions } = papers[0]
+  const fields = [...new Set([...neededFields(questions), ...questions.map((_, i) => pointsField(i + 1))])]
+  const rowOf = (paper: Paper): readonly string[] => {
+    const answers = isKey ? paper.questions.flatMap(rightAnswers) : []
+    return [paper.code, formatPerson(paper), ...fields.map((_, i) => answers[i] ?? "")]
+  }
+  // Without this mark, Excel shows names with accents wrongly.
+  return `\ufeff${formatCsv([["paper", "student", ...fields], ...papers.map(rowOf)])}`
+}
+
+/** @param paths  CSV files, text files, and folders of them. @throws UsageError for a file that cannot be understood */
+export function readEntries(paths: readonly string[], exam: Exam): readonly Entry[] {
+  return paths.flatMap(filesAt).flatMap((file) => {
+    const text = readText(file)
+    return /^\.[ct]sv$/i.test(extname(file)) ? entriesInTable(file, text, exam) : [entryInText(file, text, exam)]
+  })
+}
+
+function filesAt(path: string): readonly string[] {
+  if (!existsSync(path) || !statSync(path).isDirectory()) return [path]
+  const names = readdirSync(path).filter((name) => !/^\.|~$|^(Thumbs\.db|desktop\.ini)$/.test(name))
+  const other = names.find((name) => !/\.(txt|md|[ct]sv)$/i.test(name))
+  if (other === undefined && names.length > 0) return names.toSorted().map((name) => join(path, name))
+  throw new UsageError(`${path}: expected only .txt and .csv files with answers, but found ${other ?? "none"}`)
+}
+
+type Label = { readonly kind: "code" | "who" | "other" } | { readonly kind: "field"; readonly field: string }
+
+/** Reads a heading such as `2a`, `Question 2a: who can win?`, `5 points` or `Email`. @throws UsageError if the exam has no such field */
+function parseLabel(text: string, place: string, { papers: [{ questions }] }: Exam): Label {
+  if (/^(paper|code|paper code)$/i.test(text)) return { kind: "code" }
+  if (Object.values(headings).some((each) => each.test(text))) return { kind: "who" }
+  const [, number, part = "", rest = ""] = /^(?:question|q)?\s*(\d+) ?([a-z])?\b(.*)$/is.exec(text) ?? []
+  if (number === undefined) return { kind: "other" }
+  const field = /^\W*points\W*$/i.test(rest) && part === "" ? pointsField(Number(number)) : number + part.toLowerCase()
+  if (questions.some((each, i) => [...fieldsOf(each, i + 1), pointsField(i + 1)].includes(field)))
+    return { kind: "field", field }
+  throw new UsageError(
+    `${place}: this exam has no answer "${oneLine(text)}"; expected ${formatList(neededFields(questions))}`,
+  )
+}
+
+function toEntry(place: string, cells: readonly (readonly [Label, string])[]): Entry {
+  const filled = cells.map(([label, text]) => [label, text.trim()] as const).filter(([, text]) => text !== "")
+  const answers = filled.flatMap(([label, text]) => (label.kind === "field" ? [[label.field, text] as const] : []))
+  const twice = answers.find(([field], i) => answers.findIndex(([other]) => other === field) < i)
+  if (twice) throw new UsageError(`${place}: there are two answers for ${twice[0]}; keep one`)
+  return {
+    place,
+    code: filled.find(([{ kind }]) => kind === "code")?.[1].toUpperCase() ?? "",
+    who: filled.filter(([{ kind }]) => kind === "who").map(([, text]) => text),
+    answers: Object.fromEntries(answers),
+  }
+}
+
+function entriesInTable(file: string, text: string, exam: Exam): readonly Entry[] {
+  const [heading = [], ...rows] = parseCsv(file, text)
+  const labels = heading.map((each) => parseLabel(each, file, exam))
+  if (!labels.some(({ kind }) => kind === "field") || !labels.some(({ kind }) => kind === "code" || kind === "who"))
+    throw new UsageError(
+      `${file}: expected a first line with "paper", "student", "id" or "email", and with ${formatList(neededFields(exam.papers[0].questions))}`,
+    )
+  return rows.map((row, i) => {
+    const place = `${file}, row ${i + 2}`
+    if (row.slice(labels.length).some((cell) => cell !== ""))
+      throw new UsageError(
+        `${place}: more cells than headings. Put quotes around an answer that has a comma or a semicolon`,
+      )
+    return toEntry(
+      place,
+      labels.map((label, column) => [label, row[column] ?? ""]),
+    )
+  })
+}
+
+/** Each answer begins with its label and a colon, and may go on for several lines. The file's name says whose they are. */
+function entryInText(file: string, text: string, exam: Exam): Entry {
+  const cells: [Label, string][] = []
+  for (const line of text.split("\n")) {
+    const [, start, rest = ""] = /^\s*((?:question|q)?\s*\d+ ?[a-z]?\)?(?: points)?|[a-z ]+):(.*)$/i.exec(line) ?? []
+    const label = start === undefined ? undefined : parseLabel(start.trim(), file, exam)
+    const last = cells.at(-1)
+    if (label && label.kind !== "other") cells.push([label, rest])
+    else if (last?.[0].kind === "field") last[1] += `\n${line}`
+    else if (line.trim() !== "")
+      throw new UsageError(`${file}: "${oneLine(line)}" belongs to no question; expected a line such as "2a: n1 n3"`)
+  }
+  const { name } = parse(file)
+  const isCode = exam.papers.some(({ code }) => code === name.toUpperCase())
+  return toEntry(file, [...cells, [{ kind: isCode ? "code" : "who" }, name]])
+}

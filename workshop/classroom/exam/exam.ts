@@ -1,0 +1,68 @@
+/** An exam as a whole. Answers are marked against the stored papers, so they do not depend on making the same ones again. */
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import * as z from "zod"
+import { pick } from "../../../projects/08-testing/given/random.ts"
+import { UsageError } from "../../lib/stages.ts"
+import { messageOf } from "../../lib/text/style.ts"
+import { paperMaker, planExam, randomFor, type Choice } from "../../raft/exam/paper.ts"
+import { question, type Question } from "../../raft/exam/questions.ts"
+import type { ExamRafts } from "../../raft/exam/rafts.ts"
+import { formatPerson, person, type Person } from "../grade/person.ts"
+
+/** `code` is printed on each page, and says which paper some answers are for. */
+const paper = person.extend({ code: z.string(), questions: z.array(question).readonly() })
+
+const exam = z.object({ title: z.string(), seed: z.string(), papers: z.tuple([paper], paper).readonly() })
+
+export type Paper = Readonly<z.infer<typeof paper>>
+export type Exam = Readonly<z.infer<typeof exam>>
+
+export const examFile = "exam.json"
+
+export interface Order extends Choice {
+  readonly title: string
+  readonly seed: string
+}
+
+/** Students who are added to the end of the list do not change the others' papers. */
+export function makeExam(
+  people: readonly Person[],
+  order: Order,
+  rafts: ExamRafts,
+  onPaper: (done: number) => void,
+): Exam {
+  const { title, seed } = order
+  const questionsFor = paperMaker(seed, planExam(seed, order), rafts)
+  const codes = new Set<string>()
+  const papers = people.map((each, i) => {
+    const questions = questionsFor(formatPerson(each))
+    const code = newCode(questions, codes)
+    onPaper(i + 1)
+    return { ...each, code, questions }
+  })
+  return exam.parse({ title, seed, papers })
+}
+
+/** Consonants, which a spreadsheet does not take for a number or a date. They depend on the questions, so another exam has other codes. */
+function newCode(questions: readonly Question[], taken: Set<string>): string {
+  const next = randomFor(JSON.stringify(questions))
+  for (;;) {
+    const code = Array.from({ length: 5 }, () => pick(Array.from("BCDFGHJKLMNPRSTWXZ"), next)).join("")
+    if (taken.has(code)) continue
+    taken.add(code)
+    return code
+  }
+}
+
+/** @throws UsageError if the folder is not an exam's */
+export function readExam(folder: string): Exam {
+  const file = join(folder, examFile)
+  if (!existsSync(file)) throw new UsageError(`${folder}: expected the folder that "exam make" wrote, with ${examFile}`)
+  try {
+    return exam.parse(JSON.parse(readFileSync(file, "utf8")))
+  } catch (error) {
+    const reason = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error)
+    throw new UsageError(`${file}: expected the file as "exam make" wrote it\n${reason}`)
+  }
+}

@@ -1,0 +1,140 @@
+/** A class's marks, and the files that show them. */
+import type { Files } from "../../lib/files.ts"
+import { markQuestion } from "../../raft/exam/marking.ts"
+import { pointsField, totalPoints, type Marked, type Question } from "../../raft/exam/questions.ts"
+import type { ExamRafts } from "../../raft/exam/rafts.ts"
+import { formatExamPage } from "../../raft/exam/views/page.ts"
+import { markedView, modelAnswerView, questionView } from "../../raft/exam/views/question-view.ts"
+import { sheetView } from "../../raft/exam/views/sheet.ts"
+import { html, type Markup } from "../../raft/lab/markup.ts"
+import { formatCsv } from "../csv.ts"
+import { hundredths } from "../grade/marks.ts"
+import { formatPerson, type Person } from "../grade/person.ts"
+import { takeName } from "../grade/places.ts"
+import type { Exam } from "./exam.ts"
+import type { Sitting } from "./sittings.ts"
+
+export interface MarkedQuestion extends Marked {
+  readonly question: Question
+  readonly number: number
+}
+
+export interface Result extends Sitting {
+  readonly person: Person
+  readonly marked: readonly MarkedQuestion[]
+}
+
+export function markSitting(person: Person, sitting: Sitting, rafts: ExamRafts): Result {
+  const marked = sitting.paper.questions.map((question, i) => ({
+    ...markQuestion(question, i + 1, sitting.answers, rafts),
+    question,
+    number: i + 1,
+  }))
+  return { ...sitting, person, marked }
+}
+
+/** There is no total while a question has no points, since the sum of the others would count it as 0. */
+export function totalOf(result: Result | undefined): number | "not graded" | "" {
+  if (!result) return ""
+  if (result.marked.some(({ points }) => points === null)) return "not graded"
+  return hundredths(result.marked.reduce((sum, { points }) => sum + (points ?? 0), 0))
+}
+
+/** What a person should look at, with a line for each answer. */
+export const describeSlips = ({ marked }: Result): readonly string[] =>
+  marked.flatMap(({ number, slips }) => (slips.length === 0 ? [] : [`question ${number}: ${slips.join(" ")}`]))
+
+export const feedbackFolder = "feedback"
+
+/** `marks.csv` and `review.html` for the teacher, and a page for each student. */
+export function resultFiles(exam: Exam, results: readonly Result[], rafts: ExamRafts): Files {
+  const taken = new Set<string>()
+  return new Map([
+    ["marks.csv", formatMarks(exam, results)],
+    ["review.html", formatReview(exam, results, rafts)],
+    ...results.map(
+      (result) =>
+        [`${feedbackFolder}/${takeName(result.person, taken)}.html`, formatFeedback(exam, result, rafts)] as const,
+    ),
+  ])
+}
+
+function formatMarks({ papers }: Exam, results: readonly Result[]): string {
+  const { questions } = papers[0]
+  const head = [
+    "student",
+    "id",
+    "email",
+    "paper",
+    ...questions.map((_, i) => `question ${i + 1}`),
+    "total",
+    "of",
+    "look at",
+  ]
+  const rows = papers.map((each) => {
+    const result = results.find(({ person }) => person === each)
+    const points = result?.marked.map(({ points }) => points ?? "not graded") ?? questions.map(() => "")
+    const who = [each.student, each.id ?? "", each.email ?? "", (result?.paper ?? each).code]
+    return [...who, ...points, totalOf(result), totalPoints(questions), result ? describeSlips(result).join(" ") : ""]
+  })
+  return formatCsv([head, ...rows])
+}
+
+function answeredView({ answers }: Result, marked: MarkedQuestion, rafts: ExamRafts): Markup {
+  const { question, number } = marked
+  const written = (field: string): Markup =>
+    html`${(question.kind !== "explain" || field in answers) && html`<div class="written">${answers[field]}</div>`}`
+  return questionView(
+    question,
+    number,
+    rafts,
+    written,
+    html`${markedView(question, marked)} ${modelAnswerView(question)}`,
+  )
+}
+
+function formatFeedback({ title }: Exam, result: Result, rafts: ExamRafts): string {
+  const { person, paper, marked } = result
+  const total = totalOf(result)
+  return formatExamPage(
+    title,
+    html`<h1>
+        ${title}:
+        ${total === "not graded" ? "not yet fully marked" : `${total} of ${totalPoints(paper.questions)} points`}
+      </h1>
+      <p>${formatPerson(person)}, paper ${paper.code}. The boxes show your answers as they were typed in.</p>
+      <details>
+        <summary>The sheet of moves</summary>
+        ${sheetView()}
+      </details>
+      ${marked.map((each) => answeredView(result, each, rafts))}`,
+  )
+}
+
+function formatReview({ title }: Exam, results: readonly Result[], rafts: ExamRafts): string {
+  const cases = results.flatMap((result) =>
+    result.marked
+      .filter(({ slips }) => slips.length > 0)
+      .map(
+        (marked) =>
+          html`<div class="page">
+            <h2>${formatPerson(result.person)}, paper ${result.paper.code}, question ${marked.number}</h2>
+            <p class="bad">${marked.slips.join(" ")}</p>
+            <details>
+              <summary>The question, the answer and its marks</summary>
+              ${answeredView(result, marked, rafts)}
+            </details>
+          </div>`,
+      ),
+  )
+  return formatExamPage(
+    `${title}: answers to look at`,
+    html`<h1>${title}: answers to look at</h1>
+      <p>
+        Each of these has a move that cannot be made, or text that cannot be read. That may be a slip of the pen, a
+        typing error, or a real mistake. Compare it with the paper. You can correct the answer, give points in a column
+        such as “${pointsField(1)}”, or let the program's points stand. Then mark again.
+      </p>
+      ${cases.length > 0 ? cases : html`<p><b>There are none.</b></p>`}`,
+  )
+}

@@ -1,0 +1,80 @@
+/** Works out whose answers are whose. Marks must never go to the wrong student, so a doubtful row is reported instead. */
+import { formatList, oneLine } from "../../lib/text/style.ts"
+import type { Answers } from "../../raft/exam/questions.ts"
+import { findPeople, formatPerson } from "../grade/person.ts"
+import type { Entry } from "./answer-files.ts"
+import type { Exam, Paper } from "./exam.ts"
+
+/** A student's answers, and the paper that they are for. That is the student's own, unless papers were handed out wrongly. */
+export interface Sitting {
+  readonly paper: Paper
+  readonly answers: Answers
+}
+
+export interface Sittings {
+  /** By the paper that was made for the student. Students without answers are missing. */
+  readonly byStudent: ReadonlyMap<Paper, Sitting>
+  /** Answers that are not marked, and why. */
+  readonly refused: readonly string[]
+  /** Decisions that the teacher should know of. */
+  readonly notes: readonly string[]
+}
+
+/** Entries for one student add up, so the points for the explanation can be in a file of their own. A later answer replaces an earlier one. */
+export function toSittings(entries: readonly Entry[], exam: Exam): Sittings {
+  const byStudent = new Map<Paper, Sitting>()
+  const [refused, notes]: [string[], string[]] = [[], []]
+  for (const entry of entries.filter(({ answers }) => Object.keys(answers).length > 0)) {
+    const found = identify(entry, exam)
+    if ("problem" in found) {
+      refused.push(`${entry.place}: ${found.problem}`)
+      continue
+    }
+    const { student, note } = found
+    const before = byStudent.get(student)
+    const paper = found.paper ?? before?.paper ?? student
+    if (before && before.paper !== paper) {
+      refused.push(`${entry.place}: ${formatPerson(student)} already has answers for paper ${before.paper.code}`)
+      continue
+    }
+    const replaced = Object.keys(entry.answers).filter(
+      (each) => (before?.answers[each] ?? entry.answers[each]) !== entry.answers[each],
+    )
+    if (replaced.length > 0)
+      notes.push(`${entry.place}: replaces ${formatPerson(student)}'s earlier ${formatList(replaced)}`)
+    if (note !== undefined) notes.push(`${entry.place}: ${note}`)
+    byStudent.set(student, { paper, answers: { ...before?.answers, ...entry.answers } })
+  }
+  return { byStudent, refused, notes }
+}
+
+type Identified =
+  { readonly student: Paper; readonly paper: Paper | undefined; readonly note?: string } | { readonly problem: string }
+
+function identify({ code, who }: Entry, { papers }: Exam): Identified {
+  const paper = papers.find((each) => each.code === code)
+  if (code !== "" && !paper) return { problem: `this exam has no paper "${oneLine(code)}"` }
+  // A text that matches nobody tells nothing: a spreadsheet may have taken the zeros off an id.
+  const matches = who.map((text) => findPeople(papers, text)).filter((found) => found.length > 0)
+  const students = papers.filter((each) => matches.length > 0 && matches.every((found) => found.includes(each)))
+  const [only, ...others] = students
+  const quoted = formatList(who.map((text) => `"${oneLine(text)}"`))
+  if (paper && (who.length === 0 || students.includes(paper))) return { student: paper, paper }
+  if (paper && matches.length === 0)
+    return {
+      student: paper,
+      paper,
+      note: `nobody is called ${quoted}, so this counts for ${formatPerson(paper)}, whose paper it is`,
+    }
+  if (only && others.length === 0)
+    return {
+      student: only,
+      paper,
+      ...(paper && { note: `${formatPerson(only)} sat the paper of ${formatPerson(paper)}` }),
+    }
+  if (who.length === 0) return { problem: "no paper, name, id or email is given" }
+  if (matches.length === 0) return { problem: `no student is called ${quoted}; give the paper's code` }
+  return {
+    problem: `${quoted} could be ${formatList([...new Set(matches.flat())].map(formatPerson))}; give only the id or the paper's code`,
+  }
+}

@@ -1,0 +1,117 @@
+/** The flawed Rafts that a paper asks the student to break. The sheet of moves, and `text`, must say all that each one does. */
+import type { Goal } from "../../game/harm.ts"
+import type { Tool } from "../../game/moves.ts"
+import type { Item } from "./topics.ts"
+
+export interface Flaw extends Item {
+  /** A name from the lab's `changedRafts`. */
+  readonly raft: string
+  readonly text: string
+  readonly goal: Extract<Goal, "lost write" | "two leaders">
+  /** The kinds of move that lead from a cluster without a leader to the position on the paper. */
+  readonly opening: readonly Tool[]
+  /** The kinds of move in a shortest win from there. All papers have such a win, so they differ only in which servers to choose. */
+  readonly plan: readonly Tool[]
+}
+
+export const flaws: readonly Flaw[] = [
+  {
+    id: "keeps-own-entry",
+    topic: "log",
+    raft: "log-index-is-equality",
+    text: "A follower never deletes an entry. Where it already has one, it keeps its own, even if the leader's is different. It adds only the entries beyond the end of its log, and confirms them all.",
+    goal: "lost write",
+    opening: ["elect", "write"],
+    plan: ["copy", "copy", "elect"],
+  },
+  {
+    id: "late-request",
+    topic: "log",
+    raft: "log-truncate-always",
+    text: "When a follower accepts a request with entries, it deletes everything that comes after them in its log, even if there is no conflict.",
+    goal: "lost write",
+    opening: ["elect", "write", "copy, hold request", "write"],
+    plan: ["copy", "copy", "deliver", "elect"],
+  },
+  {
+    id: "late-reply",
+    topic: "replication",
+    raft: "rep-match-guess",
+    text: "When a leader gets a confirmation, it ignores how far that goes. It believes that the follower has the leader's whole log, as it is now.",
+    goal: "lost write",
+    opening: ["elect", "copy, hold reply"],
+    plan: ["write", "deliver", "copy", "elect"],
+  },
+  {
+    id: "leader-votes",
+    topic: "replication",
+    raft: "lead-clears-vote",
+    text: "When a server becomes the leader, it forgets that it has voted for itself. It can then vote again in the same term.",
+    goal: "two leaders",
+    opening: ["elect"],
+    plan: ["timeout", "ask", "ask"],
+  },
+  {
+    id: "copy-clears-vote",
+    topic: "replication",
+    raft: "forgets-vote",
+    text: "When a leader copies to a follower, the follower forgets whom it has voted for. It can then vote again in the same term.",
+    goal: "two leaders",
+    opening: ["elect"],
+    plan: ["copy", "timeout", "ask", "ask"],
+  },
+  {
+    id: "two-copies",
+    topic: "consensus",
+    raft: "commit-floor",
+    text: "A leader takes two of the five servers for a majority when it decides what is saved. An election still needs three votes.",
+    goal: "lost write",
+    opening: ["elect"],
+    plan: ["write", "copy", "elect"],
+  },
+  {
+    id: "old-entry",
+    topic: "consensus",
+    raft: "commit-old-term",
+    text: "A leader says “saved” for any entry that it knows to be on a majority, even one from an earlier term.",
+    goal: "lost write",
+    opening: [],
+    plan: ["elect", "copy", "copy", "elect"],
+  },
+  {
+    id: "second-vote",
+    topic: "elections",
+    raft: "vote-twice",
+    text: "A server gives its vote even if it has already voted for another server in that term. It still compares the logs.",
+    goal: "two leaders",
+    opening: ["elect"],
+    plan: ["timeout", "ask", "ask"],
+  },
+  {
+    id: "length-only",
+    topic: "elections",
+    raft: "vote-length-only",
+    text: "A voter compares only the lengths of the logs. It votes for any candidate whose log is at least as long as its own.",
+    goal: "lost write",
+    opening: ["elect", "write"],
+    plan: ["copy", "copy", "elect"],
+  },
+  {
+    id: "term-only",
+    topic: "elections",
+    raft: "vote-term-only",
+    text: "A voter compares only the terms of the last entries. If they are equal, it votes for the candidate, even if the candidate's log is shorter.",
+    goal: "lost write",
+    opening: ["elect", "write", "copy"],
+    plan: ["write", "copy", "copy", "elect"],
+  },
+  {
+    id: "unsaved-vote",
+    topic: "elections",
+    raft: "vote-not-saved",
+    text: "A server does not write its vote to disk. After a restart, it still has its term and its log, but has voted for nobody.",
+    goal: "two leaders",
+    opening: ["elect"],
+    plan: ["restart", "timeout", "ask", "ask"],
+  },
+]

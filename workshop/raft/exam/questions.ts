@@ -1,0 +1,55 @@
+/** The four kinds of question, as a teacher's `exam.json` stores them, and what an answer to each consists of. */
+import * as z from "zod"
+
+/** Break a flawed Raft. `start` are the moves that lead to the position on the paper, and `solution` is one shortest win. */
+const breakQuestion = z.object({ kind: z.literal("break"), flaw: z.string(), start: z.string(), solution: z.string() })
+
+/** Who can win, and which entries are safe? There is one log for each server. */
+const logsQuestion = z.object({
+  kind: z.literal("logs"),
+  logs: z.array(z.array(z.object({ term: z.int(), command: z.string() })).readonly()).readonly(),
+})
+
+/** Is each of these changes unsafe, slow or harmless? */
+const changesQuestion = z.object({ kind: z.literal("changes"), changes: z.array(z.string()).readonly() })
+
+const explainQuestion = z.object({ kind: z.literal("explain"), explanation: z.string() })
+
+export const question = z.discriminatedUnion("kind", [breakQuestion, logsQuestion, changesQuestion, explainQuestion])
+
+export type Question = Readonly<z.infer<typeof question>>
+export type BreakQuestion = Extract<Question, { kind: "break" }>
+export type LogsQuestion = Extract<Question, { kind: "logs" }>
+export type ChangesQuestion = Extract<Question, { kind: "changes" }>
+
+export const pointsFor: Readonly<Record<Question["kind"], number>> = { break: 8, logs: 6, changes: 6, explain: 6 }
+
+export const totalPoints = (questions: readonly Question[]): number =>
+  questions.reduce((sum, { kind }) => sum + pointsFor[kind], 0)
+
+const parts: Readonly<Record<Question["kind"], readonly string[]>> = {
+  break: [""],
+  logs: ["a", "b"],
+  changes: ["a", "b", "c", "d"],
+  explain: [""],
+}
+
+/** The places in which a student answers, such as `1`, or `2a` and `2b`. @param number  the question's, from 1 */
+export const fieldsOf = ({ kind }: Question, number: number): readonly string[] =>
+  parts[kind].map((part) => `${number}${part}`)
+
+/** The field in which a person gives the points for a question. They replace the program's. */
+export const pointsField = (number: number): string => `${number} points`
+
+/** What was written in each field. A field that is missing counts as empty. */
+export type Answers = Readonly<Record<string, string>>
+
+/** The result for one question. */
+export interface Marked {
+  /** `null` until a person has marked an explanation. */
+  readonly points: number | null
+  /** Why, for the student. A remark may be about one of the student's moves. */
+  readonly remarks: readonly { readonly move?: string; readonly text: string }[]
+  /** What may be a slip of the pen, for a person to look at. */
+  readonly slips: readonly string[]
+}

@@ -1,0 +1,50 @@
+/** Reads moves as people write them in a hurry. The game's `parseMoves` reads only their exact form. */
+import { parseMoves, type Move } from "../game/moves.ts"
+
+export interface WrittenMoves {
+  readonly moves: readonly Move[]
+  /** The first text that is not a move, and the number of moves before it. */
+  readonly unreadable: { readonly text: string; readonly at: number } | null
+}
+
+/** A move ends at a semicolon, at a line break, or where the next one begins. */
+const between = /[;\n]|(?=\b(?:elect|write|restart|deliver)\b|\bn\d (?:copies|asks|times)\b)/
+const numbering = /(?<=^|[\s;,])\d+[.):]\s*(?=[a-z])/g
+/** Text in brackets, unless it only lists servers. */
+const comment = /\((?![n\d\s,]+\))[^)]*\)/g
+const filler = /^(to|with|by|on|out|and|then|the|message|request|reply|[a-z])$/
+
+export function readMoves(answer: string): WrittenMoves {
+  const text = answer.normalize("NFKC").toLowerCase().replace(comment, " ").replace(numbering, ";")
+  const moves: Move[] = []
+  let unreadable: WrittenMoves["unreadable"] = null
+  for (const part of text.split(between)) {
+    const some = movesIn(part)
+    if (some) moves.push(...some)
+    else unreadable ??= { text: part.trim(), at: moves.length }
+  }
+  return { moves, unreadable }
+}
+
+function movesIn(text: string): readonly Move[] | null {
+  const words = (text.match(/[\p{L}\p{N}]+/gu) ?? []).filter((word) => !filler.test(word))
+  const isServer = (word: string): boolean => /^n\d$/.test(word)
+  const [first = "", ...others] = words.filter(isServer)
+  const verb = words.filter((word) => !isServer(word)).join(" ")
+  if (words.length === 0) return /[a-z]/.test(text.replace(/\b(and|then)\b/g, "")) ? null : []
+  const exact = (): string => {
+    // A student may name the candidate among its voters, or write two moves as one: "n1 copies to n2 and n3".
+    if (/^(elect|wins)$/.test(verb)) return `elect ${first} with ${others.filter((id) => id !== first).join(" ")}`
+    if (/^cop(y|ies)$/.test(verb) && others.length > 0) return others.map((id) => `${first} copies to ${id}`).join(";")
+    if (/^asks?$/.test(verb) && others.length > 0) return others.map((id) => `${first} asks ${id}`).join(";")
+    if (/^restarts?$/.test(verb)) return [first, ...others].map((id) => `restart ${id}`).join(";")
+    if (/^writes?$/.test(verb) && others.length === 0) return `write to ${first}`
+    if (/^time(s|outs?)?$/.test(verb) && others.length === 0) return `${first} times out`
+    return verb === "deliver" ? verb : text
+  }
+  try {
+    return parseMoves(exact())
+  } catch {
+    return null
+  }
+}
