@@ -4,7 +4,7 @@ import type { Project } from "../../projects/06-consensus/contract.ts"
 import { feature, service, stepped } from "../raft/shapes.ts"
 import { rowOn, rowsOn } from "../raft/rows.ts"
 
-const answer = z.discriminatedUnion("type", [
+export const answer = z.discriminatedUnion("type", [
   z.object({ type: z.literal("applied"), proposal: z.unknown(), result: z.unknown() }),
   z.object({ type: z.literal("overwritten"), proposal: z.unknown() }),
   z.object({ type: z.literal("refused"), proposal: z.unknown(), leader: z.string().nullable() }),

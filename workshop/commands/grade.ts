@@ -15,11 +15,12 @@ import { nothingPrivate, openPrivate } from "../classroom/grade/private.ts"
 import type { Class, Submission } from "../classroom/grade/read-submission.ts"
 import { allRecords, isGraded, notGradedIn, type StudentRecord } from "../classroom/grade/record.ts"
 import { writeReports } from "../classroom/grade/reports.ts"
+import { describeLimits } from "../classroom/grade/safety.ts"
 import { formatProgress } from "../lib/core.ts"
 import { writeAtomically } from "../lib/files.ts"
 import { UsageError, parseStages } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
-import { bold, count, dim, formatJson, formatSome, mark, messageOf, yellow } from "../lib/text/style.ts"
+import { bold, count, dim, formatJson, formatSome, mark, messageOf, wrap, yellow } from "../lib/text/style.ts"
 import { requireCage } from "../run/cage/cage.ts"
 import type { EarlierProjects } from "../run/code-source.ts"
 import {
@@ -193,6 +194,7 @@ function printTotals(students: readonly StudentRecord[]): void {
       const sign = got >= worth ? mark.pass : got === 0 ? mark.fail : mark.todo
       print(`  ${sign} ${formatPerson(student)} ${dim(formatTotal(student))}`)
     }
+    for (const line of describeLimits(student.stages)) print(`      ${wrap(line, 6)}`)
   }
 }
 

@@ -7,6 +7,7 @@ import type { CheckOutcome } from "../run/outcome.ts"
 import { jobName, jobsOf, type Job } from "../run/verify/jobs.ts"
 import { judge, whySurvived, type StageVerdict, type Tally } from "../run/verify/judge.ts"
 import { prove } from "../run/verify/prove.ts"
+import { safetyProblem } from "../run/verify/safety.ts"
 import { isNamed } from "../suite/mutants.ts"
 import { convincing } from "../suite/protocol.ts"
 
@@ -72,7 +73,7 @@ async function verifyBug(all: readonly Job[], id: string, full: boolean): Promis
   let survivors = 0
   await withCleanUp((after) =>
     prove(after, jobs, full, (job, checks) => {
-      const problem = job.kind === "bug" ? whySurvived(checks, job.bug) : undefined
+      const problem = job.kind === "bug" ? (whySurvived(checks, job.bug) ?? safetyProblem(job.bug, checks)) : undefined
       if (problem !== undefined) survivors++
       const killer = checks.find(({ failure }) => failure && convincing.has(failure.kind))
       const result =

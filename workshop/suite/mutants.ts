@@ -24,7 +24,11 @@ export interface Bug extends Variant {
   readonly aliases?: readonly string[]
   /** The number of servers needed to violate a property that the lab watches, if the bug can do so. */
   readonly unsafe?: number
+  /** Why it limits a project's mark although it is not marked `unsafe`: see `run/verify/safety.ts`. */
+  readonly limitsMark?: (typeof reasonsToLimit)[number]
 }
+
+const reasonsToLimit = ["endangers data", "too broken to be judged safe"] as const
 
 export function isNamed({ id, aliases = [] }: Pick<Bug, "id" | "aliases">, name: string): boolean {
   return id === name || aliases.includes(name)
@@ -49,6 +53,7 @@ interface Draft extends Variant {
   readonly edit: { readonly file: string; find: string; replace: string }[]
   aliases?: readonly string[]
   unsafe?: number
+  limitsMark?: NonNullable<Bug["limitsMark"]>
 }
 
 /** Parses `bugs.diff` and `variants.diff`; see CONTRIBUTING.md. `swap` handles `<< FILE` lines, which replace a whole file. */
@@ -58,12 +63,14 @@ export function parseMutants(text: string, where: string, swap?: Swap): readonly
     const [, id, rules = "", file = "index.ts", what] = heading.exec(line) ?? []
     const mutant = mutants.at(-1)
     const edit = mutant?.edit.at(-1)
+    const reason = reasonsToLimit.find((each) => line === `# ${each}`)
     if (id !== undefined && what !== undefined) {
       const breaks = rules === "" ? [] : rules.split(",").map(Number)
       mutants.push({ id, what, why: "", breaks, edit: [{ file, find: "", replace: "" }] })
     } else if (line === "") continue
     else if (!mutant || !edit) throw new Error(`${where}:${i + 1}: expected "name [rules] what it does"`)
     else if (/^# unsafe with \d+ servers$/.test(line)) mutant.unsafe = Number(line.split(" ")[3])
+    else if (reason !== undefined) mutant.limitsMark = reason
     else if (line.startsWith("# also known as ")) mutant.aliases = line.slice(16).split(", ")
     else if (line.startsWith("# ")) mutant.why = `${mutant.why} ${line.slice(2)}`.trim()
     else if (line.startsWith("@@ ")) mutant.edit.push({ file: line.slice(3), find: "", replace: "" })

@@ -7,6 +7,7 @@ import { UsageError } from "../../lib/stages.ts"
 import { headingOf, partsOf } from "./feedback.ts"
 import type { Scheme } from "./marks.ts"
 import type { StageRecord } from "./record.ts"
+import { formatLimit } from "./safety.ts"
 
 /** Reads which submission is being graded from the variables that Classroom 50's runner sets. @throws UsageError if one is missing */
 export function readIdentity(env: NodeJS.ProcessEnv) {
@@ -48,7 +49,13 @@ function testsFor(record: StageRecord, scheme: Scheme) {
   const { core, further } = partsOf(record)
   const [mark, worth] = [Math.round(100 * record.mark), Math.round(100 * record.worth)]
   const name = `Project ${headingOf(record.stage)}`
-  const main = { "test-name": name, passed: isComplete(core), score: Math.min(mark, worth), "max-score": worth }
+  const limit = formatLimit(record)
+  const main = {
+    "test-name": limit === undefined ? name : `${name}: ${limit}`,
+    passed: isComplete(core),
+    score: Math.min(mark, worth),
+    "max-score": worth,
+  }
   const most = further.length === 0 ? 0 : Math.ceil(record.worth * scheme.further)
   if (most === 0) return [main]
   // The bonus is optional, so it never fails.

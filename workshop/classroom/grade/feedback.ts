@@ -11,6 +11,7 @@ import {
 } from "./record.ts"
 import { describeLateness } from "./lateness.ts"
 import { hundredths } from "./marks.ts"
+import { formatLimitFeedback } from "./safety.ts"
 
 export function formatFeedback(student: StudentRecord): string {
   const remarks = student.remarks.map((remark) => `- ${remark}\n`).join("")
@@ -34,9 +35,10 @@ export function formatStageFeedback(record: StageResult): string {
   const obstacle = commonFailureOf(record)
   if (obstacle !== undefined) return `${head}\nNo check could run:\n\n${quoted(obstacle)}\n`
   const failed = checks.filter((check) => !check.passed && !check.unwritten)
-  // The checks are listed in the order a student would work through them. Private ones cannot be seen anywhere else.
+  // The checks are in the order a student would work through them, except that those that found a danger come first.
   const shown = failed
-    .filter((check, i) => i < 10 || check.isPrivate)
+    .toSorted((a, b) => Number(b.unsafe ?? false) - Number(a.unsafe ?? false))
+    .filter((check, i) => i < 10 || check.isPrivate) // private ones cannot be seen anywhere else
     .map((check) => {
       const part = parts.core.includes(check) ? "" : " (further)"
       return `### ${check.id} ${check.title}${part}\n\n${formatRules(record.stage, check)}\n${quoted(check.message ?? "")}\n`
@@ -45,7 +47,7 @@ export function formatStageFeedback(record: StageResult): string {
   const unwritten = checks.filter((check) => check.unwritten).length
   if (unwritten === checks.length) more.push("Not started.\n")
   else if (unwritten > 0) more.push(`Checks for code that is not written yet: ${unwritten}.\n`)
-  return [head, ...shown, ...more].join("\n")
+  return [head, ...formatLimitFeedback(record), ...shown, ...more].join("\n")
 }
 
 function formatRules(stage: number, { rules }: CheckRecord): string {

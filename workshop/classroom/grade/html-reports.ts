@@ -2,6 +2,7 @@ import { isComplete, formatProgress } from "../../lib/core.ts"
 import { formatFeedback, formatTotal, partsOf, headingOf } from "./feedback.ts"
 import { formatPerson } from "./person.ts"
 import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "./record.ts"
+import { describeLimits, formatLimit } from "./safety.ts"
 import { count } from "../../lib/text/style.ts"
 
 /** Formats the class report as a single file, with a row for each student and a column for each project. */
@@ -29,7 +30,7 @@ ${formatNotGraded(students)}<p>✔: the project's core is done. The number is th
 ${rows.join("\n")}
 <tr><th>mean</th>${means.join("")}<td></td></tr>
 </table></div>
-<h2>Where the class is stuck</h2>
+${formatLimits(students)}<h2>Where the class is stuck</h2>
 ${columns.map(({ title, records }) => formatCommonFailures(title, records)).join("\n")}
 <h2>Individual results</h2>
 ${students.map((student) => `<pre id="${anchor(student)}">${escapeHtml(formatFeedback(student))}</pre>`).join("\n")}`,
@@ -71,6 +72,12 @@ function formatNotGraded(students: readonly StudentRecord[]): string {
   return `<div class="not-graded"><h2>Not graded</h2><p>These projects have no mark. The next run tries again.</p><ul>${items}</ul></div>\n`
 }
 
+function formatLimits(students: readonly StudentRecord[]): string {
+  const lines = students.flatMap((each) => describeLimits(each.stages).map((line) => `${formatPerson(each)}: ${line}`))
+  if (lines.length === 0) return ""
+  return `<h2>Marks limited for safety</h2><ul>${lines.map((line) => `<li>${escapeHtml(line)}</li>`).join("")}</ul>\n`
+}
+
 function formatCells(student: StudentRecord, graded: readonly number[]): string {
   const cells = graded.map((n) => {
     const record = student.stages.find(({ stage }) => stage === n)
@@ -79,6 +86,10 @@ function formatCells(student: StudentRecord, graded: readonly number[]): string 
     if (record.checks.every(({ unwritten }) => unwritten)) return "<td>not started</td>"
     const share = record.worth === 0 ? record.points / record.maxPoints : record.mark / record.worth
     const parts = partsOf(record)
+    const limit = formatLimit(record)
+    const hue = record.checks.some(({ unsafe }) => unsafe) ? 0 : 40 // red or orange, however high the limit is
+    if (limit !== undefined)
+      return `<td style="--hue:${hue}" title="${formatProgress(parts)}">${Math.round(share * 100)}<small>${limit}</small></td>`
     return formatCell(share, formatProgress(parts), isComplete(parts.core))
   })
   return cells.join("")
@@ -116,6 +127,7 @@ body { margin: 2rem auto; max-width: 75rem; padding: 0 1rem; }
 th { font-weight: 500; text-align: left; vertical-align: bottom; padding: .3rem .6rem; }
 td { text-align: right; white-space: nowrap; padding: .3rem .6rem; border-radius: 4px; }
 td[style] { background: light-dark(hsl(var(--hue) 65% 80%), hsl(var(--hue) 45% 28%)); }
+td small { display: block; white-space: normal; }
 .not-graded { outline: 3px solid light-dark(#b45309, #fbbf24); outline-offset: -3px; font-weight: 600; }
 div.not-graded { padding: .2rem 1.2rem; font-weight: 400; }
 .wall { font-size: 1.8rem; }

@@ -5,6 +5,7 @@ import { pointsOf, splitCore } from "../../lib/core.ts"
 import { specOf } from "../../lib/spec.ts"
 import { stages, UsageError, type Stage } from "../../lib/stages.ts"
 import type { CheckRecord, Marks } from "./record.ts"
+import { limitPoints } from "./safety.ts"
 
 /** A timestamp. The time zone is required so that it means the same thing on every machine. */
 export const time = z.iso.datetime({ offset: true, error: "expected a time such as 2026-12-03T18:00:00Z" })
@@ -29,6 +30,8 @@ const schema = z.strictObject({
   worth: z.partialRecord(project, z.number().nonnegative()).default({}),
   /** The bonus for passing all of a project's optional checks, as a percentage. */
   further: z.number().min(0).max(100).default(20),
+  /** The most that a project can get unless it passes its safety checks, as a percentage. 100 turns the limit off. */
+  unsafe: z.number().min(0).max(100).default(50),
   due: z.partialRecord(project, time).default({}),
   extensions: z.array(extension).default([]),
   /** The deduction per day late (a partial day counts as a full day) and the maximum deduction, as percentages. */
@@ -136,8 +139,14 @@ export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: 
   const { core, further } = splitCore(specOf(stage.n), withoutAccidents(checks))
   const maxPoints = pointsOf(core)
   const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
-  const points = hundredths(earned(core) + bonus)
-  return { points, maxPoints, worth, late, mark: hundredths((worth * points * (1 - late / 100)) / (maxPoints || 1)) }
+  const limited = limitPoints(hundredths(earned(core) + bonus), maxPoints, checks, scheme.unsafe)
+  return {
+    ...limited,
+    maxPoints,
+    worth,
+    late,
+    mark: hundredths((worth * limited.points * (1 - late / 100)) / (maxPoints || 1)),
+  }
 }
 
 function latePenalty({ due, late }: Scheme, n: number, submitted: number | null): number {

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, readdirSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
+import { showsDanger } from "../../lib/safety.ts"
 import { type Failure, detailsOf } from "../../suite/protocol.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
@@ -22,12 +23,16 @@ const check = z.object({
   isPrivate: z.literal(true).optional(),
   /** What the student gets in place of a `message` that may have secrets. */
   publicMessage: z.string().optional(),
+  /** Whether it is a safety check that found a danger. */
+  unsafe: z.literal(true).optional(),
 })
 
 const marks = z.object({
   points: z.number(),
   /** The points for the core. With the bonus for optional checks, `points` can be higher. */
   maxPoints: z.number(),
+  /** Present if a safety check limits `points` to a percentage of `maxPoints`. */
+  limit: z.object({ percent: z.number(), pointsWithout: z.number() }).optional(),
   worth: z.number(),
   /** A percentage. */
   late: z.number(),
@@ -93,7 +98,14 @@ export function projectsIn(students: readonly StudentRecord[]): readonly number[
 }
 
 export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcome): CheckRecord {
-  const base = { id, title, rules: [...rules], points, passed: failure === undefined }
+  const base = {
+    id,
+    title,
+    rules: [...rules],
+    points,
+    passed: failure === undefined,
+    ...(showsDanger(id, failure) && { unsafe: true as const }),
+  }
   if (!failure) return base
   return { ...base, message: formatFailure(failure), ...(failure.kind === "not-written" && { unwritten: true }) }
 }

@@ -6,6 +6,7 @@ import type { CheckOutcome } from "../outcome.ts"
 import type { PlantedBug } from "./catchers.ts"
 import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
+import { safetyProblem } from "./safety.ts"
 import { stepProblems } from "./steps.ts"
 
 export interface Tally {
@@ -63,6 +64,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
       ...[...cores, ...firsts, ...steps].flat(),
       ...(readSpec(stage).firstStep === "" ? [`${readSpec(stage).path} has no first step`] : []),
       ...survivors.map(({ id, survival }) => `${id} ${survival ?? ""}`),
+      ...own.flatMap(([job, checks]) => (job.kind === "bug" ? (safetyProblem(job.bug, checks) ?? []) : [])),
       ...failed.flatMap(({ failures }) => failures),
       ...(bugs.length === 0 ? ["no planted bugs: nothing shows that the suite can catch bugs"] : []),
     ],

@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os"
 import type { After } from "../../lib/clean-up.ts"
+import { isSafetyId } from "../../lib/safety.ts"
 import { convincing, defaultConfig, type CheckInfo, type TimeLimits } from "../../suite/protocol.ts"
 import { reference, type CodeSource } from "../code-source.ts"
 import type { CheckOutcome } from "../outcome.ts"
@@ -66,8 +67,11 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
     const cost = ({ id }: CheckInfo): number => costs.get(id) ?? 0
     return {
       config: { thoroughness: full ? 10 : 1, timeLimits: { ...defaultConfig.timeLimits, waiting: 1000 } },
-      select: (all) => all.filter(job.bug.isCatcher).toSorted((a, b) => cost(a) - cost(b)),
-      isEnough: ({ failure }) => failure !== undefined && convincing.has(failure.kind),
+      select: (all) => [
+        ...all.filter(({ id }) => isSafetyId(id)),
+        ...all.filter(job.bug.isCatcher).toSorted((a, b) => cost(a) - cost(b)),
+      ],
+      isEnough: ({ id, failure }) => !isSafetyId(id) && failure !== undefined && convincing.has(failure.kind),
     }
   }
   const patient = { config: { timeLimits: generousLimits }, retries: "all" } as const

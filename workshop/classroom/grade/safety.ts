@@ -1,0 +1,72 @@
+/** The limit on the mark of a Raft that is unsafe, and the words for it. `lib/safety.ts` has the checks that decide. See ADR 38. */
+import { isSafetyId, safetyChecks } from "../../lib/safety.ts"
+import { formatList } from "../../lib/text/style.ts"
+import type { CheckRecord, Marks, StageRecord, StageResult } from "./record.ts"
+
+const failedSafetyChecks = (checks: readonly CheckRecord[]) =>
+  checks.flatMap((check) => (!check.passed && isSafetyId(check.id) ? [{ ...check, ...safetyChecks[check.id] }] : []))
+
+/**
+ * Limits a project's points, bonus included, unless all its safety checks pass. Why one fails makes no difference. Otherwise it would pay
+ * to delete unsafe code, and to write a function that passes more checks could lower the mark.
+ * @param percent  the limit, as a percentage of `maxPoints`. 100 means that there is none
+ */
+export function limitPoints(
+  points: number,
+  maxPoints: number,
+  checks: readonly CheckRecord[],
+  percent: number,
+): Pick<Marks, "points" | "limit"> {
+  if (percent === 100 || failedSafetyChecks(checks).length === 0) return { points }
+  const most = Math.floor(maxPoints * percent) / 100
+  const isWorthSaying = points > most || checks.some(({ unsafe }) => unsafe)
+  return isWorthSaying ? { points: Math.min(points, most), limit: { percent, pointsWithout: points } } : { points }
+}
+
+const formatRules = (rules: readonly number[]): string => {
+  const sorted = [...new Set(rules)].toSorted((a, b) => a - b)
+  return `${sorted.length === 1 ? "rule" : "rules"} ${formatList(sorted.map(String))}`
+}
+
+/** `unsafe (rules 11 and 14)`, for a table or a line in the terminal. `undefined` if the mark has no limit. */
+export function formatLimit({ limit, checks }: StageRecord): string | undefined {
+  if (!limit) return undefined
+  const failed = failedSafetyChecks(checks)
+  const unsafe = failed.filter((check) => check.unsafe)
+  const rules = formatRules((unsafe.length > 0 ? unsafe : failed).flatMap((check) => check.rules))
+  return `${unsafe.length > 0 ? "unsafe" : "not yet shown to be safe"} (${rules})`
+}
+
+/** A line for each of a student's projects whose mark is limited, with the harm that the first unsafe rule can do. */
+export function describeLimits(results: readonly StageResult[]): readonly string[] {
+  return results.flatMap((record) => {
+    if ("notGraded" in record || !record.limit) return []
+    const harm = failedSafetyChecks(record.checks).find(({ unsafe }) => unsafe)?.harm
+    const line = `project ${record.stage} is ${formatLimit(record) ?? ""}, so it gets at most ${record.limit.percent}%.`
+    return [harm === undefined ? line : `${line} ${harm}`]
+  })
+}
+
+/** The part of a project's feedback that explains its limit. Empty if it has none. */
+export function formatLimitFeedback(record: StageRecord): readonly string[] {
+  const { limit, checks, stage, maxPoints } = record
+  if (!limit) return []
+  const failed = failedSafetyChecks(checks)
+  const unsafe = failed.filter((check) => check.unsafe)
+  const most = `at most ${limit.percent}% of its points`
+  const isCut = limit.pointsWithout > record.points
+  const cost = isCut ? ` Without that limit, it would have ${limit.pointsWithout} of ${maxPoints}.` : ""
+  const item = ({ id, rules, title }: (typeof failed)[number]): string =>
+    `- Check ${id} (${formatRules(rules)}) asks that ${title}.`
+  if (unsafe.length === 0) {
+    const why = "They found nothing unsafe, but these need code that is not written yet, or that does not work yet:"
+    const items = failed.map((check) => `${item(check)}\n`)
+    return [`**This project gets ${most} until it passes all its safety checks.**${cost} ${why}\n`, items.join("")]
+  }
+  const earlier = `If it was graded on your earlier projects, the mistake may be in one of them: try \`npx workshop blame ${stage}\`.\n`
+  return [
+    `**This project breaks a rule on which safety rests, so it gets ${most}.**${cost}\n`,
+    unsafe.map((check) => `${item(check)} ${check.harm}\n`).join(""),
+    ...(stage > 4 ? [earlier] : []),
+  ]
+}
