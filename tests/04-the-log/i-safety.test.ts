@@ -53,19 +53,13 @@ interface Append extends Delivery, Seen {
 const appendResult = z.object({ success: z.boolean(), log: logShape })
 const allDeliveries = once(() => deliveries(1500))
 
-const appends = (isWanted: (delivery: Delivery) => boolean) => (): readonly Trial<Append>[] =>
-  allDeliveries()
-    .filter(isWanted)
-    .map((delivery) => () => {
-      const { mine, prevIndex, prevTerm, entries } = delivery
-      const result = project.appendEntries(mine, prevIndex, prevTerm, entries)
-      return {
-        ...delivery,
-        result,
-        shape: appendResult,
-        describe: () => formatCall(mine, prevIndex, prevTerm, entries),
-      }
-    })
+const appends = (): readonly Trial<Append>[] =>
+  allDeliveries().map((delivery) => () => {
+    const { mine, theirs, prevIndex, prevTerm, entries } = delivery
+    const result = project.appendEntries(mine, prevIndex, prevTerm, entries)
+    const describe = () => formatCall(mine, prevIndex, prevTerm, entries)
+    return { mine, theirs, prevIndex, prevTerm, entries, result, shape: appendResult, describe }
+  })
 
 const fits = ({ mine, theirs, prevIndex }: Delivery): boolean => prevIndex <= sharedUpTo(mine, theirs)
 const leavesGap = ({ mine, prevIndex }: Delivery): boolean => prevIndex > endOf(mine)
@@ -73,7 +67,12 @@ const leavesGap = ({ mine, prevIndex }: Delivery): boolean => prevIndex > endOf(
 const acceptance = ({ mine, theirs, result }: Append): string | null =>
   result.success ? "the message is accepted" : findMixture(mine, theirs, result.log)
 
-const refuses: Work<Append> = ["refuses a message", ({ result }) => !result.success]
+function wrongStorage({ mine, theirs, prevIndex, entries, result: { success, log } }: Append): string | null {
+  const shared = sharedUpTo(log, theirs)
+  if (!success || shared >= prevIndex + entries.length) return findMixture(mine, theirs, log)
+  return `success, but the leader's entry ${shared + 1} is not in the result: ${formatLog(log)}`
+}
+
 const stores: Work<Append> = ["stores an entry", ({ mine, result }) => endOf(result.log) > endOf(mine)]
 
 group("4i", "Safety", () => {
@@ -143,32 +142,11 @@ group("4i", "Safety", () => {
     ["appends a command", () => true],
   )
 
-  safetyCheck("4i.5", appends(leavesGap), acceptance, refuses)
+  safetyCheck("4i.5", appends, (each) => (leavesGap(each) ? acceptance(each) : null), stores)
 
-  safetyCheck(
-    "4i.6",
-    appends((each) => !fits(each) && !leavesGap(each)),
-    acceptance,
-    refuses,
-  )
+  safetyCheck("4i.6", appends, (each) => (fits(each) || leavesGap(each) ? null : acceptance(each)), stores)
 
-  safetyCheck(
-    "4i.7",
-    appends(fits),
-    ({ mine, theirs, prevIndex, entries, result: { success, log } }) => {
-      const shared = sharedUpTo(log, theirs)
-      const isMissing = success && shared < prevIndex + entries.length
-      return isMissing
-        ? `success, but the leader's entry ${shared + 1} is not in the result: ${formatLog(log)}`
-        : findMixture(mine, theirs, log)
-    },
-    stores,
-  )
+  safetyCheck("4i.7", appends, (each) => (fits(each) ? wrongStorage(each) : null), stores)
 
-  safetyCheck(
-    "4i.8",
-    appends(() => true),
-    ({ mine, theirs, result }) => findLoss(mine, theirs, result.log),
-    stores,
-  )
+  safetyCheck("4i.8", appends, ({ mine, theirs, result }) => findLoss(mine, theirs, result.log), stores)
 })

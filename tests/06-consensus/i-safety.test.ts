@@ -23,7 +23,10 @@ const machine: StateMachine<number, number> = {
 }
 
 function checksum(start: number, command: Json): number {
-  return [...JSON.stringify(command)].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 1_000_003, start + 1)
+  const text = JSON.stringify(command)
+  let sum = start + 1
+  for (let i = 0; i < text.length; i++) sum = (sum * 31 + text.charCodeAt(i)) % 1_000_003
+  return sum
 }
 
 /** Proposals are accepted, and then the first `count` entries of the log are applied, `batch` in each call. */

@@ -19,9 +19,9 @@ export function once<T>(make: () => readonly T[]): () => readonly T[] {
   return () => (made ??= make())
 }
 
-const inTermFive = { voters: servers(5), currentTerm: 5, log: logOf(1, 1, 3) }
-
 const applied = (commitIndex: Index) => ({ commitIndex, lastApplied: commitIndex })
+
+const inTermFive = { voters: servers(5), currentTerm: 5, log: logOf(1, 1, 3), ...applied(1) }
 
 /** A follower receives an AppendEntries from its own term. */
 export const following = once((): readonly Situation[] => {
@@ -74,7 +74,7 @@ const counting = (): readonly Situation[] =>
 /** A leader with some progress, or a server that was one and still has its nextIndex and matchIndex. */
 function someSender(random: Random): RaftNode {
   const role = random.pick(["leader", "leader", "leader", "follower", "candidate"] as const)
-  const terms = [1, 1, 3, 3, ...repeated(5, role === "candidate" ? 0 : random.pick([0, 1, 3]))]
+  const terms = [1, 1, 3, 4, ...repeated(5, role === "candidate" ? 0 : random.pick([0, 1, 3]))]
   const commitIndex = random.pick([0, 0, 2])
   const log = compactedTo(logOf(...terms), random.pick([0, commitIndex]))
   const voters = servers(role === "candidate" ? 5 : random.pick([3, 3, 5]))
@@ -100,7 +100,7 @@ export const leading = once((): readonly Situation[] => {
     leader: null,
     votesGranted: ["n1"],
   }))
-  const usual = [...deposed, ...Array.from({ length: 40 }, () => someSender(random))].flatMap((before) => {
+  const usual = [fresh, ...deposed, ...Array.from({ length: 40 }, () => someSender(random))].flatMap((before) => {
     const events: readonly RaftEvent[] = [
       { type: "propose", command: "x" },
       { type: "heartbeatTimeout" },

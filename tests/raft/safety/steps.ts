@@ -1,4 +1,4 @@
-import { perProject, show } from "#suite"
+import { CheckFailure, perProject, show } from "#suite"
 import type { Effect, Index, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Stepper } from "../any-step.ts"
 import { endOf, sentOf, termIn } from "../build.ts"
@@ -26,13 +26,20 @@ export function take(situation: Situation): Step {
   return { before, event, theirs, after: result.state, effects: result.effects, result, shape: stepped, describe }
 }
 
-/** Several checks look at the same step. */
-const taken = perProject(() => new Map<Situation, Step>())
+/** Several checks look at the same step. A failure is kept too, since a rule that never ends takes long to fail. */
+const taken = perProject(() => new Map<Situation, Step | CheckFailure>())
 
 function takeOnce(situation: Situation): Step {
-  const step = taken().get(situation) ?? take(situation)
-  taken().set(situation, step)
-  return step
+  let known = taken().get(situation)
+  try {
+    known ??= take(situation)
+  } catch (error) {
+    if (!(error instanceof CheckFailure)) throw error
+    known = error
+  }
+  taken().set(situation, known)
+  if (known instanceof CheckFailure) throw known
+  return known
 }
 
 export const stepsIn =
