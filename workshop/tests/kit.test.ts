@@ -184,6 +184,13 @@ describe("a student", () => {
     expect(await student.prints("test 4", 0, "Project 4 is done")).not.toContain("challenge")
   })
 
+  test("can practise for an exam", async () => {
+    const port = String(await freePort())
+    const server = new Terminal(student.start("exam", "practice", "--questions", "1", "--no-open", "--port", port))
+    const page = await fetch(`${await server.shows(/(http:\S+seed=1)/)}&1=deliver`)
+    expect(await page.text()).toMatch(/0 of 8 points[^]*No message is/)
+  })
+
   test("has no unreleased solution on disk afterwards", () => {
     const made = filesIn(".workshop", student.path).filter((path) => !/^\.workshop\/(command|zod)\//.test(path))
     expect(made.filter((path) => /\.[cm]?[jt]s$/.test(path))).toEqual([])
@@ -195,6 +202,7 @@ describe("a student", () => {
 
   test("is told when something is not in the kit", async () => {
     await student.prints("kit elsewhere --without tests", 2, "not in this kit")
+    await student.prints("exam make students.csv", 2, "not in this kit")
     await student.prints("tutor", 0, "already has the instructions")
     await student.prints("diff 4", 2, "not released")
   })

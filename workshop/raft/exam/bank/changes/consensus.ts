@@ -11,8 +11,8 @@ export const consensus = changesOn(
       },
       {
         id: "commit-last-new",
-        text: "A follower treats all entries that it accepts from the leader as committed. It ignores leaderCommit.",
-        why: "With five servers, the entry may be only on the leader and this follower. The other three can elect a leader without it, and apply another entry at that index.",
+        text: "When leaderCommit is above its own commitIndex, a follower commits all entries of the request, even those beyond leaderCommit.",
+        why: "With five servers, such an entry may be only on the leader and this follower. The other three can elect a leader without it, and apply another entry at that index.",
       },
     ],
     slow: [
