@@ -58,30 +58,30 @@ describe("a class list", () => {
   })
 })
 
-describe("marking", () => {
-  /** Makes an exam. `run` marks files of answers, and returns the totals in `grades.csv`. */
-  async function newExam() {
-    const folder = folderWith({ "list.csv": "name,id,email\nAda,01,ada@x.edu\nWei Li,02,\nWei Li,03,\n" })
-    const [out, grades] = [join(folder, "quiz"), join(folder, "grades")]
-    await prints(
-      `exam make ${join(folder, "list.csv")} --out ${out} --seed s --questions 4`,
-      0,
-      /3 papers.*26 points.*short seed/,
-    )
-    const run = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
-      await prints(`exam mark ${out} ${folderWith(files)} --grades ${grades}`, code, output)
-      return existsSync(grades) ? tableIn(grades, "grades.csv").map((row) => row.at(-2)) : []
-    }
-    const { papers } = readExam(out)
-    return {
-      folder,
-      out,
-      run,
-      codes: papers.map(({ code }) => code),
-      keys: papers.map(({ questions }) => questions.flatMap(rightAnswers)),
-    }
+/** Makes an exam. `run` marks files of answers, and returns the totals in `grades.csv`. */
+async function newExam() {
+  const folder = folderWith({ "list.csv": "name,id,email\nAda,01,ada@x.edu\nWei Li,02,\nWei Li,03,\n" })
+  const [out, grades] = [join(folder, "quiz"), join(folder, "grades")]
+  await prints(
+    `exam make ${join(folder, "list.csv")} --out ${out} --seed s --questions 4`,
+    0,
+    /3 papers.*26 points.*short seed/,
+  )
+  const run = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
+    await prints(`exam mark ${out} ${folderWith(files)} --grades ${grades}`, code, output)
+    return existsSync(grades) ? tableIn(grades, "grades.csv").map((row) => row.at(-2)) : []
   }
+  const { papers } = readExam(out)
+  return {
+    folder,
+    out,
+    run,
+    codes: papers.map(({ code }) => code),
+    keys: papers.map(({ questions }) => questions.flatMap(rightAnswers)),
+  }
+}
 
+describe("marking", () => {
   test("the key earns all that a program gives, and the total waits for a person's points", async () => {
     const { folder, out, run } = await newExam()
     const key = readFileSync(join(out, "key.csv"), "utf8")
