@@ -25,7 +25,7 @@ export const explanations: readonly Explanation[] = [
     rubric: [
       "It deletes only on a conflict: the current leader has an entry with another term at that index. That entry goes, with all after it.",
       "Requests can be late. Deleting whatever follows a request's entries could remove entries that the follower has since confirmed.",
-      "The leader has every committed entry, so an entry that conflicts with the leader's was never committed.",
+      "A saved write is on a majority that refuses older leaders. The leader that saved it, and all later ones, have it too, so those copies never conflict with a leader's log.",
     ],
   },
   {

@@ -30,7 +30,7 @@ export const consensus = changesOn(
     harmless: [
       {
         id: "commit-on-disk",
-        text: "A server also writes its commitIndex to disk, in the background. After a restart, it starts from that value instead of 0.",
+        text: "A server also writes its commitIndex to disk, in the background, once the entries up to it are there. After a restart, it starts from that value instead of 0.",
         why: "A committed entry stays committed, and stays in this server's log. So the old value is still true after a restart.",
       },
       {
@@ -73,7 +73,7 @@ export const consensus = changesOn(
       },
       {
         id: "follower-of-three",
-        text: "In a cluster of three, a follower that accepts an entry from the leader's current term treats it as committed at once. (The leader has it on disk before it sends it.)",
+        text: "In a cluster of three, a follower treats an entry from the leader's current term as committed as soon as it has stored it on disk. (The leader has it on disk before it sends it.)",
         why: "The leader and this follower are a majority, and both stored the entry during its own term. That is all that real Raft asks for. The follower only knows it before the leader does.",
       },
     ],

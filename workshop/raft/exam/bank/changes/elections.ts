@@ -73,7 +73,7 @@ export const elections = changesOn(
       },
       {
         id: "gives-up",
-        text: "A candidate that a majority has refused becomes a follower. It keeps its term and its vote, and its election timer keeps running.",
+        text: "A candidate becomes a follower once a majority has refused its request for this term. (Refusals of its earlier requests do not count.) It keeps its term and its vote, and its election timer keeps running.",
         why: "It could not have won this term any more. It still refuses other candidates in this term, and starts its next election at the same time as before.",
       },
     ],

@@ -44,8 +44,8 @@ export const log = changesOn(
     unsafe: [
       {
         id: "log-heartbeat-unchecked",
-        text: "A follower answers an AppendEntries without entries with success, and does not check the previous entry. The request would not change its log anyway.",
-        why: "Success tells the leader that the follower has its log up to prevLogIndex. The leader can count a copy that does not exist, and commit an entry that only it has (section 5.3).",
+        text: "A follower accepts an AppendEntries without entries, including its leaderCommit, and does not check the previous entry. The request would not change its log anyway.",
+        why: "The follower may have an old leader's entry at prevLogIndex, and now applies it. And a leader that has already sent an entry, which was lost, takes the success for a copy of it (section 5.3).",
       },
       {
         id: "log-heartbeat-truncates",
@@ -73,8 +73,8 @@ export const log = changesOn(
       },
       {
         id: "last-entry-decides",
-        text: "If a follower already has the last entry of an AppendEntries, with the same index and term, it accepts the request without checking the previous entry or the others.",
-        why: "Two logs that share an entry are the same up to it (Log Matching). So the other checks would all have passed, and nothing needs to be added.",
+        text: "If a follower already has the last entry of an AppendEntries, with the same index and term, it accepts the request without looking at the previous entry or the request's other entries. It still refuses requests from an older term.",
+        why: "Two logs that share an entry are the same up to it (Log Matching). So those entries would all have matched, and nothing needs to be added.",
       },
     ],
   },

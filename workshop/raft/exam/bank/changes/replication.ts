@@ -35,7 +35,7 @@ export const replication = changesOn(
       },
       {
         id: "refusal-with-length",
-        text: "A refusal also says where the follower's log ends. If that lets the leader move nextIndex back by more than one, it does.",
+        text: "A refusal also says where the follower's log ends. If it answers the leader's latest request, and that lets the leader move nextIndex back by more than one, it does.",
         why: "nextIndex is only a guess, which the follower checks each time. The leader skips only indexes that the follower would have refused (end of section 5.3).",
       },
     ],
