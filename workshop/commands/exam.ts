@@ -14,6 +14,7 @@ import {
   type Result,
 } from "../classroom/exam/results.ts"
 import { toSittings } from "../classroom/exam/sittings.ts"
+import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../classroom/exam/sources.ts"
 import { addExamMarks, requireGradesFolder } from "../classroom/grade/grades-csv.ts"
 import { formatPerson, personOf } from "../classroom/grade/person.ts"
 import { writeFiles } from "../lib/files.ts"
@@ -32,8 +33,6 @@ interface MakeOptions {
   readonly topics: string
   readonly questions: number
 }
-
-const answersFile = "answers.csv"
 
 /** `workshop exam make`: writes a paper for each student, a key, and a table for the answers. */
 export async function make(list: string, options: MakeOptions): Promise<void> {
@@ -73,11 +72,14 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
 export async function mark(
   folder: string,
   paths: readonly string[],
-  { grades }: { readonly grades: string },
+  { grades, replace = false }: { readonly grades: string; readonly replace?: boolean },
 ): Promise<boolean> {
   const exam = readExam(folder)
   requireGradesFolder("--grades", grades)
   const sources = paths.length > 0 ? paths : [join(folder, answersFile)]
+  if (!replace) requireEarlierSources(folder, sources)
+  if (hasUnreadAnswers(folder, sources, exam))
+    warn(`${join(folder, answersFile)} has answers, but was not read: name it too`)
   const entries = readEntries(sources, exam)
   const { byStudent, refused, notes } = toSittings(entries, exam)
   if (byStudent.size === 0)
@@ -106,6 +108,7 @@ export async function mark(
   })
   rmSync(join(folder, feedbackFolder), { recursive: true, force: true })
   writeFiles(folder, resultFiles(exam, results, rafts))
+  recordSources(folder, sources)
 
   const waiting = results.filter((result) => totalOf(result) === "not graded")
   printResults(results, join(folder, "review.html"))
@@ -113,9 +116,13 @@ export async function mark(
     namesOf(waiting.map(({ person }) => person)),
     `no total until a person fills in ${describeMissing(waiting)}`,
   )
-  warnAbout(namesOf(exam.papers.filter((each) => !byStudent.has(each))), "no answers, so no mark")
+  warnAbout(
+    namesOf(exam.papers.filter((each) => !byStudent.has(each) && !results.some(({ paper }) => paper === each))),
+    "no answers, so no mark",
+  )
   warnAbout(unusedFields(entries, exam), "no student has an answer to these; is a column missing?")
   warnAboutExamOnly(examOnly)
+
   for (const note of notes) warn(note)
   for (const problem of refused) print(`${sign.fail} not marked: ${problem}`)
   print(

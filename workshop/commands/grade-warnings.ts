@@ -40,7 +40,10 @@ export function warnAboutOthers(
 }
 
 export function warnAboutExamOnly(people: readonly Person[]): void {
-  warnAbout(namesOf(people), "no submission has the id, email or name, so the exam has a row of its own in grades.csv")
+  warnAbout(
+    namesOf(people),
+    "no single submission has the id, email or name, so the exam has a row of its own in grades.csv (a list gives submissions their ids: see docs/grading.md)",
+  )
 }
 
 export function warnIfStale({ fetchError }: Class): void {

@@ -70,6 +70,7 @@ function addExam(exam: Command): void {
     .argument("<exam>", "the folder that make wrote")
     .argument("[answers...]", "CSV files, text files, or folders of them (default: the exam's answers.csv)")
     .option("--grades <dir>", "the output folder of grade", "grades")
+    .option("--replace", "forget the answers in files that were marked last time, and are not named now")
     .action(call(async () => (await import("./exam.ts")).mark))
 }
 

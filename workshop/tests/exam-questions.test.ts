@@ -11,7 +11,7 @@ import { markQuestion, rightAnswers } from "../raft/exam/marking.ts"
 import { paperMaker, planExam } from "../raft/exam/paper.ts"
 import { fieldsOf, totalPoints, type BreakQuestion, type Question } from "../raft/exam/questions.ts"
 import { loadExamRafts } from "../raft/exam/rafts.ts"
-import { readMoves } from "../raft/exam/written-moves.ts"
+import { readMoves } from "../raft/exam/written-answers.ts"
 import { anyHarmIn } from "../raft/game/harm.ts"
 import { startOf } from "../raft/game/level.ts"
 import { formatMoves, parseMoves, type Move } from "../raft/game/moves.ts"
@@ -105,7 +105,8 @@ describe("an answer that breaks a Raft", () => {
       "elect n1 with n1, n2 and n3, then n1 copies to n2 and n3",
       "elect n1 with n2 n3; n1 copies to n2; n1 copies to n3",
     ],
-    ["n2 restarts; n4 timeout; deliver the reply.", "restart n2; n4 times out; deliver"],
+    ["n2 asks n4 -> n1 + n2 both lead => done", "n2 asks n4"],
+    ["n2 restarts; n4 timesout; deliver the reply.", "restart n2; n4 times out; deliver"],
   ])("%j is read as %j", (text, meant) => {
     expect(readMoves(text)).toEqual({ moves: parseMoves(meant), unreadable: null })
   })
@@ -131,7 +132,7 @@ describe("who can win, and what is safe", () => {
     ])
     const mark = (a: string, b: string) => markLogs({ kind: "logs", logs: e }, a, b)
     expect([
-      mark("N3, 2 and n1", "h4 CF"),
+      mark("N3, 2 and n1", "h4 CF (K loses)"),
       mark("n1 n2", "C F H K"),
       mark("n1", ""),
       mark("n1 n2 n3", "all"),
@@ -198,6 +199,8 @@ describe("a class's papers", () => {
       papers.filter((other) => other !== paper).map((other) => pointsOn(paper, other)),
     )
     expect(copied.reduce((sum, points) => sum + points) / copied.length).toBeLessThan(totalPoints(first) / 5)
+    for (const [i, paper] of papers.slice(1).entries())
+      expect(pointsOn(paper.slice(0, 1), papers[i] ?? [])).toBeLessThan(8)
     expect(papersFor("secret", 1, choice)).toEqual([first])
     expect(papersFor("another", 1, choice)).not.toEqual([first])
   })

@@ -68,7 +68,7 @@ async function newExam() {
     /3 papers.*26 points.*short seed/,
   )
   const run = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
-    await prints(`exam mark ${out} ${folderWith(files)} --grades ${grades}`, code, output)
+    await prints(`exam mark ${out} ${folderWith(files)} --grades ${grades} --replace`, code, output)
     return existsSync(grades) ? tableIn(grades, "grades.csv").map((row) => row.at(-2)) : []
   }
   const { papers } = readExam(out)
@@ -91,14 +91,15 @@ describe("marking", () => {
       "not graded",
       "not graded",
     ])
-    const points = "id;4 points\n01;6\n02;2,5\n03;7"
+    const points = "id;4 points\n1;6\n02;2,5\n03;7"
     expect(await run({ "a.csv": key, "b.csv": points }, 1, /“7” are not points/)).toEqual([
       "quiz",
       "26",
       "22.5",
       "not graded",
     ])
-    await prints(`exam mark ${out}`, 2, "found no answers")
+    await prints(`exam mark ${out}`, 2, "the last marking also read")
+    await prints(`exam mark ${out} --replace`, 2, "found no answers")
     await prints(`exam make ${join(folder, "list.csv")} --out ${out}`, 2, "expected a new folder")
     await prints(
       `exam make ${join(folder, "list.csv")} --out ${out}2 --topics log --questions 9`,
@@ -113,10 +114,10 @@ describe("marking", () => {
     const slip = `1: ${keys[0]?.[0]?.replace(/n\d$/, "n8").replaceAll("; ", "\n") ?? ""}\n4: Example: <b>\n4 points: 0\n`
     const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${codes[2]?.toLowerCase() ?? ""},${keys[2]?.[1] ?? ""},1`
     const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no mark: Wei Li \(02\)/
-    expect(await run({ "ada@x.edu.txt": slip, "form.csv": form }, 0, output)).toEqual(["quiz", "2", "4"])
+    expect(await run({ "ada@x.edu.txt": slip, "form.csv": form }, 0, output)).toEqual(["quiz", "2", "", "4"])
     expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
     expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
-    expect(await run({ "Ada.txt": `${slip}1 points: 7` }, 0, /1 paper marked ·/)).toEqual(["quiz", "7"])
+    expect(await run({ "Ada.txt": `${slip}1 points: 7` }, 0, /1 paper marked ·/)).toEqual(["quiz", "7", "", ""])
   })
 
   test("answers never go to a student who may be the wrong one", async () => {
@@ -124,7 +125,12 @@ describe("marking", () => {
     const rows = [`,Wei Li,,6`, `ZZZZZ,Ada,,6`, `,Nobody,,6`, `${codes[0] ?? ""},03,${keys[0]?.[0] ?? ""},0`]
     const output =
       /Wei Li \(03\) sat the paper of Ada.*row 2: "Wei Li" could be.*row 3: this exam has no paper.*row 4: no student/
-    expect(await run({ "a.csv": ["paper,student,1,4 points", ...rows].join("\n") }, 1, output)).toEqual(["quiz", "8"])
+    expect(await run({ "a.csv": ["paper,student,1,4 points", ...rows].join("\n") }, 1, output)).toEqual([
+      "quiz",
+      "",
+      "",
+      "8",
+    ])
     await run({ "a.csv": "student,1,7b\nAda,deliver,x" }, 2, /no answer "7b"/)
     await run({ "a.csv": "student,1\nAda,elect n1 with n2, n3" }, 2, /row 2: more cells than headings/)
   })

@@ -31,7 +31,7 @@ function pagesOf(paper: Paper, title: string, rafts: ExamRafts): readonly Markup
   const first = html`<h1>${title}</h1>
     <p>
       This paper is for <b>${formatPerson(paper)}</b>. It has ${count(questions.length, "question")} and
-      ${totalPoints(questions)} points. Every student has another paper, so check that this one is yours.
+      ${totalPoints(questions)} points. All papers are different, so check that this one is yours.
     </p>
     ${sheetView()}`
   return Array.from({ length: pageCount(paper) }, (_, i) => {

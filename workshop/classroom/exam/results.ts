@@ -74,7 +74,7 @@ function formatMarks({ papers }: Exam, results: readonly Result[]): string {
   const rows = papers.map((each) => {
     const result = results.find(({ person }) => person === each)
     const points = result?.marked.map(({ points }) => points ?? "not graded") ?? questions.map(() => "")
-    const who = [each.student, each.id ?? "", each.email ?? "", (result?.paper ?? each).code]
+    const who = [each.student, each.id ?? "", each.email ?? "", result?.paper.code ?? ""]
     return [...who, ...points, totalOf(result), totalPoints(questions), result ? describeSlips(result).join(" ") : ""]
   })
   return formatCsv([head, ...rows])

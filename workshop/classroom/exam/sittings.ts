@@ -1,7 +1,7 @@
 /** Works out whose answers are whose. Marks must never go to the wrong student, so a doubtful row is reported instead. */
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import type { Answers } from "../../raft/exam/questions.ts"
-import { findPeople, formatPerson } from "../grade/person.ts"
+import { findPeople, fold, formatPerson } from "../grade/person.ts"
 import type { Entry } from "./answer-files.ts"
 import type { Exam, Paper } from "./exam.ts"
 
@@ -41,7 +41,9 @@ export function toSittings(entries: readonly Entry[], exam: Exam): Sittings {
       (each) => (before?.answers[each] ?? entry.answers[each]) !== entry.answers[each],
     )
     if (replaced.length > 0)
-      notes.push(`${entry.place}: replaces ${formatPerson(student)}'s earlier ${formatList(replaced)}`)
+      notes.push(
+        `${entry.place}: replaces what an earlier row or file has for ${formatPerson(student)} under ${formatList(replaced.map((each) => `"${each}"`))}`,
+      )
     if (note !== undefined) notes.push(`${entry.place}: ${note}`)
     byStudent.set(student, { paper, answers: { ...before?.answers, ...entry.answers } })
   }
@@ -54,8 +56,8 @@ type Identified =
 function identify({ code, who }: Entry, { papers }: Exam): Identified {
   const paper = papers.find((each) => each.code === code)
   if (code !== "" && !paper) return { problem: `this exam has no paper "${oneLine(code)}"` }
-  // A text that matches nobody tells nothing: a spreadsheet may have taken the zeros off an id.
-  const matches = who.map((text) => findPeople(papers, text)).filter((found) => found.length > 0)
+  // A text that matches nobody tells nothing, since a form may ask for more than the list has.
+  const matches = who.map((text) => findStudents(papers, text)).filter((found) => found.length > 0)
   const students = papers.filter((each) => matches.length > 0 && matches.every((found) => found.includes(each)))
   const [only, ...others] = students
   const quoted = formatList(who.map((text) => `"${oneLine(text)}"`))
@@ -77,4 +79,15 @@ function identify({ code, who }: Entry, { papers }: Exam): Identified {
   return {
     problem: `${quoted} could be ${formatList([...new Set(matches.flat())].map(formatPerson))}; give only the id or the paper's code`,
   }
+}
+
+/** A spreadsheet takes the zeros off an id, and a typist the accents off a name. */
+function findStudents(papers: readonly Paper[], text: string): readonly Paper[] {
+  const plain = (words: string): string =>
+    fold(words)
+      .normalize("NFD")
+      .replace(/\p{M}|^0+/gu, "")
+  const exact = findPeople(papers, text)
+  if (exact.length > 0) return exact
+  return papers.filter(({ student, id }) => [student, id ?? student].some((each) => plain(each) === plain(text)))
 }

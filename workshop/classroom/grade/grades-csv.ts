@@ -66,21 +66,31 @@ function writeTable(out: string, students: readonly StudentRecord[]): readonly P
   const columns = exams.map(({ marks, worth }) => {
     const own = marksOf(people, marks)
     const matched = new Set(own.values())
-    for (const each of marks.filter((each) => !matched.has(each) && each.mark !== "")) {
+    for (const each of marks.filter((each) => !matched.has(each))) {
       people.push(each)
       own.set(each, each)
     }
-    return (each: Person): Row => [own.get(each)?.mark ?? "", worth]
+    return { own, worth }
   })
   const projectHead = ["commit", "submitted", ...graded.map((n) => `project ${n}`), "total", "of"]
   const head = ["student", "id", "email", ...projectHead, ...exams.flatMap(({ name }) => [name, `${name} of`])]
   const rows = people.map((each, i) => {
     const record = students[i]
     const projects = record ? projectCells(record, graded) : projectHead.map(() => "")
-    return [each.student, each.id ?? "", each.email ?? "", ...projects, ...columns.flatMap((cells) => cells(each))]
+    // A folder of submissions has only names, but the class list may have more.
+    const known = [each, ...columns.flatMap(({ own }) => own.get(each) ?? [])]
+    const [id = "", email = ""] = (["id", "email"] as const).map((key) => known.flatMap((one) => one[key] ?? [])[0])
+    return [
+      each.student,
+      id,
+      email,
+      ...projects,
+      ...columns.flatMap(({ own, worth }) => [own.get(each)?.mark ?? "", worth]),
+    ]
   })
   writeAtomically(join(out, "grades.csv"), formatCsv([head, ...rows]))
-  return students.length === 0 ? [] : people.slice(students.length).map(personOf)
+  const hasSat = (each: Person): boolean => columns.some(({ own }) => (own.get(each)?.mark ?? "") !== "")
+  return students.length === 0 ? [] : people.slice(students.length).filter(hasSat).map(personOf)
 }
 
 /** If two lists have no id in common, their ids are of different kinds, such as a university's and Moodle's, and tell nothing. */

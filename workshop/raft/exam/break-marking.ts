@@ -1,10 +1,12 @@
 /** Marks an answer to "break this Raft" by replaying it. Any answer that reaches the goal is right. */
 import { count } from "../../lib/text/style.ts"
+import { remarksOnFlaw } from "../game/game.ts"
 import { harmIn } from "../game/harm.ts"
 import { formatMove, parseMoves, serversIn, type Move } from "../game/moves.ts"
 import { newNearMisses } from "../game/near-misses.ts"
 import type { Played } from "../game/play.ts"
-import type { Position } from "../game/position.ts"
+import { nodeIn, type Position } from "../game/position.ts"
+import { entryNames } from "../game/reasons.ts"
 import { solve, type Puzzle } from "../game/solve.ts"
 import { sentencesIn, tell } from "../game/story.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
@@ -13,7 +15,7 @@ import { playUntilDecided, positionOn, puzzleOf, wins } from "./break-question.t
 import { serverIds } from "./history.ts"
 import { pointsFor, type BreakQuestion, type Marked } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
-import { readMoves } from "./written-moves.ts"
+import { readMoves } from "./written-answers.ts"
 
 /** An answer that does not win earns a point for each move by which it has come nearer, up to its first move that cannot be made. */
 export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Marked {
@@ -23,7 +25,7 @@ export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRa
     throw new Error("the key's own answer does not win: the papers were made by another version of the workshop")
   const { moves, unreadable } = readMoves(answer)
   const all = playUntilDecided(puzzle, start, moves.slice(0, unreadable?.at))
-  const remarks = all.map((played) => ({ move: formatMove(played.move), text: describeMove(played, flaw) }))
+  const remarks = all.map((played) => ({ move: formatMove(played.move), text: describeMove(played, flaw, rafts) }))
   const legal = all.filter(({ failure }) => failure === null)
   const end = legal.at(-1)?.after ?? start
   const harm = harmIn(end, flaw.goal)
@@ -49,11 +51,18 @@ export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRa
   }
 }
 
-function describeMove(played: Played, { goal }: Flaw): string {
-  const story = tell(played, () => [], played.failure ? [] : newNearMisses(played, goal))
-  return sentencesIn(story)
-    .map(({ text }) => text)
-    .join(" ")
+function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): string {
+  const story = tell(played, remarksOnFlaw(played, real), played.failure ? [] : newNearMisses(played, goal))
+  return [...sentencesIn(story).map(({ text }) => text), ...describeKept(played)].join(" ")
+}
+
+/** The game tells only what changes, and a follower that should replace an entry may change nothing. */
+function describeKept({ move, after, failure }: Played): readonly string[] {
+  if (move.kind !== "copy" || failure) return []
+  const [leader, follower] = [nodeIn(after, move.server), nodeIn(after, move.other)]
+  const kept = follower.log.entries.filter(({ term }, i) => term !== (leader.log.entries[i]?.term ?? term))
+  if (leader.role !== "leader" || kept.length === 0) return []
+  return [`${follower.id} has confirmed ${leader.id}'s log, but keeps its own ${entryNames(kept)}.`]
 }
 
 const describeIfWins = (puzzle: Puzzle, start: Position, moves: readonly Move[]): string | undefined =>

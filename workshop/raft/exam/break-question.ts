@@ -3,7 +3,7 @@ import type { Random } from "../../../projects/08-testing/given/random.ts"
 import { isSame } from "../lab/scene.ts"
 import { harmIn, has, leadersIn } from "../game/harm.ts"
 import { startOf } from "../game/level.ts"
-import { formatMoves, renamingsOf, type Move, type Tool } from "../game/moves.ts"
+import { formatMoves, parseMoves, renamingsOf, type Move, type Tool } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"
 import { play, type Played } from "../game/play.ts"
 import { nodeIn, type Position } from "../game/position.ts"
@@ -58,14 +58,23 @@ export function wins(puzzle: Puzzle, start: Position, moves: readonly Move[]): b
   return last?.failure === null && puzzle.isWon(last.after)
 }
 
-/** Tries random positions until one has a win by the flaw's plan, has no shorter one, and is not too easy to guess. */
-export function makeBreakQuestion(flaw: Flaw, rafts: ExamRafts, next: Random): BreakQuestion {
+/**
+ * Tries random positions until one has a win by the flaw's plan, has no shorter one, and is not too easy to guess.
+ * @param neighbours  other papers' questions. Their solutions do not win this one, nor does its solution win theirs
+ */
+export function makeBreakQuestion(
+  flaw: Flaw,
+  rafts: ExamRafts,
+  next: Random,
+  neighbours: readonly BreakQuestion[] = [],
+): BreakQuestion {
   const { plan } = flaw
   const puzzle = puzzleOf(flaw, rafts)
   const byPlan: Puzzle = {
     ...puzzle,
     movesIn: (position, left) => puzzle.movesIn(position, left).filter(({ kind }) => kind === plan.at(-left)),
   }
+  const others = neighbours.map((each) => ({ start: positionOn(each, rafts), moves: parseMoves(each.solution) }))
   for (;;) {
     const history = randomHistory(rafts.real, flaw.opening, next)
     if (!history || !hasDifferentLogs(history.position)) continue
@@ -73,8 +82,10 @@ export function makeBreakQuestion(flaw: Flaw, rafts: ExamRafts, next: Random): B
     const start = positionOn(question, rafts)
     // The flaw must not have left its mark on the logs already.
     if (!isSame(logsIn(start), logsIn(history.position)) || !isSame(start.saved, history.position.saved)) continue
+    if (others.some(({ moves }) => wins(puzzle, start, moves))) continue
     const found = solve(byPlan, start, { depth: plan.length })
     if (found.kind !== "win" || isEasyToGuess(puzzle, start, found.moves)) continue
+    if (others.some((other) => wins(puzzle, other.start, found.moves))) continue
     if (solve(puzzle, start, { depth: plan.length - 1 }).kind === "none")
       return { ...question, solution: formatMoves(found.moves) }
   }

@@ -4,6 +4,8 @@ import { serverIds } from "./history.ts"
 import { entryNamesIn, fateOf, holdersOf, safeEntriesIn, votersFor, winnersIn } from "./logs-question.ts"
 import { pointsFor, type LogsQuestion, type Marked } from "./questions.ts"
 
+import { withoutRemarks } from "./written-answers.ts"
+
 type Logs = LogsQuestion["logs"]
 
 export function markLogs({ logs }: LogsQuestion, winners: string, safe: string): Marked {
@@ -39,7 +41,10 @@ interface List {
 
 /** The right list earns half of the question's points. One with a single name too many or too few earns one point. */
 function markList(part: string, answer: string, { all, right, namesIn, describe }: List): Marked {
-  const words = answer.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
+  const words =
+    withoutRemarks(answer)
+      .toLowerCase()
+      .match(/[\p{L}\p{N}]+/gu) ?? []
   const named = words.filter((word) => !/^(and|only|none|nobody|nothing)$/.test(word)).flatMap(namesIn)
   if (named.some((name) => !all.includes(name))) {
     const slip = `${part}) “${answer.trim()}” cannot be read: expected some of ${formatList(all)}.`

@@ -8,6 +8,7 @@ import { safeEntriesIn, winnersIn } from "./logs-question.ts"
 import { fieldsOf, pointsField, pointsFor } from "./questions.ts"
 import type { Answers, ChangesQuestion, Marked, Question } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
+import { withoutRemarks } from "./written-answers.ts"
 
 /** @param number  the question's, from 1 */
 export function markQuestion(question: Question, number: number, answers: Answers, rafts: ExamRafts): Marked {
@@ -42,7 +43,9 @@ function markChanges(question: ChangesQuestion, written: readonly string[]): Mar
   const parts = question.changes.map((id, i) => {
     const { verdict, why } = findItem(changes, id)
     const [part, text] = ["abcd".charAt(i), (written[i] ?? "").trim()]
-    const word = text.toLowerCase().replace(/[^\p{L}]/gu, "")
+    const word = withoutRemarks(text)
+      .toLowerCase()
+      .replace(/[^\p{L}]/gu, "")
     const given = verdicts.find((each) => word === each || word === each[0])
     const isSlip = given === undefined && word !== ""
     const slip = `${part}) “${text}” cannot be read: expected unsafe, slow or harmless.`

@@ -11,7 +11,7 @@ import { topics as allTopics, type Item, type Topic } from "./bank/topics.ts"
 import { makeBreakQuestion, positionOn } from "./break-question.ts"
 import { shuffled } from "./history.ts"
 import { makeLogsQuestion, traps, type Trap } from "./logs-question.ts"
-import type { Question } from "./questions.ts"
+import type { BreakQuestion, Question } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 
 /** What the teacher chooses. */
@@ -68,6 +68,9 @@ function inTurns(left: readonly Flaw[], before?: Flaw): readonly Flaw[] {
   return flaw ? [flaw, ...inTurns(left.toSpliced(left.indexOf(flaw), 1), flaw)] : []
 }
 
+/** Students often sit in the order of the list. Within this distance, one's key never works on the other's paper. */
+const neighbours = 4
+
 /**
  * Makes the papers of one exam. No two of them have the same position or the same logs.
  * @returns a function from a text that identifies a student to that student's questions
@@ -78,7 +81,8 @@ export function paperMaker(
   rafts: ExamRafts,
 ): (student: string) => readonly Question[] {
   const taken = new Set<string>()
-  const unseen = (make: () => Question): Question => {
+  const breaks: BreakQuestion[] = []
+  const unseen = <Made extends Question>(make: () => Made): Made => {
     for (;;) {
       const question = make()
       const key = keyOf(question, rafts)
@@ -91,8 +95,12 @@ export function paperMaker(
     slots.map((slot, i) => {
       const next = randomFor(seed, student, i)
       switch (slot.kind) {
-        case "break":
-          return unseen(() => makeBreakQuestion(slot.flaw, rafts, next))
+        case "break": {
+          const before = breaks.filter(({ flaw }) => flaw === slot.flaw.id).slice(-neighbours)
+          const question = unseen(() => makeBreakQuestion(slot.flaw, rafts, next, before))
+          breaks.push(question)
+          return question
+        }
         case "logs":
           return unseen(() => makeLogsQuestion(slot.trap, rafts.real, next))
         case "changes":

@@ -65,13 +65,7 @@ function isOffered(move: Move, position: Position, tools: readonly Tool[]): bool
 }
 
 function tellInLevel({ goal }: Playable, { real }: Rafts, played: Played): Story {
-  // A flaw may matter in several steps of one move. The first explains the others.
-  const differences = played.steps.map((step) => flawIn(step, real))
-  const first = differences.findIndex((each) => each !== null)
-  const flaw = (step: Step): readonly Sentence[] =>
-    step === played.steps[first]
-      ? [{ text: `The flaw shows here. In real Raft, ${differences[first]?.instead ?? ""}.`, kind: "flaw" }]
-      : []
+  const flaw = remarksOnFlaw(played, real)
   if (!counts(played)) {
     const text = played.failure
       ? "The move is taken back, with all that it did."
@@ -79,6 +73,14 @@ function tellInLevel({ goal }: Playable, { real }: Rafts, played: Played): Story
     return tell(played, flaw, [{ text, kind: "failure" }])
   }
   return tell(played, flaw, newNearMisses(played, goal))
+}
+
+/** A flaw may matter in several steps of one move. Only the first gets a remark, since it explains the others. */
+export function remarksOnFlaw({ steps }: Played, real: GameRaft): (step: Step) => readonly Sentence[] {
+  const differences = steps.map((step) => flawIn(step, real))
+  const first = differences.findIndex((each) => each !== null)
+  const text = `The flaw shows here. In real Raft, ${differences[first]?.instead ?? ""}.`
+  return (step) => (step === steps[first] ? [{ text, kind: "flaw" }] : [])
 }
 
 /** The same game in the lab's actions, with a note after each move. Messages that the game loses stay in flight there. */

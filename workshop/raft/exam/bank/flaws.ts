@@ -37,7 +37,7 @@ export const flaws: readonly Flaw[] = [
     id: "late-reply",
     topic: "replication",
     raft: "rep-match-guess",
-    text: "When a leader gets a confirmation, it ignores how far that goes. It believes that the follower has the leader's whole log, as it is now.",
+    text: "When a leader gets a confirmation, it ignores how far that goes. It believes that the follower has the leader's whole log, as it is when the confirmation arrives.",
     goal: "lost write",
     opening: ["elect", "copy, hold reply"],
     plan: ["write", "deliver", "copy", "elect"],

@@ -20,7 +20,7 @@ export function logsView(logs: readonly (readonly Entry[])[], columns: readonly 
     <tr>
       <td></td>
       ${columns.map(([heading]) => html`<th scope="col">${heading}</th>`)}
-      ${indexes.map((index) => html`<th scope="col" class="place">${index}</th>`)}
+      ${indexes.map((index) => html`<th scope="col" class="place">${index === 1 ? "log: 1" : index}</th>`)}
     </tr>
     ${logs.map(
       (log, row) =>
@@ -37,18 +37,15 @@ export function logsView(logs: readonly (readonly Entry[])[], columns: readonly 
   </table>`
 }
 
-/** @param showsVotes  votes matter only if two servers are to win the same term */
-export function positionView({ nodes }: Position, showsVotes: boolean): Markup {
-  const votes: Column = ["voted for", nodes.map(({ votedFor }) => votedFor ?? "–")]
-  return logsView(
+export const positionView = ({ nodes }: Position): Markup =>
+  logsView(
     nodes.map(({ log }) => log.entries),
     [
       ["role", nodes.map(({ role }) => role)],
       ["term", nodes.map(({ currentTerm }) => currentTerm)],
-      ...(showsVotes ? [votes] : []),
+      ["voted for", nodes.map(({ votedFor }) => votedFor ?? "nobody")],
     ],
   )
-}
 
 /** What the table does not show, and a lost write depends on. */
 export function describePast(position: Position): string {

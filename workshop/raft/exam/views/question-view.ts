@@ -56,7 +56,7 @@ function bodyView(question: Question, rafts: ExamRafts, blank: PartBlank): Marku
 
 export const goalTexts: Readonly<Record<Flaw["goal"], string>> = {
   "lost write":
-    "Lose a saved write: get a position in which a leader has said “saved” for a write, and a leader of a later term does not have it.",
+    "Lose a saved write: get a position in which a leader has said “saved” for a write, and a leader of a later term does not have it. These may happen in either order.",
   "two leaders": "Get two leaders in the same term.",
 }
 
@@ -66,20 +66,20 @@ function breakView(question: BreakQuestion, rafts: ExamRafts, blank: PartBlank):
   return html`<p><b>The flaw.</b> ${text}</p>
     <p><b>Your goal.</b> ${goalTexts[goal]}</p>
     <div class="beside">
-      ${positionView(position, goal === "two leaders")}
+      ${positionView(position)}
       <div><b>Your moves</b> ${blank(0, 7)}</div>
     </div>
     ${goal === "lost write" && html`<p>${describePast(position)}</p>`}
     <p class="soft">
-      It can be done in ${plan.length} moves, and you may use more. If you do not reach the goal, you get a point for
-      each move by which you end nearer to it. Marking stops at a move that cannot be made.
+      It can be done in ${plan.length} moves, and you may use more. Moves that bring the goal nearer earn up to
+      ${plan.length - 1} points, even if you do not reach it. Marking stops at a move that cannot be made.
     </p>`
 }
 
 const logsQuestionView = ({ logs }: LogsQuestion, blank: PartBlank): Markup =>
   html`<p>
-      This is real Raft, with no flaw. All servers have just restarted, and no message is on its way. Each may time out
-      any number of times, and any message may be lost.
+      This is real Raft, with no flaw. All servers have just restarted, and no message is on its way. Any message may be
+      lost. A server may time out any number of times, so its current term does not matter.
     </p>
     <div class="beside">
       ${logsView(logs)}
@@ -93,7 +93,9 @@ const logsQuestionView = ({ logs }: LogsQuestion, blank: PartBlank): Markup =>
         ${blank(1)}
       </div>
     </div>
-    <p class="soft">Each part earns 3 points if it is right, and 1 point with one name too many or too few.</p>`
+    <p class="soft">
+      Each part earns 3 points if it is right, and 1 point with one server or entry too many or too few.
+    </p>`
 
 const changesView = (question: ChangesQuestion, blank: PartBlank): Markup =>
   html`<p>Each line is one change to real Raft. Write one of three words beside it.</p>
@@ -110,7 +112,7 @@ const changesView = (question: ChangesQuestion, blank: PartBlank): Markup =>
           ${blank(i)}
         </div>`,
     )}
-    <p class="soft">Each right answer after the first earns 2 points. A wrong one costs nothing.</p>`
+    <p class="soft">Four right answers earn 6 points, three earn 4, and two earn 2.</p>`
 
 export const rubricView = (explanation: string): Markup =>
   html`<p>A good answer says these three things, in any words. Each earns 2 points, or 1 if it is only partly there.</p>

@@ -7,7 +7,7 @@ import { html, type Markup } from "../../lab/markup.ts"
 const moves = [
   [
     "elect n1 with n2 n3",
-    "A whole election. n1, which must not be a leader, takes a term above its own and those of n2 and n3, and asks just these two. Both must vote for it, and then it leads. It adds no entry. The other servers hear nothing, so an old leader goes on leading.",
+    "A whole election. n1, which must not be a leader, moves to the first term that is above its own and those of n2 and n3, and asks just these two. Both must vote for it, and then it leads. It adds no entry. The other servers hear nothing, so an old leader goes on leading.",
   ],
   ["write to n1", "The leader n1 adds a new entry, with its term, to its own log. No other server gets it yet."],
   [
@@ -18,7 +18,7 @@ const moves = [
   ["n1 times out", "n1, which must not be a leader, adds 1 to its term, becomes a candidate, and votes for itself."],
   [
     "n1 asks n2",
-    "The candidate n1 asks n2 for its vote, and gets the reply. With three votes, its own included, it leads.",
+    "The candidate n1 asks n2 for its vote, and gets the reply, which may be no. With three votes, its own included, it leads.",
   ],
   ["deliver", "If the question says that a message is on its way, it arrives now. So does the reply to it."],
 ] as const

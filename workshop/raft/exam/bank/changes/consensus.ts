@@ -61,7 +61,7 @@ export const consensus = changesOn(
       },
       {
         id: "waits-for-the-next",
-        text: "A leader commits an entry only when a later entry from its own term is on a majority.",
+        text: "Before a leader commits an entry, it also waits until the entry after it is from its own term and on a majority.",
         why: "Real Raft would commit the later entry, and this one with it, so it is safe. But each write waits for the next one, and the last waits for ever.",
       },
     ],

@@ -11,7 +11,7 @@ export const elections = changesOn(
       },
       {
         id: "candidate-no-own-vote",
-        text: "A candidate counts its own vote, but does not set votedFor to itself.",
+        text: "A candidate counts its own vote, but leaves votedFor empty in its new term.",
         why: "It can also vote for a rival in the same term. Its vote then counts twice, and both can reach a majority (section 5.2).",
       },
     ],

@@ -18,7 +18,7 @@ export const log = changesOn(
     slow: [
       {
         id: "first-entry-only",
-        text: "A follower treats each AppendEntries as if it held only its first entry. It stores and confirms only that one.",
+        text: "A follower treats each AppendEntries as if it held only its first entry. It stores, confirms and commits nothing beyond that one.",
         why: "The leader could have sent that shorter request itself, so it is safe. But a follower that is behind now needs a round trip for each entry.",
       },
       {
@@ -30,7 +30,7 @@ export const log = changesOn(
     harmless: [
       {
         id: "compares-commands",
-        text: "To find a conflict, a follower compares the commands of two entries as well as their terms.",
+        text: "A follower takes two entries at the same index for a conflict if their terms differ, and also if their commands differ.",
         why: "A term's leader creates only one entry for each index. So entries with the same index and term have the same command, and the extra comparison never changes the result (Log Matching).",
       },
       {

@@ -1,4 +1,4 @@
-/** Reads moves as people write them in a hurry. The game's `parseMoves` reads only their exact form. */
+/** Reads answers as people write them in a hurry. The game's `parseMoves` reads only the exact form of a move. */
 import { parseMoves, type Move } from "../game/moves.ts"
 
 export interface WrittenMoves {
@@ -10,16 +10,22 @@ export interface WrittenMoves {
 /** A move ends at a semicolon, at a line break, or where the next one begins. */
 const between = /[;\n]|(?=\b(?:elect|write|restart|deliver)\b|\bn\d (?:copies|asks|times)\b)/
 const numbering = /(?<=^|[\s;,])\d+[.):]\s*(?=[a-z])/g
+/** What follows an arrow says what the move does. */
+const consequence = /(->|=>|→|⇒).*/
 /** Text in brackets, unless it only lists servers. */
 const comment = /\((?![n\d\s,]+\))[^)]*\)/g
 const filler = /^(to|with|by|on|out|and|then|the|message|request|reply|[a-z])$/
+
+/** Students add reasons in brackets or after an arrow, although the question does not ask for any. */
+export const withoutRemarks = (answer: string): string =>
+  answer.replace(/(?<=\S\s*)\([^)]*\)/g, "").replace(consequence, "")
 
 export function readMoves(answer: string): WrittenMoves {
   const text = answer.normalize("NFKC").toLowerCase().replace(comment, " ").replace(numbering, ";")
   const moves: Move[] = []
   let unreadable: WrittenMoves["unreadable"] = null
   for (const part of text.split(between)) {
-    const some = movesIn(part)
+    const some = movesIn(part.replace(consequence, ""))
     if (some) moves.push(...some)
     else unreadable ??= { text: part.trim(), at: moves.length }
   }
@@ -39,7 +45,7 @@ function movesIn(text: string): readonly Move[] | null {
     if (/^asks?$/.test(verb) && others.length > 0) return others.map((id) => `${first} asks ${id}`).join(";")
     if (/^restarts?$/.test(verb)) return [first, ...others].map((id) => `restart ${id}`).join(";")
     if (/^writes?$/.test(verb) && others.length === 0) return `write to ${first}`
-    if (/^time(s|outs?)?$/.test(verb) && others.length === 0) return `${first} times out`
+    if (/^times?(outs?)?$/.test(verb) && others.length === 0) return `${first} times out`
     return verb === "deliver" ? verb : text
   }
   try {
