@@ -16,8 +16,8 @@ import { anyHarmIn } from "../raft/game/harm.ts"
 import { startOf } from "../raft/game/level.ts"
 import { formatMoves, parseMoves, type Move } from "../raft/game/moves.ts"
 import { offeredMoves } from "../raft/game/offers.ts"
-import { play } from "../raft/game/play.ts"
-import { solve } from "../raft/game/solve.ts"
+import { play, playAll } from "../raft/game/play.ts"
+import { solve, type Solution } from "../raft/game/solve.ts"
 import { raftText } from "../raft/lab/changed-rafts.ts"
 import { evaluateRaft } from "../raft/lab/load-raft.ts"
 import { Sheet } from "./exam/by-the-sheet.ts"
@@ -36,10 +36,17 @@ describe.each(flaws)("the flaw $id", (flaw) => {
     expect(points).toEqual(flaw.plan.length === 3 ? [1, 2, 8] : [1, 2, 3, 8])
   })
 
-  test("with every move of the sheet, the last two moves cannot be made in one", () => {
-    const before = solution.slice(0, -2).reduce((position, move) => play(puzzle.raft, position, move).after, start)
+  test("the search loses no win by the moves that it leaves out", () => {
     const everything = { ...puzzle, movesIn: (position: typeof start) => offeredMoves(position, sheetMoves) }
-    expect(solve(everything, before, { depth: 2 })).toMatchObject({ kind: "win", moves: { length: 2 } })
+    const lengthOf = (found: Solution): number | null => (found.kind === "win" ? found.moves.length : null)
+    // Any one or two of the key's moves may be left, in so far as the others can be made first.
+    for (const [i, one] of solution.entries())
+      for (const other of solution.slice(i)) {
+        const made = solution.filter((move) => move !== one && move !== other)
+        const from = playAll(puzzle.raft, start, made).at(-1)?.after ?? start
+        const [pruned, full] = [puzzle, everything].map((each) => lengthOf(solve(each, from, { depth: 2 })))
+        expect(pruned, formatMoves(made)).toBe(full)
+      }
   })
 
   test("the replay does what the sheet of moves says", () => {

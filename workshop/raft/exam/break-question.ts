@@ -3,10 +3,11 @@ import type { Random } from "../../../projects/08-testing/given/random.ts"
 import { isSame } from "../lab/scene.ts"
 import { harmIn, has, leadersIn } from "../game/harm.ts"
 import { startOf } from "../game/level.ts"
-import { formatMoves, parseMoves, renamingsOf, type Move, type Tool } from "../game/moves.ts"
+import { formatMoves, parseMoves, renamingsOf, type Move } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"
 import { play, type Played } from "../game/play.ts"
-import { nodeIn, type Position } from "../game/position.ts"
+import type { Position } from "../game/position.ts"
+import { majorityOf } from "../game/reasons.ts"
 import { solve, type Puzzle } from "../game/solve.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
@@ -14,27 +15,40 @@ import { randomHistory, serverIds } from "./history.ts"
 import type { BreakQuestion } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 
-/** The moves on the sheet that can help. For a lost write, an election in single steps does nothing that `elect` cannot do. */
-const usefulMoves: Readonly<Record<Flaw["goal"], readonly Tool[]>> = {
-  "lost write": ["elect", "write", "copy", "restart"],
-  "two leaders": ["elect", "copy", "restart", "timeout", "ask"],
-}
-
 export function puzzleOf(flaw: Flaw, rafts: ExamRafts): Puzzle {
-  const { goal } = flaw
   return {
     raft: rafts.withFlaw(flaw),
-    movesIn: (position, left) =>
-      offeredMoves(position, usefulMoves[goal]).filter((move) => left > 1 || mayWin(goal, position, move)),
-    isWon: (position) => harmIn(position, goal) !== null,
+    movesIn: flaw.goal === "two leaders" ? towardsTwoLeaders : towardsLostWrite,
+    isWon: (position) => harmIn(position, flaw.goal) !== null,
   }
 }
 
-/** Most of a search is spent on the last move, and few moves can be that. */
-function mayWin(goal: Flaw["goal"], position: Position, move: Move): boolean {
-  if (goal === "two leaders") return move.kind === "ask"
-  if (move.kind === "elect") return position.saved.some((write) => !has(nodeIn(position, move.server), write))
-  return leadersIn(position).length > 1 // an old leader saves a write that the new one lacks
+// A search spends most of its time on the last moves, and few of those can lead to a win. These two leave out the others.
+
+/** `elect` always takes a new term, so the second leader must collect its votes one by one. The first is its own. */
+function towardsTwoLeaders(position: Position, left: number): readonly Move[] {
+  const missing = Math.min(
+    ...position.nodes.map((node) => majorityOf(node) - (node.role === "candidate" ? node.votesGranted.length : 0)),
+  )
+  if (left < missing) return []
+  return offeredMoves(position, left === missing ? ["timeout", "ask"] : ["elect", "copy", "restart", "timeout", "ask"])
+}
+
+/**
+ * The last move elects a server without a saved write, or lets an old leader save one that the new leader lacks. An election just before
+ * it is never needed: the two can be swapped, or a restart does as well. Nor is an election in single steps, or a follower's restart.
+ */
+function towardsLostWrite(position: Position, left: number): readonly Move[] {
+  const leaders = leadersIn(position).map(({ id }) => id)
+  const lacking = position.nodes.filter((node) => position.saved.some((write) => !has(node, write))).map(({ id }) => id)
+  const mayElect = left > 2 || lacking.length > 0
+  return offeredMoves(position, [...(mayElect ? (["elect"] as const) : []), "write", "copy", "restart"]).filter(
+    (move) => {
+      if (move.kind === "elect") return left > 2 || lacking.includes(move.server)
+      if (move.kind === "restart") return left > 1 && leaders.includes(move.server)
+      return left > 1 || leaders.length > 1
+    },
+  )
 }
 
 /** The position on the paper. */
