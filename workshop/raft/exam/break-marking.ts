@@ -41,7 +41,7 @@ export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRa
   const outcome = stop ?? (moves.length === 0 ? "No answer." : "These moves do not reach the goal.")
   const nearness =
     points === 0
-      ? `${stop ? "Before that, you were" : "You are"} no nearer to it than at the start.`
+      ? `${stop ? "Before that, you were" : "You are"} no nearer to the goal than at the start.`
       : `${stop ? "Before that, the goal was" : "It is"} ${count(par - points, "move")} away; at the start, it was ${par}.`
   const advice = failed ? describeRepair(puzzle, start, moves, legal.length) : describeIfWins(puzzle, start, moves)
   return {
