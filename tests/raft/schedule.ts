@@ -179,7 +179,8 @@ export function leadersOf({ nodes, ids }: Pick<AnyCluster, "nodes" | "ids">): re
  */
 function appointLeader(cluster: Cluster, random: Random): void {
   const { ids } = cluster
-  const electorate = shuffled(ids, random)
+  const electorate = random
+    .shuffled(ids)
     .slice(0, Math.floor(ids.length / 2) + 1)
     .map((id) => cluster.node(id))
   const [best] = electorate.toSorted(byLog)
@@ -200,11 +201,6 @@ export function makeLeader(cluster: Cluster, id: ServerId, electorate: readonly 
 function byLog(a: RaftNode, b: RaftNode): number {
   const lastTerm = ({ log }: RaftNode) => termIn(log, endOf(log)) ?? 0
   return lastTerm(b) - lastTerm(a) || endOf(b.log) - endOf(a.log)
-}
-
-function shuffled(ids: readonly ServerId[], random: Random): readonly ServerId[] {
-  const keyed = ids.map((id) => ({ id, key: random.next() }))
-  return keyed.toSorted((a, b) => a.key - b.key).map(toId)
 }
 
 /**

@@ -21,4 +21,9 @@ export class Random {
   pick<T>(list: readonly T[]): T {
     return pick(list, this.next)
   }
+
+  shuffled<T>(list: readonly T[]): readonly T[] {
+    const keyed = list.map((item) => ({ item, key: this.next() }))
+    return keyed.toSorted((a, b) => a.key - b.key).map(({ item }) => item)
+  }
 }

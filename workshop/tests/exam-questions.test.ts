@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { pick, random } from "../../projects/08-testing/given/random.ts"
+import { Random } from "../lib/random.ts"
 import { changes } from "../raft/exam/bank/changes/index.ts"
 import { flaws } from "../raft/exam/bank/flaws.ts"
 import { findItem, topics, type Item } from "../raft/exam/bank/topics.ts"
@@ -27,7 +27,7 @@ const rafts = await loadExamRafts()
 const sheetMoves = ["elect", "write", "copy", "restart", "timeout", "ask"] as const
 
 describe.each(flaws)("the flaw $id", (flaw) => {
-  const question = makeBreakQuestion(flaw, rafts, random(68))
+  const question = makeBreakQuestion(flaw, rafts, new Random(68))
   const [puzzle, start] = [puzzleOf(flaw, rafts), positionOn(question, rafts)]
   const solution = parseMoves(question.solution)
 
@@ -50,14 +50,14 @@ describe.each(flaws)("the flaw $id", (flaw) => {
   })
 
   test("the replay does what the sheet of moves says", () => {
-    const next = random(1)
+    const random = new Random(1)
     for (let answer = 0; answer < 40; answer++) {
       const [sheet, made]: [Sheet, Move[]] = [new Sheet(flaw.id, start), []]
       for (let position = start; made.length < 10 && !puzzle.isWon(position);) {
         // Most answers follow the key for a while, so that the flaw comes into play.
-        const offered = offeredMoves(position, [pick([...sheetMoves, "copy", "copy"], next)])
+        const offered = offeredMoves(position, [random.pick([...sheetMoves, "copy", "copy"])])
         const planned = made.length < answer % 5 ? solution[made.length] : undefined
-        const move = planned ?? pick(offered.length > 0 ? offered : offeredMoves(position, sheetMoves), next)
+        const move = planned ?? random.pick(offered.length > 0 ? offered : offeredMoves(position, sheetMoves))
         const { after, failure } = play(puzzle.raft, position, move)
         made.push(move)
         expect(failure === null, formatMoves(made)).toBe(sheet.play(move))
@@ -152,9 +152,9 @@ describe("who can win, and what is safe", () => {
   })
 
   test.each(traps)("where %s, Raft itself agrees with the key", (trap) => {
-    const next = random(5)
+    const random = new Random(5)
     for (let paper = 0; paper < 3; paper++) {
-      const { logs } = makeLogsQuestion(trap, rafts.real, next)
+      const { logs } = makeLogsQuestion(trap, rafts.real, random)
       const empty = startOf({ servers: 5, start: "" }, rafts.real)
       const nodes = empty.nodes.map((node, i) => ({
         ...node,

@@ -2,7 +2,6 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { pick } from "../../../projects/08-testing/given/random.ts"
 import { UsageError } from "../../lib/stages.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { paperMaker, planExam, randomFor, type Choice } from "../../raft/exam/paper.ts"
@@ -46,9 +45,9 @@ export function makeExam(
 
 /** Consonants, which a spreadsheet does not take for a number or a date. They depend on the questions, so another exam has other codes. */
 function newCode(questions: readonly Question[], taken: Set<string>): string {
-  const next = randomFor(JSON.stringify(questions))
+  const random = randomFor(JSON.stringify(questions))
   for (;;) {
-    const code = Array.from({ length: 5 }, () => pick(Array.from("BCDFGHJKLMNPRSTWXZ"), next)).join("")
+    const code = Array.from({ length: 5 }, () => random.pick(Array.from("BCDFGHJKLMNPRSTWXZ"))).join("")
     if (taken.has(code)) continue
     taken.add(code)
     return code

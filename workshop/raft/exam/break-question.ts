@@ -1,5 +1,5 @@
 /** "Break this flawed Raft from this position": how such a question is made. */
-import type { Random } from "../../../projects/08-testing/given/random.ts"
+import type { Random } from "../../lib/random.ts"
 import { isSame } from "../lab/scene.ts"
 import { harmIn, has, leadersIn } from "../game/harm.ts"
 import { startOf } from "../game/level.ts"
@@ -79,7 +79,7 @@ export function wins(puzzle: Puzzle, start: Position, moves: readonly Move[]): b
 export function makeBreakQuestion(
   flaw: Flaw,
   rafts: ExamRafts,
-  next: Random,
+  random: Random,
   neighbours: readonly BreakQuestion[] = [],
 ): BreakQuestion {
   const { plan } = flaw
@@ -90,7 +90,7 @@ export function makeBreakQuestion(
   }
   const others = neighbours.map((each) => ({ start: positionOn(each, rafts), moves: parseMoves(each.solution) }))
   for (;;) {
-    const history = randomHistory(rafts.real, flaw.opening, next)
+    const history = randomHistory(rafts.real, flaw.opening, random)
     if (!history || !hasDifferentLogs(history.position)) continue
     const question = { kind: "break", flaw: flaw.id, start: formatMoves(history.moves), solution: "" } as const
     const start = positionOn(question, rafts)

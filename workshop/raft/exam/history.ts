@@ -1,5 +1,5 @@
 /** Random play on correct Raft. Every position on a paper comes from it, so each one can really occur. */
-import { pick, type Random } from "../../../projects/08-testing/given/random.ts"
+import type { Random } from "../../lib/random.ts"
 import { toolOf, type Move, type Tool } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"
 import { play } from "../game/play.ts"
@@ -16,27 +16,22 @@ interface History {
   readonly position: Position
 }
 
-export function shuffled<T>(items: readonly T[], next: Random): readonly T[] {
-  const keyed = items.map((item) => ({ item, key: next() }))
-  return keyed.toSorted((a, b) => a.key - b.key).map(({ item }) => item)
-}
-
 /**
  * Leaders come and go, and then all servers restart, so that their terms, votes and logs are all that there is to know.
  * @param opening  the kinds of move to make after that
  * @returns `null` if one of those is not possible
  */
-export function randomHistory(raft: GameRaft, opening: readonly Tool[], next: Random): History | null {
+export function randomHistory(raft: GameRaft, opening: readonly Tool[], random: Random): History | null {
   let history: History = { moves: [], position: newPosition(raft, serverIds.length) }
-  for (let left = 10 + next() * 14; left > 0; left--) {
-    const tool = pick(["elect", "elect", "write", "write", "write", "copy", "copy", "copy", "restart"] as const, next)
+  for (let left = 10 + random.next() * 14; left > 0; left--) {
+    const tool = random.pick(["elect", "elect", "write", "write", "write", "copy", "copy", "copy", "restart"] as const)
     const isUseful = (move: Move): boolean =>
       move.kind !== "write" || nodeIn(history.position, move.server).log.entries.length < longestLog
-    history = withRandomMove(raft, history, tool, next, isUseful) ?? history
+    history = withRandomMove(raft, history, tool, random, isUseful) ?? history
   }
   for (const { id } of history.position.nodes)
     history = withMove(raft, history, { kind: "restart", server: id }) ?? history
-  return opening.reduce<History | null>((before, tool) => before && withRandomMove(raft, before, tool, next), history)
+  return opening.reduce<History | null>((before, tool) => before && withRandomMove(raft, before, tool, random), history)
 }
 
 /** @returns `null` if no move of that kind is possible */
@@ -44,11 +39,11 @@ function withRandomMove(
   raft: GameRaft,
   history: History,
   tool: Tool,
-  next: Random,
+  random: Random,
   isUseful: (move: Move) => boolean = () => true,
 ): History | null {
   const moves = offeredMoves(history.position, [tool]).filter((move) => toolOf(move) === tool && isUseful(move))
-  for (const move of shuffled(moves, next)) {
+  for (const move of random.shuffled(moves)) {
     const longer = withMove(raft, history, move)
     if (longer) return longer
   }

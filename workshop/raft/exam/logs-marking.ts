@@ -1,12 +1,10 @@
 /** Marks "who can win, and which entries are safe?". */
 import { formatList } from "../../lib/text/list.ts"
 import { serverIds } from "./history.ts"
-import { entryNamesIn, fateOf, holdersOf, safeEntriesIn, votersFor, winnersIn } from "./logs-question.ts"
+import { entryNamesIn, fateOf, holdersOf, safeEntriesIn, votersFor, winnersIn, type Logs } from "./logs-question.ts"
 import { pointsFor, type LogsQuestion, type Marked } from "./questions.ts"
 
 import { withoutRemarks } from "./written-answers.ts"
-
-type Logs = LogsQuestion["logs"]
 
 export function markLogs({ logs }: LogsQuestion, winners: string, safe: string): Marked {
   const parts = [

@@ -1,11 +1,11 @@
 /** "Who can win, and which entries are safe?" The answers follow from section 5.4.1 of the paper alone. No Raft is run to find them. */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
-import type { Random } from "../../../projects/08-testing/given/random.ts"
+import type { Random } from "../../lib/random.ts"
 import type { GameRaft } from "../game/position.ts"
-import { randomHistory, serverIds, shuffled } from "./history.ts"
+import { randomHistory, serverIds } from "./history.ts"
 import type { LogsQuestion } from "./questions.ts"
 
-type Logs = LogsQuestion["logs"]
+export type Logs = LogsQuestion["logs"]
 type Log = Logs[number]
 
 const lastTerm = (log: Log): number => log.at(-1)?.term ?? 0
@@ -73,18 +73,18 @@ function hasTrap(logs: Logs, trap: Trap): boolean {
 /** Letters that are hard to mistake for each other, or for a digit, in handwriting. */
 const letters = ["C", "F", "H", "K", "L", "M", "P", "R", "T", "W", "X", "Y"]
 
-export function makeLogsQuestion(trap: Trap, real: GameRaft, next: Random): LogsQuestion {
+export function makeLogsQuestion(trap: Trap, real: GameRaft, random: Random): LogsQuestion {
   // Figure 8 is rare in random play. It needs a new leader that copies before it writes.
   const opening = trap === "an entry on a majority can be lost" ? (["elect", "copy", "copy"] as const) : []
   for (;;) {
-    const logs = (randomHistory(real, opening, next)?.position.nodes ?? []).map(({ log }) =>
+    const logs = (randomHistory(real, opening, random)?.position.nodes ?? []).map(({ log }) =>
       log.entries.map(({ term, command }) => ({ term, command: JSON.stringify(command) })),
     )
     const names = entryNamesIn(logs)
     const fates = names.map((name) => fateOf(logs, name).kind)
     if (names.length > 8 || !fates.includes("safe") || fates.includes("unclear") || !hasTrap(logs, trap)) continue
     // With names in the order of writing, "A" would be a right answer on most papers.
-    const newNames = shuffled(letters, next)
+    const newNames = random.shuffled(letters)
     const renamed = (log: Log): Log =>
       log.map(({ term, command }) => ({ term, command: newNames[names.indexOf(command)] ?? command }))
     return { kind: "logs", logs: logs.map(renamed) }

@@ -1,6 +1,6 @@
 /** Decides what a whole class is asked, and makes each student's own questions. The same seed always gives the same papers. */
 import { createHash } from "node:crypto"
-import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
+import { Random } from "../../lib/random.ts"
 import { UsageError } from "../../lib/stages.ts"
 import { formatList } from "../../lib/text/list.ts"
 import type { Change } from "./bank/changes/change.ts"
@@ -9,7 +9,6 @@ import { explanations } from "./bank/explanations.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 import { topics as allTopics, type Item, type Topic } from "./bank/topics.ts"
 import { makeBreakQuestion, positionOn } from "./break-question.ts"
-import { shuffled } from "./history.ts"
 import { makeLogsQuestion, traps, type Trap } from "./logs-question.ts"
 import type { BreakQuestion, Question } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
@@ -38,27 +37,27 @@ export type Slot =
 
 /** A hash, so that one paper tells nothing about the seed, or about another paper. */
 export const randomFor = (...key: readonly (string | number)[]): Random =>
-  random(createHash("sha256").update(JSON.stringify(key)).digest().readInt32BE())
+  new Random(createHash("sha256").update(JSON.stringify(key)).digest().readInt32BE())
 
 /** A shorter exam has the beginning of this list. From four questions on, its last one is the explanation. */
 const order = ["break", "logs", "changes", "break", "logs", "break", "changes", "break"] as const
 
 /** @throws UsageError if the topics do not have that many questions */
 export function planExam(seed: string, { topics, questions }: Choice): readonly Slot[] {
-  const next = randomFor(seed, "plan")
+  const random = randomFor(seed, "plan")
   const onTopic = <T extends Item>(items: readonly T[]): readonly T[] =>
     items.filter(({ topic }) => topics.includes(topic))
   const needsSection54 = topics.includes("consensus") || topics.includes("elections")
   const waiting: Record<(typeof order)[number], Slot[]> = {
-    break: inTurns(shuffled(onTopic(flaws), next)).map((flaw) => ({ kind: "break", flaw })),
-    logs: needsSection54 ? shuffled(traps, next).map((trap) => ({ kind: "logs", trap })) : [],
+    break: inTurns(random.shuffled(onTopic(flaws))).map((flaw) => ({ kind: "break", flaw })),
+    logs: needsSection54 ? random.shuffled(traps).map((trap) => ({ kind: "logs", trap })) : [],
     changes: [0, 1].map((before) => ({ kind: "changes", among: onTopic(changes), before })),
   }
   const slots = order.flatMap((kind) => waiting[kind].shift() ?? [])
   if (questions > slots.length + 1)
     throw new UsageError(`--questions ${questions}: these topics have at most ${slots.length + 1} questions`)
   if (questions < 4) return slots.slice(0, questions)
-  return [...slots.slice(0, questions - 1), { kind: "explain", explanation: pick(onTopic(explanations), next).id }]
+  return [...slots.slice(0, questions - 1), { kind: "explain", explanation: random.pick(onTopic(explanations)).id }]
 }
 
 /** Orders flaws so that wins in three and in four moves alternate, and each flaw is from another topic than the one before, if possible. */
@@ -93,18 +92,18 @@ export function paperMaker(
   }
   return (student) =>
     slots.map((slot, i) => {
-      const next = randomFor(seed, student, i)
+      const random = randomFor(seed, student, i)
       switch (slot.kind) {
         case "break": {
           const before = breaks.filter(({ flaw }) => flaw === slot.flaw.id).slice(-neighbours)
-          const question = unseen(() => makeBreakQuestion(slot.flaw, rafts, next, before))
+          const question = unseen(() => makeBreakQuestion(slot.flaw, rafts, random, before))
           breaks.push(question)
           return question
         }
         case "logs":
-          return unseen(() => makeLogsQuestion(slot.trap, rafts.real, next))
+          return unseen(() => makeLogsQuestion(slot.trap, rafts.real, random))
         case "changes":
-          return { kind: "changes", changes: chooseChanges(slot, randomFor(seed, student, "changes"), next) }
+          return { kind: "changes", changes: chooseChanges(slot, randomFor(seed, student, "changes"), random) }
         case "explain":
           return slot
       }
@@ -118,9 +117,9 @@ function keyOf(question: Question, rafts: ExamRafts): string {
 }
 
 /** Two plain changes and two subtle ones. @param forPaper  the same for all questions of a paper, so that none comes twice */
-function chooseChanges({ among, before }: Extract<Slot, { kind: "changes" }>, forPaper: Random, next: Random) {
-  const all = shuffled(among, forPaper)
+function chooseChanges({ among, before }: Extract<Slot, { kind: "changes" }>, forPaper: Random, random: Random) {
+  const all = forPaper.shuffled(among)
   const two = (isSubtle: boolean): readonly Change[] =>
     all.filter((change) => change.isSubtle === isSubtle).slice(2 * before, 2 * before + 2)
-  return shuffled([...two(false), ...two(true)], next).map(({ id }) => id)
+  return random.shuffled([...two(false), ...two(true)]).map(({ id }) => id)
 }

@@ -3,9 +3,11 @@ import { root } from "../../../lib/stages.ts"
 import { html, Markup } from "../../lab/markup.ts"
 import { withSharedStyles } from "../../lab/page-files.ts"
 
+/** The font is a file of its own, so it is left out. */
+const styles = withSharedStyles(join(root, "workshop/raft/exam/views/exam.css")).replace(/@font-face \{[^}]*\}/, "")
+
 /** Formats a page that needs no script and no other file, so that it can be printed or sent as it is. */
 export function formatExamPage(title: string, body: Markup | readonly Markup[]): string {
-  const styles = withSharedStyles(join(root, "workshop/raft/exam/views/exam.css")).replace(/@font-face \{[^}]*\}/, "")
   return html`<!doctype html>
     <html lang="en">
       <head>
