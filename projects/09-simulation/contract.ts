@@ -3,6 +3,7 @@
 import type { Message, RaftEvent, Role, ServerId, Term } from "../03-planning/contract.ts"
 import type { Index } from "../04-the-log/contract.ts"
 import type { Property, Raft, Violation } from "../08-testing/contract.ts"
+import type { CreateNemesis } from "./given/attack.ts"
 
 /** A point in virtual time, or a duration, in milliseconds. Never negative; fractions are allowed. */
 export type Millis = number
@@ -295,4 +296,9 @@ export interface Project {
 
   /** @throws RangeError if an option is invalid. The message includes its path, such as `network.loss`. */
   simulate(options: SimulateOptions): Simulated
+
+  /** One nemesis for each ticket. */
+  readonly nemesisA: CreateNemesis
+  readonly nemesisB: CreateNemesis
+  readonly nemesisC: CreateNemesis
 }

@@ -1,13 +1,6 @@
-import type {
-  Fault,
-  Operation,
-  Random,
-  SimulateOptions,
-  Simulated,
-  Workload,
-} from "../../projects/09-simulation/contract.ts"
+import type { Fault, Random, SimulateOptions, Simulated } from "../../projects/09-simulation/contract.ts"
 import { Broken } from "../../projects/09-simulation/given/broken.ts"
-import { Client } from "../../projects/09-simulation/given/client.ts"
+import { Clients } from "./clients.ts"
 import { createClock } from "./clock.ts"
 import { Cluster } from "./simulated-cluster.ts"
 import { scheduleFaults } from "./faults.ts"
@@ -29,19 +22,15 @@ class Simulation {
   readonly #trace: Trace
   readonly #tally = new Tally()
   readonly #cluster: Cluster
-  readonly #history: Operation[] = []
+  readonly #clients: Clients
 
   constructor(settings: Settings) {
     this.#settings = settings
     this.#random = createRandom(settings.seed)
     this.#trace = new Trace(settings.onTrace)
-    this.#cluster = new Cluster({
-      settings,
-      random: this.#random,
-      clock: this.#clock,
-      trace: this.#trace,
-      tally: this.#tally,
-    })
+    const parts = { settings, random: this.#random, clock: this.#clock, trace: this.#trace, tally: this.#tally }
+    this.#cluster = new Cluster(parts)
+    this.#clients = new Clients(parts, this.#cluster)
   }
 
   run(): Simulated {
@@ -55,7 +44,7 @@ class Simulation {
     if (violation) this.#trace.write({ type: "violation", ...violation })
     const statistics = this.#tally.statistics(at, this.#cluster.commits)
     this.#trace.write({ at, type: "end", statistics })
-    return { hash: this.#trace.digest(), statistics, history: this.#history, violation }
+    return { hash: this.#trace.digest(), statistics, history: this.#clients.history, violation }
   }
 
   #runClock(duration: number): Simulated["violation"] {
@@ -96,38 +85,7 @@ class Simulation {
       liveness.expectLeader(this.#tally.hadLeaderSince(lastFaultEnds))
     })
     for (let i = 1; workload && i <= workload.clients; i++) {
-      this.#startClient(`c${String(i)}`, workload, liveness)
-    }
-  }
-
-  #startClient(name: string, workload: Workload, liveness: LivenessJudge): void {
-    const { servers, network } = this.#settings
-    new Client(name, {
-      clock: this.#clock,
-      random: this.#random.fork(name),
-      workload,
-      servers,
-      latency: network.latency,
-      deliver: (server, proposal) => {
-        this.#cluster.propose(server, proposal)
-      },
-      onInvoke: (operation) => this.#note(operation, liveness),
-    })
-  }
-
-  /** @returns a function to call with the operation's final outcome, as seen by the client */
-  #note(asked: Operation, liveness: LivenessJudge): (learned: Operation) => void {
-    const { client, key, invoked } = asked
-    const place = this.#history.push(asked) - 1
-    this.#trace.write({ at: invoked, type: "invoke", client, key, what: asked.type })
-    return (learned) => {
-      const answered = learned.returned !== null
-      this.#history[place] = learned
-      this.#trace.write({ at: this.#clock.now, type: "return", client, key, answered })
-      if (answered) this.#tally.answered++
-      else this.#tally.gaveUp++
-      if (answered) liveness.answered(client)
-      else liveness.gaveUp(client, invoked)
+      this.#clients.start(`c${String(i)}`, workload, liveness)
     }
   }
 }

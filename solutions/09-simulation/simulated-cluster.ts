@@ -1,5 +1,5 @@
 import type { Effect, Message, ServerId } from "../../projects/03-planning/contract.ts"
-import type { Fault, Network, Random, Sent, VirtualClock } from "../../projects/09-simulation/contract.ts"
+import type { Fault, Millis, Network, Random, Sent, VirtualClock } from "../../projects/09-simulation/contract.ts"
 import { CalmJudge } from "../../projects/09-simulation/given/calm.ts"
 import { SafetyJudge } from "./judge.ts"
 import { createNetwork } from "./network.ts"
@@ -14,12 +14,17 @@ export interface Parts {
   readonly settings: Settings
   readonly random: Random
   readonly clock: VirtualClock
-  readonly trace: Trace
+  readonly trace: Pick<Trace, "write">
   readonly tally: Tally
+  /** In a hunt: sees each step before its messages leave, and may change when they arrive. */
+  readonly meddle?: (did: Did) => Reroute | undefined
 }
+
+export type Reroute = (message: Message, usual: readonly Millis[]) => readonly Millis[]
 
 /** The servers, the network between them, and the faults affecting both. */
 export class Cluster {
+  readonly servers: readonly Server[]
   readonly #parts: Parts
   readonly #network: Network
   readonly #servers: ReadonlyMap<ServerId, Server>
@@ -32,6 +37,7 @@ export class Cluster {
     this.#parts = parts
     this.#network = createNetwork(settings.network, random.fork("network"))
     const servers = settings.servers.map((id) => this.#create(id))
+    this.servers = servers
     this.#servers = new Map(servers.map((server) => [server.id, server]))
     this.#safety = new SafetyJudge(
       settings.properties,
@@ -104,11 +110,11 @@ export class Cluster {
   }
 
   #onStep(server: ServerId, { incoming, before, stepped }: Did): void {
-    const { clock, trace, tally } = this.#parts
+    const { clock, trace, tally, meddle } = this.#parts
     const { event, message } = incoming
     const { state, effects, because } = stepped
     tally.steps++
-    const sent = this.#send(server, effects)
+    const sent = this.#send(server, effects, meddle?.({ incoming, before, stepped }))
     if (sent.length > 0 || isWorthALine(before, state)) {
       const which = message === undefined ? {} : { message }
       const node = summary(state)
@@ -118,14 +124,15 @@ export class Cluster {
     if (state.role !== before.role) this.#noteLeader()
   }
 
-  #send(from: ServerId, effects: readonly Effect[]): readonly Sent[] {
+  #send(from: ServerId, effects: readonly Effect[], reroute: Reroute | undefined): readonly Sent[] {
     const { clock, tally } = this.#parts
     const sent: Sent[] = []
     for (const effect of effects) {
       if (effect.type !== "send") continue
       const { message } = effect
       const id = ++this.#messages
-      const arrives = this.#network.send(from, message.to, clock.now)
+      const usual = this.#network.send(from, message.to, clock.now)
+      const arrives = reroute?.(message, usual) ?? usual
       for (const time of arrives) {
         clock.at(time, () => {
           this.#arrive(id, from, message)
@@ -155,8 +162,7 @@ export class Cluster {
   }
 
   #noteLeader(): void {
-    const servers = [...this.#servers.values()]
-    const exists = servers.some((server) => server.node.role === "leader" && this.#reachesMajority(server))
+    const exists = this.servers.some((server) => server.node.role === "leader" && this.#reachesMajority(server))
     this.#parts.tally.leader(exists, this.#parts.clock.now)
   }
 
@@ -165,7 +171,7 @@ export class Cluster {
    * regardless of its role.
    */
   #reachesMajority(server: Server): boolean {
-    const servers = [...this.#servers.values()]
+    const { servers } = this
     const reached = servers.filter(
       ({ id, runs }) => runs && !this.#network.isCut(server.id, id) && !this.#network.isCut(id, server.id),
     )

@@ -1,0 +1,40 @@
+/** Given. Types for our code that runs a nemesis. You do not need them to write one. */
+
+import type { RaftNode, ServerId } from "../../03-planning/contract.ts"
+import type { Raft } from "../../08-testing/contract.ts"
+import type { Millis, Simulated, SimulateOptions } from "../contract.ts"
+import type { Attack, CreateNemesis, Seen, ServerAttack } from "./attack.ts"
+
+export interface HuntOptions extends Pick<SimulateOptions, "seed" | "servers" | "properties"> {
+  readonly raft: Raft
+  readonly nemesis: CreateNemesis
+}
+
+export interface Hunted extends Omit<Simulated, "hash"> {
+  readonly happenings: readonly Happening[]
+  /** Whether most servers stayed down. If so, Raft promises no progress, and none was expected. */
+  readonly lacksMajority: boolean
+  /** Formats the trace. That takes as long as the run, and few runs are ever looked at. */
+  trace(): { readonly lines: readonly string[]; readonly hash: string }
+}
+
+/** Something that happened in a hunt, and the servers just after it. */
+export type Happening = {
+  readonly now: Millis
+  readonly nodes: readonly RaftNode[]
+  readonly down: readonly ServerId[]
+} & (
+  | { readonly type: "step"; readonly seen: Seen; readonly attacks: readonly Attack[] }
+  /** A server enters or leaves the state that such attacks cause. An attack that overlaps another does neither. */
+  | { readonly type: "begins" | "ends"; readonly kind: ServerAttack["kind"]; readonly server: ServerId }
+  /** The nemesis has to stop. */
+  | { readonly type: "truce" }
+)
+
+/** What our project 9 exports besides the contract's `Project`. */
+export interface Hunting {
+  /** Runs a cluster in which nothing goes wrong but what the nemesis asks for. Then waits for it to recover. */
+  hunt(options: HuntOptions): Hunted
+  /** A nemesis for any Raft. */
+  readonly allRounder: CreateNemesis
+}

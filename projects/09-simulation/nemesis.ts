@@ -1,0 +1,17 @@
+// 9h. One nemesis for each ticket. `npx workshop hunt A` shows what yours does.
+
+import { notImplemented } from "../not-implemented.ts"
+import type { Attack, Dice, Nemesis } from "./given/attack.ts"
+
+export function nemesisA(random: Dice): Nemesis {
+  // Start with the example in the README. Which steps would you wait for? How can you recognize them?
+  return notImplemented("nemesisA", "9, rules 60 and 61")
+}
+
+export function nemesisB(random: Dice): Nemesis {
+  return notImplemented("nemesisB", "9, rules 60 and 62")
+}
+
+export function nemesisC(random: Dice): Nemesis {
+  return notImplemented("nemesisC", "9, rules 60 and 63")
+}

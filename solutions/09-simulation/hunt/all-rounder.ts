@@ -1,0 +1,118 @@
+/**
+ * A nemesis that knows no bug. Each run draws a few habits, such as "crash every server that has just voted", and keeps to them.
+ * Most bugs need the same rare thing to happen several times, and a run that does a little of everything seldom repeats
+ * anything. This is swarm testing (Groce and others, 2012: https://doi.org/10.1145/2338965.2336763).
+ */
+
+import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Millis } from "../../../projects/09-simulation/contract.ts"
+import {
+  attackTime,
+  type Attack,
+  type Dice,
+  type Nemesis,
+  type Seen,
+} from "../../../projects/09-simulation/given/attack.ts"
+
+export function allRounder(random: Dice): Nemesis {
+  const parts = [fastClocks, atTurningPoints, onMessages, onLinks, lastBlow].map((create) => create(random))
+  return (seen) => parts.flatMap((part) => part(seen))
+}
+
+/** Fast clocks fit more elections into a run. If only some are fast, the same servers lead again and again. */
+function fastClocks(random: Dice): Nemesis {
+  let hasBegun = false
+  return ({ after, others }) => {
+    if (hasBegun) return []
+    hasBegun = true
+    const fast = [after, ...others].slice(0, random.chance(0.6) ? undefined : 2)
+    return fast.map(({ id }) => ({ kind: "hurry", server: id, for: attackTime }))
+  }
+}
+
+/** What a run does whenever one kind of thing happens. */
+interface Habit<Way> {
+  /** A probability; 0 if the run does not have this habit. */
+  readonly often: number
+  readonly time: Millis
+  readonly way: Way
+}
+
+/** @param likely  the share of runs that have the habit */
+function drawHabit<Way>(random: Dice, likely: number, ways: readonly Way[]): Habit<Way> {
+  const often = random.chance(likely) ? random.pick([0.3, 0.7, 1]) : 0
+  return { often, time: random.pick([40, 100, 200, 300]), way: random.pick(ways) }
+}
+
+type TurningPoint = RaftNode["role"] | "votes" | "writes"
+
+function turningPointOf({ before, after }: Seen): TurningPoint | undefined {
+  if (after.role !== before.role) return after.role
+  if (after.votedFor !== before.votedFor) return "votes"
+  const hasWritten = after.log.entries.length > before.log.entries.length || after.commitIndex > before.commitIndex
+  return after.role === "leader" && hasWritten ? "writes" : undefined
+}
+
+/** Strikes a server that has just done something that the others do not know yet. */
+function atTurningPoints(random: Dice): Nemesis {
+  const draw = (likely: number) => drawHabit(random, likely, ["isolate", "blink", "crash", "both"] as const)
+  const habits = { leader: draw(0.6), writes: draw(0.6), candidate: draw(0.3), follower: draw(0.3), votes: draw(0.3) }
+  return (seen) => {
+    const point = turningPointOf(seen)
+    if (point === undefined || !random.chance(habits[point].often)) return []
+    const [server, { way, time }] = [seen.after.id, habits[point]]
+    const isolate: Attack = { kind: "isolate", server, for: time }
+    const crash: Attack = { kind: "crash", server, for: way === "blink" ? 1 : time }
+    return way === "isolate" ? [isolate] : way === "crash" ? [crash] : [isolate, crash]
+  }
+}
+
+/** Holds back or repeats some types of message. */
+function onMessages(random: Dice): Nemesis {
+  const habits = new Map<Message["type"], Habit<"delay" | "duplicate">>()
+  const stretch = random.pick([2, 2, 6])
+  return ({ sent }) =>
+    sent.flatMap((message): readonly Attack[] => {
+      const habit =
+        habits.get(message.type) ?? drawHabit(random, 0.5, ["delay", "delay", "delay", "duplicate"] as const)
+      habits.set(message.type, habit)
+      if (!random.chance(0.7 * habit.often)) return []
+      const lag = stretch * habit.time * random.next()
+      return [habit.way === "delay" ? { kind: "delay", message, by: lag } : { kind: "duplicate", message, after: lag }]
+    })
+}
+
+/** In each term, some links are dead. An entry then reaches only some followers, and each leader has different ones. */
+function onLinks(random: Dice): Nemesis {
+  const share = random.pick([0, 0, 0.2, 0.4])
+  if (share === 0) return () => []
+  const isDead = new Map<string, boolean>()
+  return ({ sent }) =>
+    sent.flatMap((message): readonly Attack[] => {
+      const link = `${message.type} ${String(message.term)} ${message.from} ${message.to}`
+      if (!isDead.has(link)) isDead.set(link, message.type === "AppendEntries" && random.chance(2 * share))
+      return isDead.get(link) === true ? [{ kind: "drop", message }] : []
+    })
+}
+
+/**
+ * Makes recovery as hard as Raft allows: as many servers as possible stay down, so every one that is left is needed. Some of those
+ * have fallen behind, and some have fast clocks.
+ */
+function lastBlow(random: Dice): Nemesis {
+  let from = random.chance(0.5) ? attackTime - 800 * random.next() : Infinity
+  return (seen) => {
+    if (seen.now < from || turningPointOf(seen) !== "writes") return []
+    from = Infinity
+    const ids: ServerId[] = [seen.after, ...seen.others].map(({ id }) => id)
+    const minority = Math.floor((ids.length - 1) / 2)
+    const victims = new Set(ids.slice(0, random.chance(0.7) ? Math.min(1, minority) : 0))
+    while (victims.size < minority) victims.add(random.pick(ids))
+    return ids.flatMap((server): readonly Attack[] => {
+      if (victims.has(server)) return [{ kind: "crash", server, for: Infinity }]
+      const behind: Attack = { kind: "isolate", server, for: Infinity }
+      const fast: Attack = { kind: "hurry", server, for: Infinity }
+      return [behind, fast].filter(() => random.chance(0.5))
+    })
+  }
+}

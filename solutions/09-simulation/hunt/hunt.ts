@@ -1,0 +1,116 @@
+/** A short simulation whose faults come from a nemesis: a function that watches every step, and strikes at the right moment. */
+
+import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { TraceEvent } from "../../../projects/09-simulation/contract.ts"
+import { attackTime, type Nemesis, type Seen } from "../../../projects/09-simulation/given/attack.ts"
+import { Broken } from "../../../projects/09-simulation/given/broken.ts"
+import type { Happening, Hunted, HuntOptions } from "../../../projects/09-simulation/given/hunt.ts"
+import type { Did } from "../../../projects/09-simulation/given/incoming.ts"
+import { settle } from "../../../projects/09-simulation/given/options.ts"
+import { Tally } from "../../../projects/09-simulation/given/statistics.ts"
+import { Trace } from "../../../projects/09-simulation/given/trace.ts"
+import { Clients } from "../clients.ts"
+import { createClock } from "../clock.ts"
+import { createRandom } from "../random.ts"
+import { Cluster, type Parts, type Reroute } from "../simulated-cluster.ts"
+import { Attacker } from "./attacker.ts"
+import { awaitRecovery } from "./recovery.ts"
+
+export function hunt(options: HuntOptions): Hunted {
+  return new Hunt(options).run()
+}
+
+class Hunt {
+  readonly #events: TraceEvent[] = []
+  readonly #happenings: Happening[] = []
+  readonly #parts: Parts
+  readonly #cluster: Cluster
+  readonly #clients: Clients
+  readonly #attacker: Attacker
+  readonly #nemesis: Nemesis
+  #lacksMajority = false
+
+  constructor({ raft, nemesis, ...options }: HuntOptions) {
+    const settings = settle({
+      ...options,
+      node: raft,
+      duration: attackTime,
+      disk: { kind: "uniform", from: 1, to: 3 },
+      // A leader may last for only a moment, so clients soon try elsewhere.
+      workload: { clients: 2, patience: 100, think: { kind: "uniform", from: 20, to: 120 }, until: attackTime },
+    })
+    const random = createRandom(options.seed)
+    const trace = { write: (event: TraceEvent) => void this.#events.push(event) }
+    this.#parts = { settings, random, clock: createClock(), trace, tally: new Tally() }
+    this.#cluster = new Cluster({ ...this.#parts, meddle: (did) => this.#meddle(did) })
+    this.#clients = new Clients(this.#parts, this.#cluster)
+    this.#attacker = new Attacker(this.#parts, this.#cluster, (type, { kind, server }) => {
+      this.#happenings.push({ type, kind, server, ...this.#state() })
+    })
+    this.#nemesis = nemesis(random.fork("nemesis"))
+  }
+
+  run(): Hunted {
+    const { settings, clock, trace, tally } = this.#parts
+    const { seed, servers, duration, workload } = settings
+    trace.write({ at: 0, type: "begin", version: 1, seed, servers, duration })
+    for (let i = 1; workload && i <= workload.clients; i++) this.#clients.start(`c${String(i)}`, workload)
+    const violation = this.#attackAndRecover()
+    if (violation) trace.write({ type: "violation", ...violation })
+    const statistics = tally.statistics(clock.now, this.#cluster.commits)
+    trace.write({ at: clock.now, type: "end", statistics })
+    return {
+      violation,
+      statistics,
+      history: this.#clients.history,
+      happenings: this.#happenings,
+      lacksMajority: this.#lacksMajority,
+      trace: () => formatTrace(this.#events),
+    }
+  }
+
+  #attackAndRecover(): Hunted["violation"] {
+    const { settings, clock } = this.#parts
+    try {
+      clock.run(attackTime)
+      const state = this.#state()
+      this.#happenings.push({ type: "truce", ...state })
+      this.#lacksMajority = 2 * state.down.length >= settings.servers.length
+      if (!this.#lacksMajority) awaitRecovery(this.#parts, this.#cluster, this.#clients)
+      return null
+    } catch (error) {
+      if (!(error instanceof Broken)) throw error
+      return { ...error.violation, at: clock.now }
+    }
+  }
+
+  #meddle({ incoming: { event }, before, stepped }: Did): Reroute | undefined {
+    const { now, nodes, down } = this.#state()
+    const sent = []
+    for (const effect of stepped.effects) if (effect.type === "send") sent.push(effect.message)
+    const others = nodes.filter(({ id }) => id !== before.id)
+    const seen: Seen = { now, event, before, after: stepped.state, sent, others, down }
+    const attacks = now < attackTime ? this.#nemesis(seen) : []
+    this.#happenings.push({ type: "step", now, nodes, down, seen, attacks })
+    if (attacks.length === 0) return undefined
+    this.#attacker.strike(attacks)
+    return (message, usual) => this.#attacker.arrivals(attacks, message, usual)
+  }
+
+  #state(): Pick<Happening, "now" | "nodes" | "down"> {
+    const nodes: RaftNode[] = []
+    const down: ServerId[] = []
+    for (const { id, node, isDown } of this.#cluster.servers) {
+      nodes.push(node)
+      if (isDown) down.push(id)
+    }
+    return { now: this.#parts.clock.now, nodes, down }
+  }
+}
+
+function formatTrace(events: readonly TraceEvent[]): ReturnType<Hunted["trace"]> {
+  const lines: string[] = []
+  const trace = new Trace((line) => lines.push(line))
+  for (const event of events) trace.write(event)
+  return { lines, hash: trace.digest() }
+}

@@ -1,0 +1,78 @@
+/** Raft promises progress as long as a majority is up and connected (section 2). These are the things that must then happen. */
+
+import type { Millis, Workload } from "../../../projects/09-simulation/contract.ts"
+import { Broken } from "../../../projects/09-simulation/given/broken.ts"
+import type { Clients } from "../clients.ts"
+import type { Cluster, Parts } from "../simulated-cluster.ts"
+
+/**
+ * How long replication may take. A correct leader may go back one entry with each heartbeat and then send one with each, and a
+ * hunt has fewer than a hundred entries.
+ */
+const catchUp: Millis = 15_000
+
+/** Longer than any election timeout. */
+const peace: Millis = 320
+
+const although = "although a majority is up and connected"
+
+/** Runs the clock until the cluster is well again. @throws Broken if that takes too long */
+export function awaitRecovery(parts: Parts, cluster: Cluster, clients: Clients): void {
+  awaitLeader(parts)
+  awaitReply(parts, clients)
+  awaitFollowers(parts, cluster)
+  awaitPeace(parts, cluster)
+}
+
+function awaitLeader(parts: Parts): void {
+  const [since, { recovery }] = [parts.clock.now, parts.settings]
+  if (happensWithin(parts, recovery, () => parts.tally.hadLeaderSince(since))) return
+  throw new Broken("Recovery", `no leader for ${String(recovery)} ms, ${although}`)
+}
+
+/** One client after another sends a single request. After the reply all is quiet, which is when some bugs show. */
+function awaitReply(parts: Parts, clients: Clients): void {
+  let isAnswered = false
+  let asked = 0
+  const ask = (): void => {
+    const once: Workload = {
+      clients: 1,
+      keys: 1,
+      mix: { read: 1, write: 1, cas: 0 },
+      think: { kind: "constant", ms: 1 },
+      patience: 1_000,
+      until: parts.clock.now + 1,
+    }
+    clients.start(`late${String(++asked)}`, once, { answered: () => (isAnswered = true), gaveUp: ask })
+  }
+  ask()
+  if (happensWithin(parts, catchUp, () => isAnswered)) return
+  throw new Broken("Every client is answered", `no reply for ${String(catchUp)} ms, ${although}`)
+}
+
+function awaitFollowers(parts: Parts, { servers, commits }: Cluster): void {
+  const behind = () => servers.find(({ isDown, node }) => !isDown && node.lastApplied < commits)?.node
+  happensWithin(parts, catchUp, () => behind() === undefined)
+  const late = behind()
+  if (!late) return
+  const applied = `${String(late.lastApplied)} of the ${String(commits)} entries that were committed ${String(catchUp)} ms ago`
+  throw new Broken("Every server catches up", `${late.id} is up and connected, but has applied only ${applied}`)
+}
+
+function awaitPeace(parts: Parts, { servers }: Cluster): void {
+  const { clock, settings } = parts
+  let [terms, since] = [-1, clock.now]
+  const hasLasted = (): boolean => {
+    const sum = servers.reduce((total, { node }) => total + node.currentTerm, 0)
+    if (sum !== terms) [terms, since] = [sum, clock.now]
+    return clock.now - since >= peace
+  }
+  if (happensWithin(parts, settings.recovery, hasLasted)) return
+  throw new Broken("A leader stays", `one election followed another for ${String(settings.recovery)} ms, ${although}`)
+}
+
+function happensWithin({ clock }: Parts, time: Millis, hasHappened: () => boolean): boolean {
+  const deadline = clock.now + time
+  while (!hasHappened() && clock.now < deadline) clock.run(Math.min(deadline, clock.now + 20))
+  return hasHappened()
+}
