@@ -65,6 +65,9 @@ stream.fork = returns(random)
 
 const undo = returns(z.function(), "sampled")
 
+/** What it returns is examined in the hunt, which has more to say about a wrong attack than a shape can. */
+const nemesis = returns(returns(anything, "sampled"))
+
 export const project = subject<Project>({
   createRandom: returns(random),
   sample: returns(z.number()),
@@ -76,4 +79,7 @@ export const project = subject<Project>({
   ),
   scheduleFaults: returns(z.array(fault)),
   simulate: returns(simulated),
+  nemesisA: nemesis,
+  nemesisB: nemesis,
+  nemesisC: nemesis,
 })

@@ -13,6 +13,7 @@ import {
   withExamOptions,
   withPageOptions,
 } from "../lib/command-line.ts"
+import { addTestingCommands, onOption, programOptions, subjectHelp } from "./testing-commands.ts"
 import { addInstructorCommands } from "./instructor-commands.ts"
 import { scratch, UsageError } from "../lib/stages.ts"
 
@@ -31,10 +32,7 @@ export const program = new Command("workshop")
 
 const stageHelp = "the project number, 1 to 11"
 const currentHelp = `${stageHelp} (default: your current one)`
-/** The `--on` option for tools. Unwritten functions are filled in by default, but not with `--on mine`. */
-const onOption = (help: string) => whose("on", `${help} (default: yours; our code fills in unwritten parts)`)
 const projectOption = (help: string) => new Option("--project <n>", help).choices(["10", "11"]).default("10")
-const subjectHelp = "projects (yours), solutions (the reference), or a folder that contains projects/"
 
 program
   .command("test")
@@ -61,68 +59,7 @@ program
   .argument("<N>", stageHelp)
   .action(call(async () => (await import("./blame.ts")).blame))
 
-const raftOptions = (command: Command, servers: number): Command =>
-  command
-    .option("--servers <n>", "the number of servers", integer(1, 9), servers)
-    .option(
-      "--subject <what>",
-      "the Raft implementation to use: projects (yours), solutions (the reference), a folder, or n1=projects,n2=solutions (default: projects)",
-    )
-    .addOption(onOption("which version of the earlier projects to use with your project 7 and tools"))
-    .option(
-      "--bug <id>",
-      "use the reference with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
-    )
-    .addOption(whose("tools", "whose project 8 (or 9) tools to use (default: yours, once they pass their checks)"))
-
-/** The options for a Raft of any design. @param others  the options that choose a Raft or its tools in another way */
-const programOptions = (command: Command, ...others: readonly string[]): Command =>
-  command
-    .addOption(
-      new Option(
-        "--program <command>",
-        "use a Raft of any design, through the adapter that this command starts: see docs/own-raft.md",
-      ).conflicts(["subject", "on", "bug", ...others]),
-    )
-    .option("--ordered", "with --program: messages never overtake each other or arrive twice, as on TCP")
-    .option("--no-restarts", "with --program: servers never lose their memory")
-
-programOptions(raftOptions(program.command("search"), 3), "tools")
-  .description("try random orders of events (schedules) on a Raft, and tell the shortest one that makes it unsafe")
-  .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
-  .option(
-    "--schedules <n>",
-    "the number of schedules to try (default: 20000, or as many as fit in a minute)",
-    integer(1),
-  )
-  .action(call(async () => (await import("./search.ts")).search))
-
-raftOptions(program.command("exhaust"), 3)
-  .description("search a Raft implementation for violations using every possible schedule within the given bounds")
-  .option("--terms <n>", "the highest term", integer(0, 100), 2)
-  .option("--entries <n>", "the maximum number of entries in a log", integer(0, 100), 1)
-  .option("--messages <n>", "the maximum number of distinct messages in flight", integer(0, 100), 3)
-  .option("--crashes <n>", "the maximum number of crashes", integer(0, 100), 0)
-  .option("--rounds", "treat a whole election or replication round as one step: less exact, but faster")
-  .action(call(async () => (await import("./search.ts")).exhaust))
-
-programOptions(raftOptions(program.command("simulate"), 5), "tools")
-  .description(
-    "simulate a cluster and its clients under faults, show a timeline, and check safety, liveness and linearizability",
-  )
-  .option("--seed <seed>", "the seed for all random choices", integer(0), 1)
-  .option("--seconds <n>", "how long to run, in simulated time", integer(1, 86_400), 30)
-  .addOption(
-    new Option("--faults <which>", "how many faults to inject").choices(["none", "some", "many"]).default("some"),
-  )
-  .option("--trace <file>", "write every event as a line of JSON")
-  .option("--until-failure", "try seeds until one fails")
-  .option(
-    "--seeds <n>",
-    "with --until-failure: the number of seeds to try (default: 1000, or as many as fit in a minute)",
-    integer(1),
-  )
-  .action(call(async () => (await import("./simulate.ts")).simulate))
+addTestingCommands(program)
 
 withPageOptions(programOptions(program.command("lab"), "cluster"))
   .description("step through your own Raft cluster in the browser, and see the reason for each server's actions")

@@ -1,21 +1,14 @@
-import type {
-  Bounds,
-  Found,
-  Project as Testing,
-  Raft,
-  Searched,
-  SearchOptions,
-} from "../../projects/08-testing/contract.ts"
-import { isDeterministic, saveSchedule } from "../raft/lab/saved-scenes.ts"
+import type { Bounds, Found, Project as Testing, Searched, SearchOptions } from "../../projects/08-testing/contract.ts"
+import { isDeterministic } from "../raft/lab/saved-scenes.ts"
 import type { Chosen } from "../raft/link/choose.ts"
 import { linkTesting } from "../raft/link/link.ts"
 import { refuseUnwritten, withRaft, type ToolChoice } from "../raft/link/with-raft.ts"
-import { meanings } from "../raft/meanings.ts"
 import { parseStage, UsageError } from "../lib/stages.ts"
 import type { CodeSource } from "../run/code-source.ts"
 import { print, progressLine } from "../lib/text/output.ts"
 import { bold, count, cyan, dim, wrapForTerminal, green, mark, red, wrap } from "../lib/text/style.ts"
 import { effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning, type Effort } from "./effort.ts"
+import { printStory } from "./story.ts"
 
 export interface RandomOptions extends ToolChoice {
   readonly seed: number
@@ -131,12 +124,8 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   })
 }
 
-function printFound(
-  { raft, program }: Chosen,
-  testing: Testing,
-  found: Omit<Found, "seed">,
-  options: ToolChoice,
-): void {
+function printFound(chosen: Chosen, testing: Testing, found: Omit<Found, "seed">, options: ToolChoice): void {
+  const { raft, program } = chosen
   const { property, what } = found.violation
   if (!isDeterministic(testing, raft, found.schedule)) {
     if (program)
@@ -148,39 +137,10 @@ function printFound(
     print(wrap(`Replaying the same actions causes no violation: ${why}`, 0))
     return
   }
-  const started = performance.now()
-  const line = progressLine()
-  let replays = 0
-  const initialNode: Raft["initialNode"] = (id, voters) => {
-    if (id === voters[0]) replays++
-    line.show(() => `… shrinking: ${count(replays, "shorter schedule")} tried`)
-    return raft.initialNode(id, voters)
-  }
-  const smallest = testing.shrink({ ...raft, initialNode }, found.schedule)
-  line.clear()
-  const took = ((performance.now() - started) / 1000).toFixed(2)
-  print(`Shrunk from ${count(found.schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
-  const story = testing.explain(raft, smallest)
-  print(wrapForTerminal(story))
-  print(`${dim(wrap(describeStory(property, story), 0))}\n`)
-  program?.adviceFor(property, smallest.actions).forEach(printWarning)
-  saveSchedule(testing, raft, smallest, options).forEach(print)
+  printStory(testing, chosen, found.schedule, options)
 }
 
 /** Without a leader nothing is committed, so finding no violation proves nothing. */
-/** What a reader needs who has not written project 8. */
-function describeStory(property: string, story: string): string {
-  const meaning = meanings.get(property)
-  return [
-    meaning !== undefined && `${property} is one of Raft's five safety properties: ${meaning.toLowerCase()}.`,
-    "An action is one event of the story; those that were not needed have been left out.",
-    "The tables show each log by the terms of its entries.",
-    /\[\d+\]/.test(story) && "Brackets mean that the server has committed the entry.",
-  ]
-    .filter((sentence) => sentence !== false)
-    .join(" ")
-}
-
 const first = "a leader is elected"
 
 function printNoViolation(text: string, never: readonly string[], advice?: string): boolean {

@@ -62,3 +62,39 @@ export function faultsOf(
   const away = { kind: "crash", server: ids[seed % servers] ?? "n1", at: from, for: (until - from) / 2 } as const
   return [...scheduleFaults(plan, ids, createRandom(seed).fork("faults")), ...(servers > 2 ? [away] : [])]
 }
+
+/** Where a run's faults come from: chance, at one of the rates, or our nemesis. A run with the nemesis is a hunt. */
+export type Faults = keyof typeof faultRates | "nemesis"
+
+/** The options `--faults`, `--servers` and `--seconds`. */
+export interface Asked {
+  readonly faults: Faults | undefined
+  readonly servers: number | undefined
+  readonly seconds: number | undefined
+}
+
+export type RunPlan = { readonly servers: number } & (
+  { readonly faults: "nemesis" } | { readonly faults: keyof typeof faultRates; readonly seconds: number }
+)
+
+export const usualServers = 5
+
+/** Most bugs show soonest with three servers. Some need a majority of three, an even number, or more than five. */
+const huntSizes = [7, 3, 5, 3, 4, 3, 5, 3] as const
+
+/** A long run takes about as long as this many hunts. It finds bugs that need hundreds of entries, a pause or a slow disk. */
+export const longRunEvery = 40
+
+/** The run that a seed stands for. @param isOneOfMany  whether this is `--until-failure`, which varies what was not asked for */
+export function planRun(asked: Asked, seed: number, isOneOfMany: boolean): RunPlan {
+  const isHunt = isOneOfMany && seed % longRunEvery !== longRunEvery / 2
+  const faults = asked.faults ?? (isHunt ? "nemesis" : "some")
+  if (faults !== "nemesis") return { faults, servers: asked.servers ?? usualServers, seconds: asked.seconds ?? 30 }
+  const varied = isOneOfMany ? huntSizes[seed % huntSizes.length] : undefined
+  return { faults, servers: asked.servers ?? varied ?? usualServers }
+}
+
+/** The options that give this run. */
+export function formatPlan(plan: RunPlan): string {
+  return `--servers ${plan.servers}${plan.faults === "nemesis" ? "" : ` --seconds ${plan.seconds}`} --faults ${plan.faults}`
+}

@@ -1,5 +1,6 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Fault, Summary, TraceEvent } from "../../../projects/09-simulation/contract.ts"
+import { formatTable, roleLetters, type Row } from "./table.ts"
 
 /** Printed above a timeline. */
 export const legend =
@@ -14,28 +15,19 @@ interface KnownServer {
   readonly paused: boolean
 }
 
-type KnownServers = ReadonlyMap<ServerId, KnownServer>
-
 const newServer: KnownServer = { node: undefined, down: false, paused: false }
 
-/**
- * Formats a simulation as a table, which `legend` explains. It has a column for each server and a row whenever the leader
- * changes or a fault begins or ends.
- * @param isNarrow  whether a table of the given width is too wide. If so, server states are printed on a line below each event
- */
-export function formatTimeline(events: readonly TraceEvent[], isNarrow: (width: number) => boolean): string {
+/** Formats a simulation as a table, which `legend` explains. It has a row whenever the leader changes or a fault begins or ends. */
+export function formatTimeline(events: readonly TraceEvent[]): string {
   const [first] = events
   if (first?.type !== "begin") return ""
   const seen = new Map<ServerId, KnownServer>(first.servers.map((id) => [id, newServer]))
-  const rows: string[] = []
-  const narrow = isNarrow(formatHeader(first.servers).length + columnWidth)
-  const format = narrow ? formatNarrowRow : formatRow
-  for (const event of events) {
+  const rows = events.flatMap((event): readonly Row[] => {
     const note = record(seen, event)
-    if (note !== undefined) rows.push(format(event.at, first.servers, seen, note))
-  }
-  const left = rows.length > maxRows ? [`  … ${rows.length - maxRows} earlier rows omitted`] : []
-  return [...(narrow ? [] : [formatHeader(first.servers)]), ...left, ...rows.slice(-maxRows)].join("\n")
+    return note === undefined ? [] : [{ at: event.at, cells: [...seen.values()].map(formatCell), note }]
+  })
+  const from = Math.max(0, rows.length - maxRows)
+  return formatTable(first.servers, rows, { from, to: rows.length, columnWidth: 14 })
 }
 
 /** Updates what is known about the servers. @returns the text for a row, if the event should be shown */
@@ -90,26 +82,9 @@ function describeFault(fault: Fault, begins: boolean): string {
   }
 }
 
-const columnWidth = 14
-
-function formatHeader(servers: readonly ServerId[]): string {
-  return `${"seconds".padStart(9)}  ${servers.map((id) => id.padEnd(columnWidth)).join("")}`.trimEnd()
-}
-
-function formatRow(at: number, servers: readonly ServerId[], seen: KnownServers, note: string): string {
-  const cells = servers.map((id) => `${formatCell(seen.get(id) ?? newServer)} `.padEnd(columnWidth))
-  return `${(at / 1000).toFixed(3).padStart(9)}  ${cells.join("")}${note}`
-}
-
-function formatNarrowRow(at: number, servers: readonly ServerId[], seen: KnownServers, note: string): string {
-  const cells = servers.map((id) => `${id} ${formatCell(seen.get(id) ?? newServer)}`)
-  return `${(at / 1000).toFixed(3).padStart(9)}  ${note}\n${" ".repeat(11)}${cells.join(", ")}`
-}
-
 function formatCell({ node, down, paused }: KnownServer): string {
   if (down) return "down"
   if (!node) return "-"
-  const role = { leader: "L", candidate: "c", follower: "f" }[node.role]
-  const text = `${role}${node.term} ${node.lastIndex}/${node.commitIndex}`
+  const text = `${roleLetters[node.role]}${node.term} ${node.lastIndex}/${node.commitIndex}`
   return paused ? `(${text})` : text
 }

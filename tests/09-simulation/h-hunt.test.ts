@@ -1,0 +1,42 @@
+import { check, fail, group } from "#suite"
+import { Foul } from "../../workshop/raft/hunt/fair-play.ts"
+import {
+  formatCounts,
+  requireRepeatable,
+  runOnce,
+  runsPerTrial,
+  runsToWin,
+  runTrial,
+  ticketNames,
+  type Contest,
+  type Trial,
+} from "../../workshop/raft/hunt/trial.ts"
+import { loadTicket } from "../../workshop/raft/hunt/load-ticket.ts"
+import { project } from "./project.ts"
+
+const tickets = await Promise.all(ticketNames.map(loadTicket))
+
+function judge(contest: Contest): Trial {
+  try {
+    const trial = runTrial(contest.ticket, (seed) => runOnce(contest, seed))
+    requireRepeatable(trial.best, runOnce(contest, trial.best.seed))
+    return trial
+  } catch (error) {
+    if (!(error instanceof Foul)) throw error
+    return fail("broken", `your nemesis does not play fair: ${error.message}`)
+  }
+}
+
+group("9h", "The hunt", { timeFactor: 5 }, () => {
+  for (const [i, { name, ...loaded }] of tickets.entries()) {
+    check(`9h.${i + 1}`, [60, 61 + i], `your nemesis reproduces ticket ${name}`, () => {
+      const trial = judge({ ...loaded, nemesis: project[`nemesis${name}`] })
+      if (trial.broken >= runsToWin) return
+      fail("broken", `Raft ${name} broke in ${trial.broken} of ${runsPerTrial} runs`, {
+        scenario: [...formatCounts(trial), `To see what happened: npx workshop hunt ${name}`].join("\n"),
+        expected: `at least ${runsToWin}`,
+        got: String(trial.broken),
+      })
+    })
+  }
+})

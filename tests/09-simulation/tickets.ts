@@ -1,0 +1,205 @@
+/** SPOILERS. This file says what is wrong with the Raft of each ticket. */
+
+import type { RaftNode } from "../../projects/03-planning/contract.ts"
+import type { Seen } from "../../projects/09-simulation/given/attack.ts"
+import type { Happening } from "../../projects/09-simulation/given/hunt.ts"
+import type { Lead, Ticket, TicketName } from "../../workshop/raft/hunt/trial.ts"
+
+type Step = Extract<Happening, { readonly type: "step" }>
+
+const stepsOf = (run: readonly Happening[]): readonly Step[] => run.filter((each) => each.type === "step")
+
+const firstStep =
+  (isIt: (seen: Seen) => boolean): Lead["find"] =>
+  (run) =>
+    stepsOf(run).find(({ seen }) => isIt(seen))
+
+const stands = ({ event, after }: Seen): boolean => event.type === "electionTimeout" && after.role === "candidate"
+const isElected = ({ before, after }: Seen): boolean => before.role !== "leader" && after.role === "leader"
+const lastTerm = ({ log }: RaftNode): number => log.entries.at(-1)?.term ?? 0
+
+// ---- A. ---------------------------------------------------------------------------------------------------------------
+
+/** The steps in which a server is asked for its vote, after it has voted for somebody else in that term and has restarted. */
+function askedAgain(run: readonly Happening[]): readonly Step[] {
+  const votes = new Map<string, RaftNode>()
+  const beforeRestart = new Map<string, RaftNode | undefined>()
+  return run.filter((happening): happening is Step => {
+    if (happening.type === "begins" && happening.kind === "crash")
+      beforeRestart.set(happening.server, votes.get(happening.server))
+    if (happening.type !== "step") return false
+    const { event, after } = happening.seen
+    if (after.votedFor !== null) votes.set(after.id, after)
+    const old = beforeRestart.get(after.id)
+    return event.type === "RequestVote" && old?.currentTerm === event.term && old.votedFor !== event.from
+  })
+}
+
+const a: Ticket = {
+  bug: "vote-not-saved",
+  leads: [
+    {
+      what: "two servers were candidates in the same term",
+      hint: "Both leaders were candidates in that term first. Usually the first candidate's request arrives before anybody else times out. What was it like that night?",
+      find: firstStep(
+        (seen) =>
+          stands(seen) &&
+          seen.others.some((each) => each.currentTerm === seen.after.currentTerm && each.votedFor === each.id),
+      ),
+    },
+    {
+      what: "a server restarted in the middle of such an election, and heard from a candidate afterwards",
+      hint: "Each candidate needs one more vote, and there is only one more server. At which moment could its restart matter? It hears nothing while it is down.",
+      find: (run) => askedAgain(run)[0],
+    },
+    {
+      what: "its reply reached a candidate that was still waiting",
+      hint: "Look at the second candidate in the timeline. What makes it give up before the reply arrives, and who sends that?",
+      find: (run) => {
+        const replies = new Set<Seen["event"]>(askedAgain(run).flatMap(({ seen }) => seen.sent))
+        const isWaitedFor = ({ event, before }: Seen): boolean =>
+          replies.has(event) && "term" in event && event.term === before.currentTerm && before.role === "candidate"
+        return firstStep(isWaitedFor)(run)
+      },
+    },
+  ],
+  rule: {
+    kind: "always",
+    of: "step",
+    name: "A vote survives a restart",
+    broken: ({ before, after }) =>
+      before.currentTerm === after.currentTerm && before.votedFor !== null && after.votedFor === null
+        ? `${after.id} forgot its vote for ${before.votedFor}`
+        : null,
+  },
+  cause:
+    "This Raft saves its term and its log, but not `votedFor`. A server that restarts can vote a second time in the same term, and then two candidates each have a majority. Figure 2 lists `votedFor` as persistent state.",
+}
+
+// ---- B. ---------------------------------------------------------------------------------------------------------------
+
+/** Whether a server refuses its vote although it has not given it to anybody. */
+const refusesOldLog = ({ event, after }: Pick<Seen, "event" | "after">): boolean =>
+  event.type === "RequestVote" && event.term === after.currentTerm && after.votedFor === null
+
+/** The steps from the crash of a leader that never comes back, if the other two are up in the end. */
+function afterLeadersDeath(run: readonly Happening[]): readonly Happening[] {
+  const [dead, ...more] = run.find(({ type }) => type === "truce")?.down ?? []
+  const at = run.findLastIndex((each) => each.type === "begins" && each.kind === "crash" && each.server === dead)
+  const wasLeader = run[at - 1]?.nodes.some(({ id, role }) => id === dead && role === "leader") === true
+  return wasLeader && more.length === 0 ? run.slice(at) : []
+}
+
+const b: Ticket = {
+  bug: "timer-reset-on-refusal",
+  leads: [
+    {
+      what: "a leader crashed for good, and the other two were up in the end",
+      hint: "The ticket says that the machine died. How long must the crash last? And the other two must not meet the same fate.",
+      find: (run) => afterLeadersDeath(run)[0],
+    },
+    {
+      what: "one of the two stood, although it could not win",
+      hint: "One of them had just been repaired. What does a server lack that has been away, and why does that matter in an election? It must still lack that when the leader dies.",
+      find: (run) => firstStep(refusesOldLog)(afterLeadersDeath(run)),
+    },
+    {
+      what: "it stood ten times in a row, and the other not once",
+      hint: "As soon as the other server stands, it wins. Who must time out first, every time, even after your nemesis has had to stop? Read the end of the ticket again.",
+      find: (run) => {
+        let inARow = 0
+        return firstStep((seen) => {
+          if (seen.after.role === "leader") inARow = 0
+          else if (refusesOldLog(seen)) inARow++
+          return inARow === 10
+        })(afterLeadersDeath(run))
+      },
+    },
+  ],
+  rule: {
+    kind: "always",
+    of: "step",
+    name: "A refusal leaves the timer alone",
+    broken: ({ before, after, effects }) => {
+      const refusal = effects.find(
+        (each) => each.type === "send" && each.message.type === "RequestVoteResponse" && after.votedFor === null,
+      )
+      if (refusal?.type !== "send" || before.currentTerm === after.currentTerm) return null
+      if (!effects.some(({ type }) => type === "resetElectionTimer")) return null
+      return `${after.id} refuses ${refusal.message.to}, whose log is behind, and restarts its own election timer`
+    },
+  },
+  cause:
+    "This Raft restarts its election timer when it refuses a vote. A server that cannot win, but always times out first, keeps the one that could win from ever standing. Nothing is lost, so no safety property notices. Figure 2 restarts the timer only for a vote that is granted.",
+}
+
+// ---- C. ---------------------------------------------------------------------------------------------------------------
+
+/** Whether a follower's log now ends with an entry from before its leader's term. */
+const takesOldEntry = ({ event, before, after }: Seen): boolean =>
+  event.type === "AppendEntries" &&
+  (lastTerm(before) !== lastTerm(after) || before.log.entries.length !== after.log.entries.length) &&
+  lastTerm(after) < event.term
+
+/** A server that lacks the entry that the follower has taken, but whose log would still get the follower's vote. */
+function rivalIn(seen: Seen): RaftNode | undefined {
+  if (!takesOldEntry(seen)) return undefined
+  const [position, term] = [seen.after.log.entries.length - 1, lastTerm(seen.after)]
+  return seen.others.find((each) => lastTerm(each) > term && each.log.entries[position]?.term !== term)
+}
+
+const c: Ticket = {
+  bug: "commit-old-term",
+  leads: [
+    {
+      what: "a leader was elected with an entry that no other server had",
+      hint: "The write must have been in some log, and not in all of them. When does only one server have an entry? How can you keep it that way?",
+      find: firstStep((seen) => {
+        const [position, term] = [seen.after.log.entries.length - 1, lastTerm(seen.after)]
+        return isElected(seen) && term > 0 && seen.others.every(({ log }) => log.entries[position]?.term !== term)
+      }),
+    },
+    {
+      what: "a follower received an entry from an earlier term, and none from the leader's own",
+      hint: "A leader that has come back needs a moment to pass on what it has. Is it struck too early? If a new command arrives first, is it struck too late?",
+      find: firstStep(takesOldEntry),
+    },
+    {
+      what: "meanwhile, the third server had an entry from a later term instead",
+      hint: "None of the leaders stayed for long. What has to happen to the second leader? A run has only three seconds, so each election that you can fit in is another chance.",
+      find: firstStep((seen) => rivalIn(seen) !== undefined),
+    },
+    {
+      what: "the leader then committed, and the third server became the next leader",
+      hint: "The write has to be confirmed, and the third server must not hear of it. Until when must the leader last, and not a moment longer?",
+      find: (run) => {
+        let rival: RaftNode | undefined
+        let hasCommitted = false
+        return firstStep((seen) => {
+          const { before, after } = seen
+          const found = rivalIn(seen)
+          if (found) [rival, hasCommitted] = [found, false]
+          if (after.role === "leader" && after.commitIndex > before.commitIndex) hasCommitted = true
+          if (!isElected(seen)) return false
+          const isIt = hasCommitted && after.id === rival?.id
+          rival = undefined
+          return isIt
+        })(run)
+      },
+    },
+  ],
+  rule: {
+    kind: "always",
+    of: "step",
+    name: "A leader counts copies only of its own term's entries",
+    broken: ({ before, after }) => {
+      const term = after.log.entries[after.commitIndex - 1]?.term ?? after.currentTerm
+      if (after.role !== "leader" || after.commitIndex <= before.commitIndex || term === after.currentTerm) return null
+      return `${after.id}, leader of term ${after.currentTerm}, commits entry ${after.commitIndex} of term ${term}`
+    },
+  },
+  cause:
+    "This Raft commits an entry from an earlier term as soon as a majority has it. But a server with a later entry at that index can still win, and overwrites it. This is the paper's Figure 8 (section 5.4.2).",
+}
+
+export const tickets: Readonly<Record<TicketName, Ticket>> = { A: a, B: b, C: c }

@@ -1,0 +1,174 @@
+import type { CreateNemesis } from "../../projects/09-simulation/given/attack.ts"
+import { requireSuites } from "../lib/sealed/kit-info.ts"
+import { parseStage, root, UsageError } from "../lib/stages.ts"
+import { print, progressLine } from "../lib/text/output.ts"
+import { bold, cyan, dim, green, mark, red, wrap, wrapForTerminal } from "../lib/text/style.ts"
+import { Foul } from "../raft/hunt/fair-play.ts"
+import { formatHunt, huntLegend } from "../raft/hunt/hunt-timeline.ts"
+import { loadTicket } from "../raft/hunt/load-ticket.ts"
+import {
+  formatCounts,
+  requireRepeatable,
+  runOnce,
+  runsPerTrial,
+  runsToWin,
+  runTrial,
+  ticketNames,
+  type Contest,
+  type Run,
+  type TicketName,
+  type Trial,
+} from "../raft/hunt/trial.ts"
+import { chooseRaft, type Choice, type Chosen } from "../raft/link/choose.ts"
+import { linkHunting, linkNemeses, linkTesting } from "../raft/link/link.ts"
+import { refuseUnwritten } from "../raft/link/with-raft.ts"
+import { withPlaces } from "../raft/link/wrap-raft.ts"
+import { isAboutProgress } from "../raft/simulation/runs.ts"
+import { reference } from "../run/code-source.ts"
+import { runWithin } from "../suite/time-limit.ts"
+import { printWarning } from "./effort.ts"
+import { tellHunt } from "./story.ts"
+
+export interface HuntOptions extends Omit<Choice, "servers"> {
+  readonly seed: number | undefined
+  readonly hint?: boolean
+}
+
+/** `workshop hunt`. True if the ticket is won; or, with another Raft than the ticket's, if that Raft holds. */
+export async function hunt(text: string, options: HuntOptions): Promise<boolean> {
+  const name = ticketNames.find((each) => each === text.toUpperCase())
+  if (!name) throw new UsageError(`unknown ticket "${text}": expected A, B or C`)
+  requireSuites()
+  const contest = { ...(await loadTicket(name)), nemesis: await loadNemesis(name) }
+  const { subject, bug, program, on, ordered, restarts } = options
+  const isOther = [subject, bug, program, on, ordered].some((each) => each !== undefined) || restarts === false
+  const chosen = isOther ? await chooseRaft({ ...options, servers: 3 }) : undefined
+  try {
+    print(
+      `${bold(`Hunt · ticket ${name}`)}\n${dim(wrap(`Raft: ${chosen?.what ?? "the one that the ticket is about"}`, 2))}\n`,
+    )
+    if (!chosen) return await onTicket(name, contest, options)
+    const other = { ...contest, raft: chosen.raft, hunting: await linkHunting(chosen.raft) }
+    return await onOtherRaft(name, other, chosen, options)
+  } catch (error) {
+    if (!(error instanceof Foul)) throw error
+    print(`${mark.fail} ${wrap(`${red(`nemesis${name}:`)} ${error.message}`, 2)}`)
+    return false
+  } finally {
+    chosen?.program?.close()
+  }
+}
+
+/** Loads the learner's nemesis. Whatever it throws becomes a `Foul` that says where. */
+async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
+  const earlier = reference.reference.filter((n) => n < parseStage("9").n)
+  const create = (await linkNemeses({ tree: root, reference: earlier, fillIn: 9 }))[`nemesis${name}`]
+  if (typeof create !== "function")
+    throw new UsageError(`projects/09-simulation/index.ts must export \`nemesis${name}\` from "./nemesis.ts"`)
+  return (random) => {
+    const nemesis = asLearners(create)(random)
+    return typeof nemesis === "function" ? asLearners(nemesis) : nemesis
+  }
+}
+
+function asLearners<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Result {
+  const placed = withPlaces(call)
+  return (arg) => {
+    try {
+      return placed(arg)
+    } catch (error) {
+      if (error instanceof Error && error.name === "NotImplemented")
+        throw new UsageError(`${error.message}. It is in projects/09-simulation/nemesis.ts`)
+      throw new Foul(`it threw ${String(error)}`)
+    }
+  }
+}
+
+/** In milliseconds of processor time. A run takes about a hundredth of this. */
+const timeLimit = 3_000
+
+/** Makes a run. @param isSlow  whether the Raft may be in another language, and must not be interrupted */
+function runnerFor(contest: Contest, isSlow: boolean): (seed: number) => Run {
+  const line = progressLine()
+  return (seed) => {
+    line.show(() => `… seed ${seed}`)
+    const done = isSlow ? { value: runOnce(contest, seed) } : runWithin(() => runOnce(contest, seed), timeLimit)
+    line.clear()
+    if (!done) throw new Foul(`the run with seed ${seed} did not end: an infinite loop, or too slow?`)
+    if (done.value.violation) refuseUnwritten(done.value.violation)
+    return done.value
+  }
+}
+
+async function onTicket(name: TicketName, contest: Contest, options: HuntOptions): Promise<boolean> {
+  const { ticket, raft } = contest
+  const run = runnerFor(contest, false)
+  if (options.seed !== undefined) {
+    const only = run(options.seed)
+    printRun(only, Infinity)
+    const next = ticket.leads[only.reached.length]
+    if (options.hint && next && !only.violation) printHint(next.hint)
+    return only.violation !== null
+  }
+  const trial = runTrial(ticket, run)
+  requireRepeatable(trial.best, run(trial.best.seed))
+  printTrial(trial, `npx workshop hunt ${name}`)
+  if (trial.broken < runsToWin) {
+    print(`\n${mark.fail} ${red(`Ticket ${name} is still open:`)} the Raft must break in ${runsToWin} runs.`)
+    if (options.hint) printHint(hintFor(trial))
+    else print(`${dim("For a hint:")} ${cyan(`npx workshop hunt ${name} --hint`)}`)
+    return false
+  }
+  const testing = await linkTesting(reference, { laws: [ticket.rule], watchedSteps: 0 })
+  tellHunt(testing, { raft }, trial.best, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
+  print(`\n${mark.pass} ${wrap(`${green(`Ticket ${name} is won.`)} ${ticket.cause}`, 2)}`)
+  print(`${dim("Does your Raft survive?")} ${cyan(`npx workshop hunt ${name} --subject projects`)}`)
+  return true
+}
+
+function hintFor({ counts }: Trial): string {
+  const missing = counts.find(({ runs }) => runs < runsToWin)
+  const last = `Everything happens that has to, but seldom with the harm at the end. Read what follows the last ▶ in the timeline: what puts things right again? An attack that is repeated has more chances.`
+  return missing?.lead.hint ?? last
+}
+
+function printHint(hint: string): void {
+  print(`${bold("Hint:")} ${wrap(hint, 6)}`)
+}
+
+async function onOtherRaft(name: TicketName, contest: Contest, chosen: Chosen, options: HuntOptions): Promise<boolean> {
+  const { raft, program, again } = chosen
+  const run = runnerFor(contest, program !== undefined)
+  const trial = options.seed === undefined ? runTrial(contest.ticket, run) : undefined
+  const best = trial?.best ?? run(options.seed ?? 1)
+  program?.verify()
+  if (trial) printTrial(trial, `npx workshop hunt ${name}${again}`)
+  else printRun(best, Infinity)
+  if (!best.violation) {
+    print(`\n${mark.pass} ${green(`This Raft survives your nemesis${trial ? `, in all ${runsPerTrial} runs` : ""}.`)}`)
+    return true
+  }
+  if (program && isAboutProgress(best.violation))
+    printWarning("That may be a bug, or the simulator's timers may not suit this Raft.")
+  tellHunt(await linkTesting(reference, program?.laws), { raft, ...(program && { program }) }, best, {
+    ...options,
+    servers: 3,
+  })
+  return false
+}
+
+function printTrial(trial: Trial, command: string): void {
+  const { seed, violation } = trial.best
+  print(`The run that ${violation ? "broke it soonest" : "came furthest"} has seed ${seed}.`)
+  printRun(trial.best, 30)
+  print(`${dim("For all of this run:")} ${cyan(`${command} --seed ${seed}`)}\n`)
+  for (const line of formatCounts(trial)) print(wrapForTerminal(line))
+}
+
+function printRun(run: Run, rows: number): void {
+  print(dim(wrap(`${huntLegend} ▶: the story has come this far.`, 0)))
+  print(`${wrapForTerminal(formatHunt(run, rows))}\n`)
+  const { violation, lacksMajority } = run
+  if (violation) print(wrap(`${bold(`${violation.property}:`)} ${violation.what}.`, 2))
+  else print(lacksMajority ? "Most servers stayed down, so no progress was expected." : "The cluster recovered.")
+}

@@ -1,0 +1,125 @@
+/** Judges a nemesis against a ticket, for project 9's suite and for `workshop hunt`. The tickets themselves are sealed in a kit. */
+
+import type { Raft } from "../../../projects/08-testing/contract.ts"
+import type { CreateNemesis } from "../../../projects/09-simulation/given/attack.ts"
+import type { Happening, Hunted, Hunting } from "../../../projects/09-simulation/given/hunt.ts"
+import type { Law } from "../link/link.ts"
+import { Foul, withFairPlay } from "./fair-play.ts"
+
+export const ticketNames = ["A", "B", "C"] as const
+
+export type TicketName = (typeof ticketNames)[number]
+
+/** A Raft with a hidden bug. Until the ticket is won, nothing of this may be shown but the leads that were reached, and the next. */
+export interface Ticket {
+  /** The id of a changed Raft: see `lab/changed-rafts.ts`. */
+  readonly bug: string
+  /** What must happen before the bug can do harm, in order. */
+  readonly leads: readonly Lead[]
+  /** The rule that the Raft breaks. */
+  readonly rule: Law
+  /** Explains the bug, and how it causes what the ticket reports. */
+  readonly cause: string
+}
+
+export interface Lead {
+  /** A clause, such as `two servers were candidates in the same term`. */
+  readonly what: string
+  /** A question that helps to get there. */
+  readonly hint: string
+  /** Returns the first happening at which it is true. */
+  find(run: readonly Happening[]): Happening | undefined
+}
+
+/** Rules 61 to 63. A nemesis that strikes at random is lucky now and then, so one broken run is not enough. */
+export const [runsPerTrial, runsToWin] = [20, 5]
+
+export interface Run extends Hunted {
+  readonly seed: number
+  /** The leads that this run reached, from the first on. */
+  readonly reached: readonly { readonly lead: Lead; readonly at: Happening }[]
+}
+
+export interface Contest {
+  readonly hunting: Hunting
+  readonly ticket: Ticket
+  /** The ticket's Raft, or any other. */
+  readonly raft: Raft
+  readonly nemesis: CreateNemesis
+}
+
+/** @throws Foul, or whatever the nemesis throws */
+export function runOnce({ hunting, ticket, raft, nemesis }: Contest, seed: number): Run {
+  const hunted = hunting.hunt({ seed, servers: 3, raft, nemesis: withFairPlay(nemesis) })
+  const reached = []
+  for (const lead of ticket.leads) {
+    const at = lead.find(hunted.happenings)
+    if (!at) break
+    reached.push({ lead, at })
+  }
+  return { ...hunted, seed, reached }
+}
+
+export interface Trial {
+  /** How many runs broke the Raft. */
+  readonly broken: number
+  /** How many runs reached each lead, up to the first lead that too few did. The later ones would give the bug away. */
+  readonly counts: readonly { readonly lead: Lead; readonly runs: number }[]
+  /** How many runs ended without a majority. */
+  readonly paralysed: number
+  /** The run that broke the Raft soonest, or else the first of those that came furthest. */
+  readonly best: Run
+}
+
+/** @param run  is called with the seeds from 1 on */
+export function runTrial({ leads }: Ticket, run: (seed: number) => Run): Trial {
+  let best = run(1)
+  const runs = [summaryOf(best)]
+  for (let seed = 2; seed <= runsPerTrial; seed++) {
+    const next = run(seed)
+    runs.push(summaryOf(next))
+    if (isBetter(next, best)) best = next
+  }
+  const counts = leads.map((lead, i) => ({ lead, runs: runs.filter(({ reached }) => reached > i).length }))
+  const rare = counts.findIndex((count) => count.runs < runsToWin)
+  return {
+    broken: runs.filter(({ isBroken }) => isBroken).length,
+    counts: rare === -1 ? counts : counts.slice(0, rare + 1),
+    paralysed: runs.filter(({ lacksMajority }) => lacksMajority).length,
+    best,
+  }
+}
+
+/** A run's happenings are large, so they are not kept. */
+const summaryOf = ({ violation, reached, lacksMajority }: Run) => ({
+  isBroken: violation !== null,
+  reached: reached.length,
+  lacksMajority,
+})
+
+function isBetter(a: Run, b: Run): boolean {
+  if (a.violation) return a.violation.at < (b.violation?.at ?? Infinity)
+  return b.violation === null && a.reached.length > b.reached.length
+}
+
+/** A nemesis that is only sometimes good enough would earn a different grade each time. @throws Foul */
+export function requireRepeatable(first: Run, again: Run): void {
+  const attacksOf = ({ happenings }: Run): string =>
+    JSON.stringify(
+      happenings.flatMap((each) => (each.type === "step" && each.attacks.length > 0 ? [each.now, each.attacks] : [])),
+    )
+  if (attacksOf(first) === attacksOf(again)) return
+  throw new Foul(
+    `it made different attacks in two runs with seed ${first.seed}. Use \`random\`, not \`Math.random\`, and keep its memory inside the function that creates it`,
+  )
+}
+
+/** One line for each counter. */
+export function formatCounts({ counts, broken, paralysed }: Trial): readonly string[] {
+  const line = (runs: number, what: string): string => `in ${String(runs).padStart(2)} of ${runsPerTrial} runs, ${what}`
+  return [
+    ...counts.map(({ lead, runs }) => line(runs, lead.what)),
+    ...(broken > 0 || counts.every(({ runs }) => runs >= runsToWin) ? [line(broken, "the Raft broke")] : []),
+    ...(paralysed > 0 ? [line(paralysed, "most servers stayed down, so no progress was expected")] : []),
+  ]
+}

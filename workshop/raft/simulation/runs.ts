@@ -1,0 +1,145 @@
+/** Makes one run of `simulate`, and says what is wrong with it. */
+
+import type { Property, Raft } from "../../../projects/08-testing/contract.ts"
+import type { Project as Simulation, Simulated, TraceEvent } from "../../../projects/09-simulation/contract.ts"
+import type { Hunted, Hunting } from "../../../projects/09-simulation/given/hunt.ts"
+import { checkLinearizable } from "../linearizability/index.ts"
+import { refuseUnwritten } from "../link/with-raft.ts"
+import { faultRates, faultsOf, maxElections, whyNotLive, type RunPlan } from "./plan.ts"
+
+export interface Setting {
+  readonly simulation: Simulation
+  readonly hunting: Hunting
+  readonly raft: Raft
+  /** Whether the Raft is behind `--program`. If it fails to make progress, that is not held against it, since our timers may not suit it. */
+  readonly isProgram: boolean
+  /** The properties to check, if they are not project 8's. */
+  readonly wanted: { readonly properties?: readonly Property[] }
+  /** Is called often during a long run, with the simulated time in milliseconds. */
+  readonly onTime?: (time: () => number) => void
+}
+
+interface Ran {
+  readonly result: Omit<Simulated, "hash"> & Pick<Hunted, "trace">
+  /** The same result, if the run was a hunt. */
+  readonly hunted: Hunted | null
+  /** Why liveness was not checked, if it was not. */
+  readonly notLive: string | null
+  /** Says so if there were too many elections. */
+  readonly restless: string | null
+}
+
+export interface Verdict extends Omit<Ran, "restless"> {
+  readonly seed: number
+  readonly plan: RunPlan
+  /** One problem per line; empty if there are none. */
+  readonly wrong: readonly string[]
+  /** For a program: how it failed to make progress. */
+  readonly slow: string | null
+}
+
+/** The properties that depend on how fast a Raft is, given the simulator's timers. */
+const aboutProgress = [
+  "Recovery",
+  "Every client is answered",
+  "Messages die down",
+  "Every server catches up",
+  "A leader stays",
+]
+
+export const isAboutProgress = ({ property }: { readonly property: string }): boolean =>
+  aboutProgress.includes(property)
+
+export function judgeRun(setting: Setting, plan: RunPlan, seed: number): Verdict {
+  const { restless, ...ran } = plan.faults === "nemesis" ? hunt(setting, plan, seed) : longRun(setting, plan, seed)
+  const { violation } = ran.result
+  const run = { ...ran, seed, plan }
+  if (!setting.isProgram) {
+    const wrong = problemsOf(ran.result)
+    return { ...run, wrong: wrong.length === 0 && restless ? [restless] : wrong, slow: null }
+  }
+  if (!violation || !isAboutProgress(violation)) return { ...run, wrong: problemsOf(ran.result), slow: restless }
+  const slow = `${violation.property}: at ${(violation.at / 1000).toFixed(3)} s, ${violation.what}.`
+  return { ...run, wrong: problemsOf({ ...ran.result, violation: null }), slow }
+}
+
+function hunt({ hunting, raft, wanted }: Setting, { servers }: RunPlan, seed: number): Ran {
+  const hunted = hunting.hunt({ seed, servers, raft, nemesis: hunting.allRounder, ...wanted })
+  return { result: hunted, hunted, notLive: null, restless: null }
+}
+
+function longRun(
+  { simulation, raft, wanted, onTime }: Setting,
+  { servers, seconds, faults }: Exclude<RunPlan, { readonly faults: "nemesis" }>,
+  seed: number,
+): Ran {
+  const [duration, rates] = [1000 * seconds, faultRates[faults]]
+  const notLive = whyNotLive(rates, duration)
+  const lines: string[] = []
+  const { hash, ...simulated } = simulation.simulate({
+    seed,
+    servers,
+    duration,
+    node: raft,
+    network: rates.network,
+    faults: faultsOf(simulation, rates, duration, servers, seed),
+    ...(notLive !== null && { recovery: duration }),
+    onTrace: (line) => {
+      if (lines.push(line) % 16 === 1) onTime?.(() => parseEvent(line).at)
+    },
+    ...wanted,
+  })
+  const elections = simulated.statistics.elections.length
+  const restless =
+    elections > maxElections(rates, duration)
+      ? `${elections} elections: the leader changes more often than the faults can explain.`
+      : null
+  return { result: { ...simulated, trace: () => ({ lines, hash }) }, hunted: null, notLive, restless }
+}
+
+export const parseEvent = (line: string): TraceEvent => JSON.parse(line) as TraceEvent
+
+function problemsOf({ violation, history, statistics }: Ran["result"]): string[] {
+  if (violation) refuseUnwritten(violation)
+  const broken = violation
+    ? [`${violation.property}: broken at ${(violation.at / 1000).toFixed(3)} s.`, violation.what]
+    : []
+  const { answered, gaveUp } = statistics.operations
+  if (broken.length === 0 && answered === 0 && gaveUp > 0)
+    broken.push(`Clients sent ${gaveUp} requests, and none received a reply.`)
+  const verdict = checkLinearizable(history)
+  if (verdict.linearizable) return broken
+  const whether = verdict.linearizable === null ? "may not be" : "is not"
+  return [...broken, `The client history ${whether} linearizable for key ${verdict.key}:`, verdict.explanation]
+}
+
+export interface Tried {
+  readonly found: Verdict | null
+  readonly last: Verdict
+  /** The seeds with which a program stopped making progress. */
+  readonly slow: readonly number[]
+  readonly hunts: number
+  readonly longRuns: number
+}
+
+/** Stops at the first seed that fails. @param isLast  whether to stop after this seed anyway */
+export function trySeeds(run: (seed: number) => Verdict, first: number, isLast: (seed: number) => boolean): Tried {
+  const slow: number[] = []
+  let [answered, hunts] = [0, 0]
+  for (let seed = first; ; seed++) {
+    const last = run(seed)
+    const { violation, statistics } = last.result
+    answered += statistics.operations.answered
+    if (last.hunted) hunts++
+    if (last.slow !== null) slow.push(seed)
+    const isOver = isLast(seed)
+    // A run may be too short for a reply, and a program may be too slow. But some run must have had one.
+    const mayBeIdle = last.hunted
+      ? last.slow !== null || violation === null
+      : violation === null && last.notLive !== null
+    const isExcused = mayBeIdle && statistics.operations.answered === 0 && !(isOver && answered === 0)
+    const hasFailed = last.wrong.length > 0 && !isExcused
+    if (hasFailed || isOver)
+      return { found: hasFailed ? last : null, last, slow, hunts, longRuns: seed - first + 1 - hunts }
+  }
+}
