@@ -14,9 +14,9 @@ export class Disk {
     return notImplemented("simulate (slowDisk)", "9, rule 35")
   }
 
-  /** Returns how long it takes to save what a step changed. */
+  /** Returns how long it takes to save what a step changed: 0 if there is nothing to save. */
   timeToSave(before: RaftNode, after: RaftNode): Millis {
     // Which fields must be on disk before a server sends a reply? Rule 32 lists them.
-    return notImplemented("simulate (disk)", "9, rule 32")
+    return notImplemented("simulate (disk)", "9, rule 65")
   }
 }

@@ -1,54 +1,63 @@
-// 9e. One server: the shell around `step`. Everything that arrives from the network, from clients or from its own timers
-// waits in one queue. The server handles one event at a time.
+// 9e. One server: the shell around `step`. Events come from the network, from clients and from its own timers. The server
+// handles one at a time.
 
 import type { RaftNode, ServerId } from "../03-planning/contract.ts"
 import { notImplemented } from "../not-implemented.ts"
 import type { Ground, Incoming } from "./given/incoming.ts"
 import type { Distribution } from "./contract.ts"
+import { Disk } from "./disk.ts"
+import { TimerPair } from "./timers.ts"
 
 export class Server {
   readonly id: ServerId
+  readonly #ground: Ground
+  readonly #timers: TimerPair
+  readonly #disk: Disk
 
   constructor(node: RaftNode, ground: Ground) {
     this.id = node.id
-    // When do the timers start?
+    this.#ground = ground
+    this.#timers = new TimerPair(ground.clock, ground.timers, ground.random.fork("timers"))
+    this.#disk = new Disk(ground.disk, ground.random.fork("disk"))
+    // Step 2: when do the timers start, and what happens when one fires?
   }
 
   get node(): RaftNode {
     return notImplemented("simulate (server)", "9, rules 26 and 27")
   }
 
+  receive(incoming: Incoming): void {
+    // Step 2: a step's effects go to `serve` from project 6 and to `onStep`. What if `step` or `serve` throws?
+    // Step 3: when must an event wait, and what does it wait for?
+    notImplemented("simulate (server)", "9, rules 27 to 30, 32 and 46")
+  }
+
   get isDown(): boolean {
-    return notImplemented("simulate (crash)", "9, rule 33")
+    return false // until step 4
   }
 
   /** Whether this server is neither down nor paused. */
   get runs(): boolean {
-    return notImplemented("simulate (crash, pause)", "9, rules 33 and 34")
+    return !this.isDown
   }
 
-  receive(incoming: Incoming): void {
-    // When can an event be handled immediately, and when must it wait? What does it wait for?
-    // Once a step is saved, its effects go to `serve` from project 6 and to `onStep`. What if `step` or `serve` throws?
-    notImplemented("simulate (server)", "9, rules 27, 32 and 34")
-  }
-
-  // Each method below starts a fault and returns a function that ends it. What if two faults of the same kind overlap?
+  // Each method below starts a fault and returns a function that ends it.
 
   crash(): () => void {
-    // What survives a crash, and which parts of the shell are lost? `restart` from project 8 does some of the work.
+    // Step 4: what survives a crash, and which parts of the shell are lost? `restart` from project 8 does some of the work.
     return notImplemented("simulate (crash)", "9, rule 33")
   }
 
+  /** Does nothing until you go further (rule 34): the server keeps running. */
   pause(): () => void {
-    return notImplemented("simulate (pause)", "9, rule 34")
+    return () => undefined
   }
 
   slowDown(extra: Distribution): () => void {
-    return notImplemented("simulate (slowDisk)", "9, rule 35")
+    return this.#disk.slowDown(extra)
   }
 
   drift(rate: number): () => void {
-    return notImplemented("simulate (drift)", "9, rule 36")
+    return this.#timers.drift(rate)
   }
 }

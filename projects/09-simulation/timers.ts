@@ -16,12 +16,13 @@ export class TimerPair {
     return notImplemented("simulate (drift)", "9, rule 36")
   }
 
-  /** Starts a timer, or restarts it if it is already running. */
+  /** Starts a timer, or restarts it if it is already running. When it is due, it calls `fire` once. */
   start(timer: TimerName, fire: () => void): void {
-    notImplemented("simulate (timers)", "9, rules 28 to 30")
+    notImplemented("simulate (timers)", "9, rule 64")
   }
 
+  /** Stops both timers. */
   stop(): void {
-    notImplemented("simulate (timers)", "9, rule 33")
+    notImplemented("simulate (timers)", "9, rule 64")
   }
 }

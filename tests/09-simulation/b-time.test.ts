@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { check, forAll, group, holds, same, show } from "#suite"
+import { check, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
 import { createClock } from "../raft/reference.ts"
 import { project } from "./project.ts"
 import { NotingClock } from "./noting-clock.ts"
@@ -14,6 +14,22 @@ function shuffled(n: number): readonly number[] {
     ;[all[i], all[j]] = [all[j] ?? 0, all[i] ?? 0]
   }
   return all
+}
+
+/**
+ * Returns a function to call for each of the next `total` operations. It fails as soon as the clock is too far behind to finish in
+ * time. The core allows a slow clock, which would otherwise use up the time limit in every run of the suite.
+ */
+function pacing(total: number, scenario: string): () => void {
+  const [start, limit] = [cpuTime(), settings().timeLimits.computing]
+  let [done, nextLook] = [0, 0]
+  return () => {
+    done++
+    if (performance.now() < nextLook) return // `cpuTime` is too slow to call every time
+    nextLook = performance.now() + 20
+    if (cpuTime() - start > limit * (0.15 + done / total) && !settings().inspect)
+      fail("broken", "the clock is too slow", { scenario })
+  }
 }
 
 group("9b", "Time", () => {
@@ -172,13 +188,17 @@ group("9b", "Time", () => {
     ] as const) {
       const clock = project.createClock()
       let [last, calls, wrong] = [-1, 0, 0]
+      let keepPace = pacing(n, `scheduling 100,000 callbacks ${label}`)
       for (const time of order) {
+        keepPace()
         clock.at(time, () => {
+          keepPace()
           calls++
           if (time < last) wrong++
           last = time
         })
       }
+      keepPace = pacing(n, `running 100,000 callbacks that were scheduled ${label}`)
       clock.run(n)
       same(
         { calls, wrong },
@@ -192,15 +212,21 @@ group("9b", "Time", () => {
     const n = 100_000
     const clock = project.createClock()
     let [calls, wrong] = [0, 0]
-    const cancels = shuffled(n).map((time) =>
-      clock.at(time, () => {
+    let keepPace = pacing(n, "scheduling 100,000 callbacks in random order")
+    const cancels = shuffled(n).map((time) => {
+      keepPace()
+      return clock.at(time, () => {
+        keepPace()
         calls++
         if (time !== clock.now) wrong++
-      }),
-    )
+      })
+    })
+    keepPace = pacing(n, "cancelling every other one of 100,000 callbacks")
     cancels.forEach((cancel, i) => {
+      keepPace()
       if (i % 2 === 0) cancel()
     })
+    keepPace = pacing(n / 2, "running 100,000 callbacks, every other one cancelled")
     clock.run(n)
     same(
       { calls, wrong },

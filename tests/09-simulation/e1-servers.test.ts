@@ -7,8 +7,9 @@ import { watched } from "../raft/toy.ts"
 import { varied } from "./chances.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
-import { always, between, every, never, pause, run, times } from "./runs.ts"
+import { always, between, every, never, run, times } from "./runs.ts"
 import { counter, note, recording, saving, stepsOf, toy, type Seen } from "./toys.ts"
+import { checkWithPart } from "./with-part.ts"
 
 const beats = "heartbeatTimeout"
 
@@ -44,25 +45,32 @@ group("9e", "The run", () => {
     same(seen.toSorted(), expected, scenario)
   })
 
-  check("9e.3", [28], "every server, regardless of role, receives heartbeat timeouts at a steady rate", () => {
-    expectRun(
-      protocols.changing,
-      { heartbeat: 50, duration: 1040 },
-      { heartbeatTimeout: { n1: every(50, 50, 1000), n2: every(50, 50, 1000), n3: every(50, 50, 1000) } },
-    )
-    expectRun(
-      protocols.saving,
-      { heartbeat: 100, disk: 30, duration: 950 },
-      { heartbeatTimeout: { n2: every(100, 130, 930) } },
-    )
-  })
+  checkWithPart(
+    "9e.3",
+    [28],
+    ["timers", "9e.64"],
+    "every server, regardless of role, receives heartbeat timeouts at a steady rate",
+    () => {
+      expectRun(
+        protocols.changing,
+        { heartbeat: 50, duration: 1040 },
+        { heartbeatTimeout: { n1: every(50, 50, 1000), n2: every(50, 50, 1000), n3: every(50, 50, 1000) } },
+      )
+    },
+  )
 
-  check("9e.4", [29], "`electionTimeout` keeps firing, regardless of what else the server does", () => {
-    expectRun(protocols.busy, { heartbeat: 70, election: 150 }, { electionTimeout: { n1: every(150, 150, 900) } })
-    expectRun(protocols.gossip, { heartbeat: 70, election: 150 }, { electionTimeout: { n2: every(150, 150, 900) } })
-  })
+  checkWithPart(
+    "9e.4",
+    [29],
+    ["timers", "9e.65"],
+    "`electionTimeout` keeps firing, regardless of what else the server does",
+    () => {
+      expectRun(protocols.busy, { heartbeat: 70, election: 150 }, { electionTimeout: { n1: every(150, 150, 900) } })
+      expectRun(protocols.gossip, { heartbeat: 70, election: 150 }, { electionTimeout: { n2: every(150, 150, 900) } })
+    },
+  )
 
-  check("9e.5", [29], "`resetElectionTimer` restarts only the election timer", () => {
+  checkWithPart("9e.5", [29], ["timers", "9e.66"], "`resetElectionTimer` restarts only the election timer", () => {
     expectRun(
       protocols.resetting2nd,
       { heartbeat: 70, election: 100 },
@@ -72,7 +80,7 @@ group("9e", "The run", () => {
     expectRun(protocols.resetting, { heartbeat: 70, election: 100 }, { electionTimeout: { n1: [] } })
   })
 
-  check("9e.6", [29], "the election timer draws a new sample each time it starts", () => {
+  checkWithPart("9e.6", [29], ["timers", "9e.67"], "the election timer draws a new sample each time it starts", () => {
     const timers = { election: between(100, 200), heartbeat: never }
     const result = run({ node: counter, duration: 60_000, timers })
     const gaps = ["n1", "n2", "n3"].map((id) => differences([0, ...times(result, id)]))
@@ -86,27 +94,38 @@ group("9e", "The run", () => {
     holds(new Set(firsts).size === 3, scenario, "different first timeouts on the three servers", show(firsts))
   })
 
-  check("9e.7", [29], "the election timer also draws a new sample when it is reset", () => {
-    const { node } = protocols.resetting
-    const timers = { heartbeat: 1_000, election: between(400, 1_200) }
-    const timeouts = times(run({ node, duration: 60_500, timers }), "n1", "electionTimeout")
-    const after = every(1_000, 1_000, 59_000).flatMap((from) => {
-      const first = timeouts.find((time) => time > from && time < from + 1_000)
-      return first === undefined ? [] : [first - from]
-    })
-    varied(
-      after,
-      400,
-      1_000,
-      "election timer uniform from 400 to 1,200 ms, reset every 1,000 ms: time from reset to timeout",
-    )
-  })
+  checkWithPart(
+    "9e.7",
+    [29],
+    ["timers", "9e.68"],
+    "the election timer also draws a new sample when it is reset",
+    () => {
+      const { node } = protocols.resetting
+      const timers = { heartbeat: 1_000, election: between(400, 1_200) }
+      const timeouts = times(run({ node, duration: 60_500, timers }), "n1", "electionTimeout")
+      const after = every(1_000, 1_000, 59_000).flatMap((from) => {
+        const first = timeouts.find((time) => time > from && time < from + 1_000)
+        return first === undefined ? [] : [first - from]
+      })
+      varied(
+        after,
+        400,
+        1_000,
+        "election timer uniform from 400 to 1,200 ms, reset every 1,000 ms: time from reset to timeout",
+      )
+    },
+  )
 
-  check("9e.8", [30], "a timer restarts when its event is handled, so at most one of its events is queued", () => {
+  check("9e.8", [30, 32], "a timer restarts when its event is handled, so at most one of its events is queued", () => {
     expectRun(
-      protocols.counter,
-      { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", 150, 500)] },
-      { heartbeatTimeout: { n1: [100, 650, 750, 850] }, electionTimeout: { n1: [80, 650, 730, 810] } },
+      protocols.saving,
+      { heartbeat: 100, disk: 30, duration: 950 },
+      { heartbeatTimeout: { n2: every(100, 130, 930) } },
+    )
+    expectRun(
+      protocols.saving,
+      { heartbeat: 500, election: 80, disk: 250, duration: 950 },
+      { electionTimeout: { n1: [...every(80, 80, 480), 750, 830, 910] } },
     )
     expectRun(
       protocols.saving,
@@ -115,7 +134,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.9", [30], "a reset removes an `electionTimeout` that is waiting in the queue", () => {
+  check("9e.9", [30, 32], "a reset removes an `electionTimeout` that is waiting in the queue", () => {
     expectRun(
       protocols.savingAndResetting,
       { heartbeat: 1000, election: 1100, disk: 250, duration: 4000 },
@@ -142,7 +161,7 @@ group("9e", "The run", () => {
     same(arrived, [[105, 105], [140]], `${scenario}: when n2 and n3 receive messages`)
   })
 
-  check("9e.11", [27], "`step` receives the previous step's state, and events in arrival order", () => {
+  check("9e.11", [27, 32], "`step` receives the previous step's state, and events in arrival order", () => {
     const seen: Seen[] = []
     const node = toy((self, event) => {
       if (event.type === beats && self.id !== "n2") return { send: [1, 2, 3].map((n) => note(self.id, "n2", n)) }
@@ -161,54 +180,67 @@ group("9e", "The run", () => {
     same(given, left, `${scenario}: \`step\` receives the previous step's state`)
   })
 
-  check("9e.12", [32], "only a step that changed the term, the vote or the log takes time to save", () => {
-    const changes: readonly (readonly [string, number, (node: RaftNode) => Partial<RaftNode>])[] = [
-      ["nothing but a counter", 0, () => ({})],
-      ["the term", 40, (node) => ({ currentTerm: node.currentTerm + 1 })],
-      ["role, leader and votes granted", 0, () => ({ role: "candidate", leader: "n2", votesGranted: ["n1"] })],
-      ["the vote", 40, () => ({ votedFor: "n2" })],
-      ["the log: a new entry", 40, () => ({ log: logOf(1) })],
-      ["nothing: the log is replaced by an equal copy", 0, () => ({ log: logOf(1) })],
-      ["the log: a different last entry", 40, () => ({ log: logOf(2) })],
-      ["the log: no entries left", 40, () => ({ log: logOf() })],
-      ["the commit index", 0, () => ({ commitIndex: 1, lastApplied: 1 })],
-    ]
-    const node = toy((self, { type }) => {
-      if (self.id !== "n1" || type !== beats) return undefined
-      return { set: changes[stepsOf(self)]?.[2](self) ?? {}, send: [note("n1", "n2", stepsOf(self))] }
-    })
-    const result = run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(40), duration: 995 })
-    const leave = times(result, "n1", beats)
-    const arrive = times(result, "n2", "RequestVoteResponse")
-    for (const [i, [what, time]] of changes.entries()) {
-      const begin = 100 * (i + 1)
-      const scenario = `a disk that takes 40 ms; n1's step at ${begin} changes ${what}`
-      same(leave[i], begin + time, `${scenario}: when it ends`)
-      same(arrive[i], begin + time + 5, `${scenario}, and sends a note (5 ms): when it arrives`)
-    }
-  })
+  checkWithPart(
+    "9e.12",
+    [32],
+    ["disk", "9e.70"],
+    "only a step that changed the term, the vote or the log takes time to save",
+    () => {
+      const changes: readonly (readonly [string, number, (node: RaftNode) => Partial<RaftNode>])[] = [
+        ["nothing but a counter", 0, () => ({})],
+        ["the term", 40, (node) => ({ currentTerm: node.currentTerm + 1 })],
+        ["role, leader and votes granted", 0, () => ({ role: "candidate", leader: "n2", votesGranted: ["n1"] })],
+        ["the vote", 40, () => ({ votedFor: "n2" })],
+        ["the log: a new entry", 40, () => ({ log: logOf(1) })],
+        ["nothing: the log is replaced by an equal copy", 0, () => ({ log: logOf(1) })],
+        ["the log: a different last entry", 40, () => ({ log: logOf(2) })],
+        ["the log: no entries left", 40, () => ({ log: logOf() })],
+        ["the commit index", 0, () => ({ commitIndex: 1, lastApplied: 1 })],
+      ]
+      const node = toy((self, { type }) => {
+        if (self.id !== "n1" || type !== beats) return undefined
+        return { set: changes[stepsOf(self)]?.[2](self) ?? {}, send: [note("n1", "n2", stepsOf(self))] }
+      })
+      const result = run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(40), duration: 995 })
+      const leave = times(result, "n1", beats)
+      const arrive = times(result, "n2", "RequestVoteResponse")
+      for (const [i, [what, time]] of changes.entries()) {
+        const begin = 100 * (i + 1)
+        const scenario = `a disk that takes 40 ms; n1's step at ${begin} changes ${what}`
+        same(leave[i], begin + time, `${scenario}: when it ends`)
+        same(arrive[i], begin + time + 5, `${scenario}, and sends a note (5 ms): when it arrives`)
+      }
+    },
+  )
 
-  check("9e.13", [32], "a server keeps its old state until a step is saved; each save draws a new sample", () => {
-    const terms: string[] = []
-    const properties = [
-      observer(({ after, nodes }) =>
-        terms.push(`${after.id}: ${nodes.map(({ currentTerm }) => currentTerm).join(" ")}`),
-      ),
-    ]
-    const { node } = protocols.savingSender
-    run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(50), duration: 170, properties })
-    const scenario = "at 100, n2 handles a heartbeat and n1 starts a step that increments its term and is saved at 150"
-    same(
-      terms,
-      ["n2: 0 0", "n1: 1 0", "n2: 1 0"],
-      `${scenario}: the steps that a property sees, each with its server and both servers' terms`,
-    )
+  checkWithPart(
+    "9e.13",
+    [32],
+    ["disk", "9e.71"],
+    "a server keeps its old state until a step is saved; each save draws a new sample",
+    () => {
+      const terms: string[] = []
+      const properties = [
+        observer(({ after, nodes }) =>
+          terms.push(`${after.id}: ${nodes.map(({ currentTerm }) => currentTerm).join(" ")}`),
+        ),
+      ]
+      const { node } = protocols.savingSender
+      run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(50), duration: 170, properties })
+      const scenario =
+        "at 100, n2 handles a heartbeat and n1 starts a step that increments its term and is saved at 150"
+      same(
+        terms,
+        ["n2: 0 0", "n1: 1 0", "n2: 1 0"],
+        `${scenario}: the steps that a property sees, each with its server and both servers' terms`,
+      )
 
-    const disk = between(10, 30)
-    const saves = run({ node: saving(beats), servers: 1, timers: { heartbeat: 100 }, disk, duration: 20_050 })
-    const took = times(saves, "n1").map((time, i) => time - 100 * (i + 1))
-    varied(took, 10, 30, "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes")
-  })
+      const disk = between(10, 30)
+      const saves = run({ node: saving(beats), servers: 1, timers: { heartbeat: 100 }, disk, duration: 20_050 })
+      const took = times(saves, "n1").map((time, i) => time - 100 * (i + 1))
+      varied(took, 10, 30, "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes")
+    },
+  )
 
   check("9e.14", [27, 28], "an idle server handles an event immediately", () => {
     expectRun(

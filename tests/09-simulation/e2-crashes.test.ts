@@ -5,21 +5,28 @@ import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { always, crash, every, linesOf, pause, run, times } from "./runs.ts"
 import { note, recording, stepsOf, toy, type Seen } from "./toys.ts"
+import { checkWithPart } from "./with-part.ts"
 
 const beats = "heartbeatTimeout"
 const notes = "RequestVoteResponse"
 
 group("9e", "The run", () => {
-  check("9e.15", [30, 33], "a server does nothing while it is down; both timers start when it restarts", () => {
-    expectRun(
-      protocols.counter,
-      { heartbeat: 100, election: 130, duration: 890, faults: [crash("n1", 250, 300)] },
-      {
-        heartbeatTimeout: { n1: [100, 200, 650, 750, 850], n2: every(100, 100, 800) },
-        electionTimeout: { n1: [130, 680, 810] },
-      },
-    )
-  })
+  checkWithPart(
+    "9e.15",
+    [33],
+    ["timers", "9e.69"],
+    "a server does nothing while it is down; both timers start when it restarts",
+    () => {
+      expectRun(
+        protocols.counter,
+        { heartbeat: 100, election: 130, duration: 890, faults: [crash("n1", 250, 300)] },
+        {
+          heartbeatTimeout: { n1: [100, 200, 650, 750, 850], n2: every(100, 100, 800) },
+          electionTimeout: { n1: [130, 680, 810] },
+        },
+      )
+    },
+  )
 
   check("9e.16", [33], "after a crash, a server has the state that `restart` returns", () => {
     const seen: Seen[] = []
@@ -124,6 +131,14 @@ group("9e", "The run", () => {
     same(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: their order`)
     same(linesOf(result.events, "missed"), [], `${scenario}: which messages are missed`)
     same(times(result, "n1", beats), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
+  })
+
+  check("9e.59", [30, 34], "a pause leaves at most one event from each timer in the queue", () => {
+    expectRun(
+      protocols.counter,
+      { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", 150, 500)] },
+      { heartbeatTimeout: { n1: [100, 650, 750, 850] }, electionTimeout: { n1: [80, 650, 730, 810] } },
+    )
   })
 
   check("9e.20", [34], "a save that would finish during a pause finishes when the pause ends", () => {

@@ -6,7 +6,7 @@ import { always, between, crash, every, linesOf, pause, run, type Run } from "./
 import { counter, gossip } from "./toys.ts"
 
 group("9e", "The run", () => {
-  check("9e.22", [35, 38], "each save that starts while the disk is slow takes `extra` longer", () => {
+  check("9e.22", [35], "each save that starts while the disk is slow takes `extra` longer", () => {
     expectRun(
       protocols.saving,
       {
@@ -53,7 +53,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.23", [36, 38], "timers that start while the clock is drifting take 1 / rate times as long", () => {
+  check("9e.23", [36], "timers that start while the clock is drifting take 1 / rate times as long", () => {
     expectRun(
       protocols.counter,
       {
@@ -118,7 +118,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.25", [37, 38], "a one-way cut leaves the other direction open, and cuts stack", () => {
+  check("9e.25", [37], "a one-way cut leaves the other direction open, and cuts stack", () => {
     expectRun(
       protocols.gossip,
       {
@@ -222,7 +222,7 @@ group("9e", "The run", () => {
 
   check(
     "9e.54",
-    [33, 34],
+    [34, 38],
     "a save that was due during a pause is lost if the server crashes before the pause ends",
     () => {
       expectRun(

@@ -82,32 +82,60 @@ function compareWithModel(faults: readonly Fault[]): void {
   same(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
 }
 
+function compareAlone(kind: Kind): void {
+  for (const [from = 0, to = 0] of choices(2)) compareWithModel([kind(from, to)])
+}
+
+/** The second fault begins during the first, and ends during it or after it. */
+function compareOverlapping(first: Kind, second: Kind): void {
+  for (const [a = 0, b = 0, c = 0, d = 0] of timesOfTwo) {
+    compareWithModel([first(a, d), second(b, c)])
+    compareWithModel([first(a, c), second(b, d)])
+  }
+}
+
+/** The request reaches n1 at 55. Its entry is applied with the heartbeat at 100, and the reply takes 5 ms. */
+function expectReply(fault: Fault, returned: Millis | null): void {
+  const setup = { servers: 1, heartbeat: 100, duration: 140, workload: { clients: 1 } }
+  expectRun(protocols.late, { ...setup, faults: [fault] }, { returned: [returned] })
+}
+
 group("9e", "The run", () => {
-  const rules = [27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37]
+  const rules = [27, 28, 29, 30, 31, 32, 33, 37]
 
-  check("9e.56", rules, "each fault may begin and end before, during or after a save", () => {
+  check("9e.56", rules, "a crash or a partition may begin and end before, during or after a save", () => {
     compareWithModel([])
-    for (const kind of Object.values(kinds))
-      for (const [from = 0, to = 0] of choices(2)) compareWithModel([kind(from, to)])
+    compareAlone(kinds.crash)
+    compareAlone(kinds.partition)
   })
 
-  check("9e.57", [...rules, 38], "each fault may begin or end during any other", () => {
+  check("9e.60", [34], "a pause may begin and end before, during or after a save or a request", () => {
+    compareAlone(kinds.pause)
+    expectReply(kinds.pause(70, 80), 105)
+    expectReply(kinds.pause(70, 120), 125)
+  })
+
+  for (const [id, rule, what, kind] of [
+    ["9e.61", 35, "a slow disk", kinds.slowDisk],
+    ["9e.62", 36, "a drift", kinds.drift],
+  ] as const)
+    check(id, [rule], `${what} may begin and end during a save, a crash or another of its kind`, () => {
+      compareAlone(kind)
+      compareOverlapping(kind, kind)
+      compareOverlapping(kind, kinds.crash)
+      compareOverlapping(kinds.crash, kind)
+    })
+
+  check("9e.57", [34, 38], "each fault may begin or end during any other", () => {
     for (const first of Object.values(kinds))
-      for (const second of Object.values(kinds))
-        for (const [a = 0, b = 0, c = 0, d = 0] of timesOfTwo) {
-          compareWithModel([first(a, d), second(b, c)])
-          compareWithModel([first(a, c), second(b, d)])
-        }
+      for (const second of Object.values(kinds)) compareOverlapping(first, second)
   })
 
-  check("9e.58", [27, 33, 34], "a client that waits for its entry gets its reply after any fault but a crash", () => {
-    // The request reaches n1 at 55. Its entry is applied with the heartbeat at 100, and the reply takes 5 ms.
-    const setup = { servers: 1, heartbeat: 100, duration: 140, workload: { clients: 1 } }
-    for (const [name, kind] of Object.entries(kinds))
-      for (const to of [80, 120]) {
-        if (name === "partition") continue // a single server has none
-        const returned = name === "crash" ? null : name === "pause" ? Math.max(to, 100) + 5 : 105
-        expectRun(protocols.late, { ...setup, faults: [kind(70, to)] }, { returned: [returned] })
-      }
+  check("9e.58", [27, 33], "a client that waits for its entry gets its reply, unless the server crashes", () => {
+    for (const to of [80, 120]) {
+      expectReply(kinds.slowDisk(70, to), 105)
+      expectReply(kinds.drift(70, to), 105)
+      expectReply(kinds.crash(70, to), null)
+    }
   })
 })

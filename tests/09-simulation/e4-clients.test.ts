@@ -209,7 +209,7 @@ group("9e", "The run", () => {
     }
   })
 
-  check("9e.40", [33, 34, 37], "a pause delays clients, but a partition never does", () => {
+  check("9e.40", [37], "a partition never delays clients", () => {
     expectRun(
       protocols.instant,
       {
@@ -222,6 +222,9 @@ group("9e", "The run", () => {
       },
       { invoked: every(60, 50, 950) },
     )
+  })
+
+  check("9e.63", [34], "a pause delays clients", () => {
     expectRun(
       protocols.instant,
       { servers: 1, duration: 320, workload: { clients: 1 }, faults: [pause("n1", 100, 200)] },

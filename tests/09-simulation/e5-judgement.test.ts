@@ -233,7 +233,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.50", [49], "a message storm ends the run (Messages die down)", () => {
+  check("9e.50", [13, 49], "a message storm ends the run (Messages die down)", () => {
     expectRun(
       protocols.doubling,
       { servers: 2, heartbeat: 100, duration: 195 },
@@ -243,7 +243,7 @@ group("9e", "The run", () => {
 
   check(
     "9e.51",
-    [49],
+    [13, 49],
     "an endless exchange with zero latency also ends the run; traffic below the limit does not",
     () => {
       expectRun(

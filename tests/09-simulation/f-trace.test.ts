@@ -172,11 +172,6 @@ group("9f", "The trace", () => {
     expectRun(protocols.leadingBy4, { heartbeat: 100, duration: 1050 }, { elections: [100, 400], unavailable: 500 })
     expectRun(
       protocols.leadingBy4,
-      { heartbeat: 100, duration: 1050, faults: [pause("n1", 210, 20)] },
-      { elections: [100, 20, 400], unavailable: 520 },
-    )
-    expectRun(
-      protocols.leadingBy4,
       { heartbeat: 100, duration: 1050, faults: [{ kind: "partition", inside: ["n1"], at: 210, for: 50 }] },
       { elections: [100, 50, 400], unavailable: 550 },
     )
@@ -201,7 +196,7 @@ group("9f", "The trace", () => {
     )
     expectRun(
       protocols.leadingBy4,
-      { heartbeat: 100, duration: 1050, faults: [crash("n2", 210, 60), pause("n3", 240, 60)] },
+      { heartbeat: 100, duration: 1050, faults: [crash("n2", 210, 60), crash("n3", 240, 60)] },
       { elections: [100, 30, 400], unavailable: 530 },
     )
     expectRun(
@@ -213,6 +208,19 @@ group("9f", "The trace", () => {
       protocols.leadingBy4,
       { heartbeat: 100, duration: 1050, faults: [crash("n1", 210, 60)] },
       { elections: [100, 160], unavailable: 540 },
+    )
+  })
+
+  check("9f.9", [34, 56], "a paused server neither counts as a leader nor towards its majority", () => {
+    expectRun(
+      protocols.leadingBy4,
+      { heartbeat: 100, duration: 1050, faults: [pause("n1", 210, 20)] },
+      { elections: [100, 20, 400], unavailable: 520 },
+    )
+    expectRun(
+      protocols.leadingBy4,
+      { heartbeat: 100, duration: 1050, faults: [crash("n2", 210, 60), pause("n3", 240, 60)] },
+      { elections: [100, 30, 400], unavailable: 530 },
     )
   })
 

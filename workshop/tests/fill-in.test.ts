@@ -206,6 +206,15 @@ describe("what is done stays done", () => {
     const files = edited(more, "server.ts", [/export (async )?function startServer.*\n/, "$&  RespDecoder.ready()\n"])
     await expectResults(files, { "1d.1": "passes" })
   })
+
+  test("a core may pass one's own optional part an argument that ours ignores", async () => {
+    const more = edited({ ...skeleton(9), ...solved(9) }, "timers.ts", [
+      /stop\(\): void \{\n/,
+      "stop(only?: TimerName): void {\n    if (only) return this.#cancel[only]?.()\n",
+    ])
+    const files = edited(more, "server.ts", [/ +this.#timers.start\(/, "    this.#timers.stop(name)\n$&"])
+    await expectResults(files, { "9e.4": "passes" })
+  })
 })
 
 test("a tool builds on a project in another language, and says what it cannot use", async () => {

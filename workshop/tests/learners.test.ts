@@ -3,10 +3,12 @@ import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
 import { furtherRules } from "../lib/core.ts"
 import { readSpec } from "../lib/spec.ts"
-import { parseStage, root } from "../lib/stages.ts"
+import { folder, parseStage, root } from "../lib/stages.ts"
+import { editsIn } from "../run/code-source.ts"
 import { codeSourceOf, findBug } from "../run/load-mutants.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { SuiteRunner } from "../run/suite-runner.ts"
+import { makeSkeletonTree } from "../run/verify/jobs.ts"
 import { parseMutants, type Edit } from "../suite/mutants.ts"
 import { makeFolder, only } from "./fixtures.ts"
 
@@ -91,6 +93,26 @@ test("project 10's servers pass the core without rules 48 and 50", async () => {
     select: (all) => all.filter(({ id, rules }) => /^10[bd]/.test(id) && !rules.some((rule) => further.has(rule))),
     config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
   })
+  expect(checks.length).toBeGreaterThan(40)
+  expect(checks.filter(({ failure }) => failure)).toEqual([])
+})
+
+test("project 9's simulator passes the core with a list for a clock, and without rules 34 and 38", async () => {
+  const stage = parseStage("9")
+  const further = furtherRules(readSpec(stage))
+  const edit = changesIn("tests/09-simulation/smallest-core.diff").flatMap(({ edit }) => edit)
+  const edits = editsIn(() => folder("projects", stage), edit)
+  const checks = await runner.test(
+    stage,
+    { tree: makeSkeletonTree(), reference: [], fillIn: stage.n, edits },
+    {
+      retries: "all",
+      // Of the long checks, one is enough: a correct Raft under faults that overlap.
+      select: (all) =>
+        all.filter(({ id, rules }) => /^9([be]|g\.[124]$)/.test(id) && !rules.some((rule) => further.has(rule))),
+      config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
+    },
+  )
   expect(checks.length).toBeGreaterThan(40)
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
