@@ -10,13 +10,13 @@ import { TimerPair } from "./timers.ts"
 
 export class Server {
   readonly id: ServerId
-  readonly #ground: Ground
+  /** True during a crash (step 4). */
+  isDown = false
   readonly #timers: TimerPair
   readonly #disk: Disk
 
   constructor(node: RaftNode, ground: Ground) {
     this.id = node.id
-    this.#ground = ground
     this.#timers = new TimerPair(ground.clock, ground.timers, ground.random.fork("timers"))
     this.#disk = new Disk(ground.disk, ground.random.fork("disk"))
     // Step 2: when do the timers start, and what happens when one fires?
@@ -32,10 +32,6 @@ export class Server {
     notImplemented("simulate (server)", "9, rules 27 to 30, 32 and 46")
   }
 
-  get isDown(): boolean {
-    return false // until step 4
-  }
-
   /** Whether this server is neither down nor paused. */
   get runs(): boolean {
     return !this.isDown
@@ -45,7 +41,7 @@ export class Server {
 
   crash(): () => void {
     // Step 4: what survives a crash, and which parts of the shell are lost? `restart` from project 8 does some of the work.
-    return notImplemented("simulate (crash)", "9, rule 33")
+    return notImplemented("simulate (crash)", "9, rule 33 (rules 34 and 38 are optional)")
   }
 
   /** Does nothing until you go further (rule 34): the server keeps running. */

@@ -7,7 +7,7 @@ import { optionalRules, promisedBy, rulesOf } from "./promises.ts"
 export interface Part {
   /** Relative to the project's folder. */
   readonly file: string
-  /** A check that cites one of these is one of the part's own. An optional rule that no stub lists is about all parts together, unless it is in a core function. */
+  /** A check that cites one of these is one of the part's own. An optional rule that no stub lists is about all parts together. */
   readonly rules: readonly number[]
   /** The group of checks that its first rule is in. In project 11, this is its chapter. */
   readonly group: string
@@ -18,8 +18,7 @@ export interface Part {
 export const partsOf = memoize(async (stage: Stage): Promise<readonly Part[]> => {
   const promised = (await promisedBy(stage)).filter(({ stubs }) => stubs.length > 0)
   const listed = new Set(promised.flatMap(rulesOf))
-  const inCore = readSpec(stage).rules.flatMap(({ number, isInCore }) => (isInCore ? [number] : []))
-  const aboutAll = [...optionalRules(stage)].filter((rule) => !listed.has(rule) && !inCore.includes(rule))
+  const aboutAll = [...optionalRules(stage)].filter((rule) => !listed.has(rule))
   const optional = promised.filter(({ isOptional }) => isOptional)
   return [...new Set(optional.map(({ file }) => file))].map((file) => {
     const own = optional.filter((each) => each.file === file).flatMap(rulesOf)
