@@ -29,14 +29,14 @@ function askedAgain(run: readonly Happening[]): readonly Step[] {
       beforeRestart.set(happening.server, votes.get(happening.server))
     if (happening.type !== "step") return false
     const { event, after } = happening.seen
-    if (after.votedFor !== null) votes.set(after.id, after)
+    if (after.votedFor !== null && after.votedFor !== after.id) votes.set(after.id, after)
     const old = beforeRestart.get(after.id)
     return event.type === "RequestVote" && old?.currentTerm === event.term && old.votedFor !== event.from
   })
 }
 
 const a: Ticket = {
-  bug: "vote-not-saved",
+  bug: "ticket-a",
   leads: [
     {
       what: "two servers were candidates in the same term",
@@ -73,7 +73,7 @@ const a: Ticket = {
         : null,
   },
   cause:
-    "This Raft saves its term and its log, but not `votedFor`. A server that restarts can vote a second time in the same term, and then two candidates each have a majority. Figure 2 lists `votedFor` as persistent state.",
+    "This Raft saves its vote for itself, but not a vote that it grants. A server that restarts can vote a second time in the same term, and then two candidates each have a majority. Figure 2 lists `votedFor` as persistent state.",
 }
 
 // ---- B. ---------------------------------------------------------------------------------------------------------------

@@ -34,6 +34,12 @@ const voteNotSaved: Linkable = {
   link: () => linkedText(reference, "forgetful"),
 }
 
+/** It is not on the list, which would give it away. */
+const ticketA: Linkable = {
+  raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
+  link: () => linkedText(reference, "ticketA"),
+}
+
 const planted = (stage: Stage, mutant: Variant, isSafe: boolean): Linkable => ({
   raft: { id: mutant.id, what: mutant.what, isFull: stage === fullStage, isSafe },
   link: () => mutantText(stage, mutant),
@@ -52,7 +58,7 @@ function listed(): readonly Linkable[] {
 }
 
 function find(id: string): Linkable {
-  const known = listed().find(({ raft }) => raft.id === id)
+  const known = [...listed(), ticketA].find(({ raft }) => raft.id === id)
   if (known) return known
   const { stage, bug } = findBug(id, linkableStages)
   if (stage === fullStage && !bug.edit.some(({ file = "" }) => chapterFiles.includes(file)))
