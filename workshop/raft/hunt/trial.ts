@@ -31,8 +31,8 @@ export interface Lead {
   find(run: readonly Happening[]): Happening | undefined
 }
 
-/** Rules 61 to 63. A nemesis that strikes at random is lucky now and then, so one broken run is not enough. */
-export const [runsPerTrial, runsToWin] = [20, 5]
+/** Rules 61 to 63. The best nemeses that strike at random were lucky in about one run of ten: see ADR 40. */
+export const [runsPerTrial, runsToWin] = [20, 8]
 
 export interface Run extends Hunted {
   readonly seed: number
