@@ -2,11 +2,10 @@ import { check, fail, group } from "#suite"
 import { Foul } from "../../workshop/raft/hunt/fair-play.ts"
 import {
   formatCounts,
-  requireRepeatable,
+  judgeTicket,
   runOnce,
   runsPerTrial,
   runsToWin,
-  runTrial,
   ticketNames,
   type Contest,
   type Trial,
@@ -18,9 +17,7 @@ const tickets = await Promise.all(ticketNames.map(loadTicket))
 
 function judge(contest: Contest): Trial {
   try {
-    const trial = runTrial(contest.ticket, (seed) => runOnce(contest, seed))
-    requireRepeatable(trial.best, runOnce(contest, trial.best.seed))
-    return trial
+    return judgeTicket(contest.ticket, (seed) => runOnce(contest, seed), "until decided")
   } catch (error) {
     if (!(error instanceof Foul)) throw error
     return fail("broken", `your nemesis does not play fair: ${error.message}`)
@@ -32,10 +29,10 @@ group("9h", "The hunt", { timeFactor: 5 }, () => {
     check(`9h.${i + 1}`, [60, 61 + i], `your nemesis reproduces ticket ${name}`, () => {
       const trial = judge({ ...loaded, nemesis: project[`nemesis${name}`] })
       if (trial.broken >= runsToWin) return
-      fail("broken", `Raft ${name} broke in ${trial.broken} of ${runsPerTrial} runs`, {
+      fail("broken", `Raft ${name} broke in ${trial.broken} of the first ${trial.runs} runs`, {
         scenario: [...formatCounts(trial), `To see what happened: npx workshop hunt ${name}`].join("\n"),
-        expected: `at least ${runsToWin}`,
-        got: String(trial.broken),
+        expected: `at least ${runsToWin} of ${runsPerTrial}`,
+        got: `${trial.runs - trial.broken} runs in which it held`,
       })
     })
   }

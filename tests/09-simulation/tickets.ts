@@ -141,11 +141,10 @@ const takesOldEntry = ({ event, before, after }: Seen): boolean =>
   (lastTerm(before) !== lastTerm(after) || before.log.entries.length !== after.log.entries.length) &&
   lastTerm(after) < event.term
 
-/** A server that lacks the entry that the follower has taken, but whose log would still get the follower's vote. */
-function rivalIn(seen: Seen): RaftNode | undefined {
-  if (!takesOldEntry(seen)) return undefined
-  const [position, term] = [seen.after.log.entries.length - 1, lastTerm(seen.after)]
-  return seen.others.find((each) => lastTerm(each) > term && each.log.entries[position]?.term !== term)
+/** Whether a server lacks another's entry, but has one from a later term, with which it can still win an election. */
+function isRival(server: RaftNode, holder: RaftNode, index: number): boolean {
+  const term = holder.log.entries[index - 1]?.term ?? Infinity
+  return lastTerm(server) > term && server.log.entries[index - 1]?.term !== term
 }
 
 const c: Ticket = {
@@ -167,25 +166,18 @@ const c: Ticket = {
     {
       what: "meanwhile, the third server had an entry from a later term instead",
       hint: "None of the leaders stayed for long. What has to happen to the second leader? A run has only three seconds, so each election that you can fit in is another chance.",
-      find: firstStep((seen) => rivalIn(seen) !== undefined),
+      find: firstStep(
+        (seen) =>
+          takesOldEntry(seen) && seen.others.some((other) => isRival(other, seen.after, seen.after.log.entries.length)),
+      ),
     },
     {
-      what: "the leader then committed, and the third server became the next leader",
-      hint: "The write has to be confirmed, and the third server must not hear of it. Until when must the leader last, and not a moment longer?",
-      find: (run) => {
-        let rival: RaftNode | undefined
-        let hasCommitted = false
-        return firstStep((seen) => {
-          const { before, after } = seen
-          const found = rivalIn(seen)
-          if (found) [rival, hasCommitted] = [found, false]
-          if (after.role === "leader" && after.commitIndex > before.commitIndex) hasCommitted = true
-          if (!isElected(seen)) return false
-          const isIt = hasCommitted && after.id === rival?.id
-          rival = undefined
-          return isIt
-        })(run)
-      },
+      what: "the entry was committed while the third server still lacked it",
+      hint: "The write has to be committed, and the third server must not hear of it. Until when must the leader last, and not a moment longer?",
+      find: firstStep(({ before, after, others }) => {
+        if (after.role !== "leader" || after.commitIndex <= before.commitIndex) return false
+        return others.some((other) => isRival(other, after, after.commitIndex))
+      }),
     },
   ],
   rule: {

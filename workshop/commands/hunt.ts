@@ -8,7 +8,7 @@ import { formatHunt, huntLegend } from "../raft/hunt/hunt-timeline.ts"
 import { loadTicket } from "../raft/hunt/load-ticket.ts"
 import {
   formatCounts,
-  requireRepeatable,
+  judgeTicket,
   runOnce,
   runsPerTrial,
   runsToWin,
@@ -110,8 +110,7 @@ async function onTicket(name: TicketName, contest: Contest, options: HuntOptions
     if (options.hint && next && !only.violation) printHint(next.hint)
     return only.violation !== null
   }
-  const trial = runTrial(ticket, run)
-  requireRepeatable(trial.best, run(trial.best.seed))
+  const trial = judgeTicket(ticket, run, "all runs")
   printTrial(trial, `npx workshop hunt ${name}`)
   if (trial.broken < runsToWin) {
     print(`\n${mark.fail} ${red(`Ticket ${name} is still open:`)} the Raft must break in ${runsToWin} runs.`)
@@ -127,7 +126,7 @@ async function onTicket(name: TicketName, contest: Contest, options: HuntOptions
 }
 
 function hintFor({ counts }: Trial): string {
-  const missing = counts.find(({ runs }) => runs < runsToWin)
+  const missing = counts.find(({ isRare }) => isRare)
   const last = `Everything happens that has to, but seldom with the harm at the end. Read what follows the last ▶ in the timeline: what puts things right again? An attack that is repeated has more chances.`
   return missing?.lead.hint ?? last
 }

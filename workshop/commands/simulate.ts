@@ -130,8 +130,9 @@ function formatEffort({ hunts, longRuns }: Tried, started: number): string {
   return `${runs.filter((each) => each !== false).join(" and ")} in ${((performance.now() - started) / 1000).toFixed(1)} s`
 }
 
-function show({ result, hunted, wrong, slow, notLive }: Verdict, trace: string | undefined): void {
-  const { lines, hash } = result.trace()
+function show(verdict: Verdict, trace: string | undefined): void {
+  const { result, hunted, wrong, slow, notLive } = verdict
+  const { lines, hash } = verdict.trace()
   if (trace !== undefined) writeFileSync(trace, lines.map((line) => `${line}\n`).join(""))
   print(dim(wrap(hunted ? huntLegend : legend, 0)))
   print(wrapForTerminal(hunted ? formatHunt(hunted, 30) : formatTimeline(lines.map(parseEvent))) + "\n")

@@ -2,20 +2,20 @@
 
 import type { RaftNode, ServerId } from "../../03-planning/contract.ts"
 import type { Raft } from "../../08-testing/contract.ts"
-import type { Millis, Simulated, SimulateOptions } from "../contract.ts"
+import type { Millis, Simulated, SimulateOptions, TraceEvent } from "../contract.ts"
 import type { Attack, CreateNemesis, Seen, ServerAttack } from "./attack.ts"
 
 export interface HuntOptions extends Pick<SimulateOptions, "seed" | "servers" | "properties"> {
   readonly raft: Raft
   readonly nemesis: CreateNemesis
+  /** Is called with every event of the trace. Formatting them would take as long as the run, and few runs are ever looked at. */
+  readonly onEvent?: (event: TraceEvent) => void
 }
 
 export interface Hunted extends Omit<Simulated, "hash"> {
   readonly happenings: readonly Happening[]
   /** Whether most servers stayed down. If so, Raft promises no progress, and none was expected. */
   readonly lacksMajority: boolean
-  /** Formats the trace. That takes as long as the run, and few runs are ever looked at. */
-  trace(): { readonly lines: readonly string[]; readonly hash: string }
 }
 
 /** Something that happened in a hunt, and the servers just after it. */

@@ -1,14 +1,12 @@
 /** A short simulation whose faults come from a nemesis: a function that watches every step, and strikes at the right moment. */
 
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
-import type { TraceEvent } from "../../../projects/09-simulation/contract.ts"
 import { attackTime, type Nemesis, type Seen } from "../../../projects/09-simulation/given/attack.ts"
 import { Broken } from "../../../projects/09-simulation/given/broken.ts"
 import type { Happening, Hunted, HuntOptions } from "../../../projects/09-simulation/given/hunt.ts"
 import type { Did } from "../../../projects/09-simulation/given/incoming.ts"
 import { settle } from "../../../projects/09-simulation/given/options.ts"
 import { Tally } from "../../../projects/09-simulation/given/statistics.ts"
-import { Trace } from "../../../projects/09-simulation/given/trace.ts"
 import { Clients } from "../clients.ts"
 import { createClock } from "../clock.ts"
 import { createRandom } from "../random.ts"
@@ -21,7 +19,6 @@ export function hunt(options: HuntOptions): Hunted {
 }
 
 class Hunt {
-  readonly #events: TraceEvent[] = []
   readonly #happenings: Happening[] = []
   readonly #parts: Parts
   readonly #cluster: Cluster
@@ -30,7 +27,7 @@ class Hunt {
   readonly #nemesis: Nemesis
   #lacksMajority = false
 
-  constructor({ raft, nemesis, ...options }: HuntOptions) {
+  constructor({ raft, nemesis, onEvent = () => undefined, ...options }: HuntOptions) {
     const settings = settle({
       ...options,
       node: raft,
@@ -40,8 +37,7 @@ class Hunt {
       workload: { clients: 2, patience: 100, think: { kind: "uniform", from: 20, to: 120 }, until: attackTime },
     })
     const random = createRandom(options.seed)
-    const trace = { write: (event: TraceEvent) => void this.#events.push(event) }
-    this.#parts = { settings, random, clock: createClock(), trace, tally: new Tally() }
+    this.#parts = { settings, random, clock: createClock(), trace: { write: onEvent }, tally: new Tally() }
     this.#cluster = new Cluster({ ...this.#parts, meddle: (did) => this.#meddle(did) })
     this.#clients = new Clients(this.#parts, this.#cluster)
     this.#attacker = new Attacker(this.#parts, this.#cluster, (type, { kind, server }) => {
@@ -65,7 +61,6 @@ class Hunt {
       history: this.#clients.history,
       happenings: this.#happenings,
       lacksMajority: this.#lacksMajority,
-      trace: () => formatTrace(this.#events),
     }
   }
 
@@ -106,11 +101,4 @@ class Hunt {
     }
     return { now: this.#parts.clock.now, nodes, down }
   }
-}
-
-function formatTrace(events: readonly TraceEvent[]): ReturnType<Hunted["trace"]> {
-  const lines: string[] = []
-  const trace = new Trace((line) => lines.push(line))
-  for (const event of events) trace.write(event)
-  return { lines, hash: trace.digest() }
 }

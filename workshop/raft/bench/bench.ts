@@ -1,13 +1,16 @@
 /**
- * `npm run bench`: benchmarks project 8's searches, the lab and real servers; `npm run bench -- search lab` runs only
+ * `npm run bench`: benchmarks project 8's searches, project 9's hunts, the lab and real servers; `npm run bench -- search lab` runs only
  * those two. To evaluate a change, run the benchmarks before and after it, on the same machine.
  */
+import { measureHunts, measureTickets } from "./hunt-speed.ts"
 import { measureLab } from "./lab-speed.ts"
 import { measureSearch } from "./search-speed.ts"
 import { measureServers, measureSnapshots } from "./server-speed.ts"
 
 const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
   search: measureSearch,
+  tickets: measureTickets,
+  hunts: measureHunts,
   lab: measureLab,
   servers: measureServers,
   snapshots: measureSnapshots,

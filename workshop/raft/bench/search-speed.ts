@@ -1,7 +1,7 @@
 import { reference } from "../../run/code-source.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { linkMutant, linkRaft, linkTesting } from "../link/link.ts"
-import { median, report } from "./statistics.ts"
+import { median, report, timed } from "./statistics.ts"
 
 /** One seed per run. They are far apart because each search uses a range of consecutive seeds. */
 const seeds = [1, 1_000_001, 2_000_001]
@@ -37,12 +37,4 @@ export async function measureSearch(): Promise<void> {
     const found = `${values.length} of ${unsafe.length}`
     report(`${name}: time to find a planted bug (${found} found)`, "s", values)
   }
-}
-
-/** Measures the CPU time used by `work`, in seconds. */
-function timed<T>(work: () => T): { readonly result: T; readonly seconds: number } {
-  const before = process.cpuUsage()
-  const result = work()
-  const { user, system } = process.cpuUsage(before)
-  return { result, seconds: (user + system) / 1e6 }
 }

@@ -12,3 +12,11 @@ export function report(what: string, unit: string, values: readonly number[]): v
   )
   print(`${what}: ${middle} ${unit} (${least} to ${most})`)
 }
+
+/** Measures the CPU time used by `work`, in seconds. */
+export function timed<T>(work: () => T): { readonly result: T; readonly seconds: number } {
+  const before = process.cpuUsage()
+  const result = work()
+  const { user, system } = process.cpuUsage(before)
+  return { result, seconds: (user + system) / 1e6 }
+}

@@ -61,29 +61,39 @@ export function runOnce({ hunting, ticket, raft, nemesis }: Contest, seed: numbe
 }
 
 export interface Trial {
-  /** How many runs broke the Raft. */
+  readonly runs: number
+  /** How many of them broke the Raft. */
   readonly broken: number
-  /** How many runs reached each lead, up to the first lead that too few did. The later ones would give the bug away. */
-  readonly counts: readonly { readonly lead: Lead; readonly runs: number }[]
-  /** How many runs ended without a majority. */
+  /** How many reached each lead, up to the first lead that is rare. The later ones would give the bug away. */
+  readonly counts: readonly { readonly lead: Lead; readonly reached: number; readonly isRare: boolean }[]
+  /** How many ended without a majority. */
   readonly paralysed: number
   /** The run that broke the Raft soonest, or else the first of those that came furthest. */
   readonly best: Run
 }
 
+/** Whether to make all runs, or only as many as it takes to know whether the ticket is won. */
+type Extent = "all runs" | "until decided"
+
 /** @param run  is called with the seeds from 1 on */
-export function runTrial({ leads }: Ticket, run: (seed: number) => Run): Trial {
+export function runTrial({ leads }: Ticket, run: (seed: number) => Run, extent: Extent = "all runs"): Trial {
   let best = run(1)
   const runs = [summaryOf(best)]
-  for (let seed = 2; seed <= runsPerTrial; seed++) {
-    const next = run(seed)
+  const broken = (): number => runs.filter(({ isBroken }) => isBroken).length
+  const isDecided = (): boolean => broken() >= runsToWin || runs.length - broken() > runsPerTrial - runsToWin
+  while (runs.length < runsPerTrial && !(extent === "until decided" && isDecided())) {
+    const next = run(runs.length + 1)
     runs.push(summaryOf(next))
     if (isBetter(next, best)) best = next
   }
-  const counts = leads.map((lead, i) => ({ lead, runs: runs.filter(({ reached }) => reached > i).length }))
-  const rare = counts.findIndex((count) => count.runs < runsToWin)
+  const counts = leads.map((lead, i) => {
+    const reached = runs.filter((each) => each.reached > i).length
+    return { lead, reached, isRare: reached / runs.length < runsToWin / runsPerTrial }
+  })
+  const rare = counts.findIndex(({ isRare }) => isRare)
   return {
-    broken: runs.filter(({ isBroken }) => isBroken).length,
+    runs: runs.length,
+    broken: broken(),
     counts: rare === -1 ? counts : counts.slice(0, rare + 1),
     paralysed: runs.filter(({ lacksMajority }) => lacksMajority).length,
     best,
@@ -102,8 +112,15 @@ function isBetter(a: Run, b: Run): boolean {
   return b.violation === null && a.reached.length > b.reached.length
 }
 
-/** A nemesis that is only sometimes good enough would earn a different grade each time. @throws Foul */
-export function requireRepeatable(first: Run, again: Run): void {
+/** Makes a trial on the ticket's own Raft, and one run again: a nemesis that left things to luck would get a different grade each time. */
+export function judgeTicket(ticket: Ticket, run: (seed: number) => Run, extent: Extent): Trial {
+  const trial = runTrial(ticket, run, extent)
+  requireRepeatable(trial.best, run(trial.best.seed))
+  return trial
+}
+
+/** @throws Foul */
+function requireRepeatable(first: Run, again: Run): void {
   const attacksOf = ({ happenings }: Run): string =>
     JSON.stringify(
       happenings.flatMap((each) => (each.type === "step" && each.attacks.length > 0 ? [each.now, each.attacks] : [])),
@@ -115,11 +132,11 @@ export function requireRepeatable(first: Run, again: Run): void {
 }
 
 /** One line for each counter. */
-export function formatCounts({ counts, broken, paralysed }: Trial): readonly string[] {
-  const line = (runs: number, what: string): string => `in ${String(runs).padStart(2)} of ${runsPerTrial} runs, ${what}`
+export function formatCounts({ runs, counts, broken, paralysed }: Trial): readonly string[] {
+  const line = (some: number, what: string): string => `in ${String(some).padStart(2)} of ${runs} runs, ${what}`
   return [
-    ...counts.map(({ lead, runs }) => line(runs, lead.what)),
-    ...(broken > 0 || counts.every(({ runs }) => runs >= runsToWin) ? [line(broken, "the Raft broke")] : []),
     ...(paralysed > 0 ? [line(paralysed, "most servers stayed down, so no progress was expected")] : []),
+    ...counts.map(({ lead, reached }) => line(reached, lead.what)),
+    ...(broken > 0 || !counts.some(({ isRare }) => isRare) ? [line(broken, "the Raft broke")] : []),
   ]
 }

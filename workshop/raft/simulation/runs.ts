@@ -1,5 +1,6 @@
 /** Makes one run of `simulate`, and says what is wrong with it. */
 
+import { createHash } from "node:crypto"
 import type { Property, Raft } from "../../../projects/08-testing/contract.ts"
 import type { Project as Simulation, Simulated, TraceEvent } from "../../../projects/09-simulation/contract.ts"
 import type { Hunted, Hunting } from "../../../projects/09-simulation/given/hunt.ts"
@@ -20,7 +21,8 @@ export interface Setting {
 }
 
 interface Ran {
-  readonly result: Omit<Simulated, "hash"> & Pick<Hunted, "trace">
+  readonly result: Omit<Simulated, "hash">
+  readonly trace: () => { readonly lines: readonly string[]; readonly hash: string }
   /** The same result, if the run was a hunt. */
   readonly hunted: Hunted | null
   /** Why liveness was not checked, if it was not. */
@@ -64,8 +66,19 @@ export function judgeRun(setting: Setting, plan: RunPlan, seed: number): Verdict
 }
 
 function hunt({ hunting, raft, wanted }: Setting, { servers }: RunPlan, seed: number): Ran {
-  const hunted = hunting.hunt({ seed, servers, raft, nemesis: hunting.allRounder, ...wanted })
-  return { result: hunted, hunted, notLive: null, restless: null }
+  const events: TraceEvent[] = []
+  const onEvent = (event: TraceEvent): void => void events.push(event)
+  const hunted = hunting.hunt({ seed, servers, raft, nemesis: hunting.allRounder, onEvent, ...wanted })
+  const trace: Ran["trace"] = () => {
+    const lines = events.map((event) => JSON.stringify(event))
+    return {
+      lines,
+      hash: createHash("sha256")
+        .update(lines.join("\n") + "\n")
+        .digest("hex"),
+    }
+  }
+  return { result: hunted, trace, hunted, notLive: null, restless: null }
 }
 
 function longRun(
@@ -94,7 +107,7 @@ function longRun(
     elections > maxElections(rates, duration)
       ? `${elections} elections: the leader changes more often than the faults can explain.`
       : null
-  return { result: { ...simulated, trace: () => ({ lines, hash }) }, hunted: null, notLive, restless }
+  return { result: simulated, trace: () => ({ lines, hash }), hunted: null, notLive, restless }
 }
 
 export const parseEvent = (line: string): TraceEvent => JSON.parse(line) as TraceEvent

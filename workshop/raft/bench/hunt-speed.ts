@@ -1,0 +1,96 @@
+import type { CreateNemesis } from "../../../projects/09-simulation/given/attack.ts"
+import { print, progressLine } from "../../lib/text/output.ts"
+import { reference } from "../../run/code-source.ts"
+import { findBug, raftMutants } from "../../run/load-mutants.ts"
+import { loadTicket } from "../hunt/load-ticket.ts"
+import { judgeTicket, runOnce, ticketNames } from "../hunt/trial.ts"
+import { linkHunting, linkMutant, linkRaft, linkSimulation } from "../link/link.ts"
+import { planRun, type Asked } from "../simulation/plan.ts"
+import { judgeRun, trySeeds } from "../simulation/runs.ts"
+import { timed } from "./statistics.ts"
+
+/**
+ * The planted bugs that may keep a cluster with fixed members from electing, committing, answering or catching up. They were
+ * chosen by their descriptions, so some may only slow it down.
+ */
+const stalling = `
+  prev-term-current leader-commit-zero heartbeat-skips-level rep-paused-forever next-past-end rep-heartbeat-empty
+  rep-news-only-once rep-ack-prev rep-ack-count rep-stuck rep-nack-to-zero refusal-undone guess-stops-at-commit
+  rep-chatter refuses-from-fifty rep-last-thousand refuses-below-commit commit-without-self commit-all
+  commit-up-to-fifty commit-ends-at-1000 commit-only-own commit-ignores-heartbeat apply-leader-only wait-nobody
+  vote-not-cleared term-ignored-in-reply term-ignored-in-refusal term-ignored-in-request-vote term-check-after
+  vote-both vote-strict vote-noted-on-refusal candidate-waits stands-fifty-times terms-end ballot-commit
+  ballot-old-term elect-all elected-later timer-leader-campaigns timer-not-reset-on-ae timer-reset-once
+  timer-reset-on-refusal timer-reset-on-newer-term timer-reset-on-stale-ae timer-not-reset-on-grant
+  timer-not-reset-on-campaign`
+  .trim()
+  .split(/\s+/)
+
+interface Way extends Pick<Asked, "faults"> {
+  readonly seeds: number
+}
+
+const hunts: Way = { faults: undefined, seeds: 400 }
+const atRandom: Way = { faults: "some", seeds: 20 }
+
+/** Measures how many planted bugs `simulate --until-failure` finds, and compares that with faults at random. Takes ten minutes. */
+export async function measureHunts(): Promise<void> {
+  const unsafe = raftMutants().flatMap(({ bugs }) => bugs.filter((bug) => bug.unsafe !== undefined).map(({ id }) => id))
+  const seconds = await measure("unsafe bugs", unsafe, hunts)
+  await measure("bugs that stop progress", stalling, hunts)
+  const ratio = seconds / (await measure("unsafe bugs", unsafe, atRandom))
+  print(`simulate: for the unsafe bugs, hunts take ${ratio.toFixed(2)} of the time of faults at random`)
+}
+
+/** A step that only breaks a law does not count: the run must show the harm. @returns the CPU time, in seconds */
+async function measure(what: string, ids: readonly string[], { faults, seeds }: Way): Promise<number> {
+  const [line, missed] = [progressLine(), new Array<string>()]
+  let total = 0
+  for (const id of ids) {
+    line.show(() => `… ${id}`)
+    const { stage, bug } = findBug(id)
+    const raft = await linkMutant(stage, bug)
+    const [simulation, hunting] = [await linkSimulation(reference, raft), await linkHunting(raft)]
+    const setting = { simulation, hunting, raft, isProgram: false, wanted: {} }
+    const run = (seed: number) =>
+      judgeRun(setting, planRun({ faults, servers: undefined, seconds: undefined }, seed, true), seed)
+    const { result, seconds } = timed(() => trySeeds(run, 1, (seed) => seed === seeds))
+    if (!result.found) missed.push(id)
+    total += seconds
+  }
+  line.clear()
+  const command = `simulate --until-failure --seeds ${seeds}${faults === undefined ? "" : ` --faults ${faults}`}`
+  print(`${command}: finds ${ids.length - missed.length} of ${ids.length} ${what} in ${total.toFixed(0)} s`)
+  if (missed.length > 0) print(`  missed: ${missed.join(", ")}`)
+  return total
+}
+
+/** Keeps the cluster as busy as a nemesis can. */
+const busy: CreateNemesis =
+  () =>
+  ({ after, sent }) => [
+    { kind: "hurry", server: after.id, for: Infinity },
+    ...sent.map((message) => ({ kind: "duplicate", message, after: 0 }) as const),
+  ]
+
+/** Measures the CPU time for judging project 9's three tickets. The first figure includes Node's warming up, as in the suite. */
+export async function measureTickets(): Promise<void> {
+  const tickets = await Promise.all(ticketNames.map(loadTicket))
+  const ours = await linkSimulation(reference, await linkRaft(reference))
+  for (const [what, nemesis] of [
+    ["a nemesis that does nothing", () => () => []],
+    ["our three", undefined],
+    ["one that doubles the work", busy],
+  ] as const) {
+    const { seconds } = timed(() =>
+      tickets.map((each) =>
+        judgeTicket(
+          each.ticket,
+          (seed) => runOnce({ ...each, nemesis: nemesis ?? ours[`nemesis${each.name}`] }, seed),
+          "until decided",
+        ),
+      ),
+    )
+    print(`tickets: judging ${what}: ${seconds.toFixed(1)} s`)
+  }
+}
