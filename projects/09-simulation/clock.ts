@@ -5,5 +5,5 @@ import type { VirtualClock } from "./contract.ts"
 
 export function createClock(): VirtualClock {
   // What must you remember about each callback? Which one runs first when two are scheduled for the same time?
-  return notImplemented("createClock", "9, rules 8 to 13")
+  return notImplemented("createClock", "9, rules 8 to 12 (rule 13 is optional)")
 }

@@ -2,6 +2,7 @@ import { check, fail, group } from "#suite"
 import { Foul } from "../../workshop/raft/hunt/fair-play.ts"
 import {
   formatCounts,
+  isWon,
   judgeTicket,
   runOnce,
   runsPerTrial,
@@ -28,11 +29,11 @@ group("9h", "The hunt", { timeFactor: 5 }, () => {
   for (const [i, { name, ...loaded }] of tickets.entries()) {
     check(`9h.${i + 1}`, [60, 61 + i], `your nemesis reproduces ticket ${name}`, () => {
       const trial = judge({ ...loaded, nemesis: project[`nemesis${name}`] })
-      if (trial.broken >= runsToWin) return
-      fail("broken", `Raft ${name} broke in ${trial.broken} of the first ${trial.runs} runs`, {
+      if (isWon(trial)) return
+      fail("broken", `Raft ${name} broke in ${trial.broken.length} of the first ${trial.runs} runs`, {
         scenario: [...formatCounts(trial), `To see what happened: npx workshop hunt ${name}`].join("\n"),
         expected: `at least ${runsToWin} of ${runsPerTrial}`,
-        got: `${trial.runs - trial.broken} runs in which it held`,
+        got: `${trial.runs - trial.broken.length} runs in which it held`,
       })
     })
   }

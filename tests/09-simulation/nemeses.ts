@@ -1,10 +1,10 @@
 /** SPOILERS. Nemeses that are written differently from those of the solution, and must win too: see `workshop/tests/hunt.test.ts`. */
 
-import type { Message, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import type { Message, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Attack, CreateNemesis } from "../../projects/09-simulation/given/attack.ts"
 import type { TicketName } from "../../workshop/raft/hunt/trial.ts"
 
-/** Loses messages instead of delaying them: a candidate reaches only n3, and only n3's votes get through. */
+/** Loses messages instead of delaying them: a candidate reaches only n3, and only the votes that it grants get through. */
 const onlyTheThird: CreateNemesis =
   () =>
   ({ sent }) =>
@@ -15,7 +15,7 @@ const onlyTheThird: CreateNemesis =
       return getsThrough ? { kind: "delay", message, by: 0 } : { kind: "drop", message }
     })
 
-/** Follows a script: holds back the first candidate's requests until a second one stands. */
+/** Delays all requests, so that a second server stands, and loses all that a leader sends. */
 const secondCandidate: CreateNemesis =
   () =>
   ({ event, after, sent }) => {
@@ -62,18 +62,20 @@ const repair: CreateNemesis = () => {
   }
 }
 
-/** No crash: only loses messages. A leader is heard only while it has an old entry that the other leader's log contradicts. */
-const censor: CreateNemesis = () => ({ after, sent, others }) => {
-  const lastTerm = ({ log }: RaftNode): number => log.entries.at(-1)?.term ?? 0
-  const rival = others.find((each) => lastTerm(each) > lastTerm(after))
-  const mayReplicate = rival !== undefined && after.commitIndex === 0 && lastTerm(after) > 0
-  const hasLed = after.log.entries.length > 0
-  const isCensored = ({ type, from, to }: Message): boolean => {
-    if (type === "AppendEntries") return !mayReplicate || to === rival.id
-    // n3 only votes, and the other two take turns.
-    return type === "RequestVote" && (from === "n3" || to !== "n3" || (hasLed && !rival && after.commitIndex === 0 && others.every(({ commitIndex }) => commitIndex === 0)))
+/** A reader's: the second leader that fails is shielded from the first one's messages, and no clock is hurried. */
+const shielded: CreateNemesis = () => {
+  const failed: ServerId[] = []
+  return ({ before, after, sent }) => {
+    if (after.role !== "leader") return []
+    const isLost = (message: Message): boolean =>
+      message.type === "AppendEntries" &&
+      (message.to === failed[1] || message.entries.some(({ term }) => term === after.currentTerm))
+    const attacks = sent.filter(isLost).map((message): Attack => ({ kind: "drop", message }))
+    const isFirst = before.log.entries.length === 0 && after.log.entries.length > 0
+    if (isFirst) failed.push(after.id)
+    const isDue = isFirst || after.commitIndex > before.commitIndex
+    return isDue ? [...attacks, { kind: "crash", server: after.id, for: 200 }] : attacks
   }
-  return sent.filter(isCensored).map((message) => ({ kind: "drop", message }))
 }
 
 /** Crashes without isolating, so it has to lose the leader's last messages one by one. */
@@ -92,5 +94,5 @@ const takingTurns: CreateNemesis =
 export const otherNemeses: Readonly<Record<TicketName, Readonly<Record<string, CreateNemesis>>>> = {
   A: { onlyTheThird, secondCandidate },
   B: { longAbsence, repair },
-  C: { censor, takingTurns },
+  C: { shielded, takingTurns },
 }

@@ -8,6 +8,7 @@ import { formatHunt, huntLegend } from "../raft/hunt/hunt-timeline.ts"
 import { loadTicket } from "../raft/hunt/load-ticket.ts"
 import {
   formatCounts,
+  isWon,
   judgeTicket,
   runOnce,
   runsPerTrial,
@@ -24,14 +25,25 @@ import { linkHunting, linkNemeses, linkTesting } from "../raft/link/link.ts"
 import { refuseUnwritten } from "../raft/link/with-raft.ts"
 import { withPlaces } from "../raft/link/wrap-raft.ts"
 import { isAboutProgress } from "../raft/simulation/runs.ts"
-import { reference } from "../run/code-source.ts"
+import { reference, type CodeSource } from "../run/code-source.ts"
+import { checkTypes } from "../run/type-check.ts"
 import { runWithin } from "../suite/time-limit.ts"
 import { printWarning } from "./effort.ts"
+import { formatTypeProblems } from "./results/summary.ts"
 import { tellHunt } from "./story.ts"
 
 export interface HuntOptions extends Omit<Choice, "servers"> {
   readonly seed: number | undefined
   readonly hint?: boolean
+}
+
+const stage = parseStage("9")
+
+/** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
+const learnersCode: CodeSource = {
+  tree: root,
+  reference: reference.reference.filter((n) => n < stage.n),
+  fillIn: stage.n,
 }
 
 /** `workshop hunt`. True if the ticket is won; or, with another Raft than the ticket's, if that Raft holds. */
@@ -61,8 +73,7 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
 
 /** Loads the learner's nemesis. Whatever it throws becomes a `Foul` that says where. */
 async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
-  const earlier = reference.reference.filter((n) => n < parseStage("9").n)
-  const create = (await linkNemeses({ tree: root, reference: earlier, fillIn: 9 }))[`nemesis${name}`]
+  const create = (await linkNemeses(learnersCode))[`nemesis${name}`]
   if (typeof create !== "function")
     throw new UsageError(`projects/09-simulation/index.ts must export \`nemesis${name}\` from "./nemesis.ts"`)
   return (random) => {
@@ -79,13 +90,16 @@ function asLearners<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Resu
     } catch (error) {
       if (error instanceof Error && error.name === "NotImplemented")
         throw new UsageError(`${error.message}. It is in projects/09-simulation/nemesis.ts`)
-      throw new Foul(`it threw ${String(error)}`)
+      const isFrozen = error instanceof Error && /read only|not extensible/.test(error.message)
+      throw new Foul(
+        `it threw ${String(error)}${isFrozen ? ". A nemesis cannot change what it sees: make a copy" : ""}`,
+      )
     }
   }
 }
 
-/** In milliseconds of processor time. A run takes about a hundredth of this. */
-const timeLimit = 3_000
+/** In milliseconds of processor time. A run takes about a fiftieth of this. */
+const timeLimit = 2_000
 
 /** Makes a run. @param isSlow  whether the Raft may be in another language, and must not be interrupted */
 function runnerFor(contest: Contest, isSlow: boolean): (seed: number) => Run {
@@ -111,15 +125,18 @@ async function onTicket(name: TicketName, contest: Contest, options: HuntOptions
     return only.violation !== null
   }
   const trial = judgeTicket(ticket, run, "all runs")
-  printTrial(trial, `npx workshop hunt ${name}`)
-  if (trial.broken < runsToWin) {
+  printTrial(trial, isWon(trial) ? trial.hit : trial.nearMiss, `npx workshop hunt ${name}`)
+  if (!isWon(trial) || !trial.hit) {
+    // A misspelled field or message type makes a nemesis miss its moment without a word.
+    const typeProblems = await checkTypes(stage, learnersCode)
+    if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems, stage).join("\n")}`)
     print(`\n${mark.fail} ${red(`Ticket ${name} is still open:`)} the Raft must break in ${runsToWin} runs.`)
     if (options.hint) printHint(hintFor(trial))
     else print(`${dim("For a hint:")} ${cyan(`npx workshop hunt ${name} --hint`)}`)
     return false
   }
   const testing = await linkTesting(reference, { laws: [ticket.rule], watchedSteps: 0 })
-  tellHunt(testing, { raft }, trial.best, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
+  tellHunt(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
   print(`\n${mark.pass} ${wrap(`${green(`Ticket ${name} is won.`)} ${ticket.cause}`, 2)}`)
   print(`${dim("Does your Raft survive?")} ${cyan(`npx workshop hunt ${name} --subject projects`)}`)
   return true
@@ -127,7 +144,8 @@ async function onTicket(name: TicketName, contest: Contest, options: HuntOptions
 
 function hintFor({ counts }: Trial): string {
   const missing = counts.find(({ isRare }) => isRare)
-  const last = `Everything happens that has to, but seldom with the harm at the end. Read what follows the last ▶ in the timeline: what puts things right again? An attack that is repeated has more chances.`
+  const last =
+    "Everything happens that has to, but the harm seldom follows. Read the timeline from the last ▶ on: which step puts things right again? Prevent that step."
   return missing?.lead.hint ?? last
 }
 
@@ -139,9 +157,9 @@ async function onOtherRaft(name: TicketName, contest: Contest, chosen: Chosen, o
   const { raft, program, again } = chosen
   const run = runnerFor(contest, program !== undefined)
   const trial = options.seed === undefined ? runTrial(contest.ticket, run) : undefined
-  const best = trial?.best ?? run(options.seed ?? 1)
+  const best = trial?.hit ?? trial?.nearMiss ?? run(options.seed ?? 1)
   program?.verify()
-  if (trial) printTrial(trial, `npx workshop hunt ${name}${again}`)
+  if (trial) printTrial(trial, best, `npx workshop hunt ${name}${again}`)
   else printRun(best, Infinity)
   if (!best.violation) {
     print(`\n${mark.pass} ${green(`This Raft survives your nemesis${trial ? `, in all ${runsPerTrial} runs` : ""}.`)}`)
@@ -156,12 +174,15 @@ async function onOtherRaft(name: TicketName, contest: Contest, chosen: Chosen, o
   return false
 }
 
-function printTrial(trial: Trial, command: string): void {
-  const { seed, violation } = trial.best
-  print(`The run that ${violation ? "broke it soonest" : "came furthest"} has seed ${seed}.`)
-  printRun(trial.best, 30)
-  print(`${dim("For all of this run:")} ${cyan(`${command} --seed ${seed}`)}\n`)
-  for (const line of formatCounts(trial)) print(wrapForTerminal(line))
+function printTrial(trial: Trial, shown: Run | undefined, command: string): void {
+  if (shown) {
+    const which = shown.violation ? "broke the Raft soonest" : "came furthest without breaking the Raft"
+    print(`The run with seed ${shown.seed} ${which}.`)
+    printRun(shown, 30)
+    print(`${dim("For all of this run:")} ${cyan(`${command} --seed ${shown.seed}`)}`)
+    if (!shown.violation && trial.broken.length > 0) print(dim(`Seeds that broke it: ${trial.broken.join(", ")}`))
+  }
+  print(wrapForTerminal(`\n${formatCounts(trial).join("\n")}`))
 }
 
 function printRun(run: Run, rows: number): void {

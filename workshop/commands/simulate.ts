@@ -6,7 +6,7 @@ import type { Choice, Chosen } from "../raft/link/choose.ts"
 import { reference, type CodeSource } from "../run/code-source.ts"
 import { withRaft, type ToolChoice } from "../raft/link/with-raft.ts"
 import { formatPlan, longRunEvery, planRun, usualServers, type Asked } from "../raft/simulation/plan.ts"
-import { judgeRun, parseEvent, trySeeds, type Tried, type Verdict } from "../raft/simulation/runs.ts"
+import { isAboutProgress, judgeRun, parseEvent, trySeeds, type Tried, type Verdict } from "../raft/simulation/runs.ts"
 import { legend, formatTimeline } from "../raft/simulation/simulation-timeline.ts"
 import { requireWritable } from "../lib/files.ts"
 import { parseStage, UsageError } from "../lib/stages.ts"
@@ -149,6 +149,7 @@ function show(verdict: Verdict, trace: string | undefined): void {
 /** A hunt is short enough to be told itself. For any other violation, a search may find a story. */
 function tell({ result, hunted }: Verdict, testing: TestingWithLaws, chosen: Chosen, choice: Choice): void {
   if (!result.violation || (hunted && tellHunt(testing, chosen, hunted, choice))) return
+  if (isAboutProgress(result.violation)) return // a search has no clock
   const scene = searchForScene(testing, chosen.raft, choice)
   if (scene.length > 0) print("A search also finds a violation, which may have another cause.")
   scene.forEach(print)

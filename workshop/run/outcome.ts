@@ -40,7 +40,7 @@ export function failuresOf(outcome: Outcome): readonly CheckOutcome[] {
 }
 
 /** False for a check of an optional rule in a core function: to write that function is not to begin the rule. */
-function isDue({ stage, subject }: Outcome, { rules }: CheckOutcome): boolean {
+export function isDue({ stage, subject }: Outcome, { rules }: CheckOutcome): boolean {
   return subject === "solutions" || !readSpec(stage).rules.some((rule) => rule.isInCore && rules.includes(rule.number))
 }
 

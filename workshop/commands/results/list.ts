@@ -2,12 +2,12 @@
 import { groupOf, isFurther } from "../../lib/core.ts"
 import { readSpec } from "../../lib/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
-import { doesNotLoad, isWrong, type CheckOutcome } from "../../run/outcome.ts"
+import { doesNotLoad, isDue, isWrong, type CheckOutcome } from "../../run/outcome.ts"
 import type { CheckInfo, Failure } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
 
 /** Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more. */
-export function formatGroups({ checks, decided, session, outcome }: RunRecord, from = 0): readonly string[] {
+export function formatGroups({ checks, decided, session, outcome, part }: RunRecord, from = 0): readonly string[] {
   if (doesNotLoad(outcome)) return [] // the summary says why
   const goesFurther = (check: CheckInfo): boolean => isFurther(readSpec(session.stage), check)
   const groups = inGroups(checks)
@@ -15,7 +15,13 @@ export function formatGroups({ checks, decided, session, outcome }: RunRecord, f
     group.flatMap(({ id }) => decided.get(id) ?? [])
   const open = groups.findIndex((group) => listed(group).length < group.length)
   const complete = groups.slice(0, open === -1 ? undefined : open).map(listed)
-  const wrong = complete.flat().filter(isWrong)
+  // Dozens of optional checks would hide the core's, and red ones would make a finished core look broken.
+  const isLeftForLater = (check: CheckOutcome): boolean =>
+    part.only.length === 0 &&
+    check.failure !== undefined &&
+    goesFurther(check) &&
+    !(isWrong(check) && isDue(outcome, check))
+  const wrong = complete.flat().filter((check) => isWrong(check) && !isLeftForLater(check))
   return complete.slice(from).map((group) => {
     const isOptional = group.every(goesFurther)
     const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (further)" : ""}`
@@ -23,9 +29,19 @@ export function formatGroups({ checks, decided, session, outcome }: RunRecord, f
       const what = isOptional ? "optional. Until you write this part, our code is used" : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
     }
-    const lines = group.map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
-    return [heading, ...lines].join("\n")
+    const lines = group
+      .filter((check) => !isLeftForLater(check))
+      .map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
+    return [heading, ...lines, ...formatLeftForLater(group.filter(isLeftForLater))].join("\n")
   })
+}
+
+function formatLeftForLater(checks: readonly CheckOutcome[]): readonly string[] {
+  const [first] = checks
+  if (!first) return []
+  return [
+    `  ${mark.todo} ${count(checks.length, "further check")}: optional. To list them: npx workshop test ${groupOf(first)}`,
+  ]
 }
 
 function inGroups(checks: readonly CheckInfo[]): readonly (readonly CheckInfo[])[] {

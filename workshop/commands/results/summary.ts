@@ -1,9 +1,10 @@
 /** What a run comes down to, for one screen: what has changed, the first failure, what it printed, progress and the next step. */
 import { passedOf } from "../../lib/core.ts"
-import { folder } from "../../lib/stages.ts"
+import { folder, type Stage } from "../../lib/stages.ts"
 import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
 import { bold, clip, columns, count, cyan, dim, formatSome, green, mark, red, yellow } from "../../lib/text/style.ts"
 import { doesNotLoad, isWrong, splitOutcome, type CheckOutcome } from "../../run/outcome.ts"
+import type { TypeProblem } from "../../run/type-check.ts"
 import { formatShare, formatSummary } from "../report.ts"
 import { failureBlocks } from "./failure.ts"
 import type { Printed, RunRecord } from "./run-record.ts"
@@ -75,13 +76,16 @@ function printedBlocks(
 }
 
 function typeBlocks({ typeProblems, session }: RunRecord): readonly Block[] {
-  if (typeProblems.length === 0) return []
-  const types = `${folder("projects", session.stage)}/contract.ts`
+  return typeProblems.length === 0 ? [] : [block(formatTypeProblems(typeProblems, session.stage), 3)]
+}
+
+export function formatTypeProblems(typeProblems: readonly TypeProblem[], stage: Stage): readonly string[] {
+  const types = `${folder("projects", stage)}/contract.ts`
   const title = clip(`${count(typeProblems.length, "type error")} (the types are in ${types})`, columns() - 2)
   const lines = typeProblems.slice(0, 5).flatMap(({ file, line, message }) => {
     return linesOf(`${file}:${line}: ${message}`, columns() - 4).map((text, i) => (i === 0 ? "  " : "    ") + text)
   })
-  return [block([`${yellow("!")} ${title}`, ...lines], 3)]
+  return [`${yellow("!")} ${title}`, ...lines]
 }
 
 function formatBar(share: number, width: number): string {

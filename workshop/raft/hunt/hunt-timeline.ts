@@ -74,7 +74,11 @@ function describe(happening: Happening, isWanted: boolean): string | undefined {
   switch (happening.type) {
     case "step": {
       const { seen, attacks } = happening
-      return describeElection(seen) ?? (attacks.length > 0 || isWanted ? describeRoutine(seen) : undefined)
+      return (
+        describeElection(seen) ??
+        describeLoss(seen) ??
+        (attacks.length > 0 || isWanted ? describeRoutine(seen) : undefined)
+      )
     }
     case "begins": // the attack has its own row
       return isWanted ? `${happening.server} ${beginnings[happening.kind]}` : undefined
@@ -98,11 +102,16 @@ function describeElection({ before, after, sent }: Seen): string | undefined {
   return role === before.role ? undefined : `${id} ${before.role === "leader" ? "steps down" : "gives up"}`
 }
 
+function describeLoss({ before, after }: Seen): string | undefined {
+  if (before.log === after.log) return undefined
+  const lost = before.log.entries.findIndex(({ term }, i) => after.log.entries[i]?.term !== term)
+  return lost === -1 ? undefined : `${after.id} replaces entry ${before.log.base.index + lost + 1}`
+}
+
 function describeRoutine({ event, before, after }: Seen): string {
   const { id, log } = after
-  const [had, has] = [before.log.entries, log.entries]
-  if (had.length !== has.length || had.at(-1)?.term !== has.at(-1)?.term)
-    return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${log.base.index + has.length}`
+  if (before.log.entries.length !== log.entries.length)
+    return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${log.base.index + log.entries.length}`
   if (after.commitIndex > before.commitIndex) return `${id} commits up to ${after.commitIndex}`
   if ("from" in event) return `${id} hears from ${event.from}`
   return `${id}${{ propose: " refuses a client", heartbeatTimeout: "'s heartbeat is due", electionTimeout: "'s timer fires" }[event.type]}`

@@ -62,14 +62,18 @@ export function runOnce({ hunting, ticket, raft, nemesis }: Contest, seed: numbe
 
 export interface Trial {
   readonly runs: number
-  /** How many of them broke the Raft. */
-  readonly broken: number
+  /** The seeds of those that broke the Raft. */
+  readonly broken: readonly number[]
+  /** Whether the nemesis never attacked. */
+  readonly isIdle: boolean
   /** How many reached each lead, up to the first lead that is rare. The later ones would give the bug away. */
   readonly counts: readonly { readonly lead: Lead; readonly reached: number; readonly isRare: boolean }[]
   /** How many ended without a majority. */
   readonly paralysed: number
-  /** The run that broke the Raft soonest, or else the first of those that came furthest. */
-  readonly best: Run
+  /** The run that broke the Raft soonest. */
+  readonly hit: Run | undefined
+  /** Of the other runs, the first that came furthest. */
+  readonly nearMiss: Run | undefined
 }
 
 /** Whether to make all runs, or only as many as it takes to know whether the ticket is won. */
@@ -77,14 +81,16 @@ type Extent = "all runs" | "until decided"
 
 /** @param run  is called with the seeds from 1 on */
 export function runTrial({ leads }: Ticket, run: (seed: number) => Run, extent: Extent = "all runs"): Trial {
-  let best = run(1)
-  const runs = [summaryOf(best)]
-  const broken = (): number => runs.filter(({ isBroken }) => isBroken).length
-  const isDecided = (): boolean => broken() >= runsToWin || runs.length - broken() > runsPerTrial - runsToWin
+  const runs: ReturnType<typeof summaryOf>[] = []
+  const broken: number[] = []
+  let [hit, nearMiss]: (Run | undefined)[] = []
+  const isDecided = (): boolean => broken.length >= runsToWin || runs.length - broken.length > runsPerTrial - runsToWin
   while (runs.length < runsPerTrial && !(extent === "until decided" && isDecided())) {
     const next = run(runs.length + 1)
     runs.push(summaryOf(next))
-    if (isBetter(next, best)) best = next
+    if (next.violation) broken.push(next.seed)
+    if (next.violation && next.violation.at < (hit?.violation?.at ?? Infinity)) hit = next
+    if (!next.violation && next.reached.length > (nearMiss?.reached.length ?? -1)) nearMiss = next
   }
   const counts = leads.map((lead, i) => {
     const reached = runs.filter((each) => each.reached > i).length
@@ -93,29 +99,29 @@ export function runTrial({ leads }: Ticket, run: (seed: number) => Run, extent: 
   const rare = counts.findIndex(({ isRare }) => isRare)
   return {
     runs: runs.length,
-    broken: broken(),
+    broken,
+    isIdle: runs.every(({ isIdle }) => isIdle),
     counts: rare === -1 ? counts : counts.slice(0, rare + 1),
     paralysed: runs.filter(({ lacksMajority }) => lacksMajority).length,
-    best,
+    hit,
+    nearMiss,
   }
 }
 
 /** A run's happenings are large, so they are not kept. */
-const summaryOf = ({ violation, reached, lacksMajority }: Run) => ({
-  isBroken: violation !== null,
+const summaryOf = ({ happenings, reached, lacksMajority }: Run) => ({
+  isIdle: happenings.every((each) => each.type !== "step" || each.attacks.length === 0),
   reached: reached.length,
   lacksMajority,
 })
 
-function isBetter(a: Run, b: Run): boolean {
-  if (a.violation) return a.violation.at < (b.violation?.at ?? Infinity)
-  return b.violation === null && a.reached.length > b.reached.length
-}
+export const isWon = ({ broken }: Trial): boolean => broken.length >= runsToWin
 
 /** Makes a trial on the ticket's own Raft, and one run again: a nemesis that left things to luck would get a different grade each time. */
 export function judgeTicket(ticket: Ticket, run: (seed: number) => Run, extent: Extent): Trial {
   const trial = runTrial(ticket, run, extent)
-  requireRepeatable(trial.best, run(trial.best.seed))
+  const sample = trial.hit ?? trial.nearMiss
+  if (sample) requireRepeatable(sample, run(sample.seed))
   return trial
 }
 
@@ -132,11 +138,12 @@ function requireRepeatable(first: Run, again: Run): void {
 }
 
 /** One line for each counter. */
-export function formatCounts({ runs, counts, broken, paralysed }: Trial): readonly string[] {
+export function formatCounts({ runs, counts, broken, isIdle, paralysed }: Trial): readonly string[] {
   const line = (some: number, what: string): string => `in ${String(some).padStart(2)} of ${runs} runs, ${what}`
   return [
+    ...(isIdle ? [line(runs, "your nemesis never attacked")] : []),
     ...(paralysed > 0 ? [line(paralysed, "most servers stayed down, so no progress was expected")] : []),
     ...counts.map(({ lead, reached }) => line(reached, lead.what)),
-    ...(broken > 0 || !counts.some(({ isRare }) => isRare) ? [line(broken, "the Raft broke")] : []),
+    ...(broken.length > 0 || !counts.some(({ isRare }) => isRare) ? [line(broken.length, "the Raft broke")] : []),
   ]
 }

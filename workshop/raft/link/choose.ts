@@ -68,7 +68,7 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
 
 function adviceFor({ id, unsafe }: Bug): string {
   return unsafe === undefined
-    ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
+    ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
     : `To find the harm that this bug does, use --servers ${unsafe} and enough schedules.`
 }
 
