@@ -64,6 +64,8 @@ test.each([
   "search --bug commit-max --subject projects",
   "search --subject n1=projects,2=x",
   "simulate --faults earthquake=3",
+  "simulate --faults nemesis --seconds 5",
+  "hunt D",
   "simulate --trace /no/such/folder/file --subject solutions",
 ])("incorrect usage prints one line and exits with code 2: %s", async (words) => {
   const { code, err, out } = await runHere(...words.split(" "))

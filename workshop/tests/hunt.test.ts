@@ -96,6 +96,16 @@ test("no correct variant of projects 4 to 7 raises an alarm, under any of our ne
   }
 })
 
+test("it is no alarm if the leader changes after the last request, and its successor cannot commit", () => {
+  const away: CreateNemesis =
+    () =>
+    ({ now }) =>
+      now < 60 ? [{ kind: "isolate", server: "n1", for: Infinity }] : []
+  const { violation, happenings } = hunting.hunt({ seed: 175, servers: 3, raft: correct, nemesis: away })
+  expect(violation).toBeNull()
+  expect(new Set(happenings.at(-1)?.nodes.map(({ commitIndex }) => commitIndex)).size).toBe(2)
+})
+
 test.each<readonly [string, (seen: Seen) => unknown]>([
   ["expected a list", () => undefined],
   ["whose kind is crash, isolate", () => [{ kind: "wipe", server: "n1", for: 1 }]],
@@ -133,7 +143,7 @@ describe("workshop hunt", () => {
     clone.solve("09-simulation")
     await clone.prints("hunt a", 0, /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))
-    const { frames } = (await loadRaft(scene.raft)).replay({ servers: scene.servers, actions: scene.actions })
+    const { frames } = (await loadRaft(scene.raft)).replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
     expect(frames.at(-1)?.broken?.property).toBe("Election Safety")
     await clone.prints("hunt C --subject solutions", 0, "This Raft survives your nemesis, in all 20 runs")
     await clone.prints("hunt B --bug timer-reset-on-newer-term --seed 1", 1, /crash n\d for good.*Recovery: no leader/)
@@ -156,6 +166,7 @@ describe("simulate --until-failure", () => {
     ["commit-all", "Every client is answered"],
     ["commit-ignores-heartbeat", "Every server catches up"],
     ["heartbeat-skips-level", "A leader stays"],
+    ["log-prev0", "Messages die down"],
   ])("finds that %s breaks: %s", async (bug, property) => {
     await prints(`simulate --until-failure --bug ${bug} --seeds 15`, 1, `${property}: broken at`)
   })

@@ -17,6 +17,7 @@ import { newScene } from "../raft/lab/scene.ts"
 import { Clone, Repository, Terminal } from "./clone.ts"
 import { linkProblems } from "./documents/links.ts"
 import { documents } from "../../docs/.vitepress/pages.ts"
+import { tickets } from "../../tests/09-simulation/tickets.ts"
 import { git } from "../lib/git.ts"
 
 /** The repository of an instructor who has worked in `projects/`, and the kits made from it. */
@@ -198,6 +199,24 @@ describe("a student", () => {
 
   test("finds Figure 8 in our Raft with a planted bug", async () => {
     await student.prints("search --bug commit-old-term", 1, "counting its copies")
+  })
+
+  test("can hunt a ticket, about which no readable file has anything to say", async () => {
+    const file = "projects/09-simulation/nemesis.ts"
+    const skeleton = student.read(file)
+    student.write(file, skeleton.replace(/return notImplemented\("nemesisB".*/, "return () => []"))
+    await student.prints("hunt B --seed 1 --hint", 1, /leads term 1.*Hint: The ticket says/)
+    student.write(file, skeleton)
+    const secrets = Object.values(tickets).flatMap(({ cause, rule, leads }) => [
+      cause,
+      rule.name,
+      ...leads.map(({ hint }) => hint),
+    ])
+    const ids = Object.values(tickets).map(({ bug }) => bug)
+    const tells = (text: string): boolean =>
+      secrets.some((each) => text.includes(each)) ||
+      (/ticket/i.test(text) && ids.some((id) => !/ticket/.test(id) && text.includes(id)))
+    expect(files.filter((path) => tells(student.read(path)))).toEqual([])
   })
 
   test("is told when something is not in the kit", async () => {

@@ -13,6 +13,7 @@ import { parseStage, root, stages } from "../lib/stages.ts"
 import { layOut, codeSourceFor, type Subject } from "../run/code-source.ts"
 import { bundleProject } from "../run/bundle.ts"
 import { SuiteRunner } from "../run/suite-runner.ts"
+import { prints } from "./clone.ts"
 import { isInstalled, isRunning, makeJudge, only } from "./fixtures.ts"
 import { applyEdits } from "../suite/mutants.ts"
 import { makeTree } from "../lib/trees.ts"
@@ -86,6 +87,12 @@ test.skipIf(!hasPython)("our Python solutions pass and buggy versions fail", asy
     "4d.3": expect.stringMatching(/^expected /),
   })
   expect(printed).toContain("4b.1: here")
+  const forgetful = solved("python", [
+    "leader_election.py",
+    'return {**node, "votedFor": request["from"]},',
+    "return node,",
+  ])
+  await prints(`simulate --until-failure --subject ${forgetful.tree}`, 1, /hunts? in .*Election Safety: broken after/)
 })
 
 test.skipIf(!hasPython)("a step that leaves the log alone returns the same log, as project 10 expects", async () => {

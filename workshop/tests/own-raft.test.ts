@@ -114,6 +114,13 @@ describe("the Python adapter", () => {
     )
   })
 
+  test("in a hunt, it is a warning to make no progress, and a failure never to answer a client", async (context) => {
+    const mute = python(context, inAdapter("self.peer.on_pulse()", "pass"))
+    await withProgram(mute, "simulate --faults nemesis --servers 2", 0, "does not count as a failure")
+    const deaf = python(context, inRaft("self.backed in (None, sender) and ", "False and "))
+    await withProgram(deaf, "simulate --until-failure --servers 2 --seeds 1", 1, "none received a reply")
+  })
+
   test.for(pythonBugs)(
     "finds a Raft that %s, and the lab shows the same",
     async ([, options, story, ...edits], context) => {
@@ -183,6 +190,12 @@ describe("the Go adapter", () => {
   test("raises no alarm, although the log starts with a snapshot and the commit index is saved lazily", async (context) => {
     await withProgram(etcd(context, "none"), "search --schedules 15", 0, /Not tested: - when the election timer/)
     await withProgram(etcd(context, "none"), "simulate --servers 3 --seconds 2", 0, "Safe and linearizable")
+  })
+
+  test("a hunt finds Figure 8, and tells it", async (context) => {
+    const story =
+      /Leader Completeness: broken at .* Shrunk from .* To see it: npx workshop lab leader-completeness --program/
+    await withProgram(etcd(context, "old-term"), "simulate --until-failure --seed 5 --seeds 1", 1, story)
   })
 
   test.for([

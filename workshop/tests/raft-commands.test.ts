@@ -96,6 +96,27 @@ test("a step that mutates its input, is not deterministic, or returns no state i
   clone.write(path, correct)
 })
 
+test("simulate has the results that docs/green.md lists", async () => {
+  const brief = "simulate --servers 3 --seconds 12 --faults none"
+  await prints(`${brief} --bug wait-nobody`, 1, "Every client is answered: broken")
+  await prints("simulate --until-failure --bug refuses-from-fifty", 1, "Every client is answered: broken")
+  clone.solve("07-leader-election")
+  const path = "projects/07-leader-election/index.ts"
+  const correct = clone.read(path)
+  const slowly = "for (const end = performance.now() + 3; performance.now() < end; );"
+  for (const [body, options, code, output] of [
+    ["return { state: node, effects: [], because: [] }", "--until-failure", 1, "Recovery: broken"],
+    ["node.commitIndex = 0", "--faults nemesis", 1, "must not mutate its input"],
+    ["if (node.commitIndex === 7) throw new Error()", "--seconds 3", 1, "step throws: broken"],
+    [slowly, "--servers 1 --seconds 2", 0, "Safe and linearizable"],
+  ] as const) {
+    const step = `export const step = (node, event) => { ${body}\n return compose(election, replication, commitment)(node, event) }`
+    clone.write(path, correct.replace(/^export const step\b.*$/m, step))
+    await clone.prints(`simulate --on reference ${options}`, code, output)
+  }
+  clone.write(path, correct)
+})
+
 test("an exception comes with its file and line, and a copied log is not told as a change", async () => {
   clone.solve("07-leader-election")
   const path = "projects/07-leader-election/index.ts"

@@ -14,6 +14,9 @@ import { Cluster, type Parts, type Reroute } from "../simulated-cluster.ts"
 import { Attacker } from "./attacker.ts"
 import { awaitRecovery } from "./recovery.ts"
 
+/** A correct server takes a few hundred steps in a hunt. An exchange that never ends could take millions, with few messages in flight. */
+const maxStepsEach = 15_000
+
 export function hunt(options: HuntOptions): Hunted {
   return new Hunt(options).run()
 }
@@ -81,6 +84,11 @@ class Hunt {
 
   #meddle({ incoming: { event }, before, stepped }: Did): Reroute | undefined {
     const { now, nodes, down } = this.#state()
+    if (this.#parts.tally.steps >= maxStepsEach * nodes.length)
+      throw new Broken(
+        "Messages die down",
+        `the servers have taken ${String(this.#parts.tally.steps)} steps, and keep going`,
+      )
     const sent = []
     for (const effect of stepped.effects) if (effect.type === "send") sent.push(effect.message)
     const others = nodes.filter(({ id }) => id !== before.id)

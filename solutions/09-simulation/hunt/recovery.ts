@@ -20,8 +20,8 @@ const although = "although a majority is up and connected"
 export function awaitRecovery(parts: Parts, cluster: Cluster, clients: Clients): void {
   awaitLeader(parts)
   awaitReply(parts, clients)
-  awaitFollowers(parts, cluster)
   awaitPeace(parts, cluster)
+  awaitFollowers(parts, cluster)
 }
 
 function awaitLeader(parts: Parts): void {
@@ -50,15 +50,6 @@ function awaitReply(parts: Parts, clients: Clients): void {
   throw new Broken("Every client is answered", `no reply for ${String(catchUp)} ms, ${although}`)
 }
 
-function awaitFollowers(parts: Parts, { servers, commits }: Cluster): void {
-  const behind = () => servers.find(({ isDown, node }) => !isDown && node.lastApplied < commits)?.node
-  happensWithin(parts, catchUp, () => behind() === undefined)
-  const late = behind()
-  if (!late) return
-  const applied = `${String(late.lastApplied)} of the ${String(commits)} entries that were committed ${String(catchUp)} ms ago`
-  throw new Broken("Every server catches up", `${late.id} is up and connected, but has applied only ${applied}`)
-}
-
 function awaitPeace(parts: Parts, { servers }: Cluster): void {
   const { clock, settings } = parts
   let [terms, since] = [-1, clock.now]
@@ -69,6 +60,29 @@ function awaitPeace(parts: Parts, { servers }: Cluster): void {
   }
   if (happensWithin(parts, settings.recovery, hasLasted)) return
   throw new Broken("A leader stays", `one election followed another for ${String(settings.recovery)} ms, ${although}`)
+}
+
+/**
+ * The measure is what the leader knows to be committed. A leader that was elected after the last request may know less than its
+ * predecessor did, and cannot commit more until another request comes (section 5.4.2).
+ */
+function awaitFollowers(parts: Parts, { servers }: Cluster): void {
+  const findLag = (): string | undefined => {
+    const up = servers.filter(({ isDown }) => !isDown).map(({ node }) => node)
+    const leader = up.find(
+      ({ role, currentTerm }) => role === "leader" && up.every((each) => each.currentTerm <= currentTerm),
+    )
+    const late = leader && up.find(({ lastApplied }) => lastApplied < leader.commitIndex)
+    return (
+      late &&
+      `${late.id} has applied only ${String(late.lastApplied)} of the ${String(leader.commitIndex)} entries that ${leader.id} has committed`
+    )
+  }
+  if (happensWithin(parts, catchUp, () => findLag() === undefined)) return
+  throw new Broken(
+    "Every server catches up",
+    `after ${String(catchUp)} ms, ${findLag() ?? ""}, although both are up and connected`,
+  )
 }
 
 function happensWithin({ clock }: Parts, time: Millis, hasHappened: () => boolean): boolean {

@@ -8,7 +8,8 @@ const maps: string[] = []
 /** Evaluates a CommonJS module from `link.ts`, which may call `freeze`. @returns its exports */
 export function evaluate(text: string, require: NodeJS.Require): unknown {
   const module = { exports: {} }
-  const code = `(function (module, exports, require, freeze) {${text}\n})`
+  // The sources are ES modules, which are strict. Otherwise, assigning to a frozen state would do nothing, without an error.
+  const code = `(function (module, exports, require, freeze) {"use strict";${text}\n})`
   const [, map] = text.split("\n//# sourceMappingURL=data:application/json;base64,")
   const filename = map === undefined ? "linked.cjs" : `linked-${maps.push(map) - 1}.cjs`
   const run = new Script(code, { filename }).runInThisContext() as (...args: readonly unknown[]) => void
