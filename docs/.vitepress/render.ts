@@ -1,6 +1,6 @@
 import { basename } from "node:path/posix"
 import type { MarkdownOptions } from "vitepress"
-import { pictureSources } from "../../workshop/classroom/pictures/series.ts"
+import { pictureSources } from "../../workshop/maintenance/pictures/series.ts"
 import { gamePage } from "../../workshop/raft/game/server.ts"
 import { anchorOf, type Document } from "./markdown.ts"
 import { documentFor, targetOf } from "./pages.ts"

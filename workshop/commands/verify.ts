@@ -4,6 +4,7 @@ import { parseStage, stages, UsageError } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
 import { count, dim, green, mark, red, wrap, formatJson } from "../lib/text/style.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
+import { staleChanges } from "../run/verify/changes.ts"
 import { jobName, jobsOf, type Job } from "../run/verify/jobs.ts"
 import { judge, whySurvived, type StageVerdict, type Tally } from "../run/verify/judge.ts"
 import { prove } from "../run/verify/prove.ts"
@@ -24,6 +25,9 @@ interface VerifyOptions {
 export async function verify(stageText: string | undefined, options: VerifyOptions): Promise<boolean> {
   const { json, full = false, bug } = options
   const wanted = stageText === undefined ? stages : [parseStage(stageText)]
+  const stale = staleChanges(wanted)
+  for (const problem of stale) print(`${mark.fail} ${wrap(problem, 2)}`)
+  if (stale.length > 0) return false
   const jobs = wanted.flatMap((stage) => jobsOf(stage, full))
   if (bug !== undefined) return await verifyBug(jobs, bug, full)
   const results = new Map<Job, readonly CheckOutcome[]>()

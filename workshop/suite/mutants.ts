@@ -4,6 +4,8 @@ export interface Edit {
   readonly file?: string
   readonly find: string
   readonly replace: string
+  /** Where it is written down, such as `tests/04-the-log/bugs.diff:12: log-gap`. */
+  readonly origin?: string
 }
 
 /** A correct alternative where the spec leaves a choice: the suite must pass. */
@@ -14,6 +16,8 @@ export interface Variant {
   /** Why a variant is correct, or where a bug comes from. May be empty. */
   readonly why: string
   readonly edit: readonly Edit[]
+  /** The line of its heading. */
+  readonly line?: number
 }
 
 /** A planted bug: the suite must fail. */
@@ -34,11 +38,17 @@ export function isNamed({ id, aliases = [] }: Pick<Bug, "id" | "aliases">, name:
   return id === name || aliases.includes(name)
 }
 
+/** Ends the message for an edit that was written for an older version of its file. */
+export const staleAdvice = "If the file has changed, run npm run carry"
+
 export function applyEdits(text: string, edits: readonly Edit[], where: string): string {
-  return edits.reduce((edited, { find, replace }) => {
+  return edits.reduce((edited, { find, replace, origin }) => {
     const matches = edited.split(find).length - 1
-    if (matches !== 1) throw new Error(`${where}: expected one match but found ${matches}: ${find}`)
-    return edited.replace(find, () => replace)
+    if (matches === 1) return edited.replace(find, () => replace)
+    const problem = `expected one match but found ${matches}: ${find.trim().split("\n")[0] ?? ""}`
+    throw new Error(
+      origin === undefined ? `${where}: ${problem}` : `${origin} does not fit ${where}: ${problem}. ${staleAdvice}`,
+    )
   }, text)
 }
 
@@ -50,7 +60,7 @@ export type Swap = (file: string, beside: string) => Pick<Edit, "find" | "replac
 interface Draft extends Variant {
   why: string
   readonly breaks: readonly number[]
-  readonly edit: { readonly file: string; find: string; replace: string }[]
+  readonly edit: { readonly file: string; find: string; replace: string; readonly origin: string }[]
   aliases?: readonly string[]
   unsafe?: number
   limitsMark?: NonNullable<Bug["limitsMark"]>
@@ -64,16 +74,22 @@ export function parseMutants(text: string, where: string, swap?: Swap): readonly
     const mutant = mutants.at(-1)
     const edit = mutant?.edit.at(-1)
     const reason = reasonsToLimit.find((each) => line === `# ${each}`)
+    const blank = (name: string) => ({
+      file: name,
+      find: "",
+      replace: "",
+      origin: `${where}:${i + 1}: ${id ?? mutant?.id ?? ""}`,
+    })
     if (id !== undefined && what !== undefined) {
       const breaks = rules === "" ? [] : rules.split(",").map(Number)
-      mutants.push({ id, what, why: "", breaks, edit: [{ file, find: "", replace: "" }] })
+      mutants.push({ id, what, why: "", breaks, edit: [blank(file)], line: i + 1 })
     } else if (line === "") continue
     else if (!mutant || !edit) throw new Error(`${where}:${i + 1}: expected "name [rules] what it does"`)
     else if (/^# unsafe with \d+ servers$/.test(line)) mutant.unsafe = Number(line.split(" ")[3])
     else if (reason !== undefined) mutant.limitsMark = reason
     else if (line.startsWith("# also known as ")) mutant.aliases = line.slice(16).split(", ")
     else if (line.startsWith("# ")) mutant.why = `${mutant.why} ${line.slice(2)}`.trim()
-    else if (line.startsWith("@@ ")) mutant.edit.push({ file: line.slice(3), find: "", replace: "" })
+    else if (line.startsWith("@@ ")) mutant.edit.push(blank(line.slice(3)))
     else if (swap && line.startsWith("<< ")) Object.assign(edit, swap(edit.file, line.slice(3)))
     else if (!/^[-+ ]/.test(line)) throw new Error(`${where}:${i + 1}: expected a line with - or +`)
     else {

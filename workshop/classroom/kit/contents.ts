@@ -99,7 +99,7 @@ function withoutDeadLinks(path: string, text: string, files: Files): string {
 }
 
 const leftOut =
-  /^workshop\/(classroom|tests|run\/(verify|vitest-setup)|raft\/bench|commands\/(verify|exam|kit|grade[\w-]*|together|present|tutor)\.ts$)/
+  /^workshop\/(classroom|maintenance|tests|run\/(verify|vitest-setup)|commands\/(verify|exam|kit|grade[\w-]*|together|present|tutor)\.ts$)/
 
 export function commandFiles(): Files {
   const paths = filesIn("workshop").filter((path) => !leftOut.test(path))

@@ -26,7 +26,7 @@ export function readFiles({ tree, edits = {} }: CodeSource, formatPath: FormatPa
           const advice = "the file is in UTF-16, but Node.js reads UTF-8: save it as UTF-8"
           return { errors: [{ text: advice, location: { file, line: 1 } }] }
         }
-        const contents = await withImportMeta(applyEdits(text, edits[file] ?? [], path), path, formatPath)
+        const contents = await withImportMeta(applyEdits(text, edits[file] ?? [], file), path, formatPath)
         if (contents === text && !(ours && kit)) return undefined // the bundler reads it faster than we can send it
         return { contents, loader: "ts", resolveDir: ours && kit ? root : dirname(path) } // a kit may lack the folder
       })

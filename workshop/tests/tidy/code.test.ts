@@ -18,7 +18,7 @@ test("the recorded skeletons match projects/ (to update them: npm run skeletons;
 })
 
 /** The folders in `workshop/`. Each may import from those before it. */
-const layers = ["languages", "lib", "suite", "run", "raft", "classroom", "commands", "tests"]
+const layers = ["languages", "lib", "suite", "run", "raft", "classroom", "commands", "maintenance", "tests"]
 
 /** Whether the file at `path` may import `to`, which is a path or `#NN-name`. */
 function mayImport(path: string, to: string): boolean {

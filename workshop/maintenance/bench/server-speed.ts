@@ -4,10 +4,10 @@ import { promisify } from "node:util"
 import { withCleanUp, type After } from "../../lib/clean-up.ts"
 import { print } from "../../lib/text/output.ts"
 import { makeTree } from "../../lib/trees.ts"
-import { LocalCluster } from "../cluster/local-cluster.ts"
-import { pipeline, type Status } from "../cluster/status.ts"
-import { until } from "../cluster/violation.ts"
-import { bundleReference } from "../link/find-code.ts"
+import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
+import { pipeline, type Status } from "../../raft/cluster/status.ts"
+import { until } from "../../raft/cluster/violation.ts"
+import { bundleReference } from "../../raft/link/find-code.ts"
 
 /** Runs `redis-benchmark` against a local three-server cluster, first for project 10 and then for project 11. */
 export async function measureServers(): Promise<void> {

@@ -1,8 +1,8 @@
 import type { After } from "../../lib/clean-up.ts"
 import { createQueue } from "../../lib/concurrency.ts"
-import { freePorts, LocalCluster } from "../cluster/local-cluster.ts"
-import { encodeCommand, send } from "../cluster/status.ts"
-import { until, Violation } from "../cluster/violation.ts"
+import { freePorts, LocalCluster } from "../../raft/cluster/local-cluster.ts"
+import { encodeCommand, send } from "../../raft/cluster/status.ts"
+import { until, Violation } from "../../raft/cluster/violation.ts"
 import { hideFiles, rejoin, setMembers } from "./recipes.ts"
 
 interface Context {

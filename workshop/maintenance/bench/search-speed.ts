@@ -1,6 +1,6 @@
 import { reference } from "../../run/code-source.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
-import { linkMutant, linkRaft, linkTesting } from "../link/link.ts"
+import { linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { median, report, timed } from "./statistics.ts"
 
 /** One seed per run. They are far apart because each search uses a range of consecutive seeds. */

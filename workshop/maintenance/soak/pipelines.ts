@@ -1,7 +1,7 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { Random } from "../../lib/random.ts"
-import { pipeline } from "../cluster/status.ts"
-import { Violation } from "../cluster/violation.ts"
+import { pipeline } from "../../raft/cluster/status.ts"
+import { Violation } from "../../raft/cluster/violation.ts"
 
 type Words = readonly string[]
 

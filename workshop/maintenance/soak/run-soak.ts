@@ -4,15 +4,15 @@ import { setTimeout as wait } from "node:timers/promises"
 import fc from "fast-check"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { reference } from "../../run/code-source.ts"
-import { clients, Load } from "../cluster/load.ts"
-import { LocalCluster, serverNames } from "../cluster/local-cluster.ts"
-import { Violation } from "../cluster/violation.ts"
-import { linkClient } from "../link/link.ts"
+import { clients, Load } from "../../raft/cluster/load.ts"
+import { LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
+import { Violation } from "../../raft/cluster/violation.ts"
+import { linkClient } from "../../raft/link/link.ts"
 import { allFaults, faults } from "./faults.ts"
 import { Pipelines } from "./pipelines.ts"
 import { backUp, restore } from "./recipes.ts"
 import { root } from "../../lib/stages.ts"
-import { bundleReference } from "../link/find-code.ts"
+import { bundleReference } from "../../raft/link/find-code.ts"
 
 type Kind = keyof typeof allFaults
 
@@ -62,7 +62,7 @@ interface Soak {
 /** Returns the command that starts a server. Project 11 servers compact often and, depending on the seed, use leases and a secret. */
 async function serverCommand({ project, seed, folder, bug }: Soak): Promise<readonly string[]> {
   const [node = "", ...program] = await bundleReference(project, bug, join(folder, "program"))
-  const command = [node, "--import", join(root, "workshop/raft/soak/server-faults.js"), ...program]
+  const command = [node, "--import", join(root, "workshop/maintenance/soak/server-faults.js"), ...program]
   if (project !== 11) return command
   const secret = join(folder, "secret")
   writeFileSync(secret, "a secret of this cluster\n")

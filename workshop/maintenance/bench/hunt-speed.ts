@@ -2,11 +2,11 @@ import type { CreateNemesis } from "../../../projects/09-simulation/given/attack
 import { print, progressLine } from "../../lib/text/output.ts"
 import { reference } from "../../run/code-source.ts"
 import { findBug, raftMutants } from "../../run/load-mutants.ts"
-import { loadTicket } from "../hunt/load-ticket.ts"
-import { judgeTicket, runOnce, ticketNames } from "../hunt/trial.ts"
-import { linkHunting, linkMutant, linkRaft, linkSimulation } from "../link/link.ts"
-import { planRun, type Asked } from "../simulation/plan.ts"
-import { judgeRun, trySeeds } from "../simulation/runs.ts"
+import { loadTicket } from "../../raft/hunt/load-ticket.ts"
+import { judgeTicket, runOnce, ticketNames } from "../../raft/hunt/trial.ts"
+import { linkHunting, linkMutant, linkRaft, linkSimulation } from "../../raft/link/link.ts"
+import { planRun, type Asked } from "../../raft/simulation/plan.ts"
+import { judgeRun, trySeeds } from "../../raft/simulation/runs.ts"
 import { timed } from "./statistics.ts"
 
 /**

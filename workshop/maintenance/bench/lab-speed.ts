@@ -1,11 +1,11 @@
 import { chromium } from "playwright-core"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { reference } from "../../run/code-source.ts"
-import { browserPath } from "../lab/browser-path.ts"
-import { SceneReplayer } from "../lab/replay.ts"
-import type { Scene } from "../lab/scene.ts"
-import { serveLab } from "../lab/lab-server.ts"
-import { linkRaft, linkTesting } from "../link/link.ts"
+import { browserPath } from "../../raft/lab/browser-path.ts"
+import { SceneReplayer } from "../../raft/lab/replay.ts"
+import type { Scene } from "../../raft/lab/scene.ts"
+import { serveLab } from "../../raft/lab/lab-server.ts"
+import { linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { report } from "./statistics.ts"
 
 const length = 1_000

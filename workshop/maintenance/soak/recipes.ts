@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
-import type { LocalCluster } from "../cluster/local-cluster.ts"
-import { until, Violation } from "../cluster/violation.ts"
+import type { LocalCluster } from "../../raft/cluster/local-cluster.ts"
+import { until, Violation } from "../../raft/cluster/violation.ts"
 
 /** The recipes in docs/operating.md, for project 11 servers. A test checks that they run the commands that the page gives. */
 

@@ -1,0 +1,93 @@
+/**
+ * A merge alone cannot follow a rename: a planted bug may use the old name in a line of its own. It would then throw a
+ * ReferenceError, and be "caught" for the wrong reason. So the compiler repeats each rename in the bug's version of the file.
+ */
+
+import { diffIndices } from "node-diff3"
+import ts from "typescript"
+
+/** The new names of a file's declarations, by their place among all that it declares. */
+export type Renames = ReadonlyMap<number, string>
+
+export function findRenames(before: string, after: string): Renames {
+  const renames = new Map<number, string>()
+  for (const { buffer1, buffer2Content } of diffIndices(namesIn(before), namesIn(after)))
+    if (buffer1[1] === buffer2Content.length) buffer2Content.forEach((name, i) => renames.set(buffer1[0] + i, name))
+  return renames
+}
+
+/** Applies the renames of `original` to a changed version of it, wherever that still has the declaration. */
+export function applyRenames(original: string, renames: Renames, changed: string): string {
+  const differences = diffIndices(namesIn(original), namesIn(changed))
+  let text = changed
+  for (const [place, name] of renames) {
+    if (differences.some(({ buffer1: [start, length] }) => start <= place && place < start + length)) continue
+    const earlier = differences.filter(({ buffer1: [start] }) => start <= place)
+    const shift = earlier.reduce((sum, { buffer1, buffer2 }) => sum + buffer2[1] - buffer1[1], 0)
+    const declaration = declarationsIn(text)[place + shift]
+    if (declaration) text = rename(text, declaration.getStart(), name)
+  }
+  return text
+}
+
+/** Whether a file parses, and the names that it uses without declaring them. Globals are among those. */
+export function inspect(text: string): { readonly parses: boolean; readonly unknown: ReadonlySet<string> } {
+  const service = serviceFor(text)
+  const unknown = service
+    .getSemanticDiagnostics(fileName)
+    .filter(({ messageText }) =>
+      /^(Cannot find name|No value exists in scope)/.test(ts.flattenDiagnosticMessageText(messageText, "")),
+    )
+    .map(({ start = 0, length = 0 }) => text.slice(start, start + length))
+  return { parses: service.getSyntacticDiagnostics(fileName).length === 0, unknown: new Set(unknown) }
+}
+
+const fileName = "file.ts"
+
+function rename(text: string, position: number, name: string): string {
+  const options = { providePrefixAndSuffixTextForRename: true } // `{ term }` becomes `{ term: name }`
+  const places = serviceFor(text).findRenameLocations(fileName, position, false, false, options) ?? []
+  return places
+    .toSorted((a, b) => b.textSpan.start - a.textSpan.start)
+    .reduce((renamed, { textSpan: { start, length }, prefixText = "", suffixText = "" }) => {
+      return renamed.slice(0, start) + prefixText + name + suffixText + renamed.slice(start + length)
+    }, text)
+}
+
+/** Knows only this one file, which is enough to tell which declaration a name belongs to. */
+function serviceFor(text: string): ts.LanguageService {
+  return ts.createLanguageService({
+    getCompilationSettings: () => ({ noLib: true, noResolve: true, types: [], target: ts.ScriptTarget.Latest }),
+    getScriptFileNames: () => [fileName],
+    getScriptVersion: () => "1",
+    getScriptSnapshot: (name) => (name === fileName ? ts.ScriptSnapshot.fromString(text) : undefined),
+    getCurrentDirectory: () => "/",
+    getDefaultLibFileName: () => "",
+    readFile: () => undefined,
+    fileExists: (name) => name === fileName,
+  })
+}
+
+const namesIn = (text: string): readonly string[] => declarationsIn(text).map((name) => name.text)
+
+/** The names of a file's variables, parameters, functions, classes, types, imports and private members, in order. */
+function declarationsIn(text: string): readonly (ts.Identifier | ts.PrivateIdentifier)[] {
+  const names: (ts.Identifier | ts.PrivateIdentifier)[] = []
+  const visit = (node: ts.Node): void => {
+    const isMember = ts.isClassElement(node)
+    const declares =
+      ts.isVariableDeclaration(node) ||
+      ts.isParameter(node) ||
+      ts.isBindingElement(node) ||
+      ts.isFunctionDeclaration(node) ||
+      ts.isClassDeclaration(node) ||
+      ts.isInterfaceDeclaration(node) ||
+      ts.isTypeAliasDeclaration(node) ||
+      ts.isImportSpecifier(node)
+    const name = declares || isMember ? node.name : undefined
+    if (name && (isMember ? ts.isPrivateIdentifier(name) : true) && ts.isMemberName(name)) names.push(name)
+    ts.forEachChild(node, visit)
+  }
+  visit(ts.createSourceFile(fileName, text, ts.ScriptTarget.Latest, true))
+  return names
+}
