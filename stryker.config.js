@@ -1,6 +1,6 @@
 /**
  * Mutation testing with StrykerJS: a suite must catch small changes to its project's solution. The weekly workflow runs this;
- * CONTRIBUTING.md explains how to run it by hand.
+ * docs/contributing/testing.md explains how to run it by hand.
  */
 
 /**

@@ -23,7 +23,7 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npm run soak -- --project 11 --minutes 30
 
-  # See "Testing your changes" in CONTRIBUTING.md for details of this job.
+  # See docs/contributing/testing.md for details of this job.
   mutants:
     name: mutants of ${{ matrix.project }}
     runs-on: ubuntu-latest

@@ -1,4 +1,4 @@
-/** The functions for writing a suite. See CONTRIBUTING.md, "Functions for writing checks". */
+/** The functions for writing a suite. See docs/contributing/checks.md. */
 export { same, matches, holds, refuses, rejects } from "./assert.ts"
 export type { After } from "../lib/clean-up.ts"
 export { muted } from "./calls.ts"

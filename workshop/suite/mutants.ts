@@ -66,7 +66,7 @@ interface Draft extends Variant {
   limitsMark?: NonNullable<Bug["limitsMark"]>
 }
 
-/** Parses `bugs.diff` and `variants.diff`; see CONTRIBUTING.md. `swap` handles `<< FILE` lines, which replace a whole file. */
+/** Parses `bugs.diff` and `variants.diff`; see docs/contributing/projects.md. `swap` handles `<< FILE` lines, which replace a whole file. */
 export function parseMutants(text: string, where: string, swap?: Swap): readonly Bug[] {
   const mutants: Draft[] = []
   for (const [i, line] of text.split("\n").entries()) {

@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, writeFileSync } from "node:fs"
+import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { format, resolveConfig } from "prettier"
 import { expect, test } from "vitest"
@@ -24,7 +24,14 @@ const prettify = async (text: string): Promise<string> =>
 
 test("project 7's planted bugs follow a rename, also when Prettier then breaks lines", async () => {
   const tree = makeFolder()
-  for (const path of [election, "tests/07-leader-election/bugs.diff"]) cpSync(join(root, path), join(tree, path))
+  const diff = "tests/07-leader-election/bugs.diff"
+  const aboutVotes = read(root, diff)
+    .split(/^(?=[a-z])/m)
+    .filter((bug) => /\bfree\b|^timer-reset-on-ref/.test(bug))
+  writeFiles(tree, [
+    [election, read(root, election)],
+    [diff, aboutVotes.join("")],
+  ])
   const before = outcomes(tree, election)
   const rename = (text: string): string =>
     text.replace(/\bfree\b/g, "hasNotYetGivenItsVoteInThisTermToAnyOtherCandidate")

@@ -1,6 +1,7 @@
 import { join } from "node:path"
 import { diff3Merge } from "node-diff3"
 import { format, resolveConfig } from "prettier"
+import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/stages.ts"
 import { applyRenames, findRenames, inspect } from "./renames.ts"
 
@@ -17,9 +18,8 @@ export type Merged = { readonly text: string } | { readonly problem: string }
 /** Makes the same change in the new version of a file. */
 export async function merge(versions: Versions): Promise<Merged> {
   const { after } = versions
-  const renames = findRenames(versions.before, after)
-  const renamed = [versions.before, versions.changed].map((text) => applyRenames(versions.before, renames, text))
-  const [before = "", changed = ""] = renamed
+  const { renames, before, known } = compare(versions.before)(after)
+  const changed = applyRenames(versions.before, renames, versions.changed)
   // A longer name may make Prettier break a line. The merge is simplest if all three versions are broken alike.
   const text =
     mergeText({ before, changed, after }, "lines") ??
@@ -27,11 +27,22 @@ export async function merge(versions: Versions): Promise<Merged> {
     mergeText({ before, changed, after }, "words")
   if (text === undefined) return { problem: "it changes code that has been changed" }
   if (text === after) return { problem: "it no longer changes anything" }
-  const [was, is, reference] = [inspect(versions.changed), inspect(text), inspect(after)]
+  const is = inspect(text)
+  const unknown = [...is.unknown].filter((name) => !known.has(name))
+  if (is.parses && unknown.length === 0) return { text }
+  const was = inspect(versions.changed)
   if (was.parses && !is.parses) return { problem: "the merged file has a syntax error" }
-  const lost = [...is.unknown].find((name) => !was.unknown.has(name) && !reference.unknown.has(name))
+  const lost = unknown.find((name) => !was.unknown.has(name))
   return lost === undefined ? { text } : { problem: `it uses \`${lost}\`, which is gone` }
 }
+
+/** What is the same for all changes of one file. `known` has the globals that the new version uses. */
+const compare = memoize((before: string) =>
+  memoize((after: string) => {
+    const renames = findRenames(before, after)
+    return { renames, before: applyRenames(before, renames, before), known: inspect(after).unknown }
+  }),
+)
 
 const pieces = { lines: /(?<=\n)/, words: /(?<=\w)(?=\W)|(?<=\W)(?=\S)/ }
 
