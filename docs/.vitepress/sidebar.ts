@@ -12,6 +12,7 @@ const groups = [
   { text: "Hints and worksheets", pattern: /^projects\//, collapsed: true },
   { text: "Workshop days", pattern: /^docs\/days\/[^/]+$/ },
   { text: "Slides", pattern: /^docs\/days\/slides\//, collapsed: true },
+  { text: "For contributors", pattern: /^docs\/contributing\//, collapsed: true },
   { text: "Decisions", pattern: /^docs\/adr\//, collapsed: true },
   { text: "More", pattern: /./ },
 ]
