@@ -13,6 +13,12 @@ import { makeFolder } from "./fixtures.ts"
 const election = "solutions/07-leader-election/index.ts"
 const read = (tree: string, path: string): string => readFileSync(join(tree, path), "utf8")
 
+/** The variable that says whether a server may still vote, whatever its name is today. */
+const variable = new RegExp(
+  `\\b${/const (\w+) =\s+\w+\.votedFor === null/.exec(read(root, election))?.[1] ?? ""}\\b`,
+  "g",
+)
+
 /** The text of `path` with each change, by its id. */
 function outcomes(tree: string, path: string): ReadonlyMap<string, string> {
   const edited = allChanges(tree).filter(({ edits }) => edits.has(path))
@@ -27,14 +33,14 @@ test("project 7's planted bugs follow a rename, also when Prettier then breaks l
   const diff = "tests/07-leader-election/bugs.diff"
   const aboutVotes = read(root, diff)
     .split(/^(?=[a-z])/m)
-    .filter((bug) => /\bfree\b|^timer-reset-on-ref/.test(bug))
+    .filter((bug) => bug.search(variable) !== -1)
   writeFiles(tree, [
     [election, read(root, election)],
     [diff, aboutVotes.join("")],
   ])
   const before = outcomes(tree, election)
   const rename = (text: string): string =>
-    text.replace(/\bfree\b/g, "hasNotYetGivenItsVoteInThisTermToAnyOtherCandidate")
+    text.replace(variable, "aNameThatIsSoLongThatPrettierHasToBreakTheLinesThatUseIt")
   writeFileSync(join(tree, election), await prettify(rename(read(root, election))))
   expect(() => outcomes(tree, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit .*npm run carry/)
 
@@ -69,7 +75,7 @@ test("changes in one line are merged by words, and what cannot be merged is list
 
 test("a stale bug is reported with its file and line, and not as the learner's fault", async () => {
   const clone = new Clone()
-  clone.write(election, clone.read(election).replace(/\bfree\b/g, "isFree"))
+  clone.write(election, clone.read(election).replace(variable, "renamedInATest"))
   const named = /tests\/07-leader-election\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
   await clone.prints("verify 7", 1, named)
   expect(await clone.prints("search --bug vote-twice", 2, named)).not.toContain("your files")

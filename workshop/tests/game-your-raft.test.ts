@@ -41,7 +41,7 @@ test("the verdict follows the learner's code: unwritten, right, flawed, throwing
   const file = "projects/07-leader-election/index.ts"
   const solved = clone.read(file)
   const judgeWith = (olderTerm: string): Promise<string> => {
-    clone.write(file, solved.replace("{ stop: true, effects: refusal(node, event) }", olderTerm))
+    clone.write(file, solved.replace(/\{ stop: true, effects: [^}]*\}/, olderTerm))
     return judge()
   }
   expect(await judgeWith("undefined")).toMatch(/^breaks: Yours breaks too, in move 6: n1 and n2 both lead term 2\./)

@@ -10,6 +10,7 @@ import { staticLabFiles } from "../raft/lab/page-files.ts"
 import { accessibilityProblems, hasBrowser, inBrowser, launchBrowser } from "./browser.ts"
 import { Clone, patience } from "./clone.ts"
 import { isInstalled } from "./fixtures.ts"
+import { onVoteRequest, withVoteCondition } from "./election-edits.ts"
 
 let clone: Clone
 let browser: Browser
@@ -175,11 +176,11 @@ inBrowser(
   "after a save, the scene is replayed and differences are marked; the session survives an infinite loop or a syntax error",
   async () => {
     const correct = clone.read(path)
-    clone.write(path, correct.replace("const voteGranted = free", "const voteGranted = !free"))
+    clone.write(path, withVoteCondition(correct, "false"))
     await says("The result differs at step 2.")
-    clone.write(path, correct.replace("const free =", "for (;;);\n      const free ="))
+    clone.write(path, onVoteRequest(correct, "for (;;)"))
     await says("✘ step never returns")
-    clone.write(path, correct.replace("const free =", "const const ="))
+    clone.write(path, onVoteRequest(correct, "const const"))
     await says(/07-leader-election\/index.ts:\d+: .*syntax error/)
     clone.write(path, correct)
     await says("step 6 of 6")

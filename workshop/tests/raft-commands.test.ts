@@ -5,6 +5,7 @@ import type { Raft } from "../../projects/08-testing/contract.ts"
 import { linkRaft, linkTesting } from "../raft/link/link.ts"
 import { reference } from "../run/code-source.ts"
 import { Clone, prints, runHere } from "./clone.ts"
+import { onVoteRequest, withVoteCondition } from "./election-edits.ts"
 
 /** Options for simulations that are short but still long enough to be useful. */
 const short = "--faults many --until-failure --seconds 5"
@@ -69,7 +70,7 @@ test("a mixed cluster: some servers run the student's Raft and others run the re
   const correct = clone.read(path)
   const mixed = "--subject n1=projects,n2=projects,n3=solutions --on reference"
   await clone.prints(`search ${mixed} --schedules 20`, 0, "")
-  clone.write(path, correct.replace("node.votedFor === null || node.votedFor === request.from", "true"))
+  clone.write(path, withVoteCondition(correct, "true"))
   await clone.prints(`search ${mixed}`, 1, "Election Safety: broken")
   const ways =
     /every step: npx workshop test 7 --on reference --check 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
@@ -81,13 +82,10 @@ test("a step that mutates its input, is not deterministic, or returns no state i
   clone.solve("07-leader-election")
   const path = "projects/07-leader-election/index.ts"
   const correct = clone.read(path)
-  clone.write(
-    path,
-    correct.replace("const free =", "Object.assign(node, { votedFor: request.from })\n      const free ="),
-  )
+  clone.write(path, onVoteRequest(correct, "NODE.votedFor = null"))
   await clone.prints("exhaust --on reference", 1, "`step` must not mutate its input")
   const once = "const memory = globalThis; if ((memory.calls = (memory.calls ?? 0) + 1) === 30) throw new Error()"
-  clone.write(path, correct.replace("const free =", `${once}\n      const free =`))
+  clone.write(path, onVoteRequest(correct, once))
   await clone.prints("search --on reference", 1, "`step` does not always")
   clone.write(path, correct.replace(/^export const step\b.*$/m, "export const step = (): null => null"))
   await clone.prints("simulate --on reference", 1, "`step` must return { state, effects")
@@ -121,11 +119,9 @@ test("an exception comes with its file and line, and a copied log is not told as
   clone.solve("07-leader-election")
   const path = "projects/07-leader-election/index.ts"
   const correct = clone.read(path)
-  const line = correct.slice(0, correct.indexOf("const free =")).split("\n").length
-  clone.write(
-    path,
-    correct.replace("const free =", "if (node.log.entries.length > 0) throw new RangeError(); const free ="),
-  )
+  const throwing = onVoteRequest(correct, "if (NODE.log.entries.length > 0) throw new RangeError()")
+  const line = throwing.split("\n").findIndex((text) => text.includes("new RangeError")) + 1
+  clone.write(path, throwing)
   await clone.prints("search --on reference", 1, `RangeError: (at ${path}:${line})`)
   clone.write(path, correct)
   const { initialNode, step } = await linkRaft(reference)

@@ -11,6 +11,7 @@ import { openArchive } from "../classroom/grade/unpack.ts"
 import { parseStages, root } from "../lib/stages.ts"
 import { makeFolder } from "./fixtures.ts"
 import { git as runGit } from "../lib/git.ts"
+import { withVoteCondition } from "./election-edits.ts"
 
 /** Tests submissions as exported by learning platforms and as packaged by real students. */
 
@@ -263,10 +264,10 @@ const election = "projects/07-leader-election/index.ts"
 
 const git = (...args: readonly string[]): string => runGit(clone, [...identity, ...args])
 
-function push(branch: string, change?: readonly [from: string, to: string]): void {
+function push(branch: string, change?: (text: string) => string): void {
   const file = join(clone, election)
   const text = readFileSync(file, "utf8")
-  if (change) writeFileSync(file, text.replace(...change))
+  if (change) writeFileSync(file, change(text))
   git("commit", "--quiet", "--all", "--allow-empty", "--message", branch)
   git("push", "--quiet", "--force", "origin", `HEAD:${branch}`)
   git("reset", "--quiet", "--hard", "origin/main")
@@ -282,7 +283,7 @@ beforeAll(() => {
   git("commit", "--quiet", "--message", "the course")
   git("push", "--quiet", "origin", "HEAD:main")
   push("ann")
-  push("team/ben", ["node.votedFor === null || node.votedFor === request.from", "true"])
+  push("team/ben", (text) => withVoteCondition(text, "true"))
 })
 
 test("each branch except the main one is fetched as a student's submission", () => {
@@ -293,7 +294,7 @@ test("each branch except the main one is fetched as a student's submission", () 
   ])
   const [, ben] = findSubmissions(clone).submissions
   const { files, commit } = readSubmission(ben ?? expect.fail("ben not found"), parseStages("7"))
-  expect(files.get(election)?.toString()).toContain("const free = true")
+  expect(files.get(election)?.toString()).toBe(withVoteCondition(readFileSync(join(clone, election), "utf8"), "true"))
   expect(commit).toBe(ben?.commit)
   push("cleo")
   expect(students()).toContainEqual(["cleo", 40])
