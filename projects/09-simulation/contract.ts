@@ -3,7 +3,7 @@
 import type { Message, RaftEvent, Role, ServerId, Term } from "../03-planning/contract.ts"
 import type { Index } from "../04-the-log/contract.ts"
 import type { Property, Raft, Violation } from "../08-testing/contract.ts"
-import type { CreateNemesis } from "./given/attack.ts"
+import type { Nemesis } from "./given/attack.ts"
 
 /** A point in virtual time, or a duration, in milliseconds. Never negative; fractions are allowed. */
 export type Millis = number
@@ -277,6 +277,11 @@ export interface Simulated {
   /** The first violation, which ends the simulation, or `null` if there was none. */
   readonly violation: (Violation & { readonly at: Millis }) | null
 }
+
+/** Is called at the start of each hunt. Its local variables are the nemesis's memory. Use `random`, and not `Math.random`. */
+export type CreateNemesis = (random: Dice) => Nemesis
+
+export type Dice = Omit<Random, "fork">
 
 /** What `projects/09-simulation/index.ts` exports. */
 export interface Project {

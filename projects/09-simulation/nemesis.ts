@@ -1,7 +1,8 @@
 // 9h. One nemesis for each ticket. `npx workshop hunt A` shows what yours does.
 
 import { notImplemented } from "../not-implemented.ts"
-import type { Attack, Dice, Nemesis } from "./given/attack.ts"
+import type { Dice } from "./contract.ts"
+import type { Attack, Nemesis } from "./given/attack.ts"
 
 export function nemesisA(random: Dice): Nemesis {
   // Start with the example in the README. Which steps would you wait for? How can you recognize them?

@@ -1,4 +1,4 @@
-import type { CreateNemesis } from "../../projects/09-simulation/given/attack.ts"
+import type { CreateNemesis } from "../../projects/09-simulation/contract.ts"
 import { requireSuites } from "../lib/sealed/kit-info.ts"
 import { parseStage, root, UsageError } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"

@@ -1,25 +1,19 @@
-/** Given. What a nemesis sees, and what it can do. */
+/** Given. What a nemesis sees, and what it can do. Times are in milliseconds. */
 
 import type { Message, RaftEvent, RaftNode, ServerId } from "../../03-planning/contract.ts"
-import type { Millis, Random } from "../contract.ts"
 
 /**
  * A nemesis is called until this time. Then its attacks end, and the messages that it still holds back are lost. Only a `crash` or
  * a `hurry` that is longer than this, such as one `for: Infinity`, never ends.
  */
-export const attackTime: Millis = 3_000
+export const attackTime = 3_000
 
 /** Is called after every saved step of every server. Returns what goes wrong next: usually nothing. */
 export type Nemesis = (seen: Seen) => readonly Attack[]
 
-/** Is called at the start of each run. Its local variables are the nemesis's memory. Use `random`, and not `Math.random`. */
-export type CreateNemesis = (random: Dice) => Nemesis
-
-export type Dice = Omit<Random, "fork">
-
 /** One step of one server. You can look at everything, but you cannot change it. */
 export interface Seen {
-  readonly now: Millis
+  readonly now: number
   readonly event: RaftEvent
   /** The server's state before and after the step. */
   readonly before: RaftNode
@@ -37,16 +31,16 @@ export type Attack = ServerAttack | MessageAttack
 /** Begins just after the step's messages have left, and lasts `for` milliseconds. Attacks may overlap. */
 export type ServerAttack =
   /** The server goes down. When the attack ends, it restarts with what it has saved. */
-  | { readonly kind: "crash"; readonly server: ServerId; readonly for: Millis }
+  | { readonly kind: "crash"; readonly server: ServerId; readonly for: number }
   /** A message from or to the server is lost if it is sent, or would arrive, during the attack. */
-  | { readonly kind: "isolate"; readonly server: ServerId; readonly for: Millis }
+  | { readonly kind: "isolate"; readonly server: ServerId; readonly for: number }
   /** The timers that the server starts during the attack take half as long. A second `hurry` does not make them any faster. */
-  | { readonly kind: "hurry"; readonly server: ServerId; readonly for: Millis }
+  | { readonly kind: "hurry"; readonly server: ServerId; readonly for: number }
 
 /** `message` must be one of those in `sent`. */
 export type MessageAttack =
   | { readonly kind: "drop"; readonly message: Message }
   /** It arrives `by` milliseconds later than it would have. Other messages may overtake it. */
-  | { readonly kind: "delay"; readonly message: Message; readonly by: Millis }
+  | { readonly kind: "delay"; readonly message: Message; readonly by: number }
   /** A copy arrives `after` milliseconds after it. Only the first 300 copies of a run are made. */
-  | { readonly kind: "duplicate"; readonly message: Message; readonly after: Millis }
+  | { readonly kind: "duplicate"; readonly message: Message; readonly after: number }

@@ -2,8 +2,8 @@
 
 import type { RaftNode, ServerId } from "../../03-planning/contract.ts"
 import type { Raft } from "../../08-testing/contract.ts"
-import type { Millis, Simulated, SimulateOptions, TraceEvent } from "../contract.ts"
-import type { Attack, CreateNemesis, Seen, ServerAttack } from "./attack.ts"
+import type { CreateNemesis, Millis, SimulateOptions, Simulated, TraceEvent } from "../contract.ts"
+import type { Attack, Seen, ServerAttack } from "./attack.ts"
 
 export interface HuntOptions extends Pick<SimulateOptions, "seed" | "servers" | "properties"> {
   readonly raft: Raft

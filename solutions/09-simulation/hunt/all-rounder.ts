@@ -5,14 +5,8 @@
  */
 
 import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
-import type { Millis } from "../../../projects/09-simulation/contract.ts"
-import {
-  attackTime,
-  type Attack,
-  type Dice,
-  type Nemesis,
-  type Seen,
-} from "../../../projects/09-simulation/given/attack.ts"
+import type { Dice, Millis } from "../../../projects/09-simulation/contract.ts"
+import { attackTime, type Attack, type Nemesis, type Seen } from "../../../projects/09-simulation/given/attack.ts"
 
 export function allRounder(random: Dice): Nemesis {
   const parts = [fastClocks, atTurningPoints, onMessages, onLinks, lastBlow].map((create) => create(random))

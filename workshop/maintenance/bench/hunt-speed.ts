@@ -1,4 +1,4 @@
-import type { CreateNemesis } from "../../../projects/09-simulation/given/attack.ts"
+import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { reference } from "../../run/code-source.ts"
 import { findBug, raftMutants } from "../../run/load-mutants.ts"

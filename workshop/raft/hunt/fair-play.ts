@@ -2,7 +2,8 @@
 
 import * as z from "zod"
 import type { Message } from "../../../projects/03-planning/contract.ts"
-import type { Attack, CreateNemesis, Dice, Seen } from "../../../projects/09-simulation/given/attack.ts"
+import type { CreateNemesis, Dice } from "../../../projects/09-simulation/contract.ts"
+import type { Attack, Seen } from "../../../projects/09-simulation/given/attack.ts"
 import { deepFreeze } from "../../suite/freeze.ts"
 import { showOnOneLine } from "../../suite/show.ts"
 

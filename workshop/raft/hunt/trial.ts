@@ -1,7 +1,7 @@
 /** Judges a nemesis against a ticket, for project 9's suite and for `workshop hunt`. The tickets themselves are sealed in a kit. */
 
 import type { Raft } from "../../../projects/08-testing/contract.ts"
-import type { CreateNemesis } from "../../../projects/09-simulation/given/attack.ts"
+import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import type { Happening, Hunted, Hunting } from "../../../projects/09-simulation/given/hunt.ts"
 import type { Law } from "../link/link.ts"
 import { Foul, withFairPlay } from "./fair-play.ts"
