@@ -20,15 +20,19 @@ export function limited({ maxState, maxKeys }: Limits): StateMachine<MachineStat
     apply: (state, command) => {
       const request = hasCommand(command) ? command : null
       if (request?.command.name.toUpperCase() === "KEYS" && keysIn(state.store) > maxKeys)
-        return { state: { ...state, applied: state.applied + 1 }, result: tooMany(maxKeys) }
-      if (request && isSlowSearch(state, request.command, maxState))
-        return { state: { ...state, applied: state.applied + 1 }, result: tooSlow }
+        return refuse(state, tooMany(maxKeys))
+      if (request && isSlowSearch(state, request.command, maxState)) return refuse(state, tooSlow)
       const done = fullMachine.apply(state, command)
       const size = sizeOf(done.state.store)
       if (size <= maxState || size <= sizeOf(state.store)) return done
       return { state: { ...withReply(done.state, request, tooLarge), store: state.store }, result: tooLarge }
     },
   }
+}
+
+/** A refused command changes nothing, but its entry counts as applied. */
+function refuse(state: MachineState, result: RespValue): { readonly state: MachineState; readonly result: RespValue } {
+  return { state: { ...state, applied: state.applied + 1 }, result }
 }
 
 /** Serves a read. The new state is discarded, because even `applied` must be the same on all servers. */
