@@ -2,7 +2,7 @@ import type { Project } from "./contract.ts"
 import { startServerWith } from "./given/start.ts"
 import { combine } from "./given/step.ts"
 import { backtracking, withConflicts } from "./backtracking.ts"
-import { flow, withRoom } from "./flow.ts"
+import { flow } from "./flow.ts"
 import { membership } from "./membership.ts"
 import { prevote } from "./prevote.ts"
 import { leaseFor, reads } from "./reads.ts"
@@ -14,11 +14,7 @@ import { transfer } from "./transfer.ts"
 // This file hands the chapters to the given code, which imports none of them.
 
 export const stepWith: Project["stepWith"] = (chapters, lease = null) =>
-  combine(
-    { backtracking, withConflicts, snapshots, membership, reads, prevote, transfer, flow, withRoom },
-    chapters,
-    lease,
-  )
+  combine({ backtracking, withConflicts, snapshots, membership, reads, prevote, transfer, flow }, chapters, lease)
 
 export const startFullServer: Project["startFullServer"] = (options) =>
   startServerWith({ stepWith, leaseFor, openStorage, startFullReplica, handleAll }, options)

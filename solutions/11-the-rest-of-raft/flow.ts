@@ -1,7 +1,16 @@
 import { entriesFrom, lastIndex, termAt } from "#04-the-log"
-import type { AppendEntriesResponse, Change, Entry, Index, ServerId } from "../../projects/03-planning/contract.ts"
-import type { FullEffect, FullNode, FullStep } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type {
+  AppendEntries,
+  AppendEntriesResponse,
+  Entry,
+  HeartbeatTimeout,
+  Index,
+  Log,
+  ServerId,
+} from "../../projects/03-planning/contract.ts"
+import type { FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { send, type Part } from "../../projects/11-the-rest-of-raft/given/parts.ts"
+import { batchTo } from "../../projects/11-the-rest-of-raft/given/retry.ts"
 import { entryText } from "../../projects/11-the-rest-of-raft/given/text.ts"
 
 /** The maximum amount of data in flight to one follower, in characters of JSON. */
@@ -16,90 +25,69 @@ const maxBatch = 500
 /** The maximum size of a message with several entries, which must fit in a frame. */
 const maxMessage = 4 * 1_048_576
 
-/**
- * Section 10.2.1 of the dissertation: a leader need not wait for a reply before sending more entries. The given code keeps
- * one batch in flight per follower. This part sends more, as long as the follower accepts them.
- */
-export const flow: Part<AppendEntriesResponse> = {
+/** Section 10.2.1 of the dissertation: a leader need not wait for a reply before sending more entries. */
+export const flow: Part<AppendEntriesResponse | HeartbeatTimeout> = {
   name: "flow",
   handlers: {
+    /** Heartbeats carry no entries. Otherwise, a stopped server would be sent the same entries every time. */
+    heartbeatTimeout: (node) => {
+      if (node.role !== "leader") return undefined
+      const heartbeats = Object.entries(node.nextIndex).flatMap(([to, next]) => messageTo(node, to, next, []) ?? [])
+      return { effects: heartbeats.map(send) }
+    },
+
     /** After a refusal, the follower's state is unknown, so send one message at a time until the follower accepts one. */
     AppendEntriesResponse: (node, { from, success }) => {
-      if (node.role !== "leader" || isFlowing(node, from) === success) return undefined
+      if (node.role !== "leader" || !Object.hasOwn(node.nextIndex, from)) return undefined
       const others = node.flowing.term === node.currentTerm ? node.flowing.peers.filter((peer) => peer !== from) : []
-      return { set: { flowing: { term: node.currentTerm, peers: success ? [...others, from] : others } } }
+      const flowing = { term: node.currentTerm, peers: success ? [...others, from] : others }
+      const [before, match] = [node.nextIndex[from] ?? 1, node.matchIndex[from] ?? 0]
+      const next = Math.max(success ? before : before - 1, match + 1)
+      // A retry that starts right after `matchIndex` is left to the rule, which also moves `nextIndex` past it.
+      const isGuess = !success && next > match + 1
+      const retry = isGuess ? messageTo(node, from, next, batchAt(node.log, next, maxInFlight)) : undefined
+      return { set: { flowing, nextIndex: { ...node.nextIndex, [from]: next } }, effects: retry ? [send(retry)] : [] }
     },
   },
   rules: {
     sendMore: (node) => {
       if (node.role !== "leader") return undefined
-      for (const peer of Object.keys(node.nextIndex)) {
-        const change = isFlowing(node, peer) ? sendMore(node, peer) : undefined
-        if (change) return change
-      }
-      return undefined
+      const messages = Object.keys(node.nextIndex).flatMap((peer) => nextMessage(node, peer) ?? [])
+      if (messages.length === 0) return undefined
+      const nextIndex = { ...node.nextIndex }
+      for (const { to, prevLogIndex, entries } of messages) nextIndex[to] = prevLogIndex + entries.length + 1
+      return { set: { nextIndex }, effects: messages.map(send) }
     },
   },
 }
 
-/**
- * Limits the size of every AppendEntries, whichever part created it. Heartbeats carry no entries; otherwise, a stopped
- * server would be sent the same entries every time. Other messages are truncated at `maxInFlight` so that they fit in
- * a frame, and `nextIndex` is moved back so that the remaining entries are sent later.
- */
-export function withRoom(step: FullStep): FullStep {
-  return (node, event) => {
-    const stepped = step(node, event)
-    if (!stepped.effects.some((effect) => effect.type === "send" && effect.message.type === "AppendEntries"))
-      return stepped
-    const { nextIndex } = stepped.state
-    const reached: Record<ServerId, Index> = {}
-    const effects = stepped.effects.flatMap((effect): readonly FullEffect[] => {
-      if (effect.type !== "send" || effect.message.type !== "AppendEntries") return [effect]
-      const { to, prevLogIndex, entries } = effect.message
-      if (prevLogIndex >= (reached[to] ?? nextIndex[to] ?? 0)) return [] // this message follows a truncated one
-      if (prevLogIndex + entries.length < (reached[to] ?? 0)) return [] // project 5 may send a message twice
-      const fitting = event.type === "heartbeatTimeout" ? [] : batch(entries, maxInFlight)
-      reached[to] = prevLogIndex + fitting.length + 1
-      return fitting.length === entries.length ? [effect] : [send({ ...effect.message, entries: fitting })]
-    })
-    const short = Object.entries(reached).filter(([peer, next]) => next < (nextIndex[peer] ?? 0))
-    if (short.length === 0) return { ...stepped, effects }
-    return {
-      ...stepped,
-      state: { ...stepped.state, nextIndex: { ...nextIndex, ...Object.fromEntries(short) } },
-      effects,
-    }
-  }
+/** A follower with nothing in flight is sent whatever there is. One that is flowing is also sent full batches, up to the limit. */
+function nextMessage(node: FullNode, to: ServerId): AppendEntries | undefined {
+  const { log, nextIndex, matchIndex } = node
+  const next = nextIndex[to] ?? 1
+  if (next > lastIndex(log)) return undefined
+  const isIdle = next === (matchIndex[to] ?? 0) + 1
+  if (isIdle) return messageTo(node, to, next, batchAt(log, next, maxInFlight))
+  if (!isFlowing(node, to)) return undefined
+  const entries = batchAt(log, next, worthSending)
+  if (bytesOf(entries) < worthSending && entries.length < maxBatch) return undefined
+  if (inFlight(node, to) >= maxInFlight) return undefined
+  return messageTo(node, to, next, entries)
 }
 
 function isFlowing({ flowing, currentTerm }: FullNode, peer: ServerId): boolean {
   return flowing.term === currentTerm && flowing.peers.includes(peer)
 }
 
-function sendMore(node: FullNode, to: ServerId): Change<FullNode, FullEffect> | undefined {
-  const { log, id, currentTerm, commitIndex, nextIndex } = node
-  const next = nextIndex[to] ?? 1
-  const prevLogTerm = next > log.base.index ? termAt(log, next - 1) : null
-  if (prevLogTerm === null || next > lastIndex(log)) return undefined
-  const entries = batch(entriesFrom(log, next, maxBatch))
-  if (bytesOf(entries) < worthSending && entries.length < maxBatch) return undefined
-  if (inFlight(node, to) >= maxInFlight) return undefined
-  const message = {
-    type: "AppendEntries",
-    from: id,
-    to,
-    term: currentTerm,
-    leaderCommit: commitIndex,
-  } as const
-  return {
-    set: { nextIndex: { ...nextIndex, [to]: next + entries.length } },
-    effects: [send({ ...message, prevLogIndex: next - 1, prevLogTerm, entries })],
-  }
+/** There is no message if the entry at `next` has been compacted. Chapter 3 then sends the snapshot. */
+function messageTo(node: FullNode, to: ServerId, next: Index, entries: readonly Entry[]): AppendEntries | undefined {
+  const prevLogTerm = termAt(node.log, next - 1)
+  return prevLogTerm === null ? undefined : batchTo(node, to, next, prevLogTerm, entries)
 }
 
-/** Takes entries from the front until they total `enough` characters, but no more than fit in a message. Always takes one. */
-function batch(entries: readonly Entry[], enough = worthSending): readonly Entry[] {
+/** Takes entries from `next` on until they total `enough` characters, but no more than fit in a message. The first always fits. */
+function batchAt(log: Log, next: Index, enough: number): readonly Entry[] {
+  const entries = next > log.base.index ? entriesFrom(log, next, maxBatch) : []
   let bytes = 0
   const end = entries.findIndex((entry) => (bytes += bytesOf([entry])) >= enough)
   if (end === -1) return entries

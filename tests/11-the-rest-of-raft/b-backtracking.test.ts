@@ -83,16 +83,24 @@ group("11b", "Fast backtracking", () => {
     11b.14 [8 9] a refusal without a conflict still makes the leader backtrack
       log 1 1 2 2 4 4 4 4, elected | success false then heartbeatTimeout | earliest n2 <= 7
 
-    11b.21 [9] each refusal is answered with a single message, and a refusal from an older term with none
+    11b.21 [9] each refusal is answered immediately, unless it is from an older term
       log 1 1 2 2 4 4 4 4, elected
-        | success false, conflict 4/null or success false, conflict 1/null or success false, conflict 3/2 | messages n2 = 1
-      log 1 1 2 2 4 4 4 4, elected | success false, conflict 8/null or success false, conflict 8/3 | messages n2 = 1
+        | success false, conflict 4/null or success false, conflict 1/null or success false, conflict 3/2 | messages n2 >= 1
+      log 1 1 2 2 4 4 4 4, elected | success false, conflict 8/null or success false, conflict 8/3 | messages n2 >= 1
       log 1 1 2 2 4 4 4 4, elected | success false, term 5, conflict 1/null | effects none, unchanged
 
     11b.15 [9] a refusal affects only the follower that sent it, and only a leader reacts to it
       log 1 1 2 2 4 4 4 4, elected
         | success false, from n2 n9, conflict 1/null then heartbeatTimeout | prevLogIndex n3 >= 8, peers n2 n3
       log 1 1 | success false, conflict 1/null | effects none, nextIndex
+  `)
+
+  // Project 5 may send a message of its own after a refusal. With chapter 7, it sends none.
+  rowsWith(["backtracking", "flow"])(`
+    11b.24 [9] this chapter adds no second message to an attempt
+      log 1 1 2 2 4 4 4 4, elected
+        | success false, conflict 4/null or success false, conflict 1/null or success false, conflict 3/2 | messages n2 = 1
+      log 1 1 2 2 4 4 4 4, elected | success false, conflict 8/null or success false, conflict 8/3 | messages n2 = 1
   `)
 
   rowsWith(["backtracking", "snapshots"])(`

@@ -18,7 +18,7 @@ interface Follower {
   loaded: number
 }
 
-/** Rules 47 to 49, and 64. */
+/** Rules 47 to 49, 64, and 72 to 74. */
 export class FlowModel {
   readonly #walk: Walk
   readonly #followers = new Map<ServerId, Follower>()
@@ -28,13 +28,14 @@ export class FlowModel {
   }
 
   observe(taken: Taken): void {
-    const { before, event, after, effects } = taken
+    const { before, after, effects } = taken
     const peers = after.role === "leader" ? Object.keys(after.nextIndex) : []
     for (const peer of this.#followers.keys())
       if (after.currentTerm !== before.currentTerm || !peers.includes(peer)) this.#followers.delete(peer)
     for (const peer of peers) {
       const messages = sentOf(effects, "AppendEntries", peer)
-      for (const { entries } of messages)
+      // A new leader's first messages come from project 5's `lead`.
+      for (const { entries } of before.role === "leader" ? messages : [])
         this.#walk.require(
           entries.length <= 1 || sizeOf(entries) <= maxMessage,
           `at most 4 Mi characters in a message to ${peer} (rule 64)`,
@@ -50,9 +51,24 @@ export class FlowModel {
           loaded: 0,
         })
       }
-      if (event.type === "heartbeatTimeout" && follower && (before.nextIndex[peer] ?? 0) > before.log.base.index)
-        this.#walk.require(messages.length > 0, `a heartbeat to ${peer} (rule 49)`)
+      if (follower) this.#requireDue(taken, peer, messages)
     }
+  }
+
+  /** The messages that do not depend on sizes. */
+  #requireDue({ before, event, after }: Taken, peer: ServerId, [first]: readonly AppendEntries[]): void {
+    const walk = this.#walk
+    const [was, next, match] = [before.nextIndex[peer] ?? 0, after.nextIndex[peer] ?? 0, after.matchIndex[peer] ?? 0]
+    const base = after.log.base.index
+    if (event.type === "heartbeatTimeout" && was > base)
+      walk.require(first?.prevLogIndex === was - 1, `a heartbeat to ${peer} with prevLogIndex ${was - 1} (rule 72)`)
+    walk.require(
+      next !== match + 1 || next <= base || next > endOf(after.log),
+      `the entries after ${match} are sent to ${peer}, which has nothing in flight (rule 73)`,
+    )
+    if (event.type !== "AppendEntriesResponse" || event.from !== peer || event.term !== after.currentTerm) return
+    if (!event.success && !event.conflict && was - 1 > Math.max(match, base))
+      walk.require(first?.prevLogIndex === was - 2, `a retry for ${peer} with prevLogIndex ${was - 2} (rule 74)`)
   }
 
   #follow(taken: Taken, peer: ServerId, follower: Follower, messages: readonly AppendEntries[]): void {

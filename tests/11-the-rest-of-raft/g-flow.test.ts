@@ -55,24 +55,20 @@ group("11g", "Pipelining", () => {
                              | success 3 then 4x propose 70000 then heartbeatTimeout  | loaded n2 >= 3, sent n2 = 8
   `)
 
-  check("11g.20", [47], "a success does not make this chapter resend the entries that are still in flight", () => {
+  check("11g.20", [47], "a success does not make the leader resend the entries that are still in flight", () => {
     const cluster = startOf(["flow"], "log 1 2, flowing n2 n3")
     for (let i = 0; i < 4; i++) cluster.propose("n1", commandOf(70_000))
     for (const matchIndex of [4, 5, 5, 3]) {
-      const [before, success] = [cluster.node("n1"), accepted("n2", "n1", 6, matchIndex)]
-      // Project 5 may move `nextIndex` back by itself, and then the entries are sent again.
-      const alone = stepWith([])(before, success)
-      const isKept = alone.state.nextIndex["n2"] === before.nextIndex["n2"] && sizeTo("n2", [alone.effects]) === 0
-      const size = sizeTo("n2", [cluster.handle("n1", success)])
-      if (isKept) same(size, 0, `${cluster.story()}\nall entries were sent already: the characters sent to n2 again`)
+      const size = sizeTo("n2", [cluster.handle("n1", accepted("n2", "n1", 6, matchIndex))])
+      same(size, 0, `${cluster.story()}\nall entries were sent already: the characters sent to n2 again`)
     }
   })
 
   check("11g.15", [47], "a follower that is far behind is sent everything once a matching entry is found", () => {
-    // Each term starts at a message boundary, assuming messages have 100 entries until the follower's log is known, and 500 after that.
-    const terms = Array.from({ length: 1_300 }, (_, i) => (i < 204 ? 1 : i < 704 ? 2 : 3))
+    // A term starts where a later message does, whether messages have 100 entries or 500.
+    const terms = Array.from({ length: 1_600 }, (_, i) => (i < 504 ? 1 : i < 1_004 ? 2 : 3))
     rowWith(["flow", "backtracking"])(`
-      log ${terms.join(" ")}, flowing n3 | success false, conflict 5/null then n2 has 4 then heartbeatTimeout | sent n2 >= 801`)
+      log ${terms.join(" ")}, flowing n3 | success false, conflict 5/null then n2 has 4 then heartbeatTimeout | sent n2 >= 1101`)
   })
 })
 
@@ -84,7 +80,7 @@ group("11g", "Bounds", () => {
     11g.9 [49] many small entries are also limited by maxInFlight
       log 1 2, voters n1 n2 n3, flowing n2 n3 | 700x propose 2000 | characters n2 <= 1179648, characters n2 >= 917504
 
-    11g.10 [49] a follower that has reached the limit still receives heartbeats, but without entries
+    11g.10 [49 72] a follower that has reached the limit still receives heartbeats, but without entries
       log 1 2, flowing n2 n3 | 20x propose 100000  |
                              | heartbeatTimeout    | messages n2 >= 1, loaded n2 = 0
                              | 2x heartbeatTimeout | messages n2 >= 2, loaded n2 = 0
@@ -107,7 +103,7 @@ group("11g", "Bounds", () => {
                              | success 8                                          | sent n2 >= 17, prevLogIndex n2 <= 19
                              | success 18 then success all then 8x propose 100000 | sent n2 = 31
 
-    11g.13 [48 49] if a follower at the limit received none of the entries, its refusal makes the leader resend them
+    11g.13 [48 49 74] if a follower at the limit received none of the entries, its refusal makes the leader resend them
       leads 3 | cut n3                          |
               | 14x: propose 100000 then settle | commitIndex 15
               | heal then 20x beat              | all end 15, all commitIndex 15
@@ -179,6 +175,8 @@ group("11g", "Bounds", () => {
     const cluster = new FullCluster(["n1", "n2"], { step: stepWith(["flow"]), saved })
     const scenario = "a new leader has six entries of 900,000 characters and, as entry 2, one of 4,500,000; n2 has none"
     cluster.timeout("n1")
+    cluster.deliverWhere(({ type }) => type !== "AppendEntries")
+    cluster.loseAll() // project 5's `lead` has sent these, and rule 64 does not bind it
     for (let turn = 0; turn < 200 && endOf(cluster.node("n2").log) < entries.length; turn++) {
       const [message] = cluster.inFlight
       if (!message) cluster.heartbeat("n1")
@@ -209,7 +207,7 @@ group("11g", "Bounds", () => {
                                    | 3x propose 70000 then heartbeatTimeout then success 9 then heartbeatTimeout | sent n2 = 12
   `)
 
-  check("11g.25", [47, 48, 49, 64], "random events on one server", { timeFactor: 3 }, () => {
+  check("11g.25", [47, 48, 49, 64, 72, 73, 74, 75], "random events on one server", { timeFactor: 3 }, () => {
     walksInReplication(["flow"], 12)
     walksInReplication(["flow", "snapshots"], 8)
     walksInReplication(["flow", "membership", "transfer"], 8)

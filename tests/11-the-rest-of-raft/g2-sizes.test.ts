@@ -19,7 +19,7 @@ group("11g", "Bounds", () => {
     holds(size > 900_000 && size < 1_200_000, scenario, "about maxInFlight characters are sent", String(size))
   })
 
-  check("11g.31", [47, 64], "entries that are just too long for one message are divided, and all are sent", () => {
+  check("11g.31", [47, 64, 73], "entries that are just too long for one message are divided, and all are sent", () => {
     // JSON needs six characters for a control character.
     for (const commands of [copies(5, "x".repeat(839_000)), ["x".repeat(900_000), "\u0001".repeat(549_200)]]) {
       const cluster = startOf(["flow"], "log 1 2, voters n1 n2 n3, flowing n2 n3")
@@ -45,17 +45,12 @@ group("11g", "Bounds", () => {
     const cluster = startOf(["flow"], "log 1 2, voters n1 n2 n3, flowing n2 n3")
     handleText(cluster, "n1", "success all, from n2")
     const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
-    const sent = Math.max(3, ...sentOf(effects, "AppendEntries", "n3").map(lastIn))
-    const success = accepted("n2", "n1", 6, 3)
-    const again = sentOf(cluster.handle("n1", success), "AppendEntries", "n3").filter(
-      ({ prevLogIndex, entries }) => entries.length > 0 && prevLogIndex < sent,
+    const later = cluster.handle("n1", accepted("n2", "n1", 6, 3))
+    const indexes = sentOf([...effects, ...later], "AppendEntries", "n3").flatMap(({ prevLogIndex, entries }) =>
+      entries.map((_, i) => prevLogIndex + 1 + i),
     )
     const scenario = `one entry is in flight to n3, none to n2; a proposeAll appends five entries of 839,000 characters`
-    same(
-      again.length,
-      0,
-      `${scenario}\nn2 repeats its last success: the messages to n3 with entries that are in flight`,
-    )
+    same(indexes, [...new Set(indexes)], `${scenario}\nn2 repeats its last success: the entries sent to n3`)
   })
 })
 

@@ -29,9 +29,8 @@ export function refusals(mine: readonly Term[], theirs: readonly Term[]): number
     const shared = conflict.term === null ? 0 : mine.lastIndexOf(conflict.term) + 1
     try {
       matches(answer.conflict, conflict, "the conflict in n2's last refusal")
-      const all = attemptsIn(cluster).map(({ prevLogIndex }) => prevLogIndex)
-      const next = all.filter((index) => index <= (all[0] ?? 0)) // project 5 may go on with later entries
-      same(next, [shared || conflict.index - 1], "prevLogIndex in each attempt that n1 makes after that refusal")
+      const [next] = attemptsIn(cluster) // a rule of project 5 may send more
+      same(next?.prevLogIndex, shared || conflict.index - 1, "prevLogIndex in n1's attempt after that refusal")
     } catch (failure) {
       rethrow(failure, cluster.story())
     }

@@ -33,9 +33,9 @@ import type {
   TimeoutNow,
   TransferLeadership,
 } from "../contract.ts"
-import { oneBatchAtATime } from "./one-batch.ts"
 import { ownEntry, type Part } from "./parts.ts"
 import { replicationWithRetry } from "./retry.ts"
+import { withoutSending } from "./without-sending.ts"
 
 export const chapters: readonly Chapter[] = [
   "backtracking",
@@ -56,8 +56,7 @@ interface ChapterParts {
   readonly reads: (lease: number | null) => Part<Read | Confirm | ConfirmResponse | HeartbeatTimeout>
   readonly prevote: Part<PreVote | PreVoteResponse | MinimumElectionTimeout | FromLeader | ToLeader>
   readonly transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout>
-  readonly flow: Part<AppendEntriesResponse>
-  readonly withRoom: (step: FullStep) => FullStep
+  readonly flow: Part<AppendEntriesResponse | HeartbeatTimeout>
 }
 
 type FromLeader = AppendEntries | InstallSnapshot | Confirm
@@ -76,15 +75,14 @@ export function combine(parts: ChapterParts, wanted: readonly Chapter[], lease: 
     election,
     only(has("backtracking"), parts.backtracking),
     only(has("membership", "reads"), ownEntry),
-    has("flow") ? oneBatchAtATime : has("backtracking") ? replicationWithRetry : replication,
+    has("flow") ? withoutSending : has("backtracking") ? replicationWithRetry : replication,
     batches,
     only(has("flow"), parts.flow),
     commitment,
     only(has("reads"), parts.reads(lease)),
   )
   const step = withBatches(features)
-  const completed = has("backtracking") ? parts.withConflicts(step) : step
-  return has("flow") ? parts.withRoom(completed) : completed
+  return has("backtracking") ? parts.withConflicts(step) : step
 }
 
 /** Turns `proposeAll` into a `ProposeMore`, and a refusal into one for each command. */
@@ -109,7 +107,7 @@ type Events = readonly [
   never,
   ReplicationEvent,
   ProposeMore,
-  AppendEntriesResponse,
+  EventOf<ChapterParts["flow"]>,
   AppendEntries,
   EventOf<ReturnType<ChapterParts["reads"]>>,
 ]

@@ -1,0 +1,26 @@
+import { replication } from "#05-log-replication"
+import type { Change, Effect, RaftNode } from "../../03-planning/contract.ts"
+
+/**
+ * Given. Project 5's `replication`, as it runs with chapter 7. It still appends commands, answers the leader and keeps
+ * `matchIndex`. Chapter 7 sends a leader's messages and moves `nextIndex`.
+ */
+export const withoutSending: typeof replication = {
+  ...replication,
+  handlers: {
+    ...replication.handlers,
+    propose: (node, event) => silenced(node, replication.handlers.propose(node, event)),
+    AppendEntriesResponse: (node, event) => silenced(node, replication.handlers.AppendEntriesResponse(node, event)),
+    heartbeatTimeout: () => undefined,
+  },
+  rules: {},
+}
+
+type Result = Change<RaftNode, Effect> | undefined
+
+/** Returns `change` with the old `nextIndex`, and with no effect but the answer to a proposal. */
+function silenced({ nextIndex }: RaftNode, change: Result): Result {
+  if (!change) return undefined
+  const effects = change.effects?.filter(({ type }) => type === "accepted" || type === "refused") ?? []
+  return { set: { ...change.set, nextIndex }, effects }
+}
