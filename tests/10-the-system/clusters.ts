@@ -58,7 +58,10 @@ export async function startOnDisks(after: After, timing: Partial<Timing> = calm)
   return { test: await TestCluster.start(after, 3, timing, start), diskOf }
 }
 
-/** A cluster whose servers run in this process. */
+/**
+ * A cluster of real servers in this process. It is the only cluster with real sockets and timers, so it tests the code that connects
+ * a replica to them. A check cannot choose the order of events in it.
+ */
 export class TestCluster {
   readonly cluster: Cluster
   readonly data: string

@@ -43,9 +43,9 @@ interface Process {
 }
 
 /**
- * A cluster of complete servers, each with a disk that loses unsynced data in a crash. Outputs are executed in order, and a server
- * can crash between any two of them, or during a save. Every state that another server or a client could observe is
- * checked against the invariants that hold for every cluster.
+ * A cluster of complete servers, each with a replica and a disk that loses unsynced data in a crash. In `FullCluster`, a step is
+ * atomic. Here, outputs are executed in order, and a server can crash between any two of them, or during a save. Every state that
+ * another server or a client could observe is checked against the invariants that hold for every cluster.
  */
 export class DiskCluster extends Network<FullNode, FullMessage> {
   onReply: (client: string, reply: RespValue) => void = () => undefined

@@ -27,7 +27,10 @@ export interface ClusterOptions {
   readonly snapshotLength?: number
 }
 
-/** A project 11 cluster with state machines. After every step, it checks the invariants that hold for any set of chapters. */
+/**
+ * A cluster that runs only project 11's `step`, with the suite's own state machines, so that chapters 2 to 7 are tested without a
+ * replica or a storage. After every step, it checks the invariants that hold for any set of chapters.
+ */
 export class FullCluster extends Network<FullNode, FullMessage> {
   readonly machines = new Machines()
   /** The Confirm rounds so far, in order. */

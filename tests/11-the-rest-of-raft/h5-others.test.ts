@@ -5,7 +5,10 @@ import { endOf, servers } from "../raft/build.ts"
 import { project } from "./project.ts"
 import { Server, type ServerOptions } from "./replicas.ts"
 
-/** Servers with all chapters, and a network that delivers every message between those that are up. */
+/**
+ * Replicas with all chapters, and a network that delivers every message between those that are up. Unlike `DiskCluster`, it needs
+ * no storage, checks rule 51 in every batch (see `Server`), and lets a server come back without the log that it acknowledged.
+ */
 class Cluster {
   readonly up = new Map<ServerId, Server>()
   readonly n1: Server

@@ -13,8 +13,9 @@ const drift = 0.1
 const heartbeat = 40
 
 /**
- * A cluster with clocks: every server's timers run on its own clock, whose rate varies by up to `drift`. Leaders are cut
- * off, replaced and told to transfer leadership while they receive a constant stream of reads.
+ * Drives a `FullCluster` by simulated time, because a lease is safe only if timers fire when they are due. Every server's timers
+ * run on its own clock, whose rate varies by up to `drift`. Leaders are cut off, replaced and told to transfer leadership while
+ * they receive a constant stream of reads.
  */
 export class TimedCluster {
   readonly cluster: FullCluster

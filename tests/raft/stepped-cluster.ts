@@ -7,7 +7,10 @@ import { differing, formatActed, formatEvent, formatNode } from "./format.ts"
 
 export type { Stepper }
 
-/** A cluster for projects 5 to 7. `History` checks its properties after every step. */
+/**
+ * A cluster for projects 5 to 7. `History` checks its properties after every step. Unlike project 11's clusters, it also compares
+ * every step with Figure 2, which the chapters depart from, and it can handle terms for a project that does not yet.
+ */
 export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
   readonly #terms: "project" | "decree"
