@@ -375,6 +375,7 @@ export interface Limits {
 
 export interface ReplicaOptions extends Limits {
   readonly step: FullStep
+  /** The addresses, by the ids that the node uses. In a running server, an id is a name and a random part: `n3@5f0c2a91`. */
   readonly cluster: ServerOptions["cluster"]
   /** The log is compacted when it has this many applied entries. */
   readonly compactAt: number
@@ -383,7 +384,7 @@ export interface ReplicaOptions extends Limits {
 // ---- The server. -----------------------------------------------------------------------------------------------------
 
 export interface FullServerOptions extends ServerOptions {
-  /** The initial voters. Default: all servers in the cluster. Pass an empty list for a server that is joining. */
+  /** The first voters, by name. The cluster begins when all of them run. Default: all servers. Pass an empty list for a server that is joining. */
   readonly voters?: readonly ServerId[]
   /** See `ReplicaOptions`. Default 2,000, or higher if the snapshot is large. */
   readonly compactAt?: number

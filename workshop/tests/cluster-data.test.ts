@@ -57,10 +57,10 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
   expect(failed).toContain("not yet")
   expect(failed.match(/--\w+/g)).toEqual(["--fresh"])
   clone.write(storage, withGuard(ownFormat))
-  expect(await run(settled)).toMatch(/starting without data[^]*leader in term 1/)
-  expect(await run(settled, "--subject", "solutions")).toMatch(/starting without data[^]*leader in term 1/)
-  expect(await run(settled)).toMatch(/starting without data[^]*leader in term 1/)
-  expect(await run(/^([^]*leader in term \d+)/)).not.toMatch(/starting without data|leader in term 1/)
+  expect(await run(settled)).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(settled, "--subject", "solutions")).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(settled)).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(/^([^]*leader in term \d+)/)).not.toMatch(/starting without data|leader in term 2/)
 })
 
 test("if `run` cannot use data that other code wrote, it says so, and deletes nothing", async () => {

@@ -102,7 +102,11 @@ export function damage(file: string, text: string): void {
 }
 
 /** Runs `work`, which must start servers and change members exactly as the numbered steps under a heading in docs/operating.md say. */
-export async function followRecipe(cluster: LocalCluster, heading: string, work: () => Promise<void>): Promise<void> {
+export async function followRecipe(
+  cluster: LocalCluster,
+  heading: string,
+  work: () => Promise<void> | void,
+): Promise<void> {
   const page = readFileSync(join(root, "docs/operating.md"), "utf8")
   const steps =
     page

@@ -8,6 +8,7 @@ import { join } from "node:path"
 import { syncFolder } from "../../10-the-system/given/folders.ts"
 import type { Saved } from "../contract.ts"
 import { readText, replaceText } from "./files.ts"
+import { withNames } from "./names.ts"
 
 export const logEndName = ".log-end"
 
@@ -27,7 +28,7 @@ export function requireEnd(where: string, saved: Saved): void {
   const [noted, found] = [readText(file), endOf(saved)]
   if (found !== noted)
     throw new Error(
-      `${where} has lost the end of its log. When the server stopped, it had ${noted}. Now it has ${found}`,
+      `${where} has lost the end of its log. ${withNames(`When the server stopped, it had ${noted}. Now it has ${found}`)}`,
     )
   rmSync(file)
   syncFolder(where)

@@ -42,6 +42,7 @@ const copied = [
   "docs/glossary.md",
   "docs/links.md",
   "docs/operating.md",
+  "docs/non-goals.md",
   "docs/examples/",
   "docs/tla/",
   "docs/scenes/",

@@ -7,15 +7,16 @@ import { until, Violation } from "../../raft/cluster/violation.ts"
 
 /** "A lost or damaged folder". The servers must be stopped. */
 export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Promise<void> {
-  await setMembers(
-    cluster,
-    cluster.ids.filter((id) => !ids.includes(id)),
-  )
   for (const id of ids) {
     hideFiles(cluster, id)
     cluster.start(id, ["--join"])
   }
-  await setMembers(cluster, cluster.ids)
+  // Until the leader has heard from a new member, it takes the name for the old one, and sees nothing to change.
+  for (const id of ids)
+    await until(`${id} to be a voter again`, async () => {
+      await setMembers(cluster, cluster.ids)
+      return (await cluster.console(id, "members")) === cluster.ids.join(", ") || null
+    })
 }
 
 /** "Backup and restore", the first part: stops a server and writes its state to `file`. */
@@ -44,14 +45,14 @@ export async function stop(cluster: LocalCluster, id: string): Promise<void> {
   await cluster.exited(id)
 }
 
-/** "Changing the members". Does not retry while a change is in progress, which would restart it. */
+/** "Changing the members". Does not repeat a change that is in progress, which would restart it, unless it waits for a lost folder. */
 export async function setMembers(cluster: LocalCluster, wanted: readonly string[]): Promise<void> {
   await until(`the members to be ${wanted.join(", ")}`, async () => {
     const leader = await cluster.currentLeader()
     if (leader === undefined) return undefined
     const now = await cluster.console(leader, "members")
     if (now === wanted.join(", ")) return true
-    if (now !== null && /^[n\d, ]+$/.test(now)) await cluster.console(leader, "members", ...wanted)
+    if (now !== null && /^[n\d, ]+$|on another folder/.test(now)) await cluster.console(leader, "members", ...wanted)
     return undefined
   })
 }
