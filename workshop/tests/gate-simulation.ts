@@ -97,14 +97,14 @@ export class GateSimulation {
         yield* this.#repair(60)
       }
       // With reused ids, a former folder would be an older copy, against which there is no defence.
-      if (dice > 0.75 && before && !this.#reusesIds) this.#replace(name, before)
-      else this.#replace(name, this.#newFolder(name, this.#next() < 0.7 ? names : []))
+      const isFormer = dice > 0.75 && before !== undefined && !this.#reusesIds
+      this.#replace(name, isFormer ? before : this.#newFolder(name, this.#next() < 0.7 ? names : []))
       yield* this.#wait(200)
       while (!(yield* this.#repair(600)))
         if (this.#applied.size === 0) {
           former.clear()
           this.#startOver() // a folder was lost before the cluster had begun
-        }
+        } else if (isFormer) this.#replace(name, this.#newFolder(name, [])) // it may have begun a cluster that nobody entered
     } while (this.#now < time.calm)
   }
 
