@@ -5,7 +5,7 @@ import { defineConfig } from "vitest/config"
 export const suites = (name: string, kind: "projects" | "solutions") => ({
   test: {
     name,
-    include: ["tests/*/*.test.ts"],
+    include: ["tests/**/*.test.ts"],
     setupFiles: ["workshop/run/vitest-setup.ts"],
     provide: { kind },
     pool: "forks" as const,

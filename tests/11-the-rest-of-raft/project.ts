@@ -3,7 +3,7 @@ import * as z from "zod"
 import type { Chapter, FullStep, Limits, Project } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { startsServer } from "../10-the-system/project.ts"
 import { byteArray, id, log, natural } from "../raft/shapes.ts"
-import { withoutOwnEntry } from "./own-entry.ts"
+import { withoutOwnEntry } from "./rows/own-entry.ts"
 
 const snapshot = z.object({
   lastIncludedIndex: natural,

@@ -1,6 +1,6 @@
 /** Data that other code has left must not make correct code look faulty. */
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { adviceFor } from "../../projects/11-the-rest-of-raft/given/advice.ts"
+import { adviceFor } from "../../projects/11-the-rest-of-raft/given/internal/folder/advice.ts"
 import { freePort, isFree } from "../lib/ports.ts"
 import { withoutOperatorAdvice } from "../raft/cluster/learner-data.ts"
 import { Clone, Terminal } from "./clone.ts"

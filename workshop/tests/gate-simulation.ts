@@ -4,10 +4,10 @@
  */
 import { pick, random, type Random } from "../../projects/08-testing/given/random.ts"
 import type { FullInput, FullReplica, FullStep, Project, Saved } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { Directory } from "../../projects/11-the-rest-of-raft/given/directory.ts"
-import { found } from "../../projects/11-the-rest-of-raft/given/founding.ts"
-import { Gate, type Stamped } from "../../projects/11-the-rest-of-raft/given/gate.ts"
-import type { Identity } from "../../projects/11-the-rest-of-raft/given/identity.ts"
+import { Directory } from "../../projects/11-the-rest-of-raft/given/internal/members/directory.ts"
+import { found } from "../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
+import { Gate, type Stamped } from "../../projects/11-the-rest-of-raft/given/internal/members/gate.ts"
+import type { Identity } from "../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
 
 const names = ["n1", "n2", "n3"]
 const address = { host: "127.0.0.1", port: 1 }

@@ -13,7 +13,7 @@ import {
 } from "node:fs"
 import { join } from "node:path"
 import type { Folder } from "../contract.ts"
-import { makeFolder, naming, syncFolder } from "./folders.ts"
+import { makeFolder, naming, syncFolder } from "./internal/sync-folder.ts"
 import { isLock } from "./lock.ts"
 
 export interface Listeners {

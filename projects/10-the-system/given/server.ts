@@ -1,6 +1,6 @@
 /** Given: runs one of the cluster's servers as a process. */
 import { startServer } from "#10-the-system"
-import { runServer } from "./attend.ts"
+import { runServer } from "./internal/program.ts"
 
 const usage = "npx workshop run 10 --id <server> [--cluster <file>] [--data <folder>] [--new]"
 

@@ -1,9 +1,9 @@
 /** Given: runs one of the cluster's servers as a process. */
 import * as code from "#11-the-rest-of-raft"
 import { UsageError } from "../../03-planning/given/terminal.ts"
-import { runServer } from "../../10-the-system/given/attend.ts"
-import { backUp } from "./backup.ts"
-import { readText } from "./files.ts"
+import { runServer } from "../../10-the-system/given/internal/program.ts"
+import { backUp } from "./internal/folder/backup.ts"
+import { readText } from "./internal/folder/files.ts"
 
 const usage =
   "npx workshop run 11 --id <server> [--cluster <file>] [--data <folder>] [--new | --join | --restore <file> | --backup <file>] [--voters <server>,...] [--lease] [--secret-file <file>] [--compact-at <entries>]"

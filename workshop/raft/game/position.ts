@@ -16,7 +16,7 @@ export type GameEffect = Effect | Extract<FullEffect, { readonly type: "readable
 
 export type Result = Stepped<RaftNode, GameEffect>
 
-/** A Raft as the lab runs it: that of projects 4 to 7, or project 11's `given/as-raft.ts`. */
+/** A Raft as the lab runs it: that of projects 4 to 7, or project 11's `as-raft.ts`. */
 export interface GameRaft {
   initialNode(id: ServerId, servers: readonly ServerId[]): RaftNode
   step(node: RaftNode, event: RaftEvent): Result

@@ -1,0 +1,274 @@
+import { RespDecoder } from "#01-kv-server"
+import type { Socket } from "node:net"
+import { Handshake } from "../../../../01-kv-server/given/handshake.ts"
+import type { Ask, Command, RespValue } from "../../../contract.ts"
+import { error } from "../../error-reply.ts"
+import { asRedisCluster } from "../../redis-cluster.ts"
+import type { Room } from "./room.ts"
+
+/**
+ * The maximum size of a command: the total length of its words, plus one byte per word. A message with a hundred commands must
+ * fit in a project 3 frame, even if JSON needs six characters per byte. Otherwise a follower that missed those commands
+ * could never catch up.
+ */
+export const usualCommandBytes = 12_000
+
+/** The maximum framing overhead (length prefixes and line endings) per command, in bytes. */
+const maxFraming = 1024 * 1024
+
+/**
+ * The maximum pattern length, in bytes. A pattern is tested against every key, so a long one with many near matches would
+ * keep all servers busy for seconds.
+ */
+const maxPattern = 100
+
+/** Commands larger than this many bytes count as long. Clients must take turns sending long commands. */
+const longBytes = 65_536
+
+/** The time limit for receiving a complete command, in seconds. */
+const maxSeconds = 30
+
+/** The maximum number of commands from one client whose replies are pending or unsent. */
+const maxOpen = 1_000
+
+/**
+ * Replies are joined and written in chunks of about this many bytes, because one system call per reply would cost more than
+ * everything else.
+ */
+const pieceBytes = 65_536
+
+/** How long a client may take to read the last reply before its connection is closed, in milliseconds. */
+export const lingerMs = 1_000
+
+/** Whether a command bypasses Raft. Such commands are handled even if too many others are in flight. */
+const isQuick = (command: Command): boolean =>
+  ["PING", "ECHO", "RAFT", "CLUSTER", "READONLY", "READWRITE"].includes(command.name.toUpperCase())
+
+/** A command's place in the queue. Replies are sent in command order, regardless of which is ready first. */
+interface Place {
+  reply: RespValue | Uint8Array | null
+  readonly encode: Handshake["encoder"]
+}
+
+/** A connection to one client. */
+export class Connection {
+  static #opened = 0
+  readonly #number = ++Connection.#opened
+  readonly #socket: Socket
+  readonly #ask: Ask
+  readonly #room: Room
+  readonly #maxBytes: number
+  readonly #decoder = new RespDecoder()
+  readonly #handshake = new Handshake({ isCluster: true })
+  /** Commands that have arrived but have not been passed on yet, newest first. */
+  #values: RespValue[] = []
+  #line: Place[] = []
+  /** If set, no more input is accepted and the connection closes after the last reply. */
+  #isEnded = false
+  #isFlushing = false
+  /** The protocol error, if any, found in the input that follows `#values`. */
+  #wrong: string | null = null
+  /** The number of bytes received so far for an incomplete command. */
+  #unfinishedBytes = 0
+  #tooSlow: NodeJS.Timeout | undefined
+  /** Received bytes that will be decoded on this client's next turn. */
+  #unread: Uint8Array | null = null
+  /** Whether the next command is waiting because too many commands are in flight. */
+  #isWaiting = false
+  /** How long this client has waited for its turn, in milliseconds. This does not count towards `maxSeconds`. */
+  #waited = 0
+
+  constructor(socket: Socket, ask: Ask, room: Room, maxBytes: number) {
+    this.#socket = socket
+    this.#ask = ask
+    this.#room = room
+    this.#maxBytes = maxBytes
+    socket.on("data", (chunk) => {
+      if (!this.#isEnded) this.#arrive(chunk)
+    })
+    socket.on("end", () => {
+      this.#isEnded = true
+      this.#flushSoon()
+    })
+    socket.on("drain", () => {
+      this.#flush()
+    })
+    socket.on("close", () => {
+      clearTimeout(this.#tooSlow)
+      this.#forget()
+    })
+  }
+
+  /** Handles a received chunk. Clients must take turns if their commands are long or if too many arrive at the same time. */
+  #arrive(chunk: Uint8Array): void {
+    const { turns } = this.#room
+    const isLong = this.#unfinishedBytes >= longBytes
+    if (!isLong && !turns.isOver) {
+      this.#take(chunk)
+      return
+    }
+    const since = performance.now()
+    const read = (): void => {
+      this.#waited += performance.now() - since
+      if (this.#unread) this.#take(this.#unread)
+    }
+    this.#unread = chunk
+    this.#socket.pause()
+    turns.wait(read, !isLong || this.#unfinishedBytes >= 2 * longBytes) // a long command is finished before others start
+  }
+
+  #take(chunk: Uint8Array): void {
+    this.#unread = null
+    const { values, error: wrong } = this.#decoder.push(chunk)
+    this.#room.turns.count(values.length, chunk.length)
+    this.#values = [...values.toReversed(), ...this.#values]
+    this.#watch(values.length > 0 ? 0 : this.#unfinishedBytes + chunk.length)
+    this.#wrong = wrong
+    this.#goOn()
+  }
+
+  /** Closes the connection if an incomplete command takes too long to arrive or grows too large. */
+  #watch(bytes: number): void {
+    this.#unfinishedBytes = bytes
+    if (bytes === 0) {
+      clearTimeout(this.#tooSlow)
+      this.#tooSlow = undefined
+    } else if (bytes > this.#maxBytes + maxFraming) this.#hangUp(tooLong(this.#maxBytes))
+    else this.#tooSlow ??= this.#limit(1000 * maxSeconds)
+  }
+
+  #limit(milliseconds: number): NodeJS.Timeout {
+    this.#waited = 0
+    return setTimeout(() => {
+      if (this.#waited > 1) this.#tooSlow = this.#limit(this.#waited)
+      else this.#hangUp(`ERR a command must arrive within ${String(maxSeconds)} seconds`)
+    }, milliseconds)
+  }
+
+  /** Sends an error after all outstanding replies, then closes the connection. */
+  #hangUp(why: string): void {
+    this.#line.push({ reply: error(why), encode: this.#handshake.encoder })
+    this.#isEnded = true
+    this.#forget()
+    this.#flushSoon()
+  }
+
+  /** Discards the commands and bytes that have not been passed on. */
+  #forget(): void {
+    this.#values = []
+    this.#wrong = null
+    this.#unread = null
+  }
+
+  get #isMore(): boolean {
+    return this.#values.length > 0 || this.#wrong !== null || this.#unread !== null
+  }
+
+  /** Passes on the commands that have arrived, as long as there is room for them, then reads more. */
+  #goOn(): void {
+    while (!this.#isWaiting && this.#line.length < maxOpen && !this.#socket.writableNeedDrain) {
+      const value = this.#values.pop()
+      if (!value && this.#wrong !== null) this.#hangUp(`ERR ${this.#wrong}`)
+      if (!value) break
+      if (this.#begin(value)) continue
+      this.#values.push(value)
+      break
+    }
+    const isFull = this.#values.length > 0 || this.#line.length >= maxOpen || this.#socket.writableNeedDrain
+    if (isFull || this.#unread) this.#socket.pause()
+    else if (this.#socket.isPaused()) this.#socket.resume()
+    if (this.#isEnded && !this.#isMore) this.#flushSoon()
+  }
+
+  /** @returns false if there is currently no room for the command */
+  #begin(value: RespValue): boolean {
+    if (value.type === "array" && value.items.length === 0) return true // Redis also ignores empty commands
+    const command = toCommand(value)
+    const bytes = command ? sizeOf(command) : 0
+    const place: Place = { reply: command && this.#handshake.answer(command), encode: this.#handshake.encoder }
+    if (this.#handshake.isOver) {
+      this.#isEnded = true
+      this.#forget()
+    }
+    if (!command) place.reply = error("ERR Protocol error: a command must be an array of bulk strings")
+    else if (bytes > this.#maxBytes) place.reply = error(tooLong(this.#maxBytes))
+    else if (patternOf(command).length > maxPattern)
+      place.reply = error(`ERR a pattern must not exceed ${String(maxPattern)} bytes`)
+    else if (!place.reply && !this.#send(command, bytes, place)) return false
+    this.#line.push(place)
+    this.#flushSoon()
+    return true
+  }
+
+  #send(command: Command, bytes: number, place: Place): boolean {
+    const leave = isQuick(command)
+      ? () => undefined
+      : this.#room.enter(bytes, () => {
+          this.#isWaiting = false
+          this.#goOn()
+        })
+    this.#isWaiting = !leave
+    if (!leave) return false
+    const answer = (reply: RespValue): void => {
+      leave()
+      place.reply = asRedisCluster(command, reply)
+      this.#flushSoon()
+    }
+    this.#ask(command, answer, this.#number)
+    return true
+  }
+
+  /** Waits until the current callback has returned, so that replies that become ready at the same time are written together. */
+  #flushSoon(): void {
+    if (this.#isFlushing) return
+    this.#isFlushing = true
+    queueMicrotask(() => {
+      this.#isFlushing = false
+      this.#flush()
+    })
+  }
+
+  /** Writes the replies that are ready. If the client is not reading, writing stops and its remaining commands wait. */
+  #flush(): void {
+    while (this.#line[0]?.reply && !this.#socket.writableNeedDrain) this.#socket.write(this.#piece())
+    if (!this.#isEnded || this.#isMore) this.#goOn()
+    else if (this.#line.length === 0 && !this.#socket.writableEnded)
+      this.#socket.resume().end(() => {
+        setTimeout(() => this.#socket.destroy(), lingerMs).unref()
+      })
+  }
+
+  #piece(): Uint8Array {
+    const piece: Uint8Array[] = []
+    let bytes = 0
+    for (const { reply, encode } of this.#line) {
+      if (!reply || bytes >= pieceBytes) break
+      const encoded = reply instanceof Uint8Array ? reply : encode(reply)
+      bytes += encoded.length
+      piece.push(encoded)
+    }
+    this.#line = this.#line.slice(piece.length)
+    return Buffer.concat(piece)
+  }
+}
+
+function tooLong(maxBytes: number): string {
+  return `ERR a command must not exceed ${String(maxBytes)} bytes`
+}
+
+/** Returns the total length of all words plus one byte per word, because thousands of empty words also take up memory. */
+function sizeOf({ name, args }: Command): number {
+  return args.reduce((size, arg) => size + arg.length + 1, name.length + 1)
+}
+
+/** Returns the pattern of a KEYS command (with or without a session), or "" for any other command. */
+function patternOf({ name, args }: Command): string {
+  const [word = "", pattern = ""] = name.toUpperCase() === "SESSION" ? args.slice(3) : [name, ...args]
+  return word.toUpperCase() === "KEYS" ? pattern : ""
+}
+
+function toCommand(value: RespValue): Command | null {
+  if (value.type !== "array" || !value.items.every((item) => item.type === "bulk")) return null
+  const [name, ...args] = value.items.map((item) => item.value)
+  return name === undefined ? null : { name, args }
+}

@@ -1,0 +1,39 @@
+/**
+ * Given: Raft with snapshots, membership changes and reads, wrapped as a project 8 `Raft` for the lab. An operator's
+ * requests and a client's reads arrive as client commands: `members n1 n2 n3`, `compact` and `read 1`.
+ */
+import { stepWith } from "#11-the-rest-of-raft"
+import type { ServerId, Stepped } from "../../../03-planning/contract.ts"
+import type { FullEffect, FullEvent, FullNode } from "../../contract.ts"
+import { firstSaved, startNode } from "../node.ts"
+
+const withoutReads = stepWith(["snapshots", "membership"])
+const withReads = stepWith(["snapshots", "membership", "reads"])
+
+/** Initially, the first three servers are voters. The others can be added. */
+export function initialNode(id: ServerId, servers: readonly ServerId[]): FullNode {
+  return startNode(id, firstSaved(servers.slice(0, 3)))
+}
+
+export function step(node: FullNode, event: FullEvent): Stepped<FullNode, FullEffect> {
+  const meant = event.type === "propose" ? asked(node, event) : event
+  return (involvesReads(node, meant) ? withReads : withoutReads)(node, meant)
+}
+
+/** Returns the state after a crash. The snapshot is also persistent. */
+export function restart({ id, currentTerm, votedFor, log, snapshot }: FullNode): FullNode {
+  return startNode(id, { currentTerm, votedFor, log, snapshot })
+}
+
+/** Chapter 5 has nothing to do before the first read. Leaving it out until then lets you use the lab before you write it. */
+function involvesReads({ reading }: FullNode, { type }: FullEvent): boolean {
+  return ["read", "Confirm", "ConfirmResponse"].includes(type) || reading.round > 0 || reading.waiting.length > 0
+}
+
+function asked({ lastApplied }: FullNode, event: Extract<FullEvent, { type: "propose" }>): FullEvent {
+  const [word, ...rest] = typeof event.command === "string" ? event.command.split(" ") : []
+  if (word === "members") return { type: "changeMembership", voters: rest }
+  if (word === "read") return { type: "read", read: Number(rest[0] ?? 0) }
+  if (word === "compact") return { type: "compact", index: lastApplied, data: `after ${String(lastApplied)} entries` }
+  return event
+}

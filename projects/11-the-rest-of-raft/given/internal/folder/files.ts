@@ -1,0 +1,27 @@
+/** Given: files that are read and written in one go. Errors name the file. */
+import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs"
+import { dirname } from "node:path"
+import { naming, syncFolder } from "../../../../10-the-system/given/internal/sync-folder.ts"
+
+export function readText(file: string): string {
+  return naming(file, () => readFileSync(file, "utf8"))
+}
+
+/** The file that `replaceText` writes first. */
+export const draftOf = (file: string): string => `${file}.new`
+
+/** Returns once the text is on disk. A crash or a full disk leaves the old file or the new one. */
+export function replaceText(file: string, text: string): void {
+  const draft = draftOf(file)
+  const handle = openSync(draft, "w")
+  try {
+    naming(draft, () => {
+      writeFileSync(handle, text)
+      fsyncSync(handle)
+    })
+  } finally {
+    closeSync(handle)
+  }
+  renameSync(draft, file)
+  syncFolder(dirname(file))
+}

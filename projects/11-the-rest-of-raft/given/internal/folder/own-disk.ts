@@ -1,0 +1,177 @@
+import { existsSync } from "node:fs"
+import { join } from "node:path"
+import { openLocked } from "../../../../10-the-system/given/lock.ts"
+import type { Folder, Project, Saved, Storage } from "../../../contract.ts"
+import { adviceFor } from "./advice.ts"
+import { openFolder } from "../../folder.ts"
+import { readIdentity, writeIdentity, type Identity, type OldIdentity } from "../members/identity.ts"
+import { noteEnd, requireEnd } from "./log-end.ts"
+import { nameOf } from "../members/names.ts"
+
+/** How a server begins if its folder has never been used. */
+export interface Beginning {
+  readonly identity: Identity
+  /** The state from a backup. */
+  readonly restored?: Saved
+}
+
+interface OwnDiskOptions {
+  readonly openStorage: Project["openStorage"]
+  readonly data: string
+  /** The server's name. */
+  readonly id: string
+  readonly log: (line: string) => void
+  readonly onSync?: () => void
+}
+
+export interface OwnDisk extends Storage {
+  readonly where: string
+  readonly identity: Identity
+}
+
+/**
+ * Given. Locks and opens a server's folder, `data/id`. A server that lacks the votes and entries that others rely on must not
+ * start, so the folder must hold this server's own log, unless there is a `beginning`.
+ * @throws Error if the folder is in use, lost or damaged, or is another server's. The message says what to do.
+ */
+export async function openOwnDisk(
+  options: OwnDiskOptions,
+  beginning: Beginning | null,
+): ReturnType<typeof openLocked<OwnDisk>> {
+  const where = join(options.data, options.id)
+  if (!beginning && !existsSync(where)) throw noLog(options)
+  return await withLock(options, (folder, identity) => {
+    if (!identity) {
+      if (!beginning) throw noOwner(options, folder)
+      return { ...begin(options, folder, beginning), where, identity: beginning.identity }
+    }
+    if (!("member" in identity)) throw tooOld(options)
+    if (beginning?.restored)
+      throw new Error(`${where} already has a log. Move the folder out of the way, or start without --restore`)
+    return { ...reopen(options, folder), where, identity }
+  })
+}
+
+/** Returns what a stopped server has saved, also if release 2.0.0 made its folder. @throws Error like `openOwnDisk` */
+export async function readOwnDisk(options: OwnDiskOptions): Promise<Saved> {
+  if (!existsSync(join(options.data, options.id))) throw noLog(options)
+  const [storage, unlock] = await withLock(options, (folder, identity) => {
+    if (!identity) throw noOwner(options, folder)
+    return reopen(options, folder)
+  })
+  storage.close()
+  await unlock()
+  return storage.saved
+}
+
+/** Calls `open` once the folder is locked, unless it is another server's. */
+async function withLock<S extends Storage>(
+  { data, id, log, onSync }: OwnDiskOptions,
+  open: (folder: Folder, identity: Identity | OldIdentity | null) => S,
+): ReturnType<typeof openLocked<S>> {
+  const where = join(data, id)
+  const folder = openFolder(where, {
+    onSync,
+    onDrop: (name, bytes) => {
+      log(`${join(where, name)}: dropped the last ${String(bytes)} bytes, a save that is incomplete or damaged`)
+    },
+  })
+  return await openLocked(where, () => {
+    try {
+      const identity = withAdvice(id, () => readIdentity(where))
+      const owner = identity && ("member" in identity ? nameOf(identity.member) : identity.id)
+      if (owner !== null && owner !== id)
+        throw new Error(
+          `${where} is the folder of ${owner}, not of ${id}. Check --data and --id. If ${id}'s folder is lost: ${adviceFor(id)}`,
+        )
+      return open(folder, identity)
+    } catch (error) {
+      folder.close()
+      throw error
+    }
+  })
+}
+
+function reopen(options: OwnDiskOptions, folder: Folder): Storage {
+  const { openStorage, data, id } = options
+  const where = join(data, id)
+  return withAdvice(id, () => {
+    const storage = folder.list().length === 0 ? null : openStorage({ folder, where, voters: [] })
+    if (!storage || (storage.saved.currentTerm === 0 && storage.saved.votedFor === null))
+      throw new Error(`${where} has lost its log`)
+    requireEnd(where, storage.saved)
+    return withNotedEnd(options, storage, storage.saved)
+  })
+}
+
+/** The new log has no voters. They arrive with the first entry (see `founding.ts`), or with a snapshot. */
+function begin(options: OwnDiskOptions, folder: Folder, { identity, restored }: Beginning): Storage {
+  const { openStorage, data, id } = options
+  const where = join(data, id)
+  const storage = withAdvice(id, () => openStorage({ folder, where, voters: [] }))
+  if (storage.saved.currentTerm > 0) throw noIdentity(options)
+  // A vote in term 0 has no effect. It tells this log from one that `openStorage` has just created because the files are gone.
+  const saved = restored ?? { ...storage.saved, votedFor: identity.member }
+  storage.save(storage.saved, saved)
+  writeIdentity(where, identity)
+  return withNotedEnd(options, storage, saved)
+}
+
+/** When the disk is closed, notes where its log ends, unless a save has failed. */
+function withNotedEnd({ data, id, log }: OwnDiskOptions, storage: Storage, saved: Saved): Storage {
+  const where = join(data, id)
+  let last: Saved | null = saved
+  return {
+    saved,
+    save: (before, after) => {
+      last = null // a save that fails may or may not be on disk
+      storage.save(before, after)
+      last = after
+    },
+    close: () => {
+      try {
+        if (last) noteEnd(where, last)
+      } catch (error) {
+        log(`${where}: cannot note the end of the log: ${String(error)}`)
+      }
+      storage.close()
+    },
+  }
+}
+
+const noOwner = (options: OwnDiskOptions, folder: Folder): Error =>
+  folder.list().length > 0 ? noIdentity(options) : noLog(options)
+
+function noLog({ data, id }: OwnDiskOptions): Error {
+  const journal = join(data, `${id}.journal`)
+  if (existsSync(journal))
+    return new Error(`${journal} is a journal of project 10, which project 11 cannot read. Check --data`)
+  return new Error(
+    `${join(data, id)} is empty: it has no log of ${id}. If this is the first start of a new cluster, pass --new. If the folder is lost: ${adviceFor(id)}`,
+  )
+}
+
+function noIdentity({ data, id }: OwnDiskOptions): Error {
+  return new Error(
+    `${join(data, id)} has files, but no .identity that says whose they are. If you have moved the folder, move its hidden files too. Otherwise: ${adviceFor(id)}`,
+  )
+}
+
+function tooOld({ data, id }: OwnDiskOptions): Error {
+  return new Error(
+    `${join(data, id)} was made by release 2.0.0, which had no member ids, so ${id} cannot run on it. The folder is unchanged. To keep its data, run each server once with --backup, and restore the latest backup: see "Upgrading" in docs/operating.md.`,
+  )
+}
+
+const mistakes = ["NotImplemented", "ReferenceError", "TypeError"]
+
+/** Adds advice to errors about the files' contents, and to EIO, which a bad sector causes. Other errors, such as a full disk or a mistake in the code, are left as they are. */
+function withAdvice<T>(id: string, read: () => T): T {
+  try {
+    return read()
+  } catch (cause) {
+    if (!(cause instanceof Error) || mistakes.includes(cause.name)) throw cause
+    if ("code" in cause && cause.code !== "EIO") throw cause
+    throw new Error(`${cause.message}. ${adviceFor(id)}`, { cause })
+  }
+}

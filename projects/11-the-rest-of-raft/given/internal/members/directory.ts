@@ -1,0 +1,111 @@
+import type { Cluster, ServerId } from "../../../../03-planning/contract.ts"
+import type { FullNode } from "../../../contract.ts"
+import { adviceFor } from "../folder/advice.ts"
+import type { Gate, Stamp, Stamped } from "./gate.ts"
+import { areStrangers } from "./identity.ts"
+import { nameOf } from "./names.ts"
+
+interface DirectoryOptions {
+  readonly gate: Pick<Gate, "identity">
+  readonly clusterFile: Cluster
+  readonly node: () => Pick<FullNode, "role" | "voters">
+  readonly send: (packet: Stamped) => void
+  readonly log: (line: string) => void
+}
+
+/**
+ * Given. Knows which member runs under each name in the cluster file, so that an operator can type names, and tells the operator
+ * about servers that run on the wrong folder. Raft's messages do not depend on it.
+ */
+export class Directory {
+  readonly #options: DirectoryOptions
+  /** The stamp of the last packet from each name. */
+  readonly #heard = new Map<string, Stamp>()
+  readonly #reported = new Set<string>()
+  #addresses: Cluster = {}
+
+  constructor(options: DirectoryOptions) {
+    this.#options = options
+    this.#locate(options.gate.identity.member)
+  }
+
+  get names(): readonly string[] {
+    return Object.keys(this.#options.clusterFile)
+  }
+
+  /** The cluster file as the replica needs it: by id. It has every member that this server has heard from or has looked up. */
+  get addresses(): Cluster {
+    return this.#addresses
+  }
+
+  lastHeardFrom(name: string): Stamp | undefined {
+    return this.#heard.get(name)
+  }
+
+  /**
+   * Returns the member that an operator means. A name stands for the member that last ran under it, unless that one is from
+   * another cluster, and otherwise for the voter with that name. An id stands for itself.
+   */
+  find(word: string): ServerId | undefined {
+    const { gate, node } = this.#options
+    const { member, cluster } = gate.identity
+    const heard = [...this.#heard.values()].filter((stamp) => !areStrangers(cluster, stamp.cluster))
+    const known = [member, ...heard.map(({ from }) => from), ...node().voters]
+    const found = known.find((each) => each === word || nameOf(each) === word)
+    return found !== undefined && this.#locate(found) ? found : undefined
+  }
+
+  /** Call this regularly. Followers send each other nothing else, and nobody sends anything to a server that is no member yet. */
+  greet(): void {
+    const { gate, node, send } = this.#options
+    const [{ member, cluster }, { role, voters }] = [gate.identity, node()]
+    const from = nameOf(member)
+    const stamp = { cluster, from: member, to: null }
+    for (const to of this.names)
+      if (to !== from) send({ type: "Hello", from, to, stamp, voters: role === "leader" ? voters : [] })
+    for (const name of voters.map(nameOf).filter((each) => !this.names.includes(each)))
+      this.report(
+        `${name} is a voter, but was not in the cluster file when ${from} started. Add it, and restart ${from}`,
+      )
+  }
+
+  /** Call this with every packet. @throws Error if this server is left over from before a restore */
+  hear(packet: Stamped): void {
+    const { member, cluster } = this.#options.gate.identity
+    const { from, to, stamp } = packet
+    this.#heard.set(from, stamp)
+    this.#locate(stamp.from)
+    if (areStrangers(cluster, stamp.cluster)) {
+      // The servers that are left over may be a majority of the old cluster. If they kept running, they would acknowledge writes.
+      if ((cluster?.restoredAt ?? 0) < (stamp.cluster?.restoredAt ?? 0)) throw leftOver(to, from)
+      this.report(`${to} and ${from} are from different clusters, so they ignore each other. Check the --data of both`)
+    } else if (packet.type === "Hello" && packet.voters.length > 0 && !packet.voters.includes(member))
+      this.report(describeNonVoter(to, packet.voters.map(nameOf)))
+  }
+
+  /** Tells the operator about a problem, but only once. */
+  report(line: string): void {
+    if (!this.#reported.has(line)) this.#options.log(line)
+    this.#reported.add(line)
+  }
+
+  /** Adds a member to `addresses`. @returns whether its name is in the cluster file */
+  #locate(member: ServerId): boolean {
+    if (Object.hasOwn(this.#addresses, member)) return true
+    const [, address] = Object.entries(this.#options.clusterFile).find(([name]) => name === nameOf(member)) ?? []
+    if (address) this.#addresses = { ...this.#addresses, [member]: address }
+    return address !== undefined
+  }
+}
+
+function describeNonVoter(name: string, voters: readonly string[]): string {
+  return voters.includes(name)
+    ? `${name} has no vote, because the voter ${name} has another folder. Check --data. If that folder is lost, send this to the leader: RAFT members ${voters.join(" ")}`
+    : `${name} is not a voter. To make it one, send this to the leader: RAFT members ${[...voters, name].join(" ")}`
+}
+
+/** A server that stops prints the error's stack, in which the advice would get lost. */
+function leftOver(name: string, restored: string): Error {
+  const why = `${name} is not part of the cluster of ${restored}, which was restored from a backup. If you did not mean to restore, check the --data of ${restored}, and start ${name} again as it is. Otherwise: ${adviceFor(name)}`
+  return Object.assign(new Error(why), { stack: why })
+}

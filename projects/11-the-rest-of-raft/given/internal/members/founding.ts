@@ -1,0 +1,49 @@
+/**
+ * Given. How a cluster begins. Its first voters, the founders, do not know each other's ids until they run. So the first founder
+ * by name collects the ids, and writes them into its log as entry 1. It is then the only server that can be elected, and Raft
+ * copies the entry like any other.
+ *
+ * It waits until every founder has said that it is in no cluster. A majority would not do: a founder that has lost its folder
+ * and one that has never started would begin a second cluster.
+ */
+import type { FullNode, Saved } from "../../../contract.ts"
+import type { Directory } from "./directory.ts"
+import type { Gate } from "./gate.ts"
+import type { Identity } from "./identity.ts"
+import { nameOf } from "./names.ts"
+
+/** Begins a cluster, if that is up to this server and the time has come. @returns what it must save, and then start from */
+export function found(gate: Gate, directory: Directory, node: FullNode): Saved | null {
+  const { member, founders } = gate.identity
+  if (!isWaiting(gate.identity, node) || firstOf(founders) !== nameOf(member)) return null
+  if (othersOf(gate.identity).some((name) => directory.lastHeardFrom(name)?.cluster !== null)) return null
+  gate.enter({ founder: member, restoredAt: 0 })
+  const voters = founders.flatMap((name) => directory.find(name) ?? [])
+  const term = node.currentTerm + 1
+  const entries = [{ term, command: { type: "configuration", voters, oldVoters: [] } }]
+  return { currentTerm: term, votedFor: null, log: { ...node.log, entries }, snapshot: node.snapshot }
+}
+
+/** @returns for whom this server is waiting, or null unless it is a founder that waits */
+export function describeWait({ identity }: Gate, directory: Directory, node: FullNode): string | null {
+  if (!isWaiting(identity, node)) return null
+  const [name, first] = [nameOf(identity.member), firstOf(identity.founders)]
+  const taken = othersOf(identity).find((other) => directory.lastHeardFrom(other)?.cluster)
+  if (taken !== undefined) return `${name} is waiting for a leader, since ${taken} is in a cluster already`
+  const silent = othersOf(identity).filter((other) => !directory.lastHeardFrom(other))
+  if (silent.length > 0)
+    return `${name} is waiting for ${silent.join(", ")}: a new cluster begins when all its voters are running`
+  return first === name
+    ? null
+    : `${name} is waiting for ${first} to begin the cluster. Check that ${first} was first started with --new and the same --voters`
+}
+
+/** A founder that has entered its own cluster, and crashed before it saved entry 1, is still waiting. */
+function isWaiting({ member, cluster, founders }: Identity, { voters }: FullNode): boolean {
+  return voters.length === 0 && founders.includes(nameOf(member)) && (cluster === null || cluster.founder === member)
+}
+
+const firstOf = (founders: readonly string[]): string => founders.toSorted()[0] ?? ""
+
+const othersOf = ({ member, founders }: Identity): readonly string[] =>
+  founders.filter((name) => name !== nameOf(member))

@@ -1,0 +1,60 @@
+import { existsSync } from "node:fs"
+import { join } from "node:path"
+import * as z from "zod"
+import type { ServerId } from "../../../../03-planning/contract.ts"
+import { readText, replaceText } from "../folder/files.ts"
+
+/** Given. Whose folder this is. It is stored next to the log, in a file that a `Folder` does not list. */
+export interface Identity {
+  /** The id that Raft uses (see `names.ts`). A server that loses its folder comes back as another member. */
+  readonly member: ServerId
+  /** Null until this server has begun a cluster, or a leader has sent it its log. */
+  readonly cluster: ClusterId | null
+  /** The names of the first voters, if the folder was made with `--new`. */
+  readonly founders: readonly string[]
+}
+
+export interface ClusterId {
+  /** The member that began the cluster. No member begins two. */
+  readonly founder: ServerId
+  /** When the cluster was restored from a backup, in milliseconds since 1970. 0 if it began without data. */
+  readonly restoredAt: number
+}
+
+/** Whether two servers are in different clusters. One that is in none yet may join any. */
+export function areStrangers(a: ClusterId | null, b: ClusterId | null): boolean {
+  return a !== null && b !== null && a.founder !== b.founder
+}
+
+/** Release 2.0.0 had no member ids: its logs list the voters by name. Such a folder can only be backed up. */
+export interface OldIdentity {
+  readonly id: string
+}
+
+const name = ".identity"
+
+export const isIdentity = (file: string): boolean => file.startsWith(name)
+
+export const clusterShape = z.object({ founder: z.string(), restoredAt: z.int() })
+
+const shape = z.union([
+  z.object({ member: z.string(), cluster: clusterShape.nullable(), founders: z.array(z.string()) }),
+  z.object({ id: z.string(), folder: z.string() }),
+])
+
+/** @returns null if the folder has no identity  @throws Error if the file is damaged */
+export function readIdentity(where: string): Identity | OldIdentity | null {
+  const file = join(where, name)
+  if (!existsSync(file)) return null
+  const text = readText(file)
+  try {
+    return shape.parse(JSON.parse(text))
+  } catch (cause) {
+    throw new Error(`${file} is damaged`, { cause })
+  }
+}
+
+/** Returns once the identity is on disk. A crash leaves the old one or the new one. */
+export function writeIdentity(where: string, identity: Identity): void {
+  replaceText(join(where, name), `${JSON.stringify(identity)}\n`)
+}

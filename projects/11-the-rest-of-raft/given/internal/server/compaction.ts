@@ -1,0 +1,19 @@
+import type { FullNode } from "../../../contract.ts"
+import { entryText } from "../../text.ts"
+
+/** The maximum log length, in characters, regardless of the snapshot's size. */
+const longestLog = 16 * 1024 * 1024
+
+/** The number of entries in a log, at least and at most. An upper limit is needed because each append copies the array. */
+const [fewestEntries, mostEntries] = [2_000, 20_000]
+
+/**
+ * Given. Returns the default for `compactAt`. A snapshot always contains the whole state, so compaction waits until the log
+ * is as long as the snapshot. This way, the total cost of snapshots is at most twice the data that would be written anyway
+ * (section 7).
+ */
+export function worthCompacting({ snapshot, log }: Pick<FullNode, "snapshot" | "log">): number {
+  const last = log.entries.slice(-8)
+  const average = last.reduce((length, entry) => length + entryText(entry).length, 1) / Math.max(1, last.length)
+  return Math.ceil(Math.min(Math.max(fewestEntries, snapshot.data.length / average), longestLog / average, mostEntries))
+}

@@ -1,0 +1,75 @@
+import type { ConsoleCommands, ServerId } from "../../../../03-planning/contract.ts"
+import type { Request, RespValue } from "../../../../10-the-system/contract.ts"
+import type { FullNode } from "../../../contract.ts"
+import type { Directory } from "../members/directory.ts"
+import { formatMember, nameOf, withNames } from "../members/names.ts"
+
+/** The part of an engine used by the console. */
+export interface Operated {
+  readonly node: FullNode
+  request(request: Request, answer: (reply: RespValue) => void): void
+}
+
+/** Given. Returns the operator commands that this project adds to project 10's. The replica decides on those that change something. */
+export function fullCommands(engine: Operated, directory: Directory): ConsoleCommands {
+  const order = (what: string, ...words: readonly string[]): Promise<string> | string => {
+    const unknown = words.find((word) => directory.find(word) === undefined)
+    if (unknown !== undefined) return `refused: ${describeUnknown(unknown, engine.node, directory)}`
+    const args = [what, ...words.flatMap((word) => directory.find(word) ?? [])]
+    return new Promise((resolve) => {
+      engine.request({ type: "plain", command: { name: "RAFT", args } }, (reply) => {
+        const text = withNames("value" in reply ? reply.value : "")
+        resolve(reply.type === "error" ? `refused: ${text.replace(/^ERR /, "")}` : text)
+      })
+    })
+  }
+  return {
+    members: {
+      usage: "members [<server>...]",
+      help: "list the voters, or replace them with the given servers (send this to the leader)",
+      run: (voters) => (voters.length === 0 ? formatMembers(engine.node, directory) : order("members", ...voters)),
+    },
+    transfer: {
+      usage: "transfer <server>",
+      help: "make another server the leader (send this to the leader)",
+      run: (to) => (to.length === 1 ? order("transfer", ...to) : "refused: name one server, as in: transfer n2"),
+    },
+    snapshot: {
+      usage: "snapshot",
+      help: "how many entries the snapshot replaces, and its size",
+      run: () => {
+        const { lastIncludedIndex, lastIncludedTerm, data } = engine.node.snapshot
+        return `up to entry ${String(lastIncludedIndex)} of term ${String(lastIncludedTerm)}, ${String(data.length)} characters`
+      },
+    },
+  }
+}
+
+function describeUnknown(word: string, { id }: FullNode, directory: Directory): string {
+  if (!directory.names.includes(word))
+    return `${word} is not in the cluster file, which listed ${directory.names.join(", ")} when ${nameOf(id)} started. After editing the file, restart every server`
+  return directory.lastHeardFrom(word)
+    ? `${word} runs on a folder from another cluster. Check its --data`
+    : `${nameOf(id)} has not heard from ${word}. Start it first, with --join if it is new`
+}
+
+/** Lists the voters, and then those of them whose server has been started on another folder. */
+function formatMembers(node: FullNode, directory: Directory): string {
+  const { voters, oldVoters, change } = node
+  if (voters.length === 0) return "this server knows of no voters yet"
+  const wanted = change?.voters ?? voters
+  const successors = wanted.flatMap((voter) => directory.find(nameOf(voter)) ?? []).filter((id) => !wanted.includes(id))
+  const among = [...voters, ...oldVoters, ...wanted, ...successors]
+  const list = (members: readonly ServerId[]): string => members.map((id) => formatMember(id, among)).join(", ")
+  const notes = successors.map((id) => `${nameOf(id)} now runs on another folder, as ${id}`)
+  return [formatConfiguration(node, list), ...notes].join("; ")
+}
+
+function formatConfiguration(
+  { voters, oldVoters, change, configured, commitIndex }: FullNode,
+  list: (members: readonly ServerId[]) => string,
+): string {
+  if (change) return `${list(voters)}; ${list(change.voters)} will replace them, and some are still catching up`
+  if (oldVoters.length > 0) return `${list(oldVoters)}, changing to ${list(voters)}`
+  return configured.index > commitIndex ? `${list(voters)}, which is not committed yet` : list(voters)
+}

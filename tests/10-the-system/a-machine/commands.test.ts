@@ -1,0 +1,9 @@
+import { group } from "#suite"
+import { rows } from "./rows.ts"
+
+group("10a", "The machine", () => {
+  rows(`
+    10a.1 [1] a plain command is always passed to project 1's \`apply\`
+      SET k v = OK | GET k = "v" | get k = "v" | INCR n = 1 | INCR n = 2 | DEL k n = 2 | NOPE = ERR
+  `)
+})

@@ -1,0 +1,124 @@
+import { exactly, holds, matches, same, show } from "#suite"
+import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
+import type { Handled, Input, Output, Replica, RespValue } from "../../../projects/10-the-system/contract.ts"
+import { endOf } from "../../raft/build.ts"
+import { formatEvent, formatNode } from "../../raft/format.ts"
+import { brokenRule, figure2 } from "../../raft/reference.ts"
+import { addresses, Machine, project, sampled } from "../project.ts"
+import { formatReply, jsonOf } from "./rows.ts"
+
+/** One replica under test. After each input, its outputs and its state are compared with what rules 12 to 20 require. */
+export class ModelledReplica {
+  replica: Replica<string>
+  readonly #machine = new Machine()
+  /** The entry that each client is waiting for. */
+  readonly #waiting = new Map<string, { readonly index: Index; readonly term: Term }>()
+
+  constructor(node: RaftNode) {
+    this.replica = project.startReplica<string>(node)
+  }
+
+  handle(input: Input<string>): readonly Output<string>[] {
+    const before = this.replica.node
+    const handled = sampled.handle(addresses, this.replica, input)
+    const { replica, outputs } = handled
+    this.replica = replica
+    const scenario = `${formatNode(before)}\n${formatInput(input)}`
+    requireSave(before, handled, scenario)
+    if (input.type === "giveUp") {
+      same(replica.node, before, `${scenario}\nthe node, which must not change`)
+      const others = outputs.filter(({ type }) => type !== "reply")
+      same(others, [], `${scenario}\nthe outputs that are not replies`)
+    } else requireStep(before, input, handled, scenario)
+    const due = [...this.#take(input, before), ...this.#apply(before, replica.node)]
+    same(repliesIn(outputs), due.map(formatReply).toSorted(), `${scenario}\nthe replies`)
+    same(replica.service.machine, this.#machine.state, `${scenario}\nthe machine, after all the committed entries`)
+    const waiting = replica.service.waiting.map(({ proposal }) => proposal)
+    same(waiting.toSorted(), [...this.#waiting.keys()].toSorted(), `${scenario}\nthe clients that are still waiting`)
+    return outputs
+  }
+
+  /** Returns the reply that a client's input gets at once, if any. */
+  #take(input: Input<string>, node: RaftNode): readonly Due[] {
+    if (input.type === "giveUp") return this.#waiting.delete(input.client) ? [failed(input.client, "UNKNOWN why")] : []
+    if (input.type !== "request") return []
+    if (node.role === "leader") {
+      this.#waiting.set(input.client, { index: endOf(node.log) + 1, term: node.currentTerm })
+      return []
+    }
+    const to = addresses[node.leader ?? ""]?.client
+    return [failed(input.client, to ? `MOVED 0 ${to.host}:${to.port}` : "CLUSTERDOWN why")]
+  }
+
+  /** Returns the replies that the newly applied entries decide (project 6, rules 13 and 15). */
+  #apply(before: RaftNode, after: RaftNode): readonly Due[] {
+    const due: Due[] = []
+    for (const [i, { term, command }] of after.log.entries.slice(before.lastApplied, after.lastApplied).entries()) {
+      const index = before.lastApplied + 1 + i
+      const result = command === null ? null : this.#machine.do(command)
+      for (const [client, its] of this.#waiting) {
+        if (its.index > index && its.term >= term) continue
+        this.#waiting.delete(client)
+        due.push(result && its.term === term ? { client, reply: result } : failed(client, "TRYAGAIN why"))
+      }
+    }
+    return due
+  }
+}
+
+interface Due {
+  readonly client: string
+  readonly reply: RespValue
+}
+
+const failed = (client: string, value: string): Due => ({ client, reply: { type: "error", value } })
+
+export const repliesIn = (outputs: readonly Output<string>[]): readonly string[] =>
+  outputs.flatMap((output) => (output.type === "reply" ? [formatReply(output)] : [])).toSorted()
+
+/** Project 6 may keep the waiting clients in any order. */
+export const serviceOf = ({ service }: Replica<string>): Replica<string>["service"] => ({
+  ...service,
+  waiting: service.waiting.toSorted((a, b) => a.index - b.index || a.term - b.term),
+})
+
+export function formatInput(input: Input<string>): string {
+  if (input.type === "giveUp") return `client ${input.client} gives up`
+  return input.type === "request" ? `client ${input.client} sends ${JSON.stringify(input.request)}` : formatEvent(input)
+}
+
+/** Rules 19 and 47. */
+export function requireSave(before: RaftNode, { replica, outputs }: Handled<string>, scenario: string): void {
+  const after = replica.node
+  const isNew =
+    before.currentTerm !== after.currentTerm || before.votedFor !== after.votedFor || before.log !== after.log
+  const label = `${scenario}\noutputs: ${outputs.map(({ type }) => type).join(", ")}`
+  const saves = outputs.filter(({ type }) => type === "save").length
+  same(saves, isNew ? 1 : 0, `${label}\nthe number of saves; the term, vote or log has ${isNew ? "" : "not "}changed`)
+  if (isNew)
+    matches(outputs[0], { type: "save", before: exactly(before), after: exactly(after) }, `${label}\nthe first output`)
+}
+
+/** Requires that the node, the messages and the timer are those of one step of Raft. */
+function requireStep(
+  before: RaftNode,
+  input: Exclude<Input<string>, { readonly type: "giveUp" }>,
+  { replica: { node: after }, outputs }: Handled<string>,
+  scenario: string,
+): void {
+  const event: RaftEvent = input.type === "request" ? { type: "propose", command: jsonOf(input.request) } : input
+  const effects: Effect[] = outputs.filter((output) => output.type === "send" || output.type === "resetElectionTimer")
+  if (event.type === "propose")
+    effects.push(
+      before.role === "leader"
+        ? { type: "accepted", index: endOf(after.log), term: after.currentTerm }
+        : { type: "refused", leader: before.leader },
+    )
+  const isBroken = (node: RaftNode) => brokenRule(figure2, node, event, after, effects)
+  let broken = isBroken(before)
+  // Rule 50 is optional, so a refusal may reach `step` with either matchIndex.
+  if (broken !== null && event.type === "AppendEntriesResponse" && !event.success)
+    broken = isBroken({ ...before, matchIndex: { ...before.matchIndex, [event.from]: 0 } })
+  if (broken !== null)
+    holds(false, scenario, `the node and outputs of one step, in which ${broken}`, show({ node: after, outputs }))
+}

@@ -1,0 +1,303 @@
+import { check, exactly, group, matches, same, show } from "#suite"
+import type { RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Input, Output, Replica, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
+import { accepted, appendEntries, leader, logOf, requestVote, sent, sentOf, server } from "../../raft/build.ts"
+import { serverOf } from "../../raft/notation.ts"
+import { serviceOf } from "./model.ts"
+import { inputOf, jsonOf, replicaRows } from "./rows.ts"
+import { addresses, type Machine, integer, plain, project } from "../project.ts"
+
+/** The servers that are sent at least one entry. */
+const getEntries = (outputs: readonly Output<unknown>[]): readonly string[] =>
+  [
+    ...new Set(sentOf(outputs, "AppendEntries").flatMap(({ to, entries }) => (entries.length > 0 ? [to] : []))),
+  ].toSorted()
+
+/** A server under test, and the replies it has sent. */
+class Server {
+  #replica: Replica<string>
+  readonly replies: { readonly client: string; readonly reply: RespValue }[] = []
+
+  constructor(node: RaftNode) {
+    this.#replica = project.startReplica<string>(node)
+  }
+
+  get node(): RaftNode {
+    return this.#replica.node
+  }
+
+  get machine(): Machine["state"] {
+    return this.#replica.service.machine
+  }
+
+  handle(...inputs: readonly Input<string>[]): readonly Output<string>[] {
+    const [first] = inputs
+    const { replica, outputs } =
+      first && inputs.length === 1
+        ? project.handle(addresses, this.#replica, first)
+        : project.handleAll(addresses, this.#replica, inputs)
+    this.#replica = replica
+    for (const output of outputs) if (output.type === "reply") this.replies.push(output)
+    return outputs
+  }
+
+  /** Handles inputs that arrive together, written as in `rows.ts`. */
+  take(texts: readonly string[]): readonly Output<string>[] {
+    return this.handle(...texts.map((text) => inputOf(text, this.node)))
+  }
+
+  ask(client: string, request: Request): readonly Output<string>[] {
+    return this.handle({ type: "request", client, request })
+  }
+}
+
+const repliesOf = (server: Server) => server.replies.map(({ client, reply }) => `${client}: ${show(reply)}`)
+
+group("10b", "The replica", () => {
+  check("10b.1", [11], "a replica starts with the given node, nothing applied, and no waiting clients", () => {
+    const saved = { currentTerm: 4, votedFor: "n1", log: logOf(1, 4) }
+    for (const node of [server("n2", saved), server("n2", { ...saved, leader: "n1" }), leader("n1", saved)]) {
+      const replica = project.startReplica(node)
+      same(replica.node, node, "startReplica: the node")
+      matches(replica.service, { machine: exactly(project.machine.initial), waiting: [] }, "startReplica: the service")
+    }
+  })
+
+  replicaRows((text) => new Server(serverOf(text)))(`
+    10b.2 [12] a leader appends the request to its log and does not reply yet
+      leader | a: SET k v then b: 1.1 INCR n | appended SET k v; 1.1 INCR n, no replies
+
+    10b.3 [13] a request gets the machine's reply when its entry is applied
+      leader | a: SET k v then b: GET k then c: INCR n | no replies
+             | success 1                               | a OK
+             | success 3, from n3                      | b "v", c 1
+             | success 3 then heartbeatTimeout         | no replies
+
+    10b.4 [13] a single server commits and replies immediately
+      leader, voters n1 | a: INCR n | a 1, saved
+
+    10b.5 [13] a read also goes through the log, so a deposed leader does not reply to it
+      leader | a: EXISTS k then b: KEYS * then c: ECHO x then d: PING then e: NOPE | no replies
+      leader | a: SET k old then success 1    | a OK
+             | b: GET k then heartbeatTimeout | no replies
+
+    10b.6 [14] a non-leader replies MOVED with the leader's client address
+      leader n3 | a: GET k then b: SET k v   | a MOVED 0 10.0.0.3:8003, b MOVED 0 10.0.0.3:8003, log
+                | c: open then d: 1.1 INCR n | c MOVED 0 10.0.0.3:8003, d MOVED 0 10.0.0.3:8003, log
+
+    10b.8 [15] without a known leader, the reply is CLUSTERDOWN, with a reason
+      follower  | a: GET k | a CLUSTERDOWN
+      candidate | a: GET k | a CLUSTERDOWN
+      votedFor n3 | a: open | a CLUSTERDOWN
+      leader n3 | RequestVote, term 6 then a: SET k v | a CLUSTERDOWN
+
+    10b.9 [16] if another leader's entry replaces the request, the reply is TRYAGAIN
+      leader | a: SET k mine then n3 leads 6: SET k theirs (commit 1) | a TRYAGAIN
+      leader | a: GET k then b: open then n3 leads 6: SET k theirs | no replies
+             | n3 leads 6: SET k theirs (commit 1) | a TRYAGAIN, b TRYAGAIN
+             | a gives up | no replies
+
+    10b.10 [13 16] a former leader still replies when another leader commits the entry
+      leader | a: INCR n then n2 leads 6: (commit 0, after 1/5) | no replies
+             | n2 leads 6: (commit 1, after 1/5)                | a 1
+
+    10b.11 [17] a client that gives up gets UNKNOWN, and no further reply
+      leader | a: INCR n then b: INCR n then a gives up | a UNKNOWN
+             | success 2                                | b 2
+             | b gives up                               | no replies
+      leader | a: INCR n then b: INCR n then b gives up then b gives up then c gives up | b UNKNOWN
+             | success 2 | a 1
+      leader | a: INCR n then RequestVote, term 6 then a gives up | a UNKNOWN
+             | n3 leads 7: SET k theirs (commit 1) | no replies
+
+    10b.24 [13 16 17] clients from two terms may wait at the same index, and each has its own reply
+      leader | a: INCR n then b: INCR n then c: INCR n then n3 leads 6: SET n 5 | no replies
+             | electionTimeout then voteGranted true then d: INCR n             | no replies
+             | b gives up then c gives up                                       | b UNKNOWN, c UNKNOWN
+             | d gives up                                                       | d UNKNOWN
+      leader | a: INCR n then b: INCR n then c: INCR n then n3 leads 6: SET n 5 | no replies
+             | electionTimeout then voteGranted true then d: INCR n             | no replies
+             | d gives up                                                       | d UNKNOWN
+             | success 2                                                        | a TRYAGAIN, b TRYAGAIN, c TRYAGAIN
+
+    10b.13 [19] a new vote, term or entry is saved before any other output
+      follower    | electionTimeout          | saved
+      follower    | RequestVote              | saved
+      votedFor n3 | RequestVote              | not saved
+      votedFor n2 | RequestVote              | not saved
+      leader      | success 0, term 7        | saved
+      leader      | a: INCR n                | saved
+      leader      | heartbeatTimeout         | not saved
+      follower    | n2 leads 5: INCR n       | saved
+                  | n2 leads 5: INCR n       | not saved
+                  | AppendEntries, prevLog 1/5, leaderCommit 1 | not saved
+      log 1 2     | AppendEntries, prevLog 1/1, entries 5 | saved
+      log 1 2 2   | AppendEntries, prevLog 1/1, entries 5 | saved
+      follower    | AppendEntries, term 6 | saved
+      candidate   | AppendEntries | not saved
+
+    10b.19 [50] only a refusal in the leader's term makes it forget a matchIndex, and only the sender's
+      leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3 | success false | matchIndex n2=0 n3=3, not saved
+      " | success false, from n3 | matchIndex n2=3 n3=0
+      " | success false, term 4 | matchIndex n2=3 n3=3
+      " | success 1 | matchIndex n2=3 n3=3
+      " | voteGranted false | matchIndex n2=3 n3=3
+      leader, log 1 1 1 1, matchIndex n2=2 n3=1 | success false | matchIndex n2=0 n3=1
+  `)
+
+  check("10b.7", [14], "an IPv6 address is written in brackets", () => {
+    const away = { raft: { host: "::1", port: 1 }, client: { host: "2001:db8::7", port: 99 } }
+    const replica = project.startReplica<string>(server("n2", { currentTerm: 3, leader: "n3" }))
+    const request = { type: "request", client: "a", request: plain("GET k") } as const
+    const { outputs } = project.handle({ ...addresses, n3: away }, replica, request)
+    const reply = { type: "error", value: "MOVED 0 [2001:db8::7]:99" }
+    matches(outputs, [{ type: "reply", client: "a", reply }], "n3 is at 2001:db8::7, port 99")
+    for (const [host, where] of [
+      ["db-3.example", "db-3.example:99"],
+      ["localhost", "localhost:99"],
+      ["::ffff:10.0.0.3", "[::ffff:10.0.0.3]:99"],
+      ["FE80::A%eth0", "[FE80::A%eth0]:99"],
+      ["::1", "[::1]:99"],
+      ["fe80:0:0:0:0:0:0:7", "[fe80:0:0:0:0:0:0:7]:99"],
+    ] as const) {
+      const { outputs } = project.handle(
+        { ...addresses, n2: away, n3: { ...away, client: { host, port: 99 } } },
+        replica,
+        request,
+      )
+      matches(outputs, [{ reply: { value: `MOVED 0 ${where}` } }], `n3 is at ${host}; n2 and n3 both use port 99`)
+    }
+  })
+
+  check("10b.20", [13, 17], "a client may be any value, and only the same value is the same client", () => {
+    const clients: readonly unknown[] = [0, "0", "", false, { id: 1 }, { id: 1 }]
+    const requests = clients.map((client) => ({ type: "request", client, request: plain("INCR n") }) as const)
+    for (const [gone, client] of clients.entries()) {
+      let replica = project.startReplica<unknown>(leader("n1"))
+      const replies: string[] = []
+      for (const input of [...requests, { type: "giveUp", client } as const, accepted("n2", "n1", 1, clients.length)]) {
+        const handled = project.handle(addresses, replica, input)
+        replica = handled.replica
+        for (const each of handled.outputs)
+          if (each.type === "reply") replies.push(`${clients.indexOf(each.client) + 1}: ${each.reply.type}`)
+      }
+      const expected = clients.map((_, i) => `${i + 1}: ${i === gone ? "error" : "integer"}`)
+      const scenario = `the clients ${show(clients)} each send INCR n; number ${gone + 1} gives up; all is committed`
+      same(replies.toSorted(), expected, `${scenario}: the replies, by the client's number`)
+    }
+  })
+
+  check("10b.21", [12, 13, 18], "any number of clients may wait, and one input may answer them all", () => {
+    const count = 1_100
+    const entries = Array.from({ length: count - 1 }, () => ({ term: 1, command: jsonOf(plain("INCR n")) }))
+    const waiting = entries.map((_, i) => ({ index: i + 1, term: 1, proposal: i + 1 }))
+    const start = project.startReplica<number>(leader("n1", { log: { ...logOf(), entries } }))
+    const request = { type: "request", client: count, request: plain("INCR n") } as const
+    const { replica } = project.handle(addresses, { ...start, service: { ...start.service, waiting } }, request)
+    const { outputs } = project.handle(addresses, replica, accepted("n2", "n1", 1, count))
+    const replies = outputs.filter((output) => output.type === "reply")
+    const scenario = `${count} clients are waiting for INCR n, and one message commits all their entries`
+    same(replies.length, count, `${scenario}: the number of replies`)
+    for (const { client, reply } of replies)
+      matches(reply, integer(client), `${scenario}: the reply to client ${client}`)
+  })
+
+  check("10b.12", [18], "followers apply the same entries and do not reply to clients", () => {
+    const n1 = new Server(leader("n1"))
+    const n2 = new Server(server("n2", { currentTerm: 1, leader: "n1" }))
+    for (const [i, request] of ["INCR n", "INCR n", "NOPE", "SET k v"].map(plain).entries()) n1.ask(String(i), request)
+    n1.handle(accepted("n3", "n1", 1, 4))
+    n2.handle(appendEntries(n1.node, "n2", 0))
+    same(n2.machine, n1.machine, "n2's machine after n1 commits and sends two INCRs, an unknown command and a SET")
+    same(n2.machine.applied, 4, "how many entries n2 has applied")
+    same(repliesOf(n2), [], "n2's replies")
+  })
+
+  check("10b.17", [47], "inputs that arrive together are handled in order; the only save comes first", () => {
+    const start = project.startReplica<string>(leader("n1"))
+    const ask = (client: string): Input<string> => ({ type: "request", client, request: plain(`SET k ${client}`) })
+    const inputs = [accepted("n2", "n1", 1, 0), ask("a"), ask("b"), { type: "heartbeatTimeout" } as const, ask("c")]
+    const { replica, outputs } = project.handleAll(addresses, start, inputs)
+    const scenario = "n1 leads; SET k a, SET k b and SET k c arrive together"
+    const saves = outputs.filter(({ type }) => type === "save")
+    same(saves.length, 1, `${scenario}: the number of saves`)
+    matches(outputs[0], { type: "save", before: start.node, after: replica.node }, `${scenario}: the first output`)
+    let alone = start
+    for (const input of inputs) alone = project.handle(addresses, alone, input).replica
+    same(replica.node.log, alone.node.log, `${scenario}: the log, compared with handling them one by one`)
+    same(serviceOf(replica), serviceOf(alone), `${scenario}: the waiting clients`)
+    same(
+      project.handleAll(addresses, replica, [accepted("n2", "n1", 1, 0)]).outputs.length,
+      0,
+      "a stale reply arrives: the outputs",
+    )
+  })
+
+  check("10b.22", [47], "a long batch loses no request, and its entries are sent at once", () => {
+    const inputs = Array.from(
+      { length: 300 },
+      (_, client) => ({ type: "request", client, request: plain("INCR n") }) as const,
+    )
+    const alone = project.handleAll(addresses, project.startReplica<number>(leader("n1", { voters: ["n1"] })), inputs)
+    const saves = alone.outputs.filter(({ type }) => type === "save").length
+    same(saves, 1, "300 INCRs arrive together: the number of saves")
+    const replies = alone.outputs.filter((output) => output.type === "reply")
+    const expected = inputs.map(({ client }) => ({ client, reply: integer(client + 1) }))
+    matches(replies, expected, "300 INCRs arrive together at the leader of a single-server cluster: the replies")
+    const { outputs } = project.handleAll(addresses, project.startReplica<number>(leader("n1")), inputs.slice(0, 3))
+    const one = { type: "request", client: 0, request: plain("INCR n") } as const
+    // Project 5 may keep new entries for the next heartbeat.
+    const told = getEntries(project.handle(addresses, project.startReplica<number>(leader("n1")), one).outputs)
+    same(getEntries(outputs), told, "three INCRs arrive together at an idle leader: the servers that get entries")
+  })
+
+  check("10b.18", [50], "a follower that comes back with less than it acknowledged gets the entries again", () => {
+    const n1 = new Server(serverOf("leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3"))
+    const goesBack = sentOf(n1.take(["success false"]), "AppendEntries", "n2").some(
+      ({ prevLogIndex }) => prevLogIndex < 3,
+    )
+    const isBack = goesBack || (n1.node.nextIndex.n2 ?? 0) <= 3
+    same(
+      isBack,
+      true,
+      "n2 has acknowledged 3 entries, and then refuses a heartbeat: whether the leader goes back at once",
+    )
+    for (const more of [0, 3]) {
+      const n1 = new Server(leader("n1"))
+      const exchange = (n2: Server, requests: number): void => {
+        for (let i = 0; i < requests; i++) n1.ask("a", plain("INCR n"))
+        for (let beat = 0; beat < 20; beat++) {
+          let messages = sent(n1.handle({ type: "heartbeatTimeout" }))
+          for (let round = 0; round < 20; round++)
+            messages = messages.flatMap((each) =>
+              each.to === "n3" ? [] : sent((each.to === "n1" ? n1 : n2).handle(each)),
+            )
+        }
+      }
+      exchange(new Server(server("n2")), 5)
+      const n2 = new Server(server("n2"))
+      exchange(n2, more)
+      const scenario = `n2 acknowledges 5 entries and then loses its log; ${more} more requests and 20 heartbeats follow`
+      same(n2.node.log.entries.length, 5 + more, `${scenario}: the length of n2's log`)
+    }
+  })
+
+  check("10b.14", [20], "all of Raft's messages are sent, and the timer is restarted", () => {
+    const n1 = new Server(server("n1"))
+    const outputs = n1.handle({ type: "electionTimeout" })
+    const asked = sent(outputs).map(({ type, to }) => `${type} to ${to}`)
+    same(
+      [...new Set(asked)].toSorted(),
+      ["RequestVote to n2", "RequestVote to n3"],
+      "the messages sent on an election timeout",
+    )
+    const voter = new Server(server("n2"))
+    const vote = voter.handle(requestVote("n1", "n2", 1)).map(({ type }) => type)
+    same([...new Set(vote)].toSorted(), ["resetElectionTimer", "save", "send"], "a vote is granted: the outputs")
+    const request = { type: "request", client: "a", request: plain("INCR n") } as const
+    const lead = project.handle(addresses, project.startReplica<string>(leader("n1")), request)
+    // Project 5 may keep a new entry for the next heartbeat.
+    if (lead.replica.node.nextIndex["n2"] === 2)
+      same(getEntries(lead.outputs), ["n2", "n3"], "Raft sends a new request at once: the servers that get it")
+  })
+})

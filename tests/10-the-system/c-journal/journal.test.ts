@@ -1,0 +1,211 @@
+import { join } from "node:path"
+import { check, forSeeds, group, holds, same, show } from "#suite"
+import type { RaftNode } from "../../../projects/03-planning/contract.ts"
+import { openFolder } from "../../../projects/10-the-system/given/open-folder.ts"
+import { Random } from "../../../workshop/lib/random.ts"
+import { leader, logOf, server, servers } from "../../raft/build.ts"
+import { folder } from "../sockets/cluster.ts"
+import { Disk } from "../disk/disk.ts"
+import {
+  append,
+  both,
+  crashesOf,
+  fileName,
+  history,
+  newTerm,
+  openIn,
+  randomNext,
+  realHistories,
+  replace,
+  states,
+  voteFor,
+} from "./journals.ts"
+import { checkCost, formatSaves, oddCommands } from "../disk/stores.ts"
+
+const crashes = crashesOf(states)
+
+group("10c", "The journal", { timeFactor: 3 }, () => {
+  check("10c.1", [21], "without a file, the server starts fresh, and the file is created", () => {
+    for (const [id, voters] of [
+      ["n1", servers(3)],
+      ["East-7.b", ["East-7.b"]],
+    ] as const) {
+      const names =
+        id === "n1" ? [] : [id, `${id}.journal.old`, `${id}.journal.tmp`, `${id}1.journal`, `x${id}.journal`]
+      const disk = new Disk(new Map(names.map((name) => [name, Buffer.from("other")])))
+      const scenario = `${id} opens a folder with the files ${show(names)}, with the voters ${voters.join(", ")}`
+      crashes.checkRestored(openIn(disk.open(), id, voters).node, [server(id, { voters })], scenario)
+      const all = [...names, `${id}.journal`].toSorted()
+      same([...disk.files.keys()].toSorted(), all, `${scenario}: the files in the folder`)
+      for (const name of names) same(String(Buffer.from(disk.files.get(name) ?? [])), "other", `${scenario}: ${name}`)
+    }
+  })
+
+  check("10c.2", [22], "the next process finds what was saved", () => {
+    crashes.afterEachSave("killed")
+  })
+
+  check("10c.10", [22], "when `save` returns, everything is synced to disk", () => {
+    crashes.afterEachSave("the power fails")
+    crashes.afterEachSave("the power fails", structuredClone)
+  })
+
+  check("10c.3", [22], "saving still works after a journal is reopened, again and again", () => {
+    crashes.restartEachTime()
+  })
+
+  check("10c.4", [22], "only persistent state is restored", () => {
+    const led = leader("n1", { currentTerm: 3, log: logOf(1, 2, 3), commitIndex: 3, lastApplied: 3 })
+    crashesOf([server("n1"), led]).afterEachSave("killed")
+  })
+
+  check("10c.5", [22], "commands, names and terms of any kind are restored", () => {
+    const voters = ["n1", "ñ 2\n", "null", ""]
+    // The cluster file may have changed since a vote, so the candidate need not be among the voters.
+    const votes = [...voters, "stranger"].map((id, i) => newTerm(2 ** 32 + i, id))
+    // A new server votes for itself in term 0 (rule 42).
+    const changes = [voteFor("n1"), newTerm(1), append(...oddCommands), ...votes, append("☃𝄞".repeat(20_000))]
+    crashesOf(history(changes, server("n1", { voters }))).restartEachTime()
+  })
+
+  check("10c.12", [22], "what your replica saves in a cluster is restored after a power failure", () => {
+    openIn(new Disk().open()) // if the journal is not written, say so first
+    forSeeds(1, 2, (seed) => {
+      for (const saved of realHistories(new Random(seed))) crashesOf(saved).afterEachSave("the power fails")
+    })
+  })
+
+  check("10c.24", [22, 23], "a thousand saves are restored, and so are a thousand entries in one save", () => {
+    const { written, files } = crashes.saveMany(new Random(1), randomNext)
+    same(written, files.get(fileName)?.length, "1,100 saves, which may only append: the number of bytes written")
+    const numbers = (count: number) => [...new Array<number>(count).keys()]
+    const changes = [both(newTerm(1), append(...numbers(1_500))), both(newTerm(2), replace(7, numbers(1_100)))]
+    crashesOf(history(changes)).afterEachSave("killed")
+  })
+
+  check("10c.13", [21, 22], "servers can share a folder on a real disk", ({ after: undo }) => {
+    const path = join(folder(undo), "data")
+    const using = (id: string, expected: RaftNode, next: RaftNode, scenario: string): void => {
+      const real = openFolder(path)
+      undo(() => real.close())
+      const journal = openIn(real, id)
+      crashes.checkRestored(journal.node, [{ ...expected, id }], `a real folder that n1 and n2 share; ${scenario}`)
+      journal.save(journal.node, { ...next, id })
+      journal.close()
+    }
+    for (const { before, after, count } of crashes.saves.slice(0, 4))
+      for (const id of ["n1", "n2"]) using(id, before, after, `${id}, ${formatSaves(count - 1)}`)
+  })
+
+  check("10c.14", [21], "`close` closes the folder", () => {
+    const disk = new Disk()
+    const journal = openIn(disk.open())
+    journal.save(journal.node, newTerm(1)(journal.node))
+    same(disk.closed, 0, "after a save: how many times the folder was closed")
+    journal.close()
+    const { closed } = disk
+    same(closed > 0, true, "after `close`: whether the folder is closed")
+    openIn(disk.open()).close()
+    same(
+      disk.closed > closed,
+      true,
+      "the journal is opened again, and closed without a save: whether the folder is closed",
+    )
+  })
+
+  check("10c.6", [23], "a save writes only what is new, and looks only at the end of the log", () => {
+    const long = both(newTerm(1), append(...new Array<number>(500).fill(0)))
+    const changes = [
+      [append("new"), "a new entry"],
+      [newTerm(2), "a new term"],
+      [voteFor("n2"), "a vote"],
+      [replace(499, ["other"]), "an entry that replaces the last two"],
+    ] as const
+    for (const how of ["by the same process", "after reopening", "with copies of the nodes"]) {
+      const disk = new Disk()
+      let journal = openIn(disk.open())
+      let node = long(journal.node)
+      journal.save(journal.node, node)
+      if (how === "after reopening") {
+        journal = openIn(disk.open())
+        node = journal.node
+      }
+      for (const [change, what] of changes) {
+        const next = change(how === "with copies of the nodes" ? structuredClone(node) : node)
+        const old = disk.files.get(fileName) ?? new Uint8Array()
+        const scenario = `500 entries are saved; then ${what} is saved, ${how}`
+        checkCost(disk, journal, node, next, scenario)
+        const now = Buffer.from(disk.files.get(fileName) ?? [])
+        const isAppended = now.subarray(0, old.length).equals(old) && now.at(-1) === 10
+        holds(isAppended, scenario, "a line added to the end of the file", show(now.subarray(-100).toString()))
+        node = next
+      }
+      crashes.checkRestored(crashes.restoredFrom(disk.files), [node], `500 entries, then four saves ${how}`)
+    }
+  })
+
+  check("10c.15", [22], "if a call to the folder fails, `save` throws or the state is saved", () => {
+    crashes.failInSave()
+  })
+
+  check("10c.25", [22], "an error from the folder is let through, and the call is not tried again", () => {
+    for (let fails = 0; ; fails++) {
+      const disk = new Disk()
+      disk.failAt = fails
+      let got = "no error"
+      try {
+        const journal = openIn(disk.open())
+        journal.save(journal.node, newTerm(1)(journal.node))
+      } catch (failure) {
+        if (!disk.hasFailed) throw failure
+        got = ""
+        for (let error = failure; error instanceof Error; error = error.cause) got += `${error.message}\n`
+      }
+      if (!disk.hasFailed) return
+      const scenario = `a new journal is opened and saves a term; change ${fails + 1} to the folder fails once`
+      holds(got.includes("ENOSPC"), scenario, "the folder's error, ENOSPC", got)
+    }
+  })
+
+  check("10c.7", [24], "after a crash during a save, the old or new node is restored", () => {
+    crashes.crashInSave()
+  })
+
+  check("10c.8", [24], "saves made after a torn line are restored", () => {
+    crashes.saveAfterCrash()
+  })
+
+  check("10c.16", [24], "the last save may be cut off at any byte, even inside a character", () => {
+    crashes.cutAtEveryByte([2])
+  })
+
+  check("10c.17", [24], "opening the journal removes a torn line, however long it is", () => {
+    const large = crashesOf(
+      history([newTerm(1), append(...new Array<number>(1_100).keys()), append("é".repeat(50_000))]),
+    )
+    for (const { before, after, name, bytes, length } of large.appendedFiles([2, 3])) {
+      const disk = large.disk(new Map([[name, bytes.subarray(0, -1_000)]]))
+      const scenario = `the last 1,000 of a save's ${bytes.length - length} bytes are missing`
+      large.checkRestored(openIn(disk.open()).node, [before, after], scenario)
+      const now = Buffer.from(disk.files.get(name) ?? [])
+      const got = `a file that ends with ${show(now.subarray(-20).toString())}`
+      holds(now.at(-1) === 10, `${scenario}; the journal is opened`, "a file that ends with a complete line", got)
+      large.canContinue(disk, [before], scenario)
+    }
+  })
+
+  check("10c.18", [24], "a crash while the journal is being opened does no harm", () => {
+    crashes.crashInFirstOpen()
+    crashes.crashInRecovery([1, 3, 6])
+  })
+
+  check("10c.19", [21, 22], "if a call to the folder fails while the journal is being opened, nothing is lost", () => {
+    crashes.failInOpen([3])
+  })
+
+  check("10c.20", [22, 24], "random saves and crashes, with many restarts in a row", () => {
+    forSeeds(1, 5, (seed) => {
+      crashes.crashAtRandom(new Random(seed), randomNext)
+    })
+  })
+})

@@ -1,0 +1,129 @@
+import { isDeepStrictEqual } from "node:util"
+import type { Json, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Folder, Input, Journal } from "../../../projects/10-the-system/contract.ts"
+import type { Random } from "../../../workshop/lib/random.ts"
+import { restarted, server, servers } from "../../raft/build.ts"
+import { Crashes } from "../disk/crashes.ts"
+import type { Disk, Hazards } from "../disk/disk.ts"
+import { addresses, project } from "../project.ts"
+import type { Opened } from "../disk/stores.ts"
+
+/** States for a journal to save, and the disk that it saves them on. */
+
+export const where = "data-of-a-server"
+export const fileName = "n1.journal"
+
+export function openIn(folder: Folder, id: ServerId = "n1", voters: readonly ServerId[] = servers(3)): Journal {
+  return project.openJournal({ folder, where, id, voters })
+}
+
+/** The fields in the contract, the persistent ones first. A follower's nextIndex and matchIndex may have any value. */
+export function partsOf(node: RaftNode): readonly object[] {
+  const { currentTerm, votedFor, log, id, voters, oldVoters, role, leader, commitIndex, lastApplied, votesGranted } =
+    node
+  return [
+    { currentTerm, votedFor },
+    log.entries.map(({ term, command }) => ({ term, command })),
+    { base: { index: log.base.index, term: log.base.term } },
+    { id, voters, oldVoters, role, leader, commitIndex, lastApplied, votesGranted },
+  ]
+}
+
+export const isRestored = (got: RaftNode, saved: RaftNode): boolean =>
+  isDeepStrictEqual(partsOf(got), partsOf(restarted(saved)))
+
+/** Rules 22 to 25 promise nothing about zeros in the file, which take a checksum, or about its name, which is rule 48. */
+const lostEnd: Hazards = { zeros: false, names: false }
+
+/** @param states  successive states of one server, starting with that of a new one */
+export function crashesOf(states: readonly RaftNode[], hazards = lostEnd): Crashes<RaftNode> {
+  const open = (disk: Disk): Opened<RaftNode> => {
+    const journal = openIn(disk.open(), states[0]?.id, states[0]?.voters)
+    return { saved: journal.node, save: (before, after) => journal.save(before, after) }
+  }
+  return new Crashes({ open, isSame: isRestored, restarted, partsOf, states, hazards })
+}
+
+/** Each of these changes a node as `step` does: what is unchanged is the same object as before. */
+export type Change = (node: RaftNode) => RaftNode
+
+export const newTerm =
+  (currentTerm: number, votedFor: ServerId | null = null): Change =>
+  (node) => ({ ...node, currentTerm, votedFor })
+
+export const voteFor =
+  (votedFor: ServerId): Change =>
+  (node) => ({ ...node, votedFor })
+
+/** Keeps the first `kept` entries, and adds entries from the given term (default: the current one). */
+export const replace =
+  (kept: number, commands: readonly Json[], term?: number): Change =>
+  (node) => {
+    const added = commands.map((command) => ({ term: term ?? node.currentTerm, command }))
+    return { ...node, log: { ...node.log, entries: [...node.log.entries.slice(0, kept), ...added] } }
+  }
+
+export const append = (...commands: readonly Json[]): Change => replace(Number.POSITIVE_INFINITY, commands)
+
+export const both =
+  (first: Change, second: Change): Change =>
+  (node) =>
+    second(first(node))
+
+/** The state of a new server, followed by its state after each change. */
+export function history(changes: readonly Change[], first = server("n1")): readonly RaftNode[] {
+  const states = [first]
+  for (const change of changes) states.push(change(states.at(-1) ?? first))
+  return states
+}
+
+/** Every kind of save. Most commands have characters of two, three or four bytes. */
+export const states = history([
+  newTerm(1, "n2"),
+  append("SET Zoë ☃𝄞"),
+  append("SET sky ☃☃", null, "SET clef 𝄞"),
+  newTerm(2),
+  voteFor("n3"),
+  // Uncommitted entries are replaced by fewer entries, by the same number, or by more.
+  replace(1, ["DEL Zoë"]),
+  newTerm(3),
+  replace(1, ["INCR größe"]),
+  both(newTerm(4, "n1"), replace(1, ["SET ☃ 𝄞", "GET é"])),
+  // A later leader may replace entries with ones from an earlier term, as in Figure 8.
+  both(newTerm(5), replace(1, ["a", "b", "c"], 2)),
+  both(newTerm(6), replace(0, ["SET name Zoë"])),
+])
+
+/** A random state that a server might save next. */
+export function randomNext(random: Random, node: RaftNode): RaftNode {
+  const commands = (least: number): readonly Json[] =>
+    Array.from({ length: least + random.below(3) }, () => random.pick(["x", "Zoë", "☃\n𝄞", null]))
+  const later = newTerm(node.currentTerm + 1, random.pick([null, "n1", "n2"]))
+  const changes = [later, both(later, replace(random.below(node.log.entries.length + 1), commands(1)))]
+  if (node.currentTerm > 0) changes.push(append(...commands(1)), append(...commands(1)))
+  if (node.currentTerm > 0 && node.votedFor === null) changes.push(voteFor("n3"))
+  const next = random.pick(changes)(node)
+  return random.chance(0.3) ? structuredClone(next) : next
+}
+
+/** Runs three replicas on a network that loses and reorders messages. Returns the states that each of them saves. */
+export function realHistories(random: Random): readonly (readonly RaftNode[])[] {
+  const all = servers(3).map((id) => ({ id, replica: project.startReplica<number>(server(id)), saved: [server(id)] }))
+  const inFlight: Message[] = []
+  for (let client = 0; client < 80; client++) {
+    const [message] = random.chance(0.75) ? inFlight.splice(random.below(inFlight.length), 1) : []
+    if (message && random.chance(0.15)) continue
+    const one = all.find(({ id }) => id === message?.to) ?? random.pick(all)
+    const request = { type: "plain", command: { name: "SET", args: ["name", `Zoë ${client}`] } } as const
+    const own: Input<number> =
+      one.replica.node.role === "leader" ? { type: "request", client, request } : { type: "electionTimeout" }
+    if (!message && own.type === "electionTimeout" && inFlight.length > 0 && random.chance(0.8)) continue
+    const { replica, outputs } = project.handle(addresses, one.replica, message ?? own)
+    one.replica = replica
+    for (const output of outputs) {
+      if (output.type === "send") inFlight.push(output.message)
+      if (output.type === "save") one.saved.push(output.after)
+    }
+  }
+  return all.map(({ saved }) => saved)
+}

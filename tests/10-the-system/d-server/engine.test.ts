@@ -1,0 +1,289 @@
+import { setTimeout as wait } from "node:timers/promises"
+import { check, group, holds, isEqual, matches, same, turns } from "#suite"
+import { plain } from "../project.ts"
+import { act, sequences, settle, tryAll, types, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
+
+group("10d", "The server", { timeFactor: 4 }, () => {
+  check(
+    "10d.23",
+    [26],
+    "the engine queues its inputs, and passes each to handleAll once, in order",
+    async ({ after }) => {
+      const watched = new WatchedEngine(after)
+      await watched.settle()
+      watched.put("m1")
+      await watched.settle()
+      watched.request("a")
+      await watched.settle()
+      for (const name of ["b", "slow-c", "d"]) watched.request(name)
+      for (const [i, type] of [...types, ...types, "message" as const].entries()) watched.put(`m${i + 2}`, type)
+      await watched.settle()
+      const inputs: object[] = []
+      watched.onEvent = (_, input) => void (input && inputs.push(input))
+      watched.pause()
+      watched.request("e", { more: { connection: 7, now: 0 } })
+      watched.resume()
+      await watched.settle()
+      const input = { type: "request", request: plain("e"), connection: 7, now: 0 }
+      matches(inputs, [input], "request e, with { connection: 7, now: 0 } as `more`: the input")
+      for (const name of ["f", "slow-g"]) watched.request(name, { times: 3 })
+      await watched.settle()
+      const stale = inputs.slice(1).filter((each) => "connection" in each)
+      same(
+        stale,
+        [],
+        "request e has { connection: 7 } as `more`, and later ones have none: their inputs with that field",
+      )
+      watched.close()
+      await watched.settle()
+    },
+  )
+
+  check("10d.24", [26], "an input that arrives while outputs are being executed is queued too", async ({ after }) => {
+    for (const trigger of ["save 0 to 1", "send m1", "reply a OK"])
+      for (const add of ["put", "request"] as const) {
+        const watched = new WatchedEngine(after)
+        watched.onEvent = (event) => {
+          if (event !== trigger) return
+          watched.actions.push(event)
+          watched[add]("next")
+        }
+        watched.put("m1")
+        watched.request("a")
+        await watched.settle()
+      }
+  })
+
+  check("10d.25", [20, 26, 43], "the engine executes every output, in the order given", async ({ after }) => {
+    const more: readonly CounterOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
+    const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
+    // A leader may send entries before it saves them, so the save is not always first.
+    for (const order of [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1], [0, 2, 3, 0, 2, 1]]) {
+      const watched = new WatchedEngine(after)
+      watched.arrange = (outputs) => order.flatMap((i) => [...outputs, ...more][i] ?? [])
+      watched.request("a")
+      await watched.settle()
+      const scenario = `${watched.scenario}; handleAll returns ${order.map((i) => events[i]).join(", ")}`
+      same(
+        watched.executed,
+        order.map((i) => events[i]),
+        `${scenario}\nwhat the engine did`,
+      )
+      const { replica, node } = watched.engine
+      same([replica.node, node], [{ calls: 1 }, { calls: 1 }], `${scenario}\n\`replica.node\` and \`node\` afterwards`)
+      watched.arrange = () => []
+      watched.put("m")
+      await watched.settle()
+      same(watched.engine.node, { calls: 2 }, `${scenario}; then a message has no outputs\n\`node\` afterwards`)
+    }
+  })
+
+  check(
+    "10d.21",
+    [26, 30, 44],
+    "Raft's inputs come before waiting requests; the event loop keeps running",
+    async ({ after }) => {
+      for (const isPaused of [false, true]) {
+        const watched = new WatchedEngine(after, { canBeBusy: !isPaused })
+        watched.isBusy = !isPaused // until the first heartbeat has released some requests
+        const [requests, puts] = isPaused ? [1_000, 1_100] : [1_300, 300]
+        if (isPaused) watched.pause()
+        for (let i = 1; i <= requests; i++) watched.request(`r${i}`)
+        for (let i = 1; i <= puts; i++) watched.put(`m${i}`, types[i % 3])
+        if (isPaused) watched.resume()
+        let [inThisTurn, most, ticks] = [0, 0, 0]
+        watched.onEvent = (_, input) => {
+          if (input?.type !== "request") return
+          most = Math.max(most, ++inThisTurn)
+          watched.isBusy = false
+        }
+        const tick = (): void => {
+          inThisTurn = 0
+          if (++ticks <= 3 && !isPaused) watched.put(`late${ticks}`, types[ticks % 3])
+          ticking = setImmediate(tick)
+        }
+        let ticking = setImmediate(tick)
+        await watched.settle().finally(() => clearImmediate(ticking))
+        const scenario = `${requests} requests and ${puts} of Raft's inputs are waiting${isPaused ? " after a pause" : ""}`
+        holds(
+          most < 1_000,
+          scenario,
+          "at most a few hundred requests in one turn of the event loop",
+          `${most} requests`,
+        )
+      }
+    },
+  )
+
+  check(
+    "10d.26",
+    [26, 44],
+    "`isBusy` holds back only requests, and only until the next heartbeat",
+    async ({ after }) => {
+      const watched = new WatchedEngine(after, { canBeBusy: true })
+      watched.isBusy = true
+      watched.actions.push("isBusy returns true")
+      for (const [i, together] of [types.slice(2), types, types.toReversed()].entries()) {
+        watched.request(`a${i}`)
+        watched.put(`m${i}`)
+        await watched.settle()
+        watched.request(`last${i}`)
+        for (const type of together) watched.put(`${type}${i}`, type)
+        await watched.settle()
+        const held = [`a${i}`, `last${i}`].filter((name) => !watched.handled.includes(name))
+        same(held, [], `${watched.scenario}\nthe requests that have not reached handleAll`)
+      }
+      watched.request("b")
+      await watched.settle()
+      watched.onEvent = () => void (watched.isBusy = false)
+      watched.put("m")
+      watched.actions.push("after that message, isBusy returns false")
+      await watched.settle()
+    },
+  )
+
+  check("10d.27", [30], "a paused engine only queues; a resumed one continues, with its timers", async ({ after }) => {
+    const alone = sequences(["put", "request", "pause", "run"], 3).filter((actions) => actions.includes("pause"))
+    await tryAll(after, [...sequences(["inputs", "pause", "resume", "run"]), ...alone])
+  })
+
+  check("10d.28", [31], "a request is given up when its own `patience` has run out", async ({ after }) => {
+    const patience = 60
+    const watched = new WatchedEngine(after, { patience })
+    const [askedAt, waited] = [new Map<string, number>(), new Map<string, number>()]
+    watched.onEvent = (event) => {
+      const [, name] = /^handle giveUp (.+)$/.exec(event) ?? []
+      if (name !== undefined) waited.set(name, performance.now() - (askedAt.get(name) ?? 0))
+    }
+    watched.actions.push(`patience is ${patience} ms`)
+    /** Timers fire in order, however busy the machine is. So the engine's timer fires before the one that is started here. */
+    const ask = async (name: string, delay: number): Promise<void> => {
+      await wait(delay)
+      askedAt.set(name, performance.now())
+      watched.request(name)
+      watched.request(`after-${name}`)
+      await wait(2)
+      await wait(patience + 5)
+      watched.actions.push(`${patience} ms have passed since request ${name}`)
+      await watched.settle()
+      const time = waited.get(name)
+      const got = time === undefined ? "none yet" : `one after ${Math.round(time)} ms`
+      holds(
+        time !== undefined && time > patience - 3,
+        watched.scenario,
+        `a giveUp for ${name} after ${patience} ms`,
+        got,
+      )
+    }
+    await Promise.all([ask("slow-a", 0), ask("slow-b", patience / 2)])
+  })
+
+  check("10d.29", [30, 31], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
+    const run = async (patience: number, count: number, pauses: "before" | "after" | "never"): Promise<void> => {
+      const watched = new WatchedEngine(after, { patience })
+      watched.actions.push(`patience is ${patience} ms`)
+      if (pauses === "before") watched.pause()
+      for (let i = 1; i <= count; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)
+      if (pauses === "after") {
+        await turns()
+        watched.pause()
+      }
+      // The deadlines pass before the event loop gets a turn.
+      for (const end = performance.now() + 2; performance.now() < end;);
+      await wait(patience + 2)
+      await watched.settle()
+      watched.resume()
+      await watched.settle()
+      await wait(patience + 2) // in case the deadlines were paused too
+      await watched.settle()
+      const given = watched.handled.filter((name) => name.startsWith("giveUp")).length
+      const slow = count - Math.floor(count / 100)
+      same(given, slow, `${watched.scenario}\nhow many of the ${slow} slow requests were followed by their giveUp`)
+    }
+    await run(1, 600, "never")
+    await Promise.all([run(1, 100, "before"), run(20, 1, "after")])
+  })
+
+  check("10d.30", [26, 32], "close is final, and every client gets exactly one reply", async ({ after }) => {
+    const all = sequences(["inputs", "pause", "resume", "run", "close"])
+    await tryAll(
+      after,
+      all.filter((actions) => actions.includes("close")),
+    )
+    const engines = ["reply a OK", "reply slow-c UNKNOWN"].flatMap((trigger) =>
+      (["close", "inputs", "pause", "resume"] as const).map((action) => {
+        const watched = new WatchedEngine(after)
+        watched.onEvent = (event) => {
+          if (event !== trigger) return
+          watched.actions.push(event)
+          act(watched, action)
+        }
+        for (const name of ["a", "b", "slow-c", "slow-d"]) watched.request(name)
+        return watched
+      }),
+    )
+    const impatient = new WatchedEngine(after, { patience: 1 })
+    impatient.actions.push("patience is 1 ms")
+    impatient.onEvent = (event) => {
+      if (event !== "reply slow-a UNKNOWN") return
+      impatient.actions.push(event)
+      impatient.close()
+    }
+    impatient.pause() // so that both are given up in one batch
+    for (const name of ["slow-a", "slow-b"]) impatient.request(name)
+    await wait(3)
+    engines.push(impatient)
+    await settle(engines)
+    for (const action of ["resume", "close"] as const) {
+      for (const watched of engines) watched[action]()
+      await settle(engines)
+    }
+  })
+
+  check(
+    "10d.32",
+    [32, 43],
+    "if handleAll or save throws, the engine closes and acknowledges nothing",
+    async ({ after }) => {
+      for (const [trigger, what] of [
+        ["handle m", "handleAll"],
+        ["handle b", "handleAll"],
+        ["save", "save"],
+      ] as const) {
+        const watched = new WatchedEngine(after)
+        watched.request("slow-a")
+        await watched.settle()
+        // What is thrown need not be an instance of Error.
+        const error: Error =
+          trigger === "handle b" ? { name: "Odd", message: "no luck" } : new Error("the disk is full")
+        let [saved, done] = [watched.engine.node, 0]
+        let shown = saved
+        watched.onEvent = (event) => {
+          if (event.startsWith(trigger) && done === 0) {
+            ;[shown, done] = [watched.engine.node, watched.executed.length + 1]
+            watched.breakWith(error, `${what} throws`)
+          }
+          if (event.startsWith("save")) saved = { calls: saved.calls + 1 }
+        }
+        watched.put("m")
+        for (const name of ["b", "c"]) watched.request(name)
+        await watched.settle()
+        watched.resume()
+        act(watched, "inputs")
+        await watched.settle()
+        const { scenario, errors, executed, engine } = watched
+        same(
+          errors.map((each) => each === error || each),
+          [true],
+          `${scenario}\nthe calls of onBroken (true: with that error)`,
+        )
+        const later = executed.slice(done - 1).filter((event) => !event.startsWith("reply"))
+        same(later, [], `${scenario}\nwhat the engine did after the error`)
+        const isLastSaved = [shown, engine.node, engine.replica.node].map((node) => isEqual(node, saved))
+        const when = ["`node` during that call", "`node` afterwards", "`replica.node` afterwards"]
+        const unsaved = when.filter((_, i) => !isLastSaved[i]).join(", ")
+        holds(unsaved === "", scenario, "the last state that was saved (rule 43)", `another state in ${unsaved}`)
+      }
+    },
+  )
+})

@@ -1,0 +1,68 @@
+/** Rule 43 on a whole server. The suite plays the other server, and makes the disk fail just before a reply is due. */
+import { check, group, same, turns, until, type After } from "#suite"
+import type { Message, Ping } from "../../../projects/03-planning/contract.ts"
+import type { Timing } from "../../../projects/10-the-system/contract.ts"
+import { frame, FrameReceiver, portOf, RawSender } from "../../03-planning/wire.ts"
+import { appendEntries, leader, logOf, requestVote, vote } from "../../raft/build.ts"
+import { layOut } from "../sockets/cluster.ts"
+import { Disk } from "../disk/disk.ts"
+import { startFirst } from "./servers.ts"
+
+type Packet = Message | Ping
+
+/** Starts n1, and connects to it as n2. */
+async function startPair(after: After, election: Timing["election"]) {
+  const [cluster, disk] = [await layOut(2), new Disk()]
+  const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
+  const server = await startFirst(after, { cluster, timing: { election } }, disk.open())
+  const sender = await RawSender.open(after, portOf(cluster, "n1"))
+  const send = (packet: Packet): void => sender.send(frame(JSON.stringify({ v: 1, ...packet })))
+  const received = (): readonly Packet[] => receiver.payloads.map((text) => JSON.parse(text) as Packet)
+  const has = (wanted: Packet["type"]): boolean => received().some(({ type }) => type === wanted)
+  send({ type: "Ping", from: "n2", to: "n1", nonce: 1 })
+  await until("n1 to reply to a Ping", () => has("Pong"))
+
+  /** Fills the disk, and sends a message that n1 cannot answer with `reply` without saving something. */
+  const requireSilence = async (message: Message, reply: Message["type"], scenario: string): Promise<void> => {
+    let hasEnded = false
+    const end = (): boolean => (hasEnded = true)
+    server.ended.then(end, end)
+    disk.isFull = true
+    send(message)
+    const isOver = (): boolean =>
+      hasEnded && receiver.sockets.every(({ closed, readableEnded }) => closed || readableEnded)
+    await until(`n1 to stop (${scenario}; its disk is full)`, () => isOver() || has(reply))
+    same(has(reply), false, `${scenario}; n1's disk is full: whether n1 sends its ${reply}`)
+  }
+  return { disk, send, received, has, requireSilence }
+}
+
+const never = [600_000, 700_000] as const
+
+group("10d", "The server", { timeFactor: 4 }, () => {
+  check("10d.44", [43], "a whole server sends no vote and no success that it could not save", async ({ after }) => {
+    const entry = appendEntries(leader("n2", { currentTerm: 5, log: logOf(5) }), "n1", 0)
+    for (const [message, reply, what] of [
+      [requestVote("n2", "n1", 5), "RequestVoteResponse", "n2 asks for its vote in that term"],
+      [entry, "AppendEntriesResponse", "n2 sends it an entry in that term"],
+    ] as const) {
+      const { disk, send, requireSilence } = await startPair(after, never)
+      const { syncs } = disk
+      send(vote("n2", "n1", 5, false))
+      await until("n1 to save term 5, which it has learned from a message", () => disk.syncs > syncs)
+      await turns()
+      await requireSilence(message, reply, `n1 follows in term 5 and has not voted; ${what}`)
+    }
+
+    const { send, received, has, requireSilence } = await startPair(after, [20, 40])
+    let answered = 0
+    await until("n1 to win an election with n2's vote", () => {
+      const all = received()
+      for (const packet of all.slice(answered)) if (packet.type === "RequestVote") send(vote("n2", "n1", packet.term))
+      answered = all.length
+      return has("AppendEntries")
+    })
+    const scenario = "n1 leads; n2 asks for its vote in a newer term"
+    await requireSilence(requestVote("n2", "n1", 1_000_000, 9, 999_999), "RequestVoteResponse", scenario)
+  })
+})

@@ -1,0 +1,29 @@
+import { holds, same, show, type After } from "#suite"
+import type { Cluster, Folder, RaftServer, ServerOptions } from "../../../projects/10-the-system/contract.ts"
+import { isFree } from "../../../workshop/lib/ports.ts"
+import type { Status } from "../../../workshop/raft/cluster/status.ts"
+import { calm, folder, layOut, type TestCluster } from "../sockets/cluster.ts"
+import { project } from "../project.ts"
+
+/** Fails unless `reply` starts with `beginning`. */
+export function begins(reply: string, beginning: string, scenario: string): void {
+  holds(reply.startsWith(beginning), scenario, `a reply starting with ${beginning}`, show(reply.slice(0, 200)))
+}
+
+export async function status(test: TestCluster, id: string): Promise<Status> {
+  return JSON.parse(await test.console(id, "status")) as Status
+}
+
+/** Starts the first server of a cluster (a single-server one by default). The server is closed when the check ends. */
+export async function startFirst(after: After, more: Partial<ServerOptions> = {}, disk?: Folder): Promise<RaftServer> {
+  const options = { cluster: await layOut(1), id: "n1", data: folder(after), timing: calm, isNew: true, ...more }
+  const server = await project.startServer(options, disk)
+  after(() => server.close())
+  return server
+}
+
+/** Fails unless both of n1's ports are free. */
+export async function requireFreePorts({ n1 }: Cluster, scenario: string): Promise<void> {
+  const [raft, client] = await Promise.all([isFree(n1?.raft.port ?? 0), isFree(n1?.client.port ?? 0)])
+  same({ raft, client }, { raft: true, client: true }, `${scenario}: whether its ports are free`)
+}

@@ -1,0 +1,278 @@
+import { setTimeout as wait } from "node:timers/promises"
+import { holds, same, turn, type After } from "#suite"
+import type { ClientInput, Output, RespValue, RunningEngine, Ticket } from "../../../projects/10-the-system/contract.ts"
+import { ok, plain, project } from "../project.ts"
+
+/** A stand-in for the replica. It only counts the calls of `handleAll`. */
+interface Counter {
+  readonly node: { readonly calls: number }
+}
+
+interface Put {
+  readonly type: "message" | "heartbeatTimeout" | "electionTimeout"
+  readonly name: string
+}
+
+export type CounterOutput = Output<Ticket, Counter["node"], string>
+
+/**
+ * The engine under test, with stand-ins for everything around it. The stand-in replica saves each batch, sends a message for each
+ * of Raft's inputs, and replies OK to each request, unless its name begins with `slow`. What the engine must never do is noted
+ * as it happens, and reported by `verify`: throwing in a callback would only look like a broken disk.
+ */
+export class WatchedEngine {
+  /** What the check has done, for messages. */
+  readonly actions: string[] = []
+  /** The inputs that `handleAll` has received, by name. */
+  readonly handled: string[] = []
+  /** What the engine has executed: `save 0 to 1`, `send m`, `reply a OK`, `restart electionTimeout`. */
+  readonly executed: string[] = []
+  /** The arguments of `onBroken`. */
+  readonly errors: unknown[] = []
+  readonly engine: RunningEngine<Counter, Put>
+  /** Called with each addition to `executed`, and with `handle <name>` for each input. */
+  onEvent: (event: string, input?: Put | ClientInput) => void = () => undefined
+  /** Changes the outputs of a batch. */
+  arrange: (outputs: readonly CounterOutput[]) => readonly CounterOutput[] = (outputs) => outputs
+  isBusy = false
+
+  #state: "running" | "paused" | "closed" = "running"
+  #areTimersOn = false
+  #isInCall = false
+  #calls = 0
+  #problem: readonly [expected: string, got: string] | undefined
+  /** The inputs that have not reached `handleAll` yet. `isEarly`: it did not arrive while the engine was executing outputs. */
+  readonly #queuedPuts: { readonly name: string; readonly isEarly: boolean }[] = []
+  readonly #queuedRequests: string[] = []
+  #depth = 0
+  readonly #slow = new Map<Ticket, string>()
+  /** For each request, the reply that it should have by now, and those that it has. */
+  readonly #replies = new Map<string, { due: string | null; readonly got: string[]; readonly times: number }>()
+
+  /** Only an engine that `canBeBusy` gets the option `isBusy`. */
+  constructor(after: After, { patience = 60_000, canBeBusy = false } = {}) {
+    this.engine = new project.ServerEngine<Counter, Put, string>({
+      replica: { node: { calls: 0 } },
+      handleAll: (replica, inputs) => this.#handleAll(replica, inputs),
+      ...(canBeBusy && { isBusy: (replica: Counter) => this.#isBusy(replica) }),
+      save: (before, next) => this.#note(`save ${before.calls} to ${next.calls}`),
+      send: (message) => this.#note(`send ${message}`),
+      timers: {
+        start: () => void (this.#areTimersOn = true),
+        stop: () => void (this.#areTimersOn = false),
+        restart: (name) => this.#note(`restart ${name}`),
+      },
+      patience,
+      onBroken: (error) => void this.errors.push(error),
+    })
+    after(() => this.engine.close())
+    this.#call("new ServerEngine", () => undefined)
+  }
+
+  get scenario(): string {
+    const { actions } = this
+    return (actions.length > 14 ? [...actions.slice(0, 5), "…", ...actions.slice(-8)] : actions).join("; ")
+  }
+
+  put(name: string, type: Put["type"] = "message"): void {
+    if (this.#state !== "closed") this.#queuedPuts.push({ name, isEarly: this.#depth === 0 })
+    this.#call(`put ${type} ${name}`, () => this.engine.put({ type, name }))
+  }
+
+  /** @param times  how often the same request is made, with the same callback */
+  request(name: string, { more, times = 1 }: { readonly more?: object; readonly times?: number } = {}): void {
+    const replies = { due: this.#state === "closed" ? "an error" : null, got: new Array<string>(), times }
+    this.#replies.set(name, replies)
+    const answer = (reply: RespValue): void => {
+      const word = reply.type === "error" ? (reply.value.split(" ")[0] ?? "") : "OK"
+      replies.got.push(replies.due === "an error" && reply.type === "error" ? "an error" : word)
+      if (word === "OK") replies.due ??= "OK"
+      this.#note(`reply ${name} ${word}`)
+    }
+    const request = plain(name)
+    for (let i = 0; i < times; i++) {
+      if (this.#state !== "closed") this.#queuedRequests.push(name)
+      this.#call(`request ${name}`, () => this.engine.request(request, answer, more))
+    }
+  }
+
+  pause(): void {
+    if (this.#state === "running") this.#state = "paused"
+    this.#call("pause", () => this.engine.pause())
+  }
+
+  resume(): void {
+    if (this.#state === "paused") this.#state = "running"
+    this.#call("resume", () => this.engine.resume())
+  }
+
+  close(): void {
+    this.#end()
+    this.#call("close", () => this.engine.close())
+  }
+
+  /** To be called in `onEvent`. The engine must close itself. */
+  breakWith(error: Error, action: string): never {
+    this.actions.push(action)
+    this.#end()
+    throw error
+  }
+
+  /** Lets the event loop run, and then verifies. */
+  async settle(): Promise<void> {
+    await settle([this])
+  }
+
+  /** Fails if the engine has done something wrong, or has left something undone. */
+  verify(): void {
+    const { scenario } = this
+    this.#checkTimers()
+    if (this.#problem) holds(false, scenario, ...this.#problem)
+    const isRunning = this.#state === "running"
+    const left = [...this.#queuedPuts.map(({ name }) => name), ...(this.isBusy ? [] : this.#queuedRequests)]
+    if (isRunning) same(left, [], `${scenario}\nthe inputs that have not reached handleAll`)
+    for (const [name, { due, got, times }] of this.#replies) {
+      const isAnswered = isRunning && !name.startsWith("slow") && !this.#queuedRequests.includes(name)
+      const expected = due ?? (isAnswered ? "OK" : null)
+      same(
+        got,
+        expected === null ? [] : Array<string>(times).fill(expected),
+        `${scenario}\nthe replies to request ${name}`,
+      )
+    }
+  }
+
+  #isBusy({ node }: Counter): boolean {
+    if (node.calls < this.#calls - 1) this.#problem ??= ["isBusy to get the current replica", "an older one"]
+    return this.isBusy
+  }
+
+  #end(): void {
+    this.#state = "closed"
+    for (const replies of this.#replies.values()) replies.due ??= "UNKNOWN"
+  }
+
+  #call(action: string, body: () => void): void {
+    this.actions.push(this.#depth > 0 ? `from that callback: ${action}` : action)
+    const outer = this.#isInCall
+    this.#isInCall = true
+    body()
+    this.#isInCall = outer
+    if (this.#depth === 0) this.#checkTimers() // in a callback, the engine may be in the middle of closing
+  }
+
+  #checkTimers(): void {
+    const state = (isOn: boolean): string => `options.timers to be ${isOn ? "running" : "stopped"}`
+    if (this.#areTimersOn !== (this.#state === "running"))
+      this.#problem ??= [`${state(!this.#areTimersOn)} after \`${this.actions.at(-1)}\``, "the opposite"]
+  }
+
+  #note(event: string): void {
+    this.executed.push(event)
+    this.#depth++
+    try {
+      this.onEvent(event)
+    } finally {
+      this.#depth--
+    }
+  }
+
+  #handleAll(replica: Counter, inputs: readonly (Put | ClientInput)[]) {
+    if (inputs.length === 0) return { replica, outputs: [] }
+    if (this.#state !== "running") this.#problem ??= [`no input for a ${this.#state} replica`, "a call of handleAll"]
+    if (this.#isInCall)
+      this.#problem ??= ["the input to be queued", `a call of handleAll inside \`${this.actions.at(-1)}\``]
+    if (replica.node.calls !== this.#calls)
+      this.#problem ??= ["handleAll to get the replica that it returned last", "an older one"]
+    const outputs = inputs.flatMap((input) => this.#handle(input))
+    const node = { calls: ++this.#calls }
+    return {
+      replica: { node },
+      outputs: this.arrange([{ type: "save", before: replica.node, after: node }, ...outputs]),
+    }
+  }
+
+  #handle(input: Put | ClientInput): readonly CounterOutput[] {
+    if (input.type === "giveUp") return this.#giveUp(input)
+    const name = input.type !== "request" ? input.name : "command" in input.request ? input.request.command.name : ""
+    const [first] = this.#queuedPuts
+    if (input.type === "request" && first?.isEarly)
+      this.#problem ??= [`${first.name}, which was put, before the waiting requests`, `request ${name} first`]
+    const next = input.type === "request" ? this.#queuedRequests.shift() : this.#queuedPuts.shift()?.name
+    if (next === undefined || name !== next)
+      this.#problem ??= [`handleAll to get ${next ?? "nothing"} next`, `${input.type} ${name}`]
+    this.handled.push(name)
+    this.onEvent(`handle ${name}`, input)
+    if (input.type !== "request") return [{ type: "send", message: name }]
+    if (!name.startsWith("slow")) return [{ type: "reply", client: input.client, reply: ok }]
+    this.#slow.set(input.client, name)
+    return []
+  }
+
+  #giveUp(input: ClientInput): readonly CounterOutput[] {
+    const { client } = input
+    const name = this.#slow.get(client)
+    const replies = this.#replies.get(name ?? "")
+    if (name === undefined || !replies) return []
+    this.#slow.delete(client)
+    replies.due ??= "UNKNOWN"
+    this.handled.push(`giveUp ${name}`)
+    this.onEvent(`handle giveUp ${name}`, input)
+    return [{ type: "reply", client, reply: { type: "error", value: "UNKNOWN too slow" } }]
+  }
+}
+
+/** Lets the event loop run until the engines have stopped working, and then verifies them. It counts turns, not time. */
+export async function settle(all: readonly WatchedEngine[]): Promise<void> {
+  const progress = (): number => all.reduce((sum, { handled, executed }) => sum + handled.length + executed.length, 0)
+  for (const each of all) each.actions.push("the event loop runs")
+  for (let before = -1; before < progress() && before < 100_000;) {
+    before = progress()
+    await wait(1) // ends after any `setTimeout(…, 0)` of the engine's
+    for (let i = 0; i < 5; i++) await turn()
+  }
+  for (const each of all) each.verify()
+}
+
+export const types = ["message", "electionTimeout", "heartbeatTimeout"] as const
+
+/** `run` lets the event loop run. `inputs` are a message or timeout, a request that gets a reply, and one that does not. */
+type Action = "inputs" | "put" | "request" | "pause" | "resume" | "close" | "run"
+
+/** All sequences of that many actions. */
+export function sequences(actions: readonly Action[], length = 4): readonly (readonly Action[])[] {
+  return length === 0
+    ? [[]]
+    : sequences(actions, length - 1).flatMap((start) => actions.map((last) => [...start, last]))
+}
+
+export function act(watched: WatchedEngine, action: Exclude<Action, "run">): void {
+  const n = watched.actions.length
+  if (action === "put" || action === "request") return watched[action](`x${n}`)
+  if (action !== "inputs") return watched[action]()
+  watched.put(`m${n}`, types[n % 3])
+  watched.request(`r${n}`)
+  watched.request(`slow${n}`)
+}
+
+/** Tries each sequence on an engine of its own, followed by `resume`. The engines share the turns of the event loop. */
+export async function tryAll(after: After, all: readonly (readonly Action[])[]): Promise<void> {
+  let runs = all.map((actions) => ({
+    watched: new WatchedEngine(after),
+    left: [...actions, "run", "resume"] satisfies Action[],
+  }))
+  for (; runs.length > 0; runs = runs.filter(({ left }) => left.length > 0)) {
+    for (const { watched, left } of runs)
+      for (let action = left.shift(); action !== undefined && action !== "run"; action = left.shift())
+        act(watched, action)
+    await settle(runs.map(({ watched }) => watched))
+  }
+}
+
+/** Whether the engine passes dozens of waiting requests to `handleAll` in one call. The rules also allow one by one. */
+export async function passesInputsTogether(after: After): Promise<boolean> {
+  const watched = new WatchedEngine(after)
+  for (let i = 1; i <= 40; i++) watched.request(`r${i}`)
+  await watched.settle()
+  return watched.engine.node.calls === 1
+}

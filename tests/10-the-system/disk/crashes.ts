@@ -1,0 +1,300 @@
+import { describeDifference, holds, rethrow, show } from "#suite"
+import type { Random } from "../../../workshop/lib/random.ts"
+import { Disk, type Files, type Outcome } from "./disk.ts"
+import { formatSaves, unlessFailed, until, type Opened, type Save, type Store, type Vote } from "./stores.ts"
+
+/** Saves a sequence of states on a `Disk`, with crashes and failures at every point, and checks what is restored. */
+export class Crashes<S extends Vote> {
+  readonly saves: readonly Save<S>[]
+  readonly #store: Store<S>
+
+  constructor(store: Store<S>) {
+    this.#store = store
+    this.saves = store.states.flatMap((after, count) => {
+      const before = store.states[count - 1]
+      return before ? [{ before, after, count }] : []
+    })
+  }
+
+  // ---- Building blocks. ------------------------------------------------------------------------------------------------
+
+  disk(files: Files = new Map()): Disk {
+    return new Disk(files, this.#store.hazards)
+  }
+
+  /** Returns the state that the next process would read from `files`. */
+  restoredFrom(files: Files): S {
+    return this.#store.open(this.disk(files)).saved
+  }
+
+  /** Fails unless the restored state is in `allowed`. */
+  checkRestored(got: S, allowed: readonly S[], scenario: string): void {
+    const { isSame, partsOf, restarted = (saved) => saved } = this.#store
+    if (allowed.some((each) => isSame(got, each))) return
+    const texts = allowed.map((each) => describeDifference(partsOf(got), partsOf(restarted(each)), false))
+    holds(false, scenario, texts.map(([expected]) => expected).join("\nor "), texts[0]?.[1] ?? show(partsOf(got)))
+  }
+
+  /** Fails unless a state in `allowed` is restored, whatever a power failure does to `disk` now. */
+  checkDurable(disk: Disk, allowed: readonly S[], scenario: string): void {
+    for (const { files, what } of disk.outcomes()) this.#reopen(this.disk(files), allowed, `${scenario}: ${what}`)
+  }
+
+  /** Checks that another process restores a state in `allowed`, and can save. */
+  canContinue(disk: Disk, allowed: readonly S[], scenario: string): void {
+    this.#saveLater(disk, this.#reopen(disk, allowed, `${scenario}; reopened`), `${scenario}; reopened`)
+  }
+
+  /** The files after a process has saved the first `count` states and exited. */
+  filesAfter(count: number): Files {
+    const disk = this.disk()
+    const opened = this.#store.open(disk)
+    for (const { before, after } of this.saves.slice(0, count)) opened.save(before, after)
+    return disk.durable
+  }
+
+  /** Yields every disk state that can result if the power fails before one of the changes made by `body`, or after the last one. */
+  *crashes(files: Files, body: (disk: Disk) => void): Generator<Outcome> {
+    const seen = new Set<string>()
+    for (const { disk, before } of this.#stopped(files, body))
+      for (const { files, what } of disk.outcomes()) {
+        const key = [...files].map(([name, bytes]) => `${name} ${Buffer.from(bytes).toString("base64")}`).join()
+        if (!seen.has(key)) yield { files, what: `the power fails ${before}: ${what}` }
+        seen.add(key)
+      }
+  }
+
+  /** Returns a function that opens the disk and saves one state. */
+  saveOn(before: S, after: S): (disk: Disk) => void {
+    return (disk) => {
+      this.#store.open(disk).save(before, after)
+    }
+  }
+
+  /** For the given saves, yields each file that was only appended to, with its new bytes and its previous length. */
+  *appendedFiles(some: readonly number[]) {
+    for (const save of this.#some(some)) {
+      const files = this.filesAfter(save.count)
+      for (const [name, old] of this.filesAfter(save.count - 1)) {
+        const [bytes, { length }] = [files.get(name), old]
+        if (bytes && Buffer.compare(old, bytes.subarray(0, length)) === 0) yield { ...save, files, name, bytes, length }
+      }
+    }
+  }
+
+  // ---- Scenarios. ------------------------------------------------------------------------------------------------------
+
+  /** One process saves all states. After each save, it is killed, or the power fails. */
+  afterEachSave(how: "killed" | "the power fails", copy = (state: S): S => state): void {
+    const disk = this.disk()
+    const opened = this.#store.open(disk)
+    for (const { before, after, count } of this.saves) {
+      opened.save(copy(before), copy(after))
+      const scenario = `${formatSaves(count)}; save has returned, then`
+      if (how === "killed") this.#reopen(this.disk(disk.files), [after], `${scenario} the process is killed`)
+      else this.checkDurable(disk, [after], `${scenario} ${how}`)
+    }
+  }
+
+  /** Each state is saved by a separate process, and another one only reads it. */
+  restartEachTime(): void {
+    const disk = this.disk()
+    for (const { before, after, count } of this.saves) {
+      const opened = this.#reopen(
+        disk,
+        [before],
+        `${formatSaves(count - 1)}, each by a separate process; reopened twice`,
+      )
+      opened.save(opened.saved, after)
+      const scenario = `${formatSaves(count)}, each by a separate process`
+      this.checkDurable(disk, [after], `${scenario}; the power fails`)
+      this.#reopen(disk, [after], `${scenario}; reopened`)
+    }
+  }
+
+  /** The power fails while an empty folder is opened. */
+  crashInFirstOpen(): void {
+    for (const { files, what } of this.crashes(new Map(), this.#store.open))
+      this.#goOn(files, this.#store.states.slice(0, 1), 0, `an empty folder is opened; ${what}`)
+  }
+
+  /** The power fails during a save. */
+  crashInSave(): void {
+    for (const { before, after, files, what } of this.#crashedSaves())
+      this.#reopen(this.disk(files), [before, after], what)
+  }
+
+  /** The power fails during a save, and the next process saves the following states. */
+  saveAfterCrash(): void {
+    for (const { before, after, count, files, what } of this.#crashedSaves())
+      this.#goOn(files, [before, after], count - 1, what)
+  }
+
+  /** The power fails during one of the given saves, and again while the next process opens the folder. */
+  crashInRecovery(some: readonly number[]): void {
+    for (const { before, after, files, what } of this.#crashedSaves(some))
+      for (const again of this.crashes(files, this.#store.open))
+        this.#reopen(this.disk(again.files), [before, after], `${what}; while reopening, ${again.what}`)
+  }
+
+  /** Each of the given saves is cut off at every byte. */
+  cutAtEveryByte(some: readonly number[]): void {
+    for (const { before, after, count, files, name, bytes, length } of this.appendedFiles(some))
+      for (let size = length; size < bytes.length; size++)
+        for (const rest of this.#store.hazards.zeros ? ["nothing", "zeros"] : ["nothing"]) {
+          const left = rest === "zeros" ? Uint8Array.from(bytes).fill(0, size) : bytes.subarray(0, size)
+          const scenario = `${formatSaves(count)}; ${size - length} of the last save's ${bytes.length - length} bytes are on disk, followed by ${rest}`
+          this.canContinue(this.disk(new Map([...files, [name, left]])), [before, after], scenario)
+        }
+  }
+
+  /** Twelve processes in a row save the states that `next` returns, until the power fails. */
+  crashAtRandom(random: Random, next: (random: Random, state: S) => S): void {
+    let files: Files = new Map()
+    let allowed = this.#store.states.slice(0, 1)
+    let scenario = "an empty folder"
+    for (let boot = 0; boot < 12; boot++) {
+      const disk = this.disk(files)
+      disk.crashAt = random.below(12)
+      const when = until(disk, () => {
+        const opened = this.#reopen(disk, allowed, scenario)
+        for (let saves = 0, before = opened.saved; saves < 6; saves++) {
+          const after = next(random, before)
+          allowed = [before, after]
+          opened.save(before, after)
+          allowed = [after]
+          before = after
+        }
+      })
+      const outcome = disk.outcome(random)
+      files = outcome.files
+      scenario = `${scenario}\nthe power fails ${when}: ${outcome.what}`
+    }
+  }
+
+  /** One process saves more than a thousand of the states that `next` returns. */
+  saveMany(random: Random, next: (random: Random, state: S) => S): Disk {
+    const disk = this.disk()
+    const opened = this.#store.open(disk)
+    let { saved } = opened
+    for (let count = 1; count <= 1_100; count++) {
+      const after = next(random, saved)
+      opened.save(saved, after)
+      saved = after
+    }
+    this.checkDurable(disk, [saved], `${formatSaves(1_100)}; the power fails`)
+    return disk
+  }
+
+  /** A process is killed, with the power still on. What the next one reads, and what it saves, must survive a power failure. */
+  killThenCrash(): void {
+    const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
+      for (const { disk, before } of this.#stopped(files, body)) {
+        disk.keepOn()
+        const scenario = `${what}; the process is killed ${before}; the next process reads a state`
+        const opened = this.#reopen(disk, allowed, scenario)
+        this.checkDurable(disk, [opened.saved], `${scenario}; then the power fails`)
+        this.#saveLater(disk, opened, scenario)
+      }
+    }
+    check(new Map(), this.#store.open, this.#store.states.slice(0, 1), "an empty folder is opened")
+    for (const { before, after, count } of this.saves)
+      check(this.filesAfter(count - 1), this.saveOn(before, after), [before, after], `save ${count} of the sequence`)
+  }
+
+  /** Each change that a save makes fails once. @param thrown  called after a save has thrown */
+  failInSave(thrown?: (opened: Opened<S>, save: Save<S>, scenario: string) => void): void {
+    for (const save of this.saves) {
+      const { before, after, count } = save
+      const files = this.filesAfter(count - 1)
+      for (let fails = 0; ; fails++) {
+        const disk = this.disk(files)
+        const opened = this.#store.open(disk)
+        disk.failAt = disk.changes + fails
+        const isSaved = unlessFailed(disk, () => {
+          opened.save(before, after)
+          return true
+        })
+        if (!disk.hasFailed) break
+        const failure = `save ${count} of the sequence; change ${fails + 1} to the folder fails once`
+        const scenario = `${failure}; the save ${isSaved ? "returns anyway" : "throws"}`
+        if (!isSaved) thrown?.(opened, save, scenario)
+        const allowed = isSaved ? [after] : [before, after]
+        this.checkDurable(disk, allowed, `${scenario}; the power fails`)
+        this.canContinue(disk, allowed, scenario)
+      }
+    }
+  }
+
+  /** After a crash in one of the given saves, each call that opening makes fails once. */
+  failInOpen(some: readonly number[]): void {
+    for (const { before, after, files, what } of this.#crashedSaves(some))
+      for (const [field, call] of [
+        ["failReadAt", "call of `list` or `read`"],
+        ["failAt", "change to the folder"],
+      ] as const)
+        for (let fails = 0; ; fails++) {
+          const disk = this.disk(files)
+          disk[field] = fails
+          const opened = unlessFailed(disk, () => this.#store.open(disk))
+          if (!disk.hasFailed) break
+          const scenario = `${what}; while reopening, ${call} number ${fails + 1} fails; opening ${opened ? "returns anyway" : "throws"}`
+          if (opened) this.checkRestored(opened.saved, [before, after], scenario)
+          this.#saveLater(disk, opened ?? this.#reopen(disk, [before, after], `${scenario}; reopened`), scenario)
+        }
+  }
+
+  /** Opens the disk, and fails unless a state in `allowed` is restored. */
+  #reopen(disk: Disk, allowed: readonly S[], scenario: string): Opened<S> {
+    let opened: Opened<S>
+    try {
+      opened = this.#store.open(disk)
+    } catch (failure) {
+      return rethrow(failure, scenario)
+    }
+    this.checkRestored(opened.saved, allowed, scenario)
+    return opened
+  }
+
+  #saveLater(disk: Disk, opened: Opened<S>, scenario: string): void {
+    const { saved } = opened
+    const later = { ...saved, currentTerm: saved.currentTerm + 1, votedFor: null }
+    opened.save(saved, later)
+    this.#reopen(this.disk(disk.durable), [later], `${scenario}; a newer term is saved; the power fails`)
+  }
+
+  /** Restores one of `allowed`, the states from number `first` on, and saves the states up to number `first + 2`. */
+  #goOn(files: Files, allowed: readonly S[], first: number, scenario: string): void {
+    const disk = this.disk(files)
+    const opened = this.#reopen(disk, allowed, scenario)
+    const reached = first + allowed.findLastIndex((each) => this.#store.isSame(opened.saved, each))
+    for (const { before, after, count } of this.saves.slice(reached, first + 2)) {
+      opened.save(before, after)
+      this.#reopen(this.disk(disk.durable), [after], `${scenario}; reopened; saved up to state ${count}`)
+    }
+  }
+
+  /** Runs `body` repeatedly, stopping it before its first disk change, then before its second, and so on, until it runs to completion. */
+  *#stopped(files: Files, body: (disk: Disk) => void): Generator<{ disk: Disk; before: string }> {
+    for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
+      const disk = this.disk(files)
+      disk.crashAt = crashAt
+      const before = until(disk, () => {
+        body(disk)
+      })
+      isDone = !disk.isDown
+      yield { disk, before }
+    }
+  }
+
+  /** For every possible crash during the given saves (default: all), yields the save and the files that the crash leaves. */
+  *#crashedSaves(some?: readonly number[]) {
+    for (const save of this.#some(some))
+      for (const { files, what } of this.crashes(this.filesAfter(save.count - 1), this.saveOn(save.before, save.after)))
+        yield { ...save, files, what: `save ${save.count} of the sequence; ${what}` }
+  }
+
+  #some(counts?: readonly number[]): readonly Save<S>[] {
+    return this.saves.filter(({ count }) => counts?.includes(count) ?? true)
+  }
+}

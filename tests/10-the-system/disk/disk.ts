@@ -1,0 +1,302 @@
+import type { Folder } from "../../../projects/10-the-system/contract.ts"
+import type { Random } from "../../../workshop/lib/random.ts"
+
+/** The contents of a folder, as a map from file names to bytes. */
+export type Files = ReadonlyMap<string, Uint8Array>
+
+/** One possible result of a crash, with a description. */
+export interface Outcome {
+  readonly files: Files
+  readonly what: string
+}
+
+/** What a crash can do, besides losing unsynced data from the end of a file. */
+export interface Hazards {
+  /** It can turn any part of the unsynced data into zeros. */
+  readonly zeros: boolean
+  /** It can undo the changes to file names since the folder was last synced. */
+  readonly names: boolean
+}
+
+/** A file's successive contents since its last sync, from the version on disk to the current one. Renames do not affect it. */
+interface Inode {
+  states: readonly Uint8Array[]
+}
+
+type Names = ReadonlyMap<string, Inode>
+
+const nothing = new Uint8Array()
+
+/**
+ * An in-memory folder that loses unsynced data, as a disk does when the power fails. It may lose recent changes to
+ * any file (or just part of a change) and recent changes to file names. A check can stop a process just before any change.
+ */
+export class Disk {
+  /** The number of changes made and bytes written so far. */
+  changes = 0
+  written = 0
+  /** The largest number of bytes written between two syncs. */
+  mostUnsynced = 0
+  #unsynced = 0
+  /** How many times a file has been synced, and how many times the folder has been closed. */
+  syncs = 0
+  closed = 0
+  /** The number of calls to `list` and `read` so far, and the bytes that they have returned. */
+  reads = 0
+  bytesRead = 0
+  /** Called after a file is synced. */
+  onSync: () => void = () => undefined
+  /** The power fails just before the change with this number. */
+  crashAt = Number.POSITIVE_INFINITY
+  isDown = false
+  /** The change with this number fails after writing half of its bytes, as on a full disk. Later changes succeed. */
+  failAt = Number.POSITIVE_INFINITY
+  /** Whether every change fails in that way. */
+  isFull = false
+  /** The call to `list` or `read` with this number fails. */
+  failReadAt = Number.POSITIVE_INFINITY
+  hasFailed = false
+  /** Every version of the folder's file names since the folder was last synced. */
+  #names: readonly Names[]
+
+  readonly #hazards: Hazards
+
+  constructor(files: Files = new Map(), hazards: Hazards = { zeros: true, names: true }) {
+    this.#hazards = hazards
+    this.#names = [new Map([...files].map(([name, bytes]) => [name, { states: [bytes] }]))]
+  }
+
+  /** The files as a process sees them. */
+  get files(): Files {
+    return new Map([...this.#now].map(([name, inode]) => [name, last(inode.states)]))
+  }
+
+  /** Opens the folder for a process. */
+  open(): Folder {
+    return {
+      list: () => {
+        this.#reading()
+        return [...this.#now.keys()]
+      },
+      read: (name) => {
+        this.#reading()
+        const bytes = Buffer.from(last(this.#find(name).states))
+        this.bytesRead += bytes.length
+        return bytes
+      },
+      write: (name, bytes) => {
+        this.#writing(bytes, (some) => {
+          this.#put(name, () => nothing)
+          this.#write(name, some)
+        })
+      },
+      append: (name, bytes) => {
+        this.#writing(bytes, (some) => {
+          this.#write(name, some)
+        })
+      },
+      truncate: (name, length) => {
+        this.#change(() => {
+          this.#put(name, (bytes) => resized(bytes, length))
+        })
+      },
+      rename: (from, to) => {
+        this.#change(() => {
+          const inode = this.#find(from)
+          this.#rename((names) => [...names].filter(([name]) => name !== from && name !== to), [to, inode])
+        })
+      },
+      remove: (name) => {
+        this.#change(() => {
+          if (this.#now.has(name)) this.#rename((names) => [...names].filter(([other]) => other !== name))
+        })
+      },
+      sync: (name) => {
+        this.#unsynced = 0
+        this.#change(() => {
+          const inode = this.#make(name)
+          inode.states = [last(inode.states)]
+        })
+        this.syncs++
+        this.onSync()
+      },
+      syncFolder: () => {
+        this.#change(() => {
+          this.#names = [this.#now]
+        })
+      },
+      close: () => {
+        this.closed++
+      },
+    }
+  }
+
+  /** Simulates a killed process: the power stays on, so the next process finds all data, synced or not. */
+  keepOn(): void {
+    this.crashAt = Number.POSITIVE_INFINITY
+    this.isDown = false
+  }
+
+  /** Yields every possible result of a crash at this point. */
+  *outcomes(): Generator<Outcome> {
+    for (const [at, names] of this.#names.entries()) {
+      const lost = this.#names.length - 1 - at
+      for (const outcome of combinations([...names], this.#hazards))
+        yield { ...outcome, what: [...formatLostNames(lost), ...outcome.what].join(", ") || "all writes survive" }
+    }
+  }
+
+  /** Picks one possible result of a crash at this point, at random. */
+  outcome(random: Random): Outcome {
+    const all = [...this.outcomes()]
+    // The first outcome, in which all unsynced data is lost, is the most likely one.
+    return random.chance(0.3) ? random.pick([all[0] ?? random.pick(all), random.pick(all)]) : random.pick(all)
+  }
+
+  /** The worst outcome: all unsynced data is lost. */
+  get durable(): Files {
+    const [names = new Map<string, Inode>()] = this.#names
+    return new Map([...names].map(([name, { states }]) => [name, states[0] ?? nothing]))
+  }
+
+  /** Another outcome: the changes to file names are on disk, but unsynced contents are lost. */
+  get namesOnly(): Files {
+    return new Map([...this.#now].map(([name, { states }]) => [name, states[0] ?? nothing]))
+  }
+
+  get #now(): Names {
+    return last(this.#names)
+  }
+
+  #requirePower(): void {
+    if (this.isDown) throw new Error("the power is off")
+  }
+
+  #reading(): void {
+    this.#requirePower()
+    if (this.reads++ !== this.failReadAt) return
+    this.hasFailed = true
+    throw systemError("EIO", "i/o error")
+  }
+
+  /** @param makeHalf  what happens instead if this is the change that fails */
+  #change(make: () => void, makeHalf?: () => void): void {
+    if (this.changes === this.crashAt) this.isDown = true
+    this.#requirePower()
+    if (this.changes++ !== this.failAt && !this.isFull) return make()
+    this.hasFailed = true
+    makeHalf?.()
+    throw systemError("ENOSPC", "no space left on device")
+  }
+
+  #writing(bytes: Uint8Array, make: (some: Uint8Array) => void): void {
+    this.#change(
+      () => make(bytes),
+      () => make(bytes.subarray(0, Math.floor(bytes.length / 2))),
+    )
+  }
+
+  #find(name: string): Inode {
+    const inode = this.#now.get(name)
+    if (!inode) throw systemError("ENOENT", `no such file, ${name}`)
+    return inode
+  }
+
+  #make(name: string): Inode {
+    const known = this.#now.get(name)
+    if (known) return known
+    const inode = { states: [nothing] }
+    this.#rename((names) => [...names], [name, inode])
+    return inode
+  }
+
+  #rename(rest: (names: Names) => readonly (readonly [string, Inode])[], ...more: readonly [string, Inode][]): void {
+    this.#names = [...(this.#hazards.names ? this.#names : []), new Map([...rest(this.#now), ...more])]
+  }
+
+  #write(name: string, bytes: Uint8Array): void {
+    this.written += bytes.length
+    this.#unsynced += bytes.length
+    this.mostUnsynced = Math.max(this.mostUnsynced, this.#unsynced)
+    this.#put(name, (before) => Buffer.concat([before, bytes]))
+  }
+
+  #put(name: string, change: (before: Uint8Array) => Uint8Array): void {
+    const inode = this.#make(name)
+    const before = last(inode.states)
+    const after = change(before)
+    if (after.length !== before.length) inode.states = [...inode.states, after]
+  }
+}
+
+function systemError(code: string, message: string): Error {
+  return Object.assign(new Error(`${code}: ${message}`), { code })
+}
+
+function last<T>(list: readonly T[]): T {
+  const found = list.at(-1)
+  if (found === undefined) throw new Error("the list is empty")
+  return found
+}
+
+function resized(bytes: Uint8Array, length: number): Uint8Array {
+  const result = new Uint8Array(length)
+  result.set(bytes.subarray(0, length))
+  return result
+}
+
+function formatLostNames(lost: number): readonly string[] {
+  return lost === 0 ? [] : [`recent name changes lost: ${lost}`]
+}
+
+/** Every combination of the files' possible contents after a crash. */
+function* combinations(
+  names: readonly (readonly [string, Inode])[],
+  hazards: Hazards,
+): Generator<{ readonly files: Files; readonly what: readonly string[] }> {
+  const [first, ...rest] = names
+  if (!first) {
+    yield { files: new Map(), what: [] }
+    return
+  }
+  const [name, inode] = first
+  for (const others of combinations(rest, hazards))
+    for (const { bytes, what } of crashStates(inode, hazards))
+      yield {
+        files: new Map([[name, bytes], ...others.files]),
+        what: [...(what === "" ? [] : [`${name}: ${what}`]), ...others.what],
+      }
+}
+
+function* crashStates(
+  { states }: Inode,
+  hazards: Hazards,
+): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
+  for (const [i, bytes] of states.entries()) {
+    const lost = states.length - 1 - i
+    yield { bytes, what: lost === 0 ? "" : `recent changes lost: ${lost}` }
+    const next = states[i + 1]
+    if (next && next.length > bytes.length) yield* tornWrites(bytes, next, hazards)
+  }
+}
+
+/** The possible results of an interrupted append: some bytes are written, and the others are zeros or missing. */
+function* tornWrites(
+  before: Uint8Array,
+  after: Uint8Array,
+  { zeros }: Hazards,
+): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
+  const length = after.length - before.length
+  const cuts = new Set([1, 7, Math.floor(length / 2), length - 1].filter((cut) => cut > 0 && cut < length))
+  for (const cut of cuts) {
+    const there = `of ${length} bytes appended, `
+    const start = after.subarray(0, before.length + cut)
+    yield { bytes: start, what: `${there}the first ${cut} are on disk` }
+    if (!zeros) continue
+    yield { bytes: resized(start, after.length), what: `${there}all but the first ${cut} are zeros` }
+    const hole = Uint8Array.from(after)
+    hole.fill(0, before.length, before.length + cut)
+    yield { bytes: hole, what: `${there}the first ${cut} are zeros` }
+  }
+  if (zeros) yield { bytes: resized(before, after.length), what: `the ${length} bytes appended are zeros` }
+}

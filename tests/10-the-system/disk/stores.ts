@@ -1,0 +1,116 @@
+import { holds } from "#suite"
+import type { Json, Log } from "../../../projects/03-planning/contract.ts"
+import type { Disk, Hazards } from "./disk.ts"
+
+/** What the checks of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
+
+/** An open journal or storage. */
+export interface Opened<S> {
+  readonly saved: S
+  save(before: S, after: S): void
+}
+
+/** One save: the state before it, the state after it, and its number, from 1. */
+export interface Save<S> {
+  readonly before: S
+  readonly after: S
+  readonly count: number
+}
+
+/** @typeParam S  the saved state */
+export interface Store<S> {
+  readonly open: (disk: Disk) => Opened<S>
+  /** Whether a restored state is right, given the one that was saved. */
+  readonly isSame: (got: S, saved: S) => boolean
+  /** What a saved state is after a restart. Default: the same. */
+  readonly restarted?: (saved: S) => S
+  /** The parts of a state that matter, for messages. */
+  readonly partsOf: (saved: S) => unknown
+  /** Successive states of one server, starting with that of a new one. */
+  readonly states: readonly S[]
+  readonly hazards: Hazards
+}
+
+/** Runs `body` until it ends or the disk loses power. @returns when it stopped, for messages */
+export function until(disk: Disk, body: () => void): string {
+  try {
+    body()
+  } catch (failure) {
+    if (!disk.isDown) throw failure
+  }
+  return disk.isDown ? `before change ${disk.changes + 1} to the folder` : "after the last change to the folder"
+}
+
+/** Returns undefined if `body` throws, which it may do only after the disk has failed. */
+export function unlessFailed<T>(disk: Disk, body: () => T): T | undefined {
+  try {
+    return body()
+  } catch (failure) {
+    if (!disk.hasFailed) throw failure
+    return undefined
+  }
+}
+
+export function formatSaves(count: number): string {
+  return count === 1 ? "1 state saved" : `${count} states saved, one after another`
+}
+
+export interface Vote {
+  readonly currentTerm: number
+  readonly votedFor: string | null
+}
+
+const texts = [
+  "",
+  " x ",
+  "\n",
+  "\r\n{}",
+  "\\n\\",
+  '"',
+  "\u0000\u00ff",
+  "äöü ☃ 𝄞 e\u0301",
+  "\u2028\u2029",
+  "\ud83d",
+  "\ufeff\ufffd",
+]
+
+/** Commands that a careless format does not restore. */
+export const oddCommands: readonly Json[] = [
+  ...texts,
+  ...[null, 0, -1.5, 2 ** 53 - 1, true, false, "null", "7"],
+  ...[[], [[{}]], { "": { a: [null] } }, { term: 1, entries: [] }, { ["__proto__"]: { a: 1 } }],
+]
+
+/** Saves `next`, which differs little from `saved`. Fails if the save writes, reads or compares much more than that. */
+export function checkCost<S extends { readonly log: Log }>(
+  disk: Disk,
+  opened: Pick<Opened<S>, "save">,
+  saved: S,
+  next: S,
+  scenario: string,
+): void {
+  const start = disk.written + disk.bytesRead
+  const { before, after, looks } = watched(saved, next)
+  opened.save(before, after)
+  const bytes = disk.written + disk.bytesRead - start
+  holds(bytes < 1_000, scenario, "less than 1,000 bytes written or read", `${bytes} bytes`)
+  holds(looks() < 100, scenario, "a look at only the last few entries", `${looks()} looks at entries`)
+}
+
+/** Returns equal states whose logs count how often an entry is looked at. A log that they share stays shared. */
+function watched<S extends { readonly log: Log }>(before: S, after: S) {
+  let looks = 0
+  const watch = ({ base, entries }: Log): Log => {
+    const get = (target: Log["entries"], key: string | symbol): unknown => {
+      if (typeof key === "string" && /^\d/.test(key)) looks++
+      return Reflect.get(target, key)
+    }
+    return Object.freeze({ base, entries: new Proxy(entries, { get }) }) // frozen, so that the suite does not look inside
+  }
+  const log = watch(before.log)
+  return {
+    before: { ...before, log },
+    after: { ...after, log: after.log === before.log ? log : watch(after.log) },
+    looks: () => looks,
+  }
+}

@@ -1,0 +1,82 @@
+/** What the checks of the client share: clients, and fake servers that fail in every way that the rules mention. */
+import { awaiting, CheckFailure, holds, type After } from "#suite"
+import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
+import { project } from "../project.ts"
+import { ScriptedServer, type Script } from "../sockets/resp.ts"
+
+export function client(after: After, options: ClusterClientOptions): ClusterClient {
+  const made = project.connectCluster(options)
+  after(() => made.close())
+  return made
+}
+
+/** A client treats all commands alike, whether they read or write. */
+export const everyCommand = ["SET a 1", "GET a", "EXISTS a", "KEYS *", "DEL a", "CAS a 1 2", "INCR n", "PING"] as const
+
+export const increment = (it: ClusterClient) => awaiting("the reply to INCR n", it.command("INCR", "n"))
+
+/** The name of the error that a command has rejected with. Like `rejects`, it also accepts the name of the error's class. */
+export function nameOf(error: unknown): string {
+  if (error instanceof CheckFailure || !(error instanceof Error)) throw error
+  return error.name === "Error" ? error.constructor.name.replace(/\d+$/, "") : error.name
+}
+
+/** Resolves to `a result`, or to the name of the error that the command rejects with. */
+export const outcomeOf = (command: Promise<unknown>): Promise<string> => command.then(() => "a result", nameOf)
+
+export const isOpen = (words: readonly string[]): boolean => words[1]?.toUpperCase() === "OPEN"
+
+/** Opens a session with a new name for each SESSION OPEN, and follows `script` for everything else. */
+export function withSessions(script: Script): Script {
+  let name = 6
+  return (words) => (isOpen(words) ? `$${String(++name).length}\r\n${name}\r\n` : script(words))
+}
+
+/** A server whose first session is 7. */
+export const startLeader = (after: After, script: Script) => ScriptedServer.start(after, withSessions(script))
+
+/** Returns a script that gives the replies in order, then repeats the last one. */
+export function inTurn(...answers: readonly string[]): Script {
+  let at = 0
+  return () => answers[Math.min(at++, answers.length - 1)] ?? "silence"
+}
+
+/** The commands a server received, except those that open sessions. */
+export const commands = (server: ScriptedServer): readonly string[] =>
+  server.asked.filter((words) => !isOpen(words)).map((words) => words.join(" "))
+
+export const moved = ({ host, port }: Address): string => `-MOVED 3999 ${host}:${port}\r\n`
+
+export const noLeader = "-CLUSTERDOWN no leader\r\n"
+
+/** What a server can do with a command at once, other than MOVED or a result. */
+export const failures = [
+  { name: "CLUSTERDOWN", answer: noLeader, mayBeDone: false },
+  { name: "TRYAGAIN", answer: "-TRYAGAIN overwritten\r\n", mayBeDone: false },
+  { name: "UNKNOWN", answer: "-UNKNOWN not in time\r\n", mayBeDone: true },
+  { name: "a broken connection", answer: "hang up", mayBeDone: true },
+] as const
+
+/**
+ * On a busy machine, a short `patience` may run out before a scenario has reached its point. `attempt` then returns what
+ * happened instead, and is repeated with twice the patience. Otherwise it returns null. The check fails at 1.6 seconds, or later
+ * if this process has missed many ticks of a timer, which shows that it was held up.
+ */
+export async function withEnoughPatience(
+  scenario: string,
+  expected: string,
+  attempt: (patience: number) => Promise<string | null>,
+): Promise<void> {
+  for (let patience = 100; ; patience *= 2) {
+    const begin = performance.now()
+    let ticked = 0
+    const timer = setInterval(() => (ticked += 50), 50).unref()
+    const instead = await attempt(patience).finally(() => clearInterval(timer))
+    if (instead === null) return
+    const wasHeldUp = ticked + 100 < 0.7 * (performance.now() - begin)
+    holds(patience < (wasHeldUp ? 6_400 : 1_600), `${scenario}; \`patience\` is ${patience} ms`, expected, instead)
+  }
+}
+
+/** The options of a check that calls `withEnoughPatience`. */
+export const mayRepeat = { timeFactor: 4 }

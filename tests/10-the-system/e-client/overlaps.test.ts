@@ -1,0 +1,101 @@
+/** Another command, or `close`, arrives at each stage of a command (ADR 35). */
+import { awaiting, check, group, same, type After } from "#suite"
+import { client, commands, isOpen, noLeader, outcomeOf, withSessions } from "./fake-servers.ts"
+import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
+import { ScriptedServer } from "../sockets/resp.ts"
+
+/** The server gives `answer` to SESSION OPEN or to INCR a, which keeps the client at one stage until time passes. */
+const stages = [
+  { what: "SESSION OPEN waits for its reply", isOpening: true, answer: "silence", ifClosed: "NotDone" },
+  {
+    what: "the client pauses after SESSION OPEN got CLUSTERDOWN",
+    isOpening: true,
+    answer: noLeader,
+    ifClosed: "NotDone",
+  },
+  { what: "INCR a waits for its reply", isOpening: false, answer: "silence", ifClosed: "OutcomeUnknown" },
+  { what: "the client pauses after INCR a got CLUSTERDOWN", isOpening: false, answer: noLeader, ifClosed: "NotDone" },
+  {
+    what: "the client pauses after INCR a lost its connection",
+    isOpening: false,
+    answer: "hang up",
+    ifClosed: "OutcomeUnknown",
+  },
+] as const
+
+type Stage = (typeof stages)[number]
+
+/** Sends INCR a and lets it reach the stage. Afterwards the server works again. @param before  commands that go first, and succeed */
+async function reach(after: After, time: VirtualTime, { isOpening, answer }: Stage, before: readonly string[] = []) {
+  const working = withSessions(() => ":1\r\n")
+  let isReached = false
+  const server = await ScriptedServer.start(after, (words) => {
+    if (isOpening ? !isOpen(words) : words.at(-1) !== "a") return working(words)
+    isReached = true
+    return answer
+  })
+  const it = client(after, { addresses: [server.address] })
+  const outcomes: string[] = []
+  const results: Promise<void>[] = []
+  let unfinished = 0
+  const track = (promise: Promise<unknown>): void => {
+    unfinished++
+    const end = (): number => unfinished--
+    promise.then(end, end)
+  }
+  const send = (key: string): void => {
+    const place = outcomes.push("still waiting") - 1
+    const result = outcomeOf(it.command("INCR", key)).then((outcome) => void (outcomes[place] = outcome))
+    results.push(result)
+    track(result)
+  }
+  for (const key of [...before, "a"]) send(key)
+  await awaiting(
+    "the first attempt",
+    time.runUntil(() => isReached || unfinished === 0),
+  )
+  await awaiting("the client to pause, or to wait for a reply", time.settle())
+  server.script = working
+  const finish = async (): Promise<readonly string[]> => {
+    const limit = time.now + 5_000
+    await awaiting(
+      "the commands to end",
+      time.runUntil(() => unfinished === 0 || time.now >= limit),
+    )
+    await time.settle()
+    if (unfinished === 0) await Promise.all(results)
+    return outcomes
+  }
+  return { server, send, close: () => track(it.close()), finish }
+}
+
+group("10e", "The client", { timeFactor: 3 }, () => {
+  check("10e.35", [34, 35, 37], "a command waits for its turn, whatever the one before it is doing", ({ after }) =>
+    inVirtualTime(after, async (time) => {
+      for (const stage of stages)
+        for (const before of stage.isOpening ? [[]] : [[], ["z"]]) {
+          const { server, send, finish } = await reach(after, time, stage, before)
+          send("b")
+          const keys = [...before, "a", "b"]
+          const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${stage.what}, INCR b; then the server works`
+          same(await finish(), Array<string>(keys.length).fill("a result"), scenario)
+          const sent = commands(server).map((line) => line.at(-1))
+          const order = sent.filter((key, i) => key !== sent[i - 1])
+          same(order, keys, `${scenario}\nthe keys that the server received, without immediate repeats`)
+        }
+    }),
+  )
+
+  check("10e.36", [34, 35, 39], "`close` ends a command, whatever it is doing", ({ after }) =>
+    inVirtualTime(after, async (time) => {
+      for (const stage of stages) {
+        const { server, close, finish } = await reach(after, time, stage)
+        const { length } = server.asked
+        close()
+        const scenario = `INCR a; while ${stage.what}, close`
+        same(await finish(), [stage.ifClosed], scenario)
+        same(server.asked.slice(length), [], `${scenario}\nwhat the server received afterwards`)
+      }
+    }),
+  )
+})

@@ -1,0 +1,78 @@
+import { awaiting, check, group, matches, same } from "#suite"
+import { freePort } from "../../../workshop/lib/ports.ts"
+import { secondHost } from "../../01-kv-server/sockets.ts"
+import { error } from "../../01-kv-server/store-model.ts"
+import { client, moved, nameOf, noLeader, withSessions } from "./fake-servers.ts"
+import { integer } from "../project.ts"
+import { ScriptedServer } from "../sockets/resp.ts"
+
+/** The leaders, one after another, and what the other two servers do meanwhile. */
+const tour = [
+  [1, "redirect to it"],
+  [2, "redirect to it"],
+  [0, "redirect to it"],
+  [1, "reply CLUSTERDOWN"],
+  [2, "are down"],
+  [1, "are down"],
+  [0, "reply CLUSTERDOWN"],
+] as const
+
+group("10e", "The client", () => {
+  check("10e.30", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
+    const run = async (given: number, once: boolean): Promise<void> => {
+      const first = { host: "127.0.0.1", port: await freePort() }
+      const host = await secondHost()
+      const second = { host, port: host === first.host ? await freePort() : first.port }
+      const addresses = [first, second, { ...first, port: await freePort() }] as const
+      const it = client(after, { addresses: addresses.slice(0, given), once })
+      const running = new Map<number, ScriptedServer>()
+      let answer = ""
+      const leading = withSessions(() => answer)
+      let scenario = `once: ${once}; the servers are ${addresses.map(({ host, port }) => `${host}:${port}`).join(", ")}; the client is given the first ${given}`
+      for (const [leader, others] of tour) {
+        if (!once && others === "are down") continue // the command could be sent just as its connection breaks
+        let strays = 0
+        const refuse = (): string => {
+          strays++
+          return others === "redirect to it" ? moved(addresses[leader]) : noLeader
+        }
+        for (const [i, { host, port }] of addresses.entries()) {
+          if (i !== leader && others === "are down") {
+            await running.get(i)?.close()
+            running.delete(i)
+            continue
+          }
+          const server = running.get(i) ?? (await ScriptedServer.start(after, refuse, port, host))
+          server.script = i === leader ? leading : refuse
+          running.set(i, server)
+        }
+        scenario += `\nserver ${leader + 1} leads, and the others ${others}; two commands`
+        const ask = () => awaiting(`a reply (${scenario})`, it.command("INCR", "n").catch(nameOf))
+        answer = "-ERR no\r\n"
+        matches(await ask(), error("ERR no"), `${scenario}\nthe first, which gets an error reply`)
+        strays = 0
+        answer = ":1\r\n"
+        matches(await ask(), integer(1), `${scenario}\nthe second`)
+        same(strays, 0, `${scenario}\nhow often the second was sent to another server`)
+      }
+    }
+    await Promise.all([run(3, true), run(1, true), run(1, false)])
+  })
+
+  check("10e.34", [51], "the client gets past servers that redirect to a leader that is gone", async ({ after }) => {
+    const run = async (roles: readonly string[]): Promise<void> => {
+      const gone = { host: "127.0.0.1", port: await freePort() }
+      const start = async (role: string) => {
+        if (role === "gone") return gone
+        const address = { ...gone, port: await freePort() }
+        const script = role === "leads" ? withSessions(() => ":1\r\n") : () => moved(gone)
+        await ScriptedServer.start(after, script, address.port, address.host)
+        return address
+      }
+      const it = client(after, { addresses: await Promise.all(roles.map(start)) })
+      const scenario = `the servers, in order: ${roles.join(", ")}. An outdated one redirects to the one that is gone`
+      matches(await awaiting(`a reply (${scenario})`, it.command("INCR", "n").catch(nameOf)), integer(1), scenario)
+    }
+    await Promise.all([run(["outdated", "leads", "gone"]), run(["outdated", "outdated", "leads", "gone"])])
+  })
+})

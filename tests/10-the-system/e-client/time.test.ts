@@ -1,0 +1,238 @@
+/** The client's pauses and deadlines. They are measured in virtual time, so a busy machine changes nothing. */
+import { awaiting, check, countConnections, group, holds, hurryTimers, same } from "#suite"
+import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
+import { freePort } from "../../../workshop/lib/ports.ts"
+import {
+  client,
+  commands,
+  failures,
+  inTurn,
+  isOpen,
+  mayRepeat,
+  moved,
+  noLeader,
+  outcomeOf,
+  startLeader,
+  withEnoughPatience,
+  withSessions,
+} from "./fake-servers.ts"
+import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
+import { ScriptedServer } from "../sockets/resp.ts"
+
+const at = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })
+
+/** A command that has run in virtual time. Times are in milliseconds from its start. */
+interface Timed {
+  /** `a result`, the name of an error, or `still waiting`. */
+  readonly outcome: string
+  readonly end: number
+  readonly attempts: readonly number[]
+}
+
+/** Runs `INCR key` for at most five seconds or a hundred attempts. @param count  returns the number of attempts so far */
+async function timed(time: VirtualTime, it: ClusterClient, key: string, count = (): number => 0): Promise<Timed> {
+  const [start, earlier] = [time.now, count()]
+  const attempts: number[] = []
+  let hasEnded = false
+  const outcome = outcomeOf(it.command("INCR", key))
+  const end = (): boolean => (hasEnded = true)
+  outcome.then(end, end)
+  const running = time.runUntil(() => {
+    while (attempts.length < count() - earlier) attempts.push(time.now - start)
+    return hasEnded || time.now - start >= 5_000 || attempts.length >= 100
+  })
+  await awaiting(`INCR ${key} to end`, running)
+  return { outcome: await Promise.race([outcome, Promise.resolve("still waiting")]), end: time.now - start, attempts }
+}
+
+const gapsOf = (times: readonly number[]): readonly number[] => times.slice(1).map((time, i) => time - (times[i] ?? 0))
+
+/** @param pauses  how many pauses there may be between two of these attempts */
+function requireGrowingPauses({ attempts, end }: Timed, scenario: string, pauses: number): void {
+  const gaps = gapsOf([...attempts, end])
+  const got = `${attempts.length} attempts, with pauses of ${gaps.slice(0, 12).join(", ")}${gaps.length > 12 ? ", …" : ""} ms`
+  const longest = Math.max(...gaps)
+  holds(attempts.length <= 35 && longest >= 75, scenario, "pauses that increase to about 200 ms", got)
+  holds(longest <= 450 * pauses, scenario, "no pause much longer than 200 ms", got)
+  if (pauses === 1) requireShortFirstPause(attempts, scenario)
+}
+
+function requireShortFirstPause(attempts: readonly number[], scenario: string): void {
+  const first = gapsOf(attempts.slice(0, 4))
+  holds(Math.min(...first) <= 75, scenario, "a first pause of about 10 ms", `pauses of ${first.join(", ")} ms`)
+}
+
+group("10e", "The client", () => {
+  check("10e.26", [34], "`patience` starts when a command's turn comes", mayRepeat, async ({ after }) => {
+    const scenario = "INCR a and INCR b at once; a gets no reply; b gets CLUSTERDOWN, then 1"
+    await withEnoughPatience(scenario, "a result for b", async (patience) => {
+      const second = inTurn(noLeader, ":1\r\n")
+      const server = await startLeader(after, (words) => (words.at(-1) === "a" ? "silence" : second(words)))
+      const it = client(after, { addresses: [server.address], patience })
+      const [, outcome = ""] = await Promise.all(["a", "b"].map((key) => outcomeOf(it.command("INCR", key))))
+      return outcome === "a result" ? null : outcome
+    })
+  })
+
+  check(
+    "10e.27",
+    [34, 35],
+    "whatever fails, the pauses increase, until `patience` runs out",
+    { timeFactor: 3 },
+    async ({ after }) => {
+      const patience = 1_200
+      const dead = { host: "127.0.0.1", port: await freePort() }
+      const connections = countConnections(after, dead.port)
+      const failing = await Promise.all(
+        failures.map(async (each) => ({ ...each, server: await startLeader(after, () => each.answer) })),
+      )
+      const silent = await startLeader(after, () => "silence")
+      const circle: ScriptedServer = await startLeader(after, () => moved(circle.address))
+      const gone = { ...dead, port: await freePort() }
+      const stale = await startLeader(after, () => moved(gone))
+      const startLost = () => ScriptedServer.start(after, () => noLeader)
+      const lost = [await startLost(), await startLost(), await startLost()] as const
+      await inVirtualTime(after, async (time) => {
+        const run = async (what: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
+          const scenario = `INCR n, with a \`patience\` of 1,200 ms; ${what}`
+          const result = await timed(time, client(after, { ...options, patience }), "n", count)
+          const { outcome, end } = result
+          if (count && outcome === "still waiting") requireGrowingPauses(result, scenario, pauses)
+          const isOnTime = outcome !== "a result" && Math.abs(end - patience) <= 400
+          holds(isOnTime, scenario, "a rejection after about 1,200 ms", `${outcome} after ${end} ms`)
+          if (count) requireGrowingPauses(result, scenario, pauses)
+        }
+        for (const { name, server } of failing)
+          await run(`it always gets ${name}`, at(server), () => commands(server).length)
+        await run("no server is listening", { addresses: [dead] }, () => connections.count)
+        await run("it never gets a reply", at(silent))
+        await run("the server always redirects to itself", at(circle))
+        await run("the server always redirects to a dead one", at(stale), () => commands(stale).length, 2)
+        const plain = { ...at(...lost), once: false }
+        await run("once: false; three servers reply CLUSTERDOWN", plain, () => lost[0].asked.length, 3)
+
+        const [opening, opensAt] = [withSessions(() => noLeader), time.now + 700]
+        const late = await ScriptedServer.start(after, (words) => (time.now < opensAt ? noLeader : opening(words)))
+        await run("the session is opened after 700 ms; the command always gets CLUSTERDOWN", at(late))
+
+        const refused = (times: number) => [...Array<string>(times).fill(noLeader), ":1\r\n"]
+        const server = await startLeader(after, inTurn(...refused(5), ...refused(2)))
+        const it = client(after, at(server))
+        await timed(time, it, "a")
+        const { attempts } = await timed(time, it, "b", () => commands(server).length)
+        requireShortFirstPause(attempts, "INCR a gets CLUSTERDOWN five times, then 1; INCR b gets CLUSTERDOWN")
+      })
+    },
+  )
+
+  check(
+    "10e.15",
+    [35, 36],
+    "after a second without a reply, a session goes on at the next server",
+    { timeFactor: 3 },
+    ({ after }) =>
+      inVirtualTime(after, async (time) => {
+        /**
+         * Of three servers, the first to receive the chosen command never replies again.
+         * @param jump  if not 0, the very first attempt is redirected to the server that is this many places further on
+         * @param losses  how many attempts end without a result before that
+         */
+        const run = async (what: string, isChosen: (words: readonly string[]) => boolean, jump: number, losses = 0) => {
+          const earlier = failures.filter(({ mayBeDone }) => mayBeDone).slice(0, losses)
+          const leading = withSessions(() => ":1\r\n")
+          const sent: string[] = []
+          let silent: number | undefined
+          let attempts = 0
+          const start = (i: number) =>
+            ScriptedServer.start(after, (words) => {
+              const target = jump > 0 && ++attempts === 1 ? addresses[(i + jump) % 3] : undefined
+              if (target) return moved(target)
+              const failure = isChosen(words) && earlier.shift()
+              if (failure) return failure.answer
+              if (isChosen(words)) {
+                silent ??= i
+                sent.push(words.join(" "))
+              }
+              return silent === i ? "silence" : leading(words)
+            })
+          const addresses: readonly Address[] = (await Promise.all([0, 1, 2].map(start))).map(({ address }) => address)
+          const first = jump > 0 ? "the first server redirects to another of the three; " : ""
+          const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
+          const scenario = `INCR n; ${first}${lost}the server that receives ${what} never replies; any other would reply`
+          const { outcome, end } = await timed(time, client(after, { addresses }), "n")
+          const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
+          holds(isOnTime, scenario, "a retry after about a second", `${outcome} after ${end} ms`)
+          same(
+            sent,
+            sent.map(() => sent[0]),
+            `${scenario}\nthe attempts`,
+          )
+        }
+        for (const jump of [0, 1, 2]) {
+          await run("the command", (words) => !isOpen(words), jump)
+          await run("SESSION OPEN", isOpen, jump)
+        }
+        await run("the command", (words) => !isOpen(words), 0, 2)
+
+        const server = await ScriptedServer.start(after, () => "silence")
+        const { outcome, end } = await timed(time, client(after, { ...at(server), once: false, patience: 3_000 }), "n")
+        const scenario = "once: false; INCR n gets no reply within a `patience` of 3,000 ms"
+        same(commands(server), ["INCR n"], `${scenario}: the commands sent`)
+        const isOnTime = outcome === "OutcomeUnknown" && Math.abs(end - 3_000) <= 400
+        holds(isOnTime, scenario, "OutcomeUnknown after about 3,000 ms", `${outcome} after ${end} ms`)
+      }),
+  )
+
+  check(
+    "10e.31",
+    [33, 34],
+    "only `patience` limits the number of attempts and redirects",
+    { timeFactor: 4 },
+    async ({ after }) => {
+      hurryTimers(after, 500)
+      const run = async (what: string, once: boolean, answer: (server: ScriptedServer) => string): Promise<void> => {
+        const end = performance.now() + 300 // a client may pause in another way
+        const server: ScriptedServer = await startLeader(after, () =>
+          commands(server).length <= 35 && performance.now() < end ? answer(server) : ":1\r\n",
+        )
+        const it = client(after, { addresses: [server.address], once, patience: 60_000 })
+        const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(it.command("INCR", "n")))
+        const scenario = `once: ${once}; \`patience\` is a minute; INCR n gets ${what} ${commands(server).length} times`
+        same(outcome, "a result", scenario)
+      }
+      await Promise.all([
+        run("CLUSTERDOWN", true, () => noLeader),
+        run("UNKNOWN", true, () => "-UNKNOWN not in time\r\n"),
+        run("MOVED", false, ({ address }) => moved(address)),
+      ])
+    },
+  )
+
+  check("10e.28", [34], "the default `patience` is ten seconds", async ({ after }) => {
+    const [date, precise] = [Date.now, performance.now.bind(performance)]
+    after(() => {
+      Date.now = date
+      performance.now = precise
+    })
+    let ahead = 0
+    Date.now = () => date() + ahead
+    performance.now = () => precise() + ahead
+    /** The clocks jump ahead during the first attempt, and the third succeeds. A client that uses only timers does not notice. */
+    const outcomeAfter = async (jump: number, options: Pick<ClusterClientOptions, "patience">): Promise<string> => {
+      const next = inTurn(noLeader, noLeader, ":1\r\n")
+      const server: ScriptedServer = await startLeader(after, (words) => {
+        if (commands(server).length === 1) ahead += jump
+        return next(words)
+      })
+      return await outcomeOf(client(after, { addresses: [server.address], ...options }).command("INCR", "n"))
+    }
+    const scenario = (seconds: number) =>
+      `no \`patience\` is given; INCR n gets CLUSTERDOWN for ${seconds} seconds (the check moves the clock)`
+    const start = date()
+    const early = await outcomeAfter(8_000, {})
+    if (date() - start < 1_500) same(early, "a result", scenario(8))
+    if ((await outcomeAfter(12_000, { patience: 10_000 })) === "a result") return
+    const outcome = await outcomeAfter(12_000, {})
+    holds(outcome !== "a result", scenario(12), "a rejection", outcome)
+  })
+})

@@ -1,0 +1,35 @@
+import type { After } from "#suite"
+import type { Address } from "../../../projects/10-the-system/contract.ts"
+import { Load, type Connect } from "../../../workshop/raft/cluster/load.ts"
+import { eventually } from "./processes.ts"
+import { project } from "../project.ts"
+
+/** The pause between a client's commands, in milliseconds: about as long as a command takes. */
+const usualPause = 50
+
+/** Clients that send commands until `judge` is called. They do not pause while a check is waiting for their replies. */
+export class SuiteLoad {
+  readonly #load: Load
+
+  /** @param connect  creates the clients (default: the student's `connectCluster`) */
+  constructor(
+    after: After,
+    addresses: readonly Address[],
+    connect: Connect = (options) => project.connectCluster(options),
+  ) {
+    this.#load = new Load(after, { connect, addresses, pause: usualPause })
+  }
+
+  /** Waits until the clients have received `more` additional replies. */
+  async progress(more: number): Promise<void> {
+    this.#load.pause = 0
+    await eventually(`${more} more replies`, this.#load.progress(more))
+    this.#load.pause = usualPause
+  }
+
+  /** Stops the clients, then checks that their history is linearizable and that no INCR was lost or applied twice. */
+  async judge(scenario: string): Promise<void> {
+    await eventually("the clients to receive their last replies", this.#load.stop(), scenario)
+    await eventually("the clients' results to be checked", this.#load.check(), scenario)
+  }
+}

@@ -1,0 +1,57 @@
+import { awaiting, fail, settings, type After } from "#suite"
+import { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
+import { Violation } from "../../../workshop/raft/cluster/violation.ts"
+import { folder } from "../sockets/cluster.ts"
+
+interface Options {
+  /** Additional flags for each server. */
+  readonly flags?: readonly string[]
+  /** Whether servers can be cut off with `isolate`. If so, all messages pass through this process, which is slower. */
+  readonly canBeCut?: boolean
+}
+
+/** Sets up the student's servers to run as processes, without starting them. */
+export async function prepare(after: After, { flags = [], canBeCut = false }: Options = {}): Promise<LocalCluster> {
+  const { server } = settings()
+  if (server.length === 0) fail("missing", "the project has no server.ts")
+  return await LocalCluster.open(after, [...server, ...flags], folder(after), { canBeCut })
+}
+
+/** Starts three servers and waits until all of them respond. */
+export async function startProcesses(after: After, options?: Options): Promise<LocalCluster> {
+  const cluster = await prepare(after, options)
+  // An unimplemented server exits immediately. If the first one does, the others are not started.
+  const [first = "", ...others] = cluster.ids
+  await start(cluster, [first], "--new")
+  await start(cluster, others, "--new")
+  return cluster
+}
+
+/** Starts servers and waits until they respond. */
+export async function start(cluster: LocalCluster, ids: readonly string[], ...flags: readonly string[]): Promise<void> {
+  for (const id of ids) cluster.start(id, flags)
+  await eventually(`${ids.join(", ")} to respond`, Promise.all(ids.map((id) => cluster.ready(id))))
+}
+
+/** Waits until the given servers agree on a leader, and returns it. */
+export function leaderOf(cluster: LocalCluster, among = cluster.ids): Promise<string> {
+  return eventually(`a leader among ${among.join(", ")}`, cluster.leader(among))
+}
+
+/** Fails if a server's output contains "is not written yet". */
+export function requireWritten(lines: readonly string[]): void {
+  const unwritten = lines.find((line) => line.includes("is not written yet"))
+  if (unwritten !== undefined) fail("not-written", unwritten.trim())
+}
+
+/** Waits for a promise. A `Violation` becomes a check failure. */
+export async function eventually<T>(what: string, promise: Promise<T>, scenario?: string): Promise<T> {
+  try {
+    return await awaiting(what, promise)
+  } catch (error) {
+    if (!(error instanceof Violation)) throw error
+    const [summary = "", ...more] = error.message.split("\n")
+    requireWritten(more)
+    return fail("broken", summary, { scenario: [...(scenario === undefined ? [] : [scenario]), ...more].join("\n") })
+  }
+}

@@ -1,0 +1,158 @@
+import { existsSync, mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { setTimeout as wait } from "node:timers/promises"
+import { awaiting, type After } from "#suite"
+import type { Address, Cluster, RaftServer, ServerOptions, Timing } from "../../../projects/10-the-system/contract.ts"
+import { clusterOf } from "../../03-planning/wire.ts"
+import { servers } from "../../raft/build.ts"
+import { Disk } from "../disk/disk.ts"
+import { project } from "../project.ts"
+import { Wire } from "./resp.ts"
+
+/**
+ * An in-memory folder, if available. Saves are faster there than on disk, and files still outlive the process that wrote them.
+ * If TMPDIR is set, it is used instead, because it may be the only writable folder.
+ */
+const parent = process.env.TMPDIR === undefined && existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
+
+/** Creates a folder that is removed after the check. */
+export function folder(after: After): string {
+  const path = mkdtempSync(join(parent, "system-"))
+  after(() => {
+    rmSync(path, { recursive: true, force: true })
+  })
+  return path
+}
+
+/** Addresses for `count` servers on this machine, on free ports. */
+export const layOut = (count: number): Promise<Cluster> => clusterOf(...servers(count))
+
+/** Calls `look` until it returns a value other than undefined. Fails if the check times out first. */
+export async function until<T>(what: string, look: () => Promise<T | undefined> | T | undefined): Promise<T> {
+  const waiting = async (): Promise<T> => {
+    for (;;) {
+      const seen = await look()
+      if (seen !== undefined) return seen
+      await wait(25)
+    }
+  }
+  return await awaiting(what, waiting())
+}
+
+/** Starts one server in this process. */
+type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">>
+
+/** Timeouts long enough that delays on a busy machine are not mistaken for a dead leader. */
+export const calm: Partial<Timing> = { heartbeat: 40, election: [250, 500], patience: 30_000 }
+
+/** Starts three servers whose journals are on disks that the check controls. `diskOf` returns a server's disk. */
+export async function startOnDisks(after: After, timing: Partial<Timing> = calm) {
+  const disks = new Map<string, Disk>()
+  const diskOf = (id: string): Disk => {
+    const disk = disks.get(id) ?? new Disk()
+    disks.set(id, disk)
+    return disk
+  }
+  const start: StartServer = (options) => project.startServer(options, diskOf(options.id).open())
+  return { test: await TestCluster.start(after, 3, timing, start), diskOf }
+}
+
+/**
+ * A cluster of real servers in this process. It is the only cluster with real sockets and timers, so it tests the code that connects
+ * a replica to them. A check cannot choose the order of events in it.
+ */
+export class TestCluster {
+  readonly cluster: Cluster
+  readonly data: string
+  readonly timing: Partial<Timing>
+  readonly #startServer: StartServer
+  readonly #running = new Map<string, Awaited<ReturnType<StartServer>>>()
+  readonly #known = new Set<string>()
+  readonly #after: After
+
+  /** @param startServer  defaults to the `startServer` of the project under test */
+  static async start(
+    after: After,
+    count = 3,
+    timing: Partial<Timing> = calm,
+    startServer: StartServer = (options) => project.startServer(options),
+  ): Promise<TestCluster> {
+    const test = new TestCluster(await layOut(count), folder(after), timing, after, startServer)
+    for (const id of Object.keys(test.cluster)) await test.start(id)
+    return test
+  }
+
+  private constructor(cluster: Cluster, data: string, timing: Partial<Timing>, after: After, startServer: StartServer) {
+    this.cluster = cluster
+    this.data = data
+    this.timing = timing
+    this.#after = after
+    this.#startServer = startServer
+    after(() => this.stopAll())
+  }
+
+  get ids(): readonly string[] {
+    return [...this.#running.keys()].toSorted()
+  }
+
+  /** @param more  additional options, for servers that accept them */
+  async start(id: string, more: object = {}): Promise<void> {
+    const { cluster, data, timing } = this
+    const isNew = !this.#known.has(id)
+    this.#known.add(id)
+    const starting = this.#startServer({ cluster, id, data, timing, isNew, ...more })
+    this.#running.set(id, await awaiting(`startServer for ${id}`, starting))
+  }
+
+  async stop(id: string): Promise<void> {
+    const server = this.#running.get(id)
+    this.#running.delete(id)
+    await awaiting(`${id} to close`, Promise.resolve(server?.close()))
+  }
+
+  async stopAll(): Promise<void> {
+    await Promise.all(this.ids.map((id) => this.stop(id)))
+  }
+
+  /** The servers' client addresses. */
+  get addresses(): readonly Address[] {
+    return Object.values(this.cluster).map(({ client }) => client)
+  }
+
+  port(id: string): number {
+    return this.cluster[id]?.client.port ?? 0
+  }
+
+  async wire(id: string): Promise<Wire> {
+    return await Wire.open(this.port(id), this.#after)
+  }
+
+  /** Returns a server's reply to a RAFT command. */
+  async console(id: string, ...words: readonly string[]): Promise<string> {
+    const wire = await this.wire(id)
+    const reply = await wire.ask("RAFT", ...words)
+    wire.socket.destroy()
+    return reply.startsWith("$") ? reply.slice(reply.indexOf("\r\n") + 2, -2) : reply
+  }
+
+  /** Waits until a server is serving requests, and returns its id. */
+  async leader(): Promise<string> {
+    return await until("a server that serves requests", async () => {
+      for (const id of this.ids) {
+        const wire = await this.wire(id)
+        const reply = await wire.ask("GET", "no-such-key")
+        wire.socket.destroy()
+        if (reply === "$-1\r\n") return id
+      }
+      return undefined
+    })
+  }
+
+  async follower(): Promise<string> {
+    const leader = await this.leader()
+    const other = this.ids.find((id) => id !== leader)
+    if (other === undefined) throw new Error("a single-server cluster has no follower")
+    return other
+  }
+}

@@ -1,0 +1,70 @@
+import type { Socket } from "node:net"
+import type { After } from "#suite"
+import { listen, type Listener } from "../../01-kv-server/sockets.ts"
+import { replyEnd } from "../../../workshop/lib/replies.ts"
+
+/** Helpers that speak raw RESP without using any of the student's code. */
+
+export { request, Wire } from "../../01-kv-server/wire.ts"
+
+function wordsOf(message: string): readonly string[] {
+  const words: string[] = []
+  for (let at = message.indexOf("$"); at >= 0 && at < message.length;) {
+    const end = message.indexOf("\r\n", at) + 2
+    const length = Number(message.slice(at + 1, end - 2))
+    words.push(message.slice(end, end + length))
+    at = end + length + 2
+  }
+  return words
+}
+
+/** What a scripted server does with a command: a raw reply, `hang up` or `silence`. */
+export type Script = (words: readonly string[]) => string
+
+/** A fake server that follows a script and records the commands it receives. */
+export class ScriptedServer {
+  readonly asked: (readonly string[])[] = []
+  readonly address: { readonly host: string; readonly port: number }
+  script: Script
+  readonly #server: Listener
+
+  static async start(after: After, script: Script, port = 0, host = "127.0.0.1"): Promise<ScriptedServer> {
+    const server = await listen(after, port, (socket) => scripted.#serve(socket), host)
+    const scripted: ScriptedServer = new ScriptedServer(server, host, script)
+    return scripted
+  }
+
+  private constructor(server: Listener, host: string, script: Script) {
+    this.address = { host, port: server.port }
+    this.#server = server
+    this.script = script
+  }
+
+  /** How many connections are open. */
+  get connections(): number {
+    return this.#server.sockets.filter(({ closed }) => !closed).length
+  }
+
+  /** Ends all connections and stops listening. */
+  close(): Promise<void> {
+    return this.#server.close()
+  }
+
+  #serve(socket: Socket): void {
+    let rest = ""
+    socket.on("data", (data: Buffer) => {
+      rest += data.toString("latin1")
+      for (let end = replyEnd(rest, 0); end !== null; end = replyEnd(rest, 0)) {
+        this.#answer(socket, wordsOf(rest.slice(0, end)))
+        rest = rest.slice(end)
+      }
+    })
+  }
+
+  #answer(socket: Socket, words: readonly string[]): void {
+    this.asked.push(words)
+    const answer = this.script(words)
+    if (answer === "hang up") socket.destroy()
+    else if (answer !== "silence") socket.write(answer, "latin1")
+  }
+}

@@ -1,0 +1,81 @@
+import { check, forSeeds, group } from "#suite"
+import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { Random } from "../../../workshop/lib/random.ts"
+import { Disk } from "../../10-the-system/disk/disk.ts"
+import { crashes, isSame, logBehind, openOn, savedStates } from "./saved-states.ts"
+import { project } from "../project.ts"
+
+group("11a", "The disk", { timeFactor: 3 }, () => {
+  check("11a.11", [4], "after a crash during the first open, the server still starts fresh", () => {
+    crashes.crashInFirstOpen()
+  })
+
+  check("11a.12", [4], "after a crash at any point during a save, the old or new state is restored", () => {
+    crashes.crashInSave()
+  })
+
+  check("11a.13", [4], "after a crash during a save, later saves work", { timeFactor: 6 }, () => {
+    crashes.saveAfterCrash()
+  })
+
+  check("11a.14", [4], "a second crash during recovery does no harm", () => {
+    crashes.crashInRecovery([1, 3, 5, 7, 9, 13])
+  })
+
+  check("11a.15", [4], "the last save may be cut off at any byte, with the rest missing or zeroed", () => {
+    crashes.cutAtEveryByte([1, 3, 9])
+  })
+
+  check("11a.16", [4], "a partly written snapshot does not corrupt the next one", () => {
+    const [, , before = project.firstSaved([])] = savedStates
+    const base = { index: 1, term: 1 }
+    const snapshot = { ...before.snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1 }
+    const saved = (data: string): Saved => ({ ...before, log: logBehind(base), snapshot: { ...snapshot, data } })
+    const [long, short] = [saved("long ".repeat(400)), saved("short")]
+    for (const { files, what } of crashes.crashes(crashes.filesAfter(2), crashes.saveOn(before, long))) {
+      const disk = new Disk(files)
+      const storage = openOn(disk)
+      if (isSame(storage.saved, long)) continue
+      storage.save(storage.saved, short)
+      crashes.checkRestored(
+        crashes.restoredFrom(disk.durable),
+        [short],
+        `a long snapshot is saved; ${what}; after reopening, a short one is saved`,
+      )
+    }
+  })
+
+  check("11a.30", [2], "the last of a thousand saves is restored", () => {
+    crashes.saveMany(new Random(1), (random, saved) => {
+      const next = randomNext(random, saved)
+      return next.snapshot === saved.snapshot ? next : saved // without a new snapshot, the saves add up
+    })
+  })
+
+  check("11a.17", [2, 4], "random saves and crashes, including crashes during recovery", () => {
+    forSeeds(1, 25, (seed) => {
+      crashes.crashAtRandom(new Random(seed), randomNext)
+    })
+  })
+})
+
+/** A random state that a server might save next. */
+function randomNext(random: Random, { currentTerm, votedFor, log, snapshot }: Saved): Saved {
+  const { base, entries } = log
+  const term = currentTerm + random.below(2)
+  const vote = term > currentTerm || votedFor === null ? random.pick([null, "n1", "n2", "n3"]) : votedFor
+  if (entries.length > 2 && random.chance(0.2)) {
+    const count = 1 + random.below(entries.length)
+    const [index, baseTerm] = [base.index + count, entries[count - 1]?.term ?? 0]
+    const data = random.pick([`up to ${index}`, snapshot.data]) // entries need not change the machine
+    const place = { lastIncludedIndex: index, lastIncludedTerm: baseTerm, data }
+    const rest = { base: { index, term: baseTerm }, entries: entries.slice(count) }
+    return { currentTerm: term, votedFor: vote, log: rest, snapshot: { ...snapshot, ...place } }
+  }
+  // Only a later leader replaces entries, so an index and a term always stand for the same entry. Its term may be known already.
+  const isReplaced = term > (entries.at(-1)?.term ?? term) && random.chance(0.4)
+  const kept = entries.slice(0, isReplaced ? random.below(entries.length + 1) : entries.length)
+  const command = () => random.pick([null, `Zoë ${random.next()}`])
+  const more = Array.from({ length: random.below(3) + (isReplaced ? 1 : 0) }, () => ({ term, command: command() }))
+  return { currentTerm: term, votedFor: vote, log: { base, entries: [...kept, ...more] }, snapshot }
+}

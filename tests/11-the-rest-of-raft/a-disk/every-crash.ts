@@ -1,0 +1,82 @@
+import { show } from "#suite"
+import type { FullInput, FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import type { Outcome } from "../../10-the-system/disk/disk.ts"
+import { DiskCluster, type DiskClusterOptions } from "../clusters/disk-cluster.ts"
+
+/** What happened before a crash, and the state after it. */
+export interface Crashed {
+  /** The messages and replies sent before the crash. */
+  readonly sent: readonly FullMessage[]
+  readonly replies: readonly string[]
+  readonly node: FullNode
+  readonly cluster: DiskCluster
+  readonly description: string
+}
+
+/**
+ * Delivers the batches to n1 and crashes it at each point in the last batch: before every disk change and between any two outputs.
+ * After each crash, n1 restarts from every state the crash could have left on disk.
+ */
+export function* everyCrash(
+  options: DiskClusterOptions,
+  earlier: readonly (readonly FullInput<string>[])[],
+  batch: readonly FullInput<string>[],
+): Generator<Crashed> {
+  for (const where of ["before a change to the disk", "between two outputs"] as const)
+    for (let count = 0, isOver = false; !isOver; count++)
+      for (let outcome = 0, outcomes = 1; outcome < outcomes; outcome++) {
+        const crash = crashOnce(options, earlier, batch, { where, count, outcome })
+        isOver = crash.isOver
+        outcomes = crash.outcomes
+        yield crash
+      }
+}
+
+interface CrashPoint {
+  readonly where: "before a change to the disk" | "between two outputs"
+  /** The number of that change or output. */
+  readonly count: number
+  /** Which of the possible disk states the crash leaves behind. */
+  readonly outcome: number
+}
+
+function crashOnce(
+  options: DiskClusterOptions,
+  earlier: readonly (readonly FullInput<string>[])[],
+  batch: readonly FullInput<string>[],
+  { where, count, outcome }: CrashPoint,
+): Crashed & { readonly outcomes: number; readonly isOver: boolean } {
+  let found: readonly Outcome[] = []
+  let outputs: number | undefined
+  const cluster = new DiskCluster(["n1"], {
+    ...options,
+    dies: () => outputs !== undefined && outputs++ === count,
+    left: (disk) => {
+      found = [...disk.outcomes()]
+      return found[outcome]?.files ?? disk.durable
+    },
+  })
+  for (const each of earlier) cluster.handle("n1", ...each)
+  const replies: string[] = []
+  cluster.onReply = (client, reply) => replies.push(`${client}: ${show(reply)}`)
+  cluster.loseAll()
+  const { disk } = cluster.process("n1")
+  if (where === "between two outputs") outputs = 0
+  else disk.crashAt = disk.changes + count
+  cluster.handle("n1", ...batch)
+  outputs = undefined
+  const isOver = cluster.isUp("n1")
+  if (isOver) cluster.crash("n1")
+  const sent = cluster.inFlight
+  cluster.boot("n1")
+  const description = `a crash ${where}: ${found[outcome]?.what ?? ""}\n${cluster.story()}`
+  return {
+    sent,
+    replies,
+    node: cluster.node("n1"),
+    cluster,
+    description,
+    outcomes: found.length,
+    isOver,
+  }
+}

@@ -1,0 +1,97 @@
+import { check, group, holds, same } from "#suite"
+import { Disk } from "../../10-the-system/disk/disk.ts"
+import { until } from "../../10-the-system/disk/stores.ts"
+import { changed, refusesOr } from "./damaged-files.ts"
+import { crashes, openOn, withSnapshot } from "./saved-states.ts"
+
+const mebibyte = 1_048_576
+const base = { index: 9, term: 1 }
+
+/** Saves a snapshot on a new disk. */
+function saveSnapshot(data: string) {
+  const disk = new Disk()
+  const storage = openOn(disk)
+  const [before, after] = [storage.saved, withSnapshot(storage.saved, base, data, 1)]
+  storage.save(before, after)
+  return { disk, storage, before, after, scenario: `a snapshot of ${data.length} characters is saved` }
+}
+
+group("11a", "The disk", { timeFactor: 3 }, () => {
+  check(
+    "11a.23",
+    [2, 4, 65],
+    "a large snapshot is written in parts and restored either completely or not at all",
+    () => {
+      const data = Array.from({ length: 2_200 }, (_, i) => `"${i}"`.padEnd(1_000)).join(",")
+      for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
+        const disk = new Disk()
+        const storage = openOn(disk)
+        const [before, after] = [storage.saved, withSnapshot(storage.saved, base, data)]
+        disk.crashAt = disk.changes + crashAt
+        const when = until(disk, () => {
+          storage.save(before, after)
+          isDone = true
+        })
+        const scenario = `a snapshot of ${data.length} characters is saved; the power fails ${when}`
+        crashes.checkRestored(crashes.restoredFrom(disk.durable), isDone ? [after] : [before, after], scenario)
+        if (!isDone)
+          crashes.checkRestored(
+            crashes.restoredFrom(disk.namesOnly),
+            [before, after],
+            `${scenario}; new names survive, unsynced data does not`,
+          )
+      }
+      // Lengths at which a snapshot may exactly fill its last part, or just spill into another.
+      for (const length of [6 * mebibyte, mebibyte + 1]) {
+        const { disk, storage, after, scenario } = saveSnapshot("x".repeat(length))
+        const expected = "at most about 4 MiB written between syncs"
+        holds(disk.mostUnsynced <= 4.5 * mebibyte, scenario, expected, `${disk.mostUnsynced} bytes`)
+        const later = { ...after, currentTerm: 9 }
+        storage.save(after, later)
+        crashes.checkRestored(crashes.restoredFrom(disk.durable), [later], `${scenario}, then a new term`)
+      }
+    },
+  )
+
+  check("11a.33", [65], "the size of a part is in bytes, not in characters", () => {
+    const { disk, scenario } = saveSnapshot("☃".repeat(1_600_000))
+    const [expected, got] = ["at most about 4 MiB written between syncs", `${disk.mostUnsynced} bytes`]
+    holds(disk.mostUnsynced <= 4.5 * mebibyte, `${scenario}, each of three bytes in UTF-8`, expected, got)
+  })
+
+  check("11a.29", [5], "damage anywhere in a large snapshot is noticed", () => {
+    const { disk, before, after, scenario } = saveSnapshot("x".repeat(1.1 * mebibyte))
+    for (const [name, bytes] of disk.durable)
+      for (const at of [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1].filter((at) => at >= 0)) {
+        const files = new Map([...disk.durable, [name, changed(bytes, at, 1)]])
+        refusesOr(files, [before, after], name, `${scenario}; byte ${at} of ${bytes.length} in ${name} has changed`)
+      }
+  })
+
+  check("11a.24", [2, 65], "a long snapshot is restored, even if a part ends in the middle of an emoji", () => {
+    const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a part may end between them
+    for (const data of [emojis, `x${emojis}`]) {
+      const { disk, storage, after, scenario } = saveSnapshot(data)
+      storage.save(after, { ...after, currentTerm: 9 })
+      const { snapshot, currentTerm } = crashes.restoredFrom(disk.durable)
+      same([snapshot.data === data, currentTerm], [true, 9], `${scenario}, all emojis, then term 9: both are restored`)
+    }
+  })
+
+  check("11a.31", [2, 4], "a save with thousands of entries is restored either completely or not at all", () => {
+    const entries = Array.from({ length: 1_100 }, (_, i) => ({ term: 1, command: i < 3 ? "x".repeat(400_000) : i }))
+    for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
+      const disk = new Disk()
+      const storage = openOn(disk)
+      const before = storage.saved
+      const after = { ...before, currentTerm: 1, log: { ...before.log, entries } }
+      disk.crashAt = disk.changes + crashAt
+      const when = until(disk, () => {
+        storage.save(before, after)
+        isDone = true
+      })
+      const scenario = `1,100 entries, some very long, are saved; the process is killed ${when}`
+      crashes.checkRestored(crashes.restoredFrom(disk.files), isDone ? [after] : [before, after], scenario)
+    }
+  })
+})

@@ -1,0 +1,125 @@
+import { isDeepStrictEqual } from "node:util"
+import type { Entry, Index, Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
+import type { Folder, Saved, Snapshot, Storage } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { servers } from "../../raft/build.ts"
+import { Crashes } from "../../10-the-system/disk/crashes.ts"
+import type { Disk } from "../../10-the-system/disk/disk.ts"
+import type { Opened } from "../../10-the-system/disk/stores.ts"
+import { project } from "../project.ts"
+
+/** A sequence of states for a server to save, and helpers that check the restored state. */
+
+export const where = "data-of-a-server"
+
+export function openOn(disk: Disk, voters: readonly ServerId[] = servers(3)): Storage {
+  return openFrom(disk.open(), voters)
+}
+
+export function openFrom(folder: Folder, voters: readonly ServerId[] = servers(3), place = where): Storage {
+  return project.openStorage({ folder, where: place, voters })
+}
+
+const known = new Map<string, Entry>()
+
+/** Returns the entry with the given index and term. It is always the same object, since a server does not copy entries. */
+function entry(index: Index, term: Term): Entry {
+  const name = `${index}.${term}`
+  const found = known.get(name) ?? { term, command: `é=${index}.${term}` }
+  known.set(name, found)
+  return found
+}
+
+const logs = new Map<string, Log>()
+
+/** Returns a log with entries from the given terms. Equal logs are the same object, as on a real server. */
+export function logBehind(base: Log["base"], ...terms: readonly Term[]): Log {
+  const name = [base.index, base.term, ...terms].join()
+  const log = logs.get(name) ?? { base, entries: terms.map((term, i) => entry(base.index + 1 + i, term)) }
+  logs.set(name, log)
+  return log
+}
+
+function snapshotAt(
+  base: Log["base"],
+  data: string,
+  voters: readonly ServerId[] = servers(3),
+  oldVoters: readonly ServerId[] = [],
+): Snapshot {
+  const { index: lastIncludedIndex, term: lastIncludedTerm } = base
+  return { lastIncludedIndex, lastIncludedTerm, configuration: { voters, oldVoters }, data }
+}
+
+const start = { index: 0, term: 0 }
+const third = { index: 3, term: 3 }
+const far = { index: 20, term: 5 }
+const next = { index: 21, term: 6 }
+
+/** The snapshot in `firstSaved(servers(3))`. */
+const first = snapshotAt(start, "")
+const compacted = snapshotAt(third, "all up to the third".repeat(20))
+const installed = snapshotAt(far, "all up to the twentieth", ["n2", "n4"], servers(3))
+const last = snapshotAt(next, "…", ["n2", "n4"])
+
+/** Successive states of one server. */
+export const savedStates: readonly Saved[] = [
+  { currentTerm: 0, votedFor: null, log: logBehind(start), snapshot: first },
+  { currentTerm: 1, votedFor: "n2", log: logBehind(start), snapshot: first },
+  { currentTerm: 1, votedFor: "n2", log: logBehind(start, 1), snapshot: first },
+  { currentTerm: 1, votedFor: "n2", log: logBehind(start, 1, 1, 1), snapshot: first },
+  { currentTerm: 2, votedFor: null, log: logBehind(start, 1, 1, 1), snapshot: first },
+  // Uncommitted entries are replaced by more entries, by fewer, or by the same number.
+  { currentTerm: 2, votedFor: "n3", log: logBehind(start, 1, 2), snapshot: first },
+  { currentTerm: 3, votedFor: "n1", log: logBehind(start, 1, 3, 3, 3, 3), snapshot: first },
+  // The log is compacted and then grows after the snapshot.
+  { currentTerm: 3, votedFor: "n1", log: logBehind(third, 3, 3), snapshot: compacted },
+  { currentTerm: 3, votedFor: "n1", log: logBehind(third, 3, 3, 3), snapshot: compacted },
+  { currentTerm: 4, votedFor: null, log: logBehind(third, 3, 4, 4), snapshot: compacted },
+  { currentTerm: 5, votedFor: null, log: logBehind(third, 5), snapshot: compacted },
+  // A leader has sent a snapshot with a different configuration, so the whole log is removed.
+  { currentTerm: 6, votedFor: "n4", log: logBehind(far), snapshot: installed },
+  { currentTerm: 6, votedFor: "n4", log: logBehind(far, 6, 6), snapshot: installed },
+  { currentTerm: 6, votedFor: "n4", log: logBehind(next, 6), snapshot: last },
+  { currentTerm: 7, votedFor: null, log: logBehind(next, 6), snapshot: last },
+  // Only the vote changes; then nothing does, as when a server stops.
+  { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6), snapshot: last },
+  { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6), snapshot: last },
+  { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6, 7), snapshot: last },
+  // A later leader replaces an entry with one from an earlier term, as in Figure 8.
+  { currentTerm: 8, votedFor: null, log: logBehind(next, 6, 6), snapshot: last },
+]
+
+/** `saved` with a new snapshot, which ends at `base`, and `count` entries after it. */
+export function withSnapshot(saved: Saved, base: Log["base"], data: string, count = 0): Saved {
+  const snapshot = { ...saved.snapshot, lastIncludedIndex: base.index, lastIncludedTerm: base.term, data }
+  const entries = Array.from({ length: count }, () => ({ term: base.term, command: "an old command" }))
+  return { ...saved, currentTerm: base.term, log: { base, entries }, snapshot }
+}
+
+/** Returns only the fields defined in the contract. */
+function partsOf({ currentTerm, votedFor, log, snapshot }: Saved): Saved {
+  const { base, entries } = log
+  const { lastIncludedIndex, lastIncludedTerm, configuration, data } = snapshot
+  const { voters, oldVoters } = configuration
+  return {
+    currentTerm,
+    votedFor,
+    log: {
+      base: { index: base.index, term: base.term },
+      entries: entries.map(({ term, command }) => ({ term, command })),
+    },
+    snapshot: { lastIncludedIndex, lastIncludedTerm, configuration: { voters, oldVoters }, data },
+  }
+}
+
+export function isSame(got: Saved, expected: Saved): boolean {
+  return isDeepStrictEqual(partsOf(got), partsOf(expected))
+}
+
+const hazards = { zeros: true, names: true }
+
+function open(disk: Disk): Opened<Saved> {
+  const storage = openOn(disk)
+  return { saved: storage.saved, save: (before, after) => storage.save(before, after) }
+}
+
+export const crashes = new Crashes({ open, isSame, partsOf, states: savedStates, hazards })

@@ -1,0 +1,188 @@
+import { join } from "node:path"
+import { check, group, holds, refuses, same, show, type After } from "#suite"
+import type { Saved, Storage } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { folder } from "../../10-the-system/sockets/cluster.ts"
+import { servers } from "../../raft/build.ts"
+import { Disk } from "../../10-the-system/disk/disk.ts"
+import { checkCost, formatSaves, oddCommands } from "../../10-the-system/disk/stores.ts"
+import { crashes, openFrom, openOn, savedStates, withSnapshot } from "./saved-states.ts"
+import { project } from "../project.ts"
+
+/** The path of a new folder on the real disk. */
+function realPlace(after: After): string {
+  return join(folder(after), "data", "n1")
+}
+
+group("11a", "The disk", () => {
+  check("11a.1", [1], "an empty folder means a new server with the given voters", () => {
+    for (const voters of [servers(3), ["n7"], []]) {
+      const expected = project.firstSaved(voters)
+      crashes.checkRestored(
+        openOn(new Disk(), voters).saved,
+        [expected],
+        `an empty folder, voters ${voters.join(", ")}`,
+      )
+    }
+  })
+
+  check("11a.2", [1], "the state in the folder takes precedence over the given voters", () => {
+    for (const voters of [servers(3), []])
+      for (const change of [{ currentTerm: 1 }, { votedFor: "n1" }]) {
+        const disk = new Disk()
+        const storage = openOn(disk, voters)
+        const after = { ...storage.saved, ...change }
+        storage.save(storage.saved, after)
+        const scenario = `the storage is opened with voters ${show(voters)}, saves ${show(change)}, and is reopened with voters n8, n9`
+        crashes.checkRestored(openOn(new Disk(disk.durable), ["n8", "n9"]).saved, [after], `${scenario} after a crash`)
+        crashes.checkRestored(openOn(disk, ["n8", "n9"]).saved, [after], scenario)
+      }
+  })
+
+  check("11a.3", [2], "the term, vote, log and snapshot are restored after each save", () => {
+    crashes.afterEachSave("killed")
+  })
+
+  check("11a.4", [2], "when `save` returns, the file and its directory entry are on disk", () => {
+    crashes.afterEachSave("the power fails")
+  })
+
+  check("11a.5", [2], "saving still works after the storage is reopened", () => {
+    crashes.restartEachTime()
+  })
+
+  check("11a.6", [2], "entries are compared by value, not by identity", () => {
+    crashes.afterEachSave("the power fails", structuredClone)
+  })
+
+  check("11a.7", [2], "commands, names and snapshots of any kind are restored", () => {
+    const base = { index: 5_000_000_000, term: 1 }
+    const log = { base, entries: oddCommands.map((command) => ({ term: 1, command })) }
+    for (const data of ["", "\ufeff\n\u0000☃ 𝄞\u2028\ud83d", '{"a":\n1}\n', "x".repeat(100_000)]) {
+      const configuration = { voters: ["ñ 2\n", "n1"], oldVoters: [""] }
+      const snapshot = { lastIncludedIndex: base.index, lastIncludedTerm: 1, configuration, data }
+      const saved: Saved = { currentTerm: 4_000_000_000, votedFor: "", log, snapshot }
+      const disk = new Disk()
+      const storage = openOn(disk)
+      storage.save(storage.saved, saved)
+      const longer = { ...saved, votedFor: "ñ 2\n", log: { base, entries: [...log.entries, ...log.entries] } }
+      crashes.checkRestored(
+        crashes.restoredFrom(disk.durable),
+        [saved],
+        "many kinds of commands, names and data, with a new snapshot",
+      )
+      storage.save(saved, longer)
+      crashes.checkRestored(crashes.restoredFrom(disk.durable), [longer], "many kinds of commands are appended")
+    }
+  })
+
+  check("11a.8", [2, 3], "saving an entry costs the same, however long the log and the snapshot are", () => {
+    const base = { index: 9, term: 1 }
+    const withEntry = (saved: Saved, kept: number): Saved => {
+      const entries = [...saved.log.entries.slice(0, kept), { term: saved.currentTerm, command: "new" }]
+      return { ...saved, log: { base, entries } }
+    }
+    const changes: readonly (readonly [(saved: Saved) => Saved, string])[] = [
+      [(saved) => withEntry(saved, 1_000), "a new entry"],
+      [(saved) => ({ ...saved, currentTerm: 2 }), "a new term"],
+      [(saved) => ({ ...saved, votedFor: "n2" }), "a vote"],
+      [(saved) => withEntry(saved, 999), "an entry that replaces the last two"],
+    ]
+    for (const how of ["by the same process", "after reopening"]) {
+      const disk = new Disk()
+      let storage = openOn(disk)
+      let saved = withSnapshot(storage.saved, base, "x".repeat(10_000), 1_000)
+      storage.save(storage.saved, saved)
+      if (how === "after reopening") {
+        storage = openOn(disk)
+        saved = storage.saved
+      }
+      for (const [change, what] of changes) {
+        const next = change(saved)
+        checkCost(disk, storage, saved, next, `a long snapshot and 1,000 entries are saved; then ${what}, ${how}`)
+        saved = next
+      }
+      crashes.checkRestored(crashes.restoredFrom(disk.durable), [saved], `1,000 entries, then four saves ${how}`)
+      const others = saved.log.entries.map((entry, i) => (i < 5 ? entry : { ...entry, term: 3 }))
+      const replaced = { ...saved, currentTerm: 3, log: { base, entries: others } }
+      storage.save(saved, replaced)
+      crashes.checkRestored(crashes.restoredFrom(disk.durable), [replaced], `995 of 1,000 entries are replaced ${how}`)
+    }
+  })
+
+  check("11a.26", [3], "old snapshots, and the entries that a snapshot replaces, do not stay in the folder", () => {
+    const disk = new Disk()
+    const storage = openOn(disk)
+    let { saved } = storage
+    const sizes = Array.from({ length: 20 }, (_, i) => {
+      const base = { index: 1_000 + 20 * i, term: 1 }
+      for (const after of [0, 20].map((count) => withSnapshot(saved, base, "x".repeat(1_000), count))) {
+        const next = after.log.entries.length > 0 ? { ...saved, log: after.log } : after
+        storage.save(saved, next)
+        saved = next
+      }
+      return [...disk.files.values()].reduce((sum, bytes) => sum + bytes.length, 0)
+    })
+    const [early = 0, late = 0] = [sizes[4], sizes[19]]
+    const scenario = "a snapshot and 20 entries are saved, 20 times; each snapshot is as long as the last"
+    holds(late < 1.5 * early, scenario, `about ${early} bytes in the folder, as after the fifth time`, `${late} bytes`)
+  })
+
+  check("11a.9", [4, 6], "`close` closes the folder, even after a save has failed", () => {
+    const disk = new Disk()
+    const storage = openOn(disk)
+    for (const { before, after } of crashes.saves.slice(0, 3)) storage.save(before, after)
+    same(disk.closed, 0, "after three saves: how many times the folder was closed")
+    storage.close()
+    const { closed } = disk
+    same(closed > 0, true, "after `close`: whether the folder is closed")
+    const again = openOn(disk)
+    disk.isFull = true
+    refuses(() => again.save(again.saved, { ...again.saved, currentTerm: 9 }), "Error", ["ENOSPC"], "the disk is full")
+    disk.isFull = false
+    again.close()
+    holds(disk.closed > closed, "the storage is reopened; a save fails; `close`", "the folder is closed", "it is not")
+  })
+
+  check("11a.10", [1, 2, 4], "the storage works the same on a real disk", ({ after: undo }) => {
+    const path = realPlace(undo)
+    const open = (): Storage => openFrom(project.openFolder(path), servers(3), path)
+    for (const { before, after, count } of crashes.saves) {
+      const storage = open()
+      crashes.checkRestored(storage.saved, [before], `a real folder; ${formatSaves(count - 1)}`)
+      storage.save(before, after)
+      storage.close()
+    }
+    crashes.checkRestored(
+      open().saved,
+      [savedStates.at(-1) ?? project.firstSaved([])],
+      `a real folder; ${formatSaves(crashes.saves.length)}`,
+    )
+    realFolder(realPlace(undo))
+  })
+})
+
+/** Checks that a real folder behaves as the contract specifies. The checks above rely on that. */
+function realFolder(path: string): void {
+  const folder = project.openFolder(path)
+  const text = (name: string): string => Buffer.from(folder.read(name)).toString()
+  same(folder.list(), [], "the contents of a new folder on the real disk")
+  folder.write("a", Buffer.from("hello"))
+  folder.append("a", Buffer.from(" you"))
+  folder.sync("a")
+  same(text("a"), "hello you", "a file is written, then appended to")
+  folder.truncate("a", 4)
+  folder.append("a", Buffer.from("!"))
+  same(text("a"), "hell!", "the file is truncated to 4 bytes, then appended to")
+  folder.write("b", Buffer.from("b"))
+  folder.rename("a", "b")
+  folder.syncFolder()
+  same(folder.list(), ["b"], "the files after `a` is renamed over the existing `b`")
+  folder.append("b", Buffer.from("?"))
+  same(text("b"), "hell!?", "the contents of `b` after an append")
+  folder.write("b", Buffer.from("x"))
+  folder.write("c", Buffer.from("y"))
+  same([text("b"), [...folder.list()].toSorted()], ["x", ["b", "c"]], "`b` is overwritten and `c` is created")
+  folder.remove("c")
+  folder.close()
+  same(project.openFolder(path).list(), ["b"], "the files after `c` is removed and the folder is reopened")
+}

@@ -1,0 +1,44 @@
+import type { AppendEntries, Conflict, Index, Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
+import { endOf, sentOf, termIn } from "../../raft/build.ts"
+import { broken } from "../../raft/history.ts"
+import type { FullStepped } from "../rows/configurations.ts"
+
+/** Chapter 2's rules, as conditions on a single step. They hold in all of the chapter's rows and schedules. */
+export function checkBacktracking(step: FullStepped): void {
+  const { before, event } = step
+  if (event.type === "AppendEntries" && event.term >= before.currentTerm) checkConflict(step, event)
+  const isCurrent = event.type === "AppendEntriesResponse" && event.term === before.currentTerm
+  if (isCurrent && event.conflict && before.role === "leader") checkAttempt(step, event.from, event.conflict)
+}
+
+function checkConflict({ before: { id, log }, effects }: FullStepped, { prevLogIndex }: AppendEntries): void {
+  for (const { success, conflict } of sentOf(effects, "AppendEntriesResponse")) {
+    const got = `${id}'s reply has ${conflict ? format(conflict) : "no conflict"}`
+    if (success && conflict) broken("A success has no conflict (rule 8)", got)
+    if (success || prevLogIndex <= log.base.index) continue
+    const term = termIn(log, prevLogIndex) ?? null
+    const index = term === null ? endOf(log) + 1 : firstOf(log, term)
+    // If the term starts before the log's base, the follower cannot know where.
+    const isRight = conflict?.index === index || (term === log.base.term && conflict?.index === log.base.index)
+    if (conflict?.term !== term || !isRight) broken(`The refusal has ${format({ term, index })} (rule 7)`, got)
+  }
+}
+
+const format = ({ term, index }: Conflict): string => `a conflict with term ${term} and index ${index}`
+
+const firstOf = ({ base, entries }: Log, term: Term): Index =>
+  base.index + 1 + entries.findIndex((entry) => entry.term === term)
+
+function checkAttempt({ before, effects }: FullStepped, peer: ServerId, { term, index }: Conflict): void {
+  const { id, log, nextIndex, matchIndex } = before
+  const at = log.entries.findLastIndex((entry) => entry.term === term)
+  const start = at >= 0 || term === log.base.term ? log.base.index + at + 2 : index
+  // Otherwise, the refusal is a late one, or the follower needs the snapshot.
+  if (start >= (nextIndex[peer] ?? 0) || start <= Math.max(matchIndex[peer] ?? 0, log.base.index)) return
+  const [attempt] = sentOf(effects, "AppendEntries", peer)
+  if (attempt?.prevLogIndex !== start - 1)
+    broken(
+      `After ${format({ term, index })}, the next attempt has prevLogIndex ${start - 1} (rule 9)`,
+      attempt ? `${id} sends prevLogIndex ${attempt.prevLogIndex} to ${peer}` : `${id} sends nothing to ${peer}`,
+    )
+}

@@ -1,0 +1,233 @@
+import { check, group, holds, same } from "#suite"
+import { maxPart } from "../clusters/machines.ts"
+import { overlaps } from "../rows/overlaps.ts"
+import { project } from "../project.ts"
+import { followReplication, walksInReplication } from "../walks/replication-walk.ts"
+import { rowsWith, rowWith } from "../rows/rows.ts"
+import { schedules } from "../clusters/schedule.ts"
+import { led } from "../rows/starts.ts"
+import { partsSent } from "./sending-costs.ts"
+
+group("11c", "Sending a snapshot", () => {
+  rowsWith(["snapshots"])(`
+    11c.25 [12] if a follower needs compacted entries, it is sent the snapshot
+      log (5/3) 4 4, elected | n2 has 0 | InstallSnapshot to n2 term 6 lastIncludedIndex 5 lastIncludedTerm 3 offset 0
+  `)
+
+  // Without chapter 2, project 5 may go back past the log's base after a single refusal.
+  rowsWith(["snapshots", "backtracking"])(`
+    11c.26 [12] other followers are not sent the snapshot, not even one whose log ends with the last removed entry
+      log (5/3) 4 4, elected
+        | lose then success false, from n3, conflict 6/null | offset n3 none
+        | n3 has 5 then 3x heartbeatTimeout                 | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 3
+        | n2 has 0 then heartbeatTimeout                    | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 1
+  `)
+
+  check("11c.27", [12], "the parts have at most maxPart characters and together make up the snapshot", () => {
+    same(project.maxPart, maxPart, "maxPart")
+    for (const length of [0, 1, maxPart - 1, maxPart, maxPart + 1, 2 * maxPart, 2.5 * maxPart])
+      rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 collects | `)
+  })
+
+  rowsWith(["snapshots"])(`
+    11c.28 [12] the next part is not sent until the previous one is acknowledged
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0                                              | offset n2 0
+        | propose then success 8, from n3 then heartbeatTimeout | offset n2 0
+        | received 1000, from n3 then heartbeatTimeout          | offset n2 0
+
+    11c.29 [12 17] once the snapshot is installed, the leader sends the entries after it
+      log (5/3) 4 4, elected | n2 has 0                        | offset n2 0
+                             | installed then heartbeatTimeout | matchIndex n2=5 n3=0, prevLogIndex n2 >= 5
+                             | 2x heartbeatTimeout             | offset n2 none
+      log (5/3) 4 4, elected | n2 has 0                          |
+                             | installed then answered heartbeat | entry 6 to n2
+
+    11c.30 [12] a follower that has installed the snapshot counts towards a majority
+      log (5/3), elected | n2 has 0                           | offset n2 0
+                         | installed then 2x heartbeatTimeout | offset n2 none, prevLogIndex n2 >= 5
+                         | propose then heartbeatTimeout      | prevLogIndex n2 >= 5, commitIndex 5
+                         | success 6                          | commitIndex 6
+
+    11c.31 [12 17] two followers receive the snapshot independently of each other
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0 then received 1000 then lose then heartbeatTimeout |
+        | heartbeatTimeout                                            | offset n2 1000
+        | n3 has 0                                                    | offset n3 0
+        | heartbeatTimeout                                            | offset n2 1000, offset n3 0
+        | received 2000 then installed then heartbeatTimeout          | offset n3 0
+
+    11c.32 [17] the current part is resent with every heartbeat
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0                            | offset n2 0
+        | 3x heartbeatTimeout                 | offset n2 0
+        | received 1000 then heartbeatTimeout | offset n2 1000
+        | heartbeatTimeout                    | offset n2 1000
+
+    11c.33 [17] if the follower has lost the parts it received, the leader resends them
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0 then received 1000        |
+        | received 0 then heartbeatTimeout   | offset n2 0
+        | received 100 then heartbeatTimeout | offset n2 100
+
+    11c.34 [17] if a reply reports a higher offset, the leader continues from there
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0                              | offset n2 0
+        | received 131072 then heartbeatTimeout | offset n2 131072
+        | heartbeatTimeout                      | offset n2 131072
+
+    11c.35 [12 17] a reply that arrives twice counts only once
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0                                              |
+        | 2x received 1000 then heartbeatTimeout                | offset n2 1000
+        | installed then success 7                              |
+        | installed then received 2000 then 2x heartbeatTimeout | offset n2 none, matchIndex n2=7 n3=0, nextIndex n2=8 n3=8
+
+    11c.52 [12 17] one part is sent for each heartbeat and for each reply that changes the position, and none for any other event
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0                                 | parts n2 1
+        | 3x received 0                            | parts n2 0
+        | 3x received 1000                         | parts n2 1, offset n2 1000
+        | 3x heartbeatTimeout                      | parts n2 3
+        | received 1000 then received 1000, term 5 | parts n2 0
+        | 3x received 500                          | parts n2 1, offset n2 500
+        | 3x success false then 3x propose         | parts n2 0
+        | received 0, lastIncludedIndex 4          | parts n2 0
+        | heartbeatTimeout                         | parts n2 1, offset n2 500
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0 then n3 has 0                         |
+        | received 1000, from n3 then installed, from n3 | parts n2 0, parts n3 1
+
+    11c.36 [17] after another compaction, the new snapshot is sent from the beginning
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0 then received 1000 then propose then success 8, from n3 then compact 7 | snapshot 7/4
+        | received 0, lastIncludedIndex 5 then heartbeatTimeout                           | offset n2 0
+        | n2 collects                                                                     |
+
+    11c.37 [17] a reply about the old snapshot does not apply to the new one
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0 then propose then success 8, from n3 then compact 7 | snapshot 7/4
+        | received 1000, lastIncludedIndex 5 then heartbeatTimeout     | offset n2 0, matchIndex n2=0 n3=8
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0 then propose then success 8, from n3 then compact 7 | snapshot 7/4
+        | installed, lastIncludedIndex 5 then heartbeatTimeout         | offset n2 0
+
+    11c.38 [12 17] after another election, the snapshot is sent from the beginning
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0 then received 1000                                        |
+        | RequestVote, from n3, term 7 then heartbeatTimeout then received 0 | no InstallSnapshot
+        | lose then electionTimeout then voteGranted, from n2 n3             | currentTerm 8, leader
+        | n2 has 0 then heartbeatTimeout                                     | offset n2 0
+
+    11c.46 [12 17] an \`installed\` reply never lowers \`matchIndex\`
+      log (5/3) 4 4, elected | n2 has 0 then success 6, from n3 then success 7 then installed | matchIndex n2=7 n3=6
+
+    11c.39 [12 17] replies from unknown servers or from an older term change nothing
+      log (5/3) 4 4, snapshotLength 200000, elected
+        | n2 has 0                                            |
+        | received 0, from n9 then installed, from n9, term 6 | matchIndex n2=0 n3=0
+        | installed, term 5 then received 1000, term 5        | matchIndex n2=0 n3=0
+        | heartbeatTimeout                                    | offset n2 0
+  `)
+})
+
+group("11c", "Catching up from a snapshot", () => {
+  rowsWith(["snapshots"])(`
+    11c.40 [12 13 15] a server that was cut off catches up from the snapshot
+      leads 3 | cut n3 then 3x propose then 3x beat then compact then n2 compact then heal | n3 end 1
+              | 8x beat                                                                    | all commitIndex 4, n3 snapshot 4/1
+              | propose then 3x beat                                                       | all commitIndex 5, all end 5
+
+    11c.53 [12 13 17] a server that falls behind again is sent the next snapshot
+      leads 3, snapshotLength 70000
+        | cut n3 then 2x propose then 2x beat then compact then heal then 6x beat | n3 snapshot 3/1
+        | cut n3 then 2x propose then 2x beat then compact then heal then 6x beat | n3 snapshot 5/1
+
+    11c.42 [12 15] a server that has installed a snapshot can become leader and send it to others
+      leads 3
+        | cut n3 then 3x propose then 3x beat then compact then n2 compact then heal then 8x beat | n3 snapshot 4/1
+        | cut n2 then propose then 3x beat then n3 restart then compact then heal then n3 elect   | n3 leader
+        | n3 propose then 8x n3 beat                                                              | all commitIndex 6
+  `)
+
+  rowsWith(["snapshots", "membership"])(`
+    11c.60 [12] a leader that is no longer a voter still sends its snapshot
+      leads 4 | cut n4 then changeMembership n2 n3 n4 then success all, from n2 n3 | leader, oldVoters none
+              | compact then 3x success false, from n4 then heartbeatTimeout       | InstallSnapshot to n4
+
+    11c.47 [12] a snapshot is sent with its own configuration, not with the leader's current one
+      leads 4 | cut n4 then propose then 3x beat then compact then changeMembership n1 n2 n4 then 6x beat | voters n1 n2 n4
+              | heal then 8x beat                                                                         | n4 voters n1 n2 n4
+
+    11c.54 [12 17] a server that is not yet a voter is sent the snapshot, even by a single voter
+      leads 2, voters n1, snapshotLength 70000
+        | compact then changeMembership n1 n2 then n2 has 0 | offset n2 0
+        | lose then heartbeatTimeout                        | offset n2 0
+        | 8x beat                                           | n2 snapshot 2/1 voters n1, n2 voters n1 n2, n2 oldVoters none
+
+    11c.48 [12 17] a server that is no longer being added is not sent the snapshot
+      leads 4, voters n1 n2 n3
+        | 3x propose then 3x beat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
+        | changeMembership n1 n2 n3                                                            |
+        | 3x heartbeatTimeout                                                                  | offset n4 none
+      leads 4, voters n1 n2 n3, snapshotLength 70000
+        | 3x propose then 3x beat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
+        | changeMembership n1 n2 n3                                                            |
+        | received 1000, from n4                                                               | offset n4 none
+  `)
+
+  check("11c.41", [12, 13, 17], "a multi-part snapshot arrives, even if every other message is lost", () => {
+    const cluster = led(["snapshots"], 3, { snapshotLength: 4 * maxPart })
+    cluster.cut("n3")
+    for (const command of ["a", "b", "c"]) cluster.propose("n1", command)
+    cluster.beat("n1", 3)
+    cluster.compact("n1")
+    cluster.cut()
+    let count = 0
+    for (let beats = 0; beats < 60 && cluster.node("n3").snapshot.lastIncludedIndex === 0; beats++) {
+      cluster.heartbeat("n1")
+      while (cluster.inFlight.length > 0) {
+        if (count++ % 2 === 0) cluster.deliver()
+        else cluster.lose(0)
+        if (count % 7 === 0) cluster.deliverAgain(count % 3)
+      }
+    }
+    cluster.beat("n1", 4)
+    const { commitIndex, snapshot } = cluster.node("n3")
+    same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.story()}\nn3's commitIndex and snapshot index`)
+  })
+
+  check("11c.55", [12, 13, 17], "if every message arrives twice, parts are still repeated only by heartbeats", () => {
+    const { scenario, offsets, heartbeats } = partsSent()
+    const most = new Set(offsets).size + heartbeats
+    const expected = `at most ${most} parts: ${new Set(offsets).size} different ones, and one for each of ${heartbeats} heartbeats`
+    holds(offsets.length <= most, scenario, expected, `${offsets.length} parts`)
+  })
+
+  check("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
+    walksInReplication(["snapshots"], 50)
+    walksInReplication(["snapshots", "membership"], 10)
+  })
+
+  check(
+    "11c.61",
+    [10, 11, 12, 17],
+    "anything else may begin or end while a snapshot is sent",
+    { timeFactor: 3 },
+    () => {
+      overlaps("snapshot", followReplication)
+    },
+  )
+
+  schedules(`
+    11c.43 [12 13 17] random schedules in which parts of several leaders' snapshots are lost, duplicated or delayed
+      11300-11315 | voters 3, steps 160, chapters snapshots, snapshotLength 150000
+
+    11c.44 [10 12 14 15] random schedules with compaction and snapshots
+      11330-11341 | voters 3, steps 200, chapters snapshots
+      11342       | voters 1, steps 100, chapters snapshots
+
+    11c.45 [10 13] random schedules with membership changes
+      11360-11367 | voters 3, spare 1, steps 200, chapters snapshots membership
+  `)
+})

@@ -1,0 +1,166 @@
+import { fail, rethrow, same } from "#suite"
+import type { Index, Json, RaftEvent, ServerId } from "../../../projects/03-planning/contract.ts"
+import type {
+  FullEffect,
+  FullEvent,
+  FullMessage,
+  FullNode,
+  FullStep,
+  Saved,
+} from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { entryAt, type Stepped } from "../../raft/reference.ts"
+import { sent } from "../../raft/build.ts"
+import { formatActed } from "../../raft/format.ts"
+import { Network } from "../../raft/network.ts"
+import type { DiskCluster } from "./disk-cluster.ts"
+import { Machines } from "./machines.ts"
+import { project, stepWith } from "../project.ts"
+import { isOld, formatFullEvent, formatFullNode } from "../rows/format.ts"
+
+export interface ClusterOptions {
+  readonly step?: FullStep
+  /** The initial voters. Default: all. */
+  readonly voters?: readonly ServerId[]
+  /** The saved state of any servers that are not new. */
+  readonly saved?: Readonly<Record<ServerId, Saved>>
+  /** The length of the snapshots that servers write, in characters. */
+  readonly snapshotLength?: number
+}
+
+/**
+ * A cluster that runs only project 11's `step`, with the suite's own state machines, so that chapters 2 to 7 are tested without a
+ * replica or a storage. After every step, it checks the invariants that hold for any set of chapters.
+ */
+export class FullCluster extends Network<FullNode, FullMessage> {
+  readonly machines = new Machines()
+  /** The Confirm rounds so far, in order. */
+  readonly rounds = new Set<number>()
+  /** The number of reads so far, which is also the id of the latest read. */
+  reads = 0
+  readonly #acted = new Map<ServerId, readonly string[]>()
+  readonly #step: FullStep
+  readonly #snapshotLength: number
+
+  constructor(
+    ids: readonly ServerId[],
+    { step = stepWith(), voters = ids, saved = {}, snapshotLength = 60 }: ClusterOptions = {},
+  ) {
+    super()
+    this.#step = step
+    this.#snapshotLength = snapshotLength
+    for (const id of ids) {
+      const node = project.startNode(id, new Map(Object.entries(saved)).get(id) ?? project.firstSaved(voters))
+      this.begin(node)
+      this.machines.begin(node)
+    }
+  }
+
+  protected override describe(node: FullNode): string {
+    return formatFullNode(node)
+  }
+
+  /** Delivers one event to one server. */
+  handle(id: ServerId, event: FullEvent): readonly FullEffect[] {
+    this.note(() => `${id} receives ${formatFullEvent(event)}`)
+    const before = this.node(id)
+    this.#acted.delete(id)
+    try {
+      const { state, effects, because } = this.#step(before, event)
+      this.#acted.set(id, because)
+      this.set(state)
+      if (isOld(event)) requireAnswers(event, state, effects)
+      this.history.step({ before, after: state, effects: effects.flatMap(toHistoryEffects) })
+      this.machines.step(before, state, effects)
+      const messages = sent(effects)
+      for (const message of messages) if (message.type === "Confirm") this.rounds.add(message.round)
+      this.inFlight = [...this.inFlight, ...messages]
+      return effects
+    } catch (failure) {
+      return rethrow(failure, this.story() + formatActed(this.#acted.get(id)))
+    }
+  }
+
+  /** A server's state, and the parts of the code that acted in its last step. */
+  describeNow(id: ServerId): string {
+    return `now ${this.describe(this.node(id))}${formatActed(this.#acted.get(id)).replace("; ", "; in its last step, ")}`
+  }
+
+  protected override handleMessage(message: FullMessage): void {
+    this.handle(message.to, message)
+  }
+
+  propose(id: ServerId, command: Json): readonly FullEffect[] {
+    return this.handle(id, { type: "propose", command })
+  }
+
+  override heartbeat(id: ServerId): readonly FullEffect[] {
+    return this.handle(id, { type: "heartbeatTimeout" })
+  }
+
+  /** Fires the server's minimum election timeout, then its full election timeout. */
+  timeout(id: ServerId): readonly FullEffect[] {
+    return [...this.handle(id, { type: "minimumElectionTimeout" }), ...this.handle(id, { type: "electionTimeout" })]
+  }
+
+  /** Sends a client read to the server. */
+  read(id: ServerId, now?: number): readonly FullEffect[] {
+    const read = ++this.reads
+    this.machines.asked(read, this.nodes)
+    return this.handle(id, { type: "read", read, ...(now !== undefined && { now }) })
+  }
+
+  /** Makes the server take a snapshot of its state machine and compact its log. */
+  compact(id: ServerId, index: Index = this.node(id).lastApplied): readonly FullEffect[] {
+    return this.handle(id, { type: "compact", index, data: this.machines.write(id, index, this.#snapshotLength) })
+  }
+
+  /** Restarts the server, which loses everything except its persistent state. */
+  restart(id: ServerId): void {
+    const { currentTerm, votedFor, log, snapshot } = this.node(id)
+    const node = project.startNode(id, { currentTerm, votedFor, log, snapshot })
+    this.restartAs(node)
+    this.machines.restart(node)
+  }
+
+  /** Fires the server's election timeout repeatedly, delivering all messages, until it becomes leader. */
+  elect(id: ServerId): void {
+    for (let round = 0; round < 3 && this.node(id).role !== "leader"; round++) {
+      timeOutFirst(this, id)
+      this.settleOrFail()
+    }
+    if (this.node(id).role === "leader") return
+    const what = "times out three times but never wins, although all messages arrive and no server hears from a leader"
+    fail("broken", `${id} ${what}`, { scenario: this.story(), expected: `${id} leads`, got: this.format() })
+  }
+}
+
+/** Fires the minimum election timeout on every server, then the full timeout on `id`. */
+export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): void {
+  for (const each of cluster.ids) cluster.handle(each, { type: "minimumElectionTimeout" })
+  cluster.handle(id, { type: "electionTimeout" })
+}
+
+type HistoryEffect = Stepped["effects"][number]
+
+/** Checks that each proposal gets one reply, other events get none, and an accepted command is in the leader's log (project 5). */
+function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
+  const answers = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
+  same(answers.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
+  for (const answer of answers)
+    if (event.type === "propose" && answer.type === "accepted")
+      same(entryAt(log, answer.index)?.command, event.command, `entry ${answer.index}, which was accepted`)
+}
+
+/** Converts an effect for `History`, which checks projects 5 to 7. Drops effects that those projects do not have. */
+export function toHistoryEffects(effect: FullEffect): readonly HistoryEffect[] {
+  switch (effect.type) {
+    case "send":
+      return isOld(effect.message) ? [{ type: "send", message: effect.message }] : []
+    case "declined":
+    case "readable":
+    case "notReadable":
+      return []
+    default:
+      return [effect]
+  }
+}

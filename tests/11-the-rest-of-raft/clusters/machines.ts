@@ -1,0 +1,209 @@
+import { isDeepStrictEqual } from "node:util"
+import { show } from "#suite"
+import type { Index, Json, ServerId, Term } from "../../../projects/03-planning/contract.ts"
+import type {
+  Configuration,
+  FullEffect,
+  FullNode,
+  InstallSnapshot,
+  Snapshot,
+} from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { entryOf } from "../../raft/build.ts"
+import { broken } from "../../raft/history.ts"
+import { isConfiguration } from "../rows/configurations.ts"
+
+/**
+ * The state machines of a cluster's servers. Each machine is a list of the commands applied to it, so a check can tell which entries
+ * a snapshot contains or a read has seen.
+ */
+export class Machines {
+  readonly #applied = new Map<ServerId, readonly Json[]>()
+  /** The committed commands, in order. `History` checks that they are the same on all servers. */
+  readonly #commands: Json[] = []
+  /** The commands in each snapshot, keyed by `data`. Each snapshot's `data` is unique, so mixing parts of two snapshots is detected. */
+  readonly #snapshots = new Map<string, readonly Json[]>()
+  /** For each read, the highest commitIndex of any server when the read arrived. */
+  readonly #reads = new Map<number, Index>()
+  /** The results of the reads that were served or refused. */
+  readonly readResults = new Map<number, "readable" | "notReadable">()
+
+  /** Adds a server in its initial state. If its log is compacted, its snapshot contains the removed entries. */
+  begin(node: FullNode): void {
+    const { lastIncludedIndex, lastIncludedTerm, data } = node.snapshot
+    this.#snapshots.set(data, this.#upTo(lastIncludedIndex, lastIncludedTerm))
+    this.restart(node)
+  }
+
+  /** Restarts a server's machine from its snapshot. */
+  restart({ id, snapshot }: FullNode): void {
+    this.#applied.set(id, this.#contents(id, snapshot))
+  }
+
+  /** The `data` of a new snapshot of the given server's machine at `index`. */
+  write(id: ServerId, index: Index, length: number): string {
+    const data = textOf(`${id} up to ${index}, no. ${this.#snapshots.size}`, length)
+    this.#snapshots.set(data, (this.#applied.get(id) ?? []).slice(0, index))
+    return data
+  }
+
+  /** The `data` of a snapshot written by a server outside the cluster. It is the same on every call. */
+  writtenElsewhere(id: ServerId, index: Index, term: Term, length: number): string {
+    const data = textOf(`${id} up to ${index}/${term}`, length)
+    if (length === 0 || !this.#snapshots.has(data)) this.#snapshots.set(data, this.#upTo(index, term))
+    return data
+  }
+
+  /** The commands up to `index`: the committed ones, followed by made-up ones from `term`. */
+  #upTo(index: Index, term: Term): readonly Json[] {
+    const commands = this.#commands
+    return Array.from({ length: index }, (_, i) => (i in commands ? commands[i] : entryOf(i + 1, term).command) ?? null)
+  }
+
+  asked(read: number, nodes: readonly FullNode[]): void {
+    this.#reads.set(read, Math.max(...nodes.map(({ commitIndex }) => commitIndex)))
+  }
+
+  step(before: FullNode, after: FullNode, effects: readonly FullEffect[]): void {
+    for (const effect of effects) this.#effect(after, effect)
+    if (after.snapshot !== before.snapshot) this.#contents(after.id, after.snapshot)
+    checkSnapshot(before, after)
+    if (this.#applied.get(after.id)?.length !== after.lastApplied)
+      broken(
+        "The state machine matches lastApplied (section 7)",
+        `${after.id} has lastApplied ${after.lastApplied}, but its machine has ${this.#applied.get(after.id)?.length} entries`,
+      )
+  }
+
+  #effect(node: FullNode, effect: FullEffect): void {
+    const { id } = node
+    switch (effect.type) {
+      case "apply":
+        this.#commands[effect.index - 1] = effect.entry.command
+        this.#applied.set(id, [...(this.#applied.get(id) ?? []), effect.entry.command])
+        return
+      case "restore":
+        this.#restore(id, effect.snapshot)
+        return
+      case "readable":
+        this.#readable(node, effect.read)
+        this.#end(id, effect.read, "readable")
+        return
+      case "notReadable":
+        this.#end(id, effect.read, "notReadable")
+        return
+      case "send":
+        if (effect.message.type === "InstallSnapshot") checkPart(node.snapshot, effect.message)
+        return
+      default:
+    }
+  }
+
+  /** The commands in a snapshot. */
+  #contents(id: ServerId, { lastIncludedIndex, data }: Snapshot): readonly Json[] {
+    const commands = this.#snapshots.get(data)
+    if (commands?.length === lastIncludedIndex) return commands
+    return broken(
+      "A snapshot is installed whole, or not at all, and contains the result of all its entries (section 7)",
+      `${id} has a snapshot up to ${lastIncludedIndex} that no server has written: ${show(data)}`,
+    )
+  }
+
+  #restore(id: ServerId, snapshot: Snapshot): void {
+    const commands = this.#contents(id, snapshot)
+    const { configuration, lastIncludedIndex } = snapshot
+    const last = commands.findLast(isConfiguration)
+    if (last && !isDeepStrictEqual(votersOf(last), votersOf(configuration)))
+      broken(
+        "A snapshot has the configuration that was in force after its last entry (section 7)",
+        `${id} restored a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to that index is ${show(last)}`,
+      )
+    this.#applied.set(id, commands)
+  }
+
+  /** Checks that a read sees everything that was committed on any server when the read arrived (section 8). */
+  #readable({ id }: FullNode, read: number): void {
+    const due = this.#reads.get(read) ?? 0
+    const applied = this.#applied.get(id)?.length ?? 0
+    if (applied >= due) return
+    broken(
+      "A read sees every write that was committed before the read arrived (section 8)",
+      `${id} replies to read ${read} when its state machine has applied entries up to ${applied}; when the read arrived, entry ${due} was already committed`,
+    )
+  }
+
+  #end(id: ServerId, read: number, how: "readable" | "notReadable"): void {
+    if (this.readResults.has(read) || !this.#reads.has(read))
+      broken(
+        "Every read is answered once",
+        `${id} replies to read ${read}, which ${this.readResults.has(read) ? "already had a reply" : "was never sent to it"}`,
+      )
+    this.readResults.set(read, how)
+  }
+}
+
+/**
+ * A string of the given length that is unique to `name` and has no repeated parts. It includes non-ASCII characters, so it has more
+ * bytes than characters.
+ */
+export function textOf(name: string, length: number): string {
+  if (lastText.name !== name || lastText.text.length !== length) lastText = { name, text: newText(name, length) }
+  return lastText.text
+}
+
+/** Many rows in a row ask for the same long text. */
+let lastText = { name: "", text: "" }
+
+function newText(name: string, length: number): string {
+  const words: string[] = []
+  for (let size = 0, i = 0; size < length; i++) {
+    const word = `${name} ${i} é☃; `
+    words.push(word)
+    size += word.length
+  }
+  return words.join("").slice(0, length)
+}
+
+function votersOf({ voters, oldVoters }: Configuration): Configuration {
+  return { voters, oldVoters }
+}
+
+/** The value that the contract specifies. */
+export const maxPart = 65_536
+
+/** Checks that a snapshot part matches its sender's state (Figure 13). */
+export function checkPart({ data, configuration, ...place }: Snapshot, message: InstallSnapshot): void {
+  const { offset, data: part, done, lastIncludedIndex, lastIncludedTerm, from, to } = message
+  const end = offset + part.length
+  const isSameSnapshot = lastIncludedIndex === place.lastIncludedIndex && lastIncludedTerm === place.lastIncludedTerm
+  const wrong = [
+    !isSameSnapshot && "lastIncludedIndex and lastIncludedTerm do not match its snapshot",
+    !isDeepStrictEqual(votersOf(message.configuration), votersOf(configuration)) &&
+      "the configuration is not the snapshot's",
+    data.slice(offset, end) !== part && "its data differs from the snapshot at this offset",
+    part.length > maxPart && `it has more than ${maxPart} characters`,
+    part.length < maxPart / 4 &&
+      end < data.length &&
+      `it has fewer than ${maxPart / 4} characters, although more are left`,
+    done && end !== data.length && "it has `done` set but is not the last part",
+  ].find((fault) => fault !== false)
+  if (wrong === undefined) return
+  broken(
+    "A part of a snapshot matches its sender's state (Figure 13)",
+    `${wrong}: the part from ${from} to ${to}, ${offset} to ${end} of ${data.length} characters`,
+  )
+}
+
+/** Checks that the log starts where the snapshot ends, and that this point never moves backwards. */
+function checkSnapshot(before: FullNode, { id, log, snapshot }: FullNode): void {
+  const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot
+  if (log.base.index !== index || log.base.term !== term)
+    broken(
+      "The log begins where the snapshot ends (section 7)",
+      `${id} has a snapshot up to (${index}, ${term}), and a log that starts after (${log.base.index}, ${log.base.term})`,
+    )
+  if (index < before.snapshot.lastIncludedIndex)
+    broken(
+      "A snapshot is never replaced by an older one (section 7)",
+      `${id} went from a snapshot up to ${before.snapshot.lastIncludedIndex} to one up to ${index}`,
+    )
+}

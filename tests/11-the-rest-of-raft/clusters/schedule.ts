@@ -1,0 +1,179 @@
+import { forSeeds } from "#suite"
+import type { Json, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Chapter, FullNode, Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { endOf, servers } from "../../raft/build.ts"
+import { natural, phrasesOf } from "../../raft/notation.ts"
+import { checksOf, reader } from "../../raft/rows.ts"
+import { eventsOf, leadersOf, longHistory, recover, someCommand, type Kind } from "../../raft/schedule.ts"
+import { Random } from "../../../workshop/lib/random.ts"
+import { FullCluster, timeOutFirst } from "./full-cluster.ts"
+import { configurationUpTo } from "../rows/configurations.ts"
+import { configurationFor } from "../rows/every-configuration.ts"
+import { project } from "../project.ts"
+import { savedAs } from "../rows/starts.ts"
+import { checkedStepWith } from "../walks/step-rules.ts"
+
+export interface FullSchedule {
+  readonly seed: number
+  /** The number of initial voters, and the number of additional servers. */
+  readonly voters: number
+  readonly spare?: number
+  readonly steps: number
+  /** Default: all. */
+  readonly chapters?: readonly Chapter[]
+  /** The length of snapshots, in characters. Long ones have several parts. */
+  readonly snapshotLength?: number
+}
+
+/**
+ * Defines checks with random schedules as rows: seeds | the schedule's settings. By default, all chapters are included.
+ *
+ *     11e.23 [29 34] random schedules
+ *       11500-11507 | voters 3, steps 250, chapters reads
+ */
+export const schedules = checksOf(
+  reader(([seeds = "", settings = ""]) => {
+    const [first = 0, last = first] = seeds.split("-").map(natural)
+    const given = new Map(phrasesOf(settings))
+    const number = (name: string) => natural(given.get(name)?.[0] ?? "0")
+    const chapters = project.chapters.filter((each) => given.get("chapters")?.includes(each) ?? true)
+    const schedule = {
+      voters: number("voters"),
+      spare: number("spare"),
+      steps: number("steps"),
+      chapters,
+      ...(given.has("snapshotLength") && { snapshotLength: number("snapshotLength") }),
+    }
+    forSeeds(first, last - first + 1, (seed) => runFullSchedule({ seed, ...schedule }))
+  }),
+  { timeFactor: 5 },
+)
+
+/**
+ * Drives a cluster through a random schedule, with all the faults from projects 5 to 7. In addition, logs are compacted,
+ * the membership changes, clients read and leaders hand over. Then all faults end, and the cluster must recover.
+ */
+export function runFullSchedule(schedule: FullSchedule): void {
+  const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
+  const random = new Random(seed)
+  const names = servers(voters + spare)
+  const saved =
+    seed % 10 === 0 ? savedAfterLongHistory(servers(voters), chapters) : savedAtStart(seed, servers(voters), names)
+  const cluster = new FullCluster(names, {
+    step: checkedStepWith(chapters),
+    voters: servers(voters),
+    saved,
+    snapshotLength,
+  })
+  const next = eventsOf(cluster, random, kindsOf(cluster, random, new Set(chapters)))
+  for (let step = 0; step < steps; step++) next(step)
+  recover(
+    cluster,
+    (id) => timeOutFirst(cluster, id),
+    ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && isDone(cluster, id, chapters),
+    "one leader, its whole log committed on every voter, and a read served",
+  )
+}
+
+function savedAtStart(
+  seed: number,
+  voters: readonly ServerId[],
+  all: readonly ServerId[],
+): Readonly<Record<ServerId, Saved>> {
+  const saved = savedAs({ currentTerm: 0, ...configurationFor(seed, voters) })
+  return Object.fromEntries(all.map((id) => [id, saved]))
+}
+
+/**
+ * The servers' saved states after many terms and commands. The last server was down the whole time. Without chapter 2, it refuses
+ * one message for each entry. With thousands of entries, correct code would then come close to the time limit.
+ */
+function savedAfterLongHistory(
+  voters: readonly ServerId[],
+  chapters: readonly Chapter[],
+): Readonly<Record<ServerId, Saved>> {
+  const { currentTerm, log } = longHistory(chapters.includes("backtracking") ? 2_000 : 250)
+  const first = project.firstSaved(voters)
+  return Object.fromEntries(voters.slice(0, -1).map((id) => [id, { ...first, currentTerm, log }]))
+}
+
+/** The possible actions: commands, elections, and the actions that the included chapters add. */
+function kindsOf(cluster: FullCluster, random: Random, has: ReadonlySet<Chapter>): readonly Kind[] {
+  const ifIncluded = (chapter: Chapter, ...choices: readonly number[]): number =>
+    has.has(chapter) ? random.pick(choices) : 0
+  const any = () => random.pick(cluster.ids)
+  const leader = () => random.pick(leadersOf(cluster))
+  return [
+    { chance: random.pick([6, 12]), happen: (step) => propose(cluster, random, someCommand(random, step)) },
+    { chance: random.pick([2, 5, 10]), happen: () => cluster.handle(any(), { type: "electionTimeout" }) },
+    { chance: ifIncluded("prevote", 4, 10), happen: () => cluster.handle(any(), { type: "minimumElectionTimeout" }) },
+    { chance: ifIncluded("snapshots", 1, 4), happen: () => compact(cluster, random) },
+    { chance: ifIncluded("reads", 2, 6), happen: () => cluster.read(leader()) },
+    {
+      chance: ifIncluded("membership", 1, 4),
+      happen: () => cluster.handle(leader(), { type: "changeMembership", voters: someVoters(cluster, random) }),
+    },
+    {
+      chance: ifIncluded("transfer", 0, 3),
+      happen: () => cluster.handle(leader(), { type: "transferLeadership", to: any() }),
+    },
+  ]
+}
+
+function propose(cluster: FullCluster, random: Random, command: Json): void {
+  const id = random.pick(leadersOf(cluster))
+  if (random.chance(0.7)) cluster.propose(id, command)
+  else cluster.handle(id, { type: "proposeAll", commands: [command, command] })
+}
+
+function compact(cluster: FullCluster, random: Random): void {
+  const { id, lastApplied, log } = cluster.node(random.pick(cluster.ids))
+  if (lastApplied > log.base.index)
+    cluster.compact(id, lastApplied - random.below(Math.min(3, lastApplied - log.base.index)))
+}
+
+function someVoters({ ids }: FullCluster, random: Random): readonly ServerId[] {
+  const some = ids.filter(() => random.chance(0.6))
+  return some.length > 0 ? some : [random.pick(ids)]
+}
+
+/** Whether `leader`'s term is at least as high as every voter's. */
+function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
+  const voters = new Set([...leader.voters, ...leader.oldVoters])
+  return cluster.nodes.every(({ id, currentTerm }) => !voters.has(id) || currentTerm <= leader.currentTerm)
+}
+
+function isDone(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
+  for (let round = 0, rounds = 60, lowest = Infinity; round < rounds; round++) {
+    // Project 5 may go back by only one entry for each heartbeat. Those rounds do not count.
+    const guesses = Object.values(cluster.node(id).nextIndex).reduce((sum, next) => sum + next, 0)
+    if (guesses < lowest) [lowest, rounds] = [guesses, rounds + 1]
+    // The leader may be about to leave the cluster, so that another must be elected. A transfer may also still be pending.
+    if (cluster.node(id).role !== "leader") return false
+    if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
+    cluster.beat(id, 1)
+    const isChanging = chapters.includes("membership") && cluster.node(id).oldVoters.length > 0
+    if (!isChanging && haveVotersCaughtUp(cluster, cluster.node(id)))
+      return !chapters.includes("reads") || answersRead(cluster, id)
+  }
+  return false
+}
+
+function acceptsProposal(cluster: FullCluster, id: ServerId): boolean {
+  return cluster.propose(id, "after all faults").some(({ type }) => type === "accepted")
+}
+
+function haveVotersCaughtUp(cluster: FullCluster, { log, voters, oldVoters, role }: FullNode): boolean {
+  const there = cluster.nodes.filter(({ id }) => voters.includes(id) || oldVoters.includes(id))
+  const levels = there.every((node) => endOf(node.log) === endOf(log) && node.commitIndex === endOf(log))
+  const configurations = new Set(there.map((node) => JSON.stringify(configurationUpTo(node).configuration)))
+  return role === "leader" && levels && configurations.size === 1
+}
+
+function answersRead(cluster: FullCluster, id: ServerId): boolean {
+  cluster.read(id)
+  const read = cluster.reads
+  cluster.settleOrFail()
+  cluster.beat(id, 2)
+  return cluster.machines.readResults.get(read) === "readable"
+}

@@ -1,0 +1,184 @@
+import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { FullEvent, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { createClock } from "../../raft/reference.ts"
+import { servers } from "../../raft/build.ts"
+import { leadersOf } from "../../raft/schedule.ts"
+import { Random } from "../../../workshop/lib/random.ts"
+import { FullCluster } from "./full-cluster.ts"
+import { project, stepWith } from "../project.ts"
+
+/** The shortest election timeout, by the server's own clock, and how much faster one clock may run than another. */
+const shortest = 150
+const drift = 0.1
+const heartbeat = 40
+
+/**
+ * Drives a `FullCluster` by simulated time, because a lease is safe only if timers fire when they are due. Every server's timers
+ * run on its own clock, whose rate varies by up to `drift`. Leaders are cut off, replaced and told to transfer leadership while
+ * they receive a constant stream of reads.
+ */
+export class TimedCluster {
+  readonly cluster: FullCluster
+  /** Maps each read to the server that received it, except for reads lost in a crash. */
+  readonly asked = new Map<number, ServerId>()
+  readonly #random: Random
+  readonly #slow: ServerId
+  readonly #rates: ReadonlyMap<ServerId, number>
+  /** The sequence number of each server's current timer. Restarting a timer cancels the earlier ones. */
+  readonly #timers = new Map<ServerId, number>()
+  readonly #clock = createClock()
+  #cut: readonly ServerId[] = []
+  #calm = false
+
+  constructor(n: number, seed: number) {
+    this.#random = new Random(seed)
+    const ids = servers(n)
+    const lease = project.leaseFor(shortest, drift)
+    this.cluster = new FullCluster(ids, { step: stepWith(project.chapters, lease) })
+    // One clock is slow, and most of the others are fast, which exposes a lease that is too long.
+    this.#slow = this.#random.pick(ids)
+    const rate = (id: ServerId): number => (id === this.#slow ? 1 : 1 + drift * this.#random.pick([0.8, 1, 1]))
+    this.#rates = new Map(ids.map((id) => [id, rate(id)]))
+    for (const id of ids) this.#start(id)
+    this.#every(3, () => {
+      this.#read()
+    })
+    this.#every(9, () => {
+      this.cluster.propose(this.#someLeader(), "write")
+      this.#sendAll()
+    })
+    this.#every(90, () => {
+      this.#fault()
+    })
+  }
+
+  /** Runs for `duration` milliseconds of simulated time. */
+  run(duration: number): void {
+    this.#clock.run(this.#clock.now + duration)
+  }
+
+  /** Ends all faults and stops sending reads. */
+  calm(): void {
+    this.#calm = true
+    this.#cut = []
+  }
+
+  #after(delay: number, what: () => void): void {
+    this.#clock.at(this.#clock.now + delay, what)
+  }
+
+  /** Calls `what` after `delay` milliseconds on the server's own clock. */
+  #later(id: ServerId, delay: number, what: () => void): void {
+    this.#after(delay / this.#rate(id), what)
+  }
+
+  #every(interval: number, what: () => void): void {
+    this.#after(interval * (0.5 + this.#random.next()), () => {
+      if (this.#calm) return
+      what()
+      this.#every(interval, what)
+    })
+  }
+
+  #rate(id: ServerId): number {
+    return this.#rates.get(id) ?? 1
+  }
+
+  #start(id: ServerId): void {
+    const beat = (): void => {
+      this.#handle(id, { type: "heartbeatTimeout" })
+      this.#later(id, heartbeat, beat)
+    }
+    this.#restartTimer(id)
+    this.#later(id, heartbeat * this.#random.next(), beat)
+  }
+
+  #restartTimer(id: ServerId): void {
+    const mine = (this.#timers.get(id) ?? 0) + 1
+    this.#timers.set(id, mine)
+    const fire = (delay: number, type: "minimumElectionTimeout" | "electionTimeout"): void => {
+      this.#later(id, delay, () => {
+        if (this.#timers.get(id) !== mine) return
+        if (type === "electionTimeout") fire(this.#longTimeout(), type)
+        this.#handle(id, { type })
+      })
+    }
+    fire(shortest, "minimumElectionTimeout")
+    fire(this.#longTimeout(), "electionTimeout")
+  }
+
+  #longTimeout(): number {
+    return shortest + 0.01 + this.#random.next() * this.#random.pick([2, 2, 60])
+  }
+
+  #handle(id: ServerId, event: FullEvent): void {
+    const effects = this.cluster.handle(id, event)
+    if (effects.some(({ type }) => type === "resetElectionTimer")) this.#restartTimer(id)
+    this.#sendAll()
+  }
+
+  /** Gives each new message an arrival time. */
+  #sendAll(): void {
+    const messages = this.cluster.inFlight
+    this.cluster.inFlight = []
+    for (const message of messages) this.#send(message)
+  }
+
+  #send(message: FullMessage): void {
+    if (!this.#calm && this.#random.chance(0.01)) return
+    const delay = this.#random.chance(0.05) ? 60 : 1.5
+    this.#after(delay * this.#random.next(), () => {
+      if (this.#cut.includes(message.from) !== this.#cut.includes(message.to)) return
+      this.#handle(message.to, message)
+      this.#cutAtWorstMoment(message)
+    })
+  }
+
+  /** Cuts a leader off just after its lease starts, or just after it tells another server to take over. */
+  #cutAtWorstMoment({ type, from, to }: FullMessage): void {
+    if (this.#calm || this.#cut.length > 0 || !this.#random.chance(0.4)) return
+    if (type === "ConfirmResponse") this.#cutOff(to)
+    if (type === "TimeoutNow") this.#cutOff(from)
+  }
+
+  /** Cuts a server off for a little longer than the others need to elect a leader. */
+  #cutOff(id: ServerId): void {
+    this.#cut = [id]
+    this.#after(160 + 40 * this.#random.next(), () => (this.#cut = []))
+  }
+
+  /** Sends a read to every server that believes it is the leader, with the time on that server's clock. */
+  #read(): void {
+    for (const { id, role } of this.cluster.nodes) {
+      if (role !== "leader") continue
+      const now = this.#clock.now * this.#rate(id)
+      this.cluster.read(id, this.#random.chance(0.95) ? now : undefined)
+      this.asked.set(this.cluster.reads, id)
+      this.#sendAll()
+    }
+  }
+
+  #someLeader(): ServerId {
+    return this.#random.pick(leadersOf(this.cluster))
+  }
+
+  #fault(): void {
+    const leader = this.#someLeader()
+    const roll = this.#random.below(10)
+    if (roll < 2) this.#cutOff(leader)
+    else if (roll < 9) this.#handOver(leader)
+    else this.#crash(this.#random.pick(this.cluster.ids))
+  }
+
+  /** Transfers leadership, usually to the slow server, which would otherwise rarely lead because fast servers time out first. */
+  #handOver(leader: ServerId): void {
+    const to = this.#random.chance(0.8) ? this.#slow : this.#random.pick(this.cluster.ids)
+    this.#handle(leader, { type: "transferLeadership", to })
+  }
+
+  #crash(id: ServerId): void {
+    this.cluster.restart(id)
+    this.#restartTimer(id)
+    for (const [read, server] of this.asked) if (server === id) this.asked.delete(read)
+  }
+}

@@ -1,0 +1,154 @@
+import { check, group, same } from "#suite"
+import type { Json } from "../../../projects/03-planning/contract.ts"
+import { appendEntries, endOf, leader, logOf, servers } from "../../raft/build.ts"
+import { overlaps } from "../rows/overlaps.ts"
+import { followReplication, walksInReplication } from "../walks/replication-walk.ts"
+import { rowsWith } from "../rows/rows.ts"
+import { schedules } from "../clusters/schedule.ts"
+import { led, startOf } from "../rows/starts.ts"
+
+// Besides what these checks say, `rules.ts` examines every step.
+
+group("11d", "Every kind of change", () => {
+  rowsWith(["membership"])(`
+    11d.40 [20] requesting the list that is in effect is a change like any other
+      leads 3 | changeMembership n1 n2 n3 or changeMembership n3 n1 n2 | not declined, configurations 1, oldVoters n1 n2 n3
+              | 4x beat                                                | all configurations 2, all oldVoters none
+      leads 1 | changeMembership n1                                    | not declined, configurations 2, commitIndex 4
+              | changeMembership n1 n2 n3 n4 n5 n6 n7 n8 n9 n10 n11    | not declined
+
+    11d.41 [20 21] a request that is declined does not disturb the change that is waiting
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4                    | not declined
+                               | changeMembership or changeMembership n1 n1      | declined
+                               | 6x beat                                         | voters n1 n2 n3 n4, oldVoters none
+
+    11d.42 [21] a new server need not have the entries that were appended after the request
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 3x propose then success 1, from n4 | configurations 0
+                               | success 2, from n4                                                   | configurations 1
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose then success 3 then success 2, from n4 | configurations 1
+
+    11d.43 [21] a change that is requested again replaces the first request, and starts anew
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose | not declined
+                               | changeMembership n1 n2 n3 n4              | declined
+                               | success 2, from n4                        | configurations 0
+
+    11d.53 [21 24] a leader accepts commands during every phase of a change, even one that removes it
+      leads 4, voters n1 n2 n3 | changeMembership n2 n3 n4 | takes proposals
+                               | until 1 configurations    | takes proposals
+                               | until 2 configurations    | takes proposals
+
+    11d.44 [27] a new server starts no election while it catches up, even if it has other servers' uncommitted changes
+      configured 4, voters n1 n2, oldVoters n2 n3 | n4 timeout | n4 follower, no RequestVote
+
+    11d.45 [27] a server that is being added starts elections before its configuration is committed
+      configured 4, voters n4, oldVoters n1 n2 n3 | n4 timeout | n4 candidate, RequestVote to n1 n2 n3
+
+    11d.52 [28] a server that is leaving starts elections after a crash too, when it does not know what is committed
+      leads 4, voters n1 n2 n3
+        | changeMembership n1 n2 n3 n4 then 6x beat then n4 elect then 3x n4 beat | n4 leader
+        | n4 changeMembership n1 n2 n3 then n4 until 4 configurations then lose   | n4 voters n1 n2 n3, n4 oldVoters none
+        | n4 restart then n4 timeout                                              | n4 candidate
+
+    11d.46 [27] a server that is not a voter still votes and accepts entries, even from a server that it does not know
+      voters none or voters n2 n3 | RequestVote, from n4, term 6             | voteGranted
+                                  | AppendEntries, from n4, entries 6        | success 1, leader n4
+      voters n1                   | RequestVote, from n4, term 6             | voteGranted
+  `)
+
+  rowsWith(["membership", "prevote"])(`
+    11d.56 [21] a waiting change is also declined if the leader steps down in its own term
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 2x timeout | follower, declined
+
+    11d.57 [27] a server that is not a voter still answers a PreVote
+      voters none, undisturbed or voters n2 n3, undisturbed | PreVote, from n4 | would vote
+  `)
+
+  rowsWith(["membership"])(`
+    11d.58 [19 20] a configuration that was removed from the log does not hold up the next change
+      leads 3 | 3x propose then changeMembership n1 n2 then lose       | configurations 1
+              | n2 elect then 3x n2 beat then elect then 3x beat       | configurations 0, leader, commitIndex 4
+              | changeMembership n1 n3                                 | not declined
+  `)
+
+  check("11d.47", [21, 22, 23, 24, 25], "any list of voters can be replaced by any other", () => {
+    const lists = ["n1", "n2", "n1 n2", "n2 n3", "n1 n2 n3", "n3 n4 n5", "n5 n4 n3 n2 n1"].map((ids) => ids.split(" "))
+    for (const from of lists.filter(([first]) => first === "n1"))
+      for (const voters of lists) {
+        const cluster = led(["membership"], 5, { voters: from })
+        cluster.handle("n1", { type: "changeMembership", voters })
+        cluster.beat("n1", 8, ({ id, commitIndex }) => !voters.includes(id) || commitIndex === 4)
+        const [first = ""] = voters
+        cluster.elect(first)
+        cluster.propose(first, "after the change")
+        const end = endOf(cluster.node(first).log)
+        const isDone = (id: string): boolean => !voters.includes(id) || cluster.node(id).commitIndex >= end
+        cluster.beat(first, 8, ({ id }) => isDone(id))
+        const late = servers(5).filter((id) => !isDone(id))
+        if (late.length > 0) same(late, [], `${cluster.story()}\nnew voters that have not committed the next command`)
+      }
+  })
+
+  check("11d.48", [18, 19], "the latest configuration is found wherever it is in a long message or log", () => {
+    const only = (...voters: readonly string[]): Json => ({ type: "configuration", voters: [...voters], oldVoters: [] })
+    const filler = Array.from({ length: 1_500 }, (_, i): Json => [null, "configuration", { type: "x" }][i % 3] ?? null)
+    const first = [only("n1", "n2"), only("n2", "n3"), ...filler, only("n2", "n4"), only("n2", "n5"), "last"]
+    const entries = first.map((command) => ({ term: 5, command }))
+    const cluster = startOf(["membership"], "n1")
+    /** The leader of `term` has the first `kept` entries, and then one of its own. */
+    const overwrite = (term: number, kept: number, voters: readonly string[]): void => {
+      const log = { ...logOf(), entries: [...entries.slice(0, kept), { term, command: null }] }
+      cluster.handle("n1", appendEntries(leader("n2", { currentTerm: term, log }), "n1", term === 5 ? 0 : kept))
+      same(cluster.node("n1").voters, voters, `${cluster.story()}\nthe voters`)
+    }
+    overwrite(5, entries.length, ["n2", "n5"])
+    overwrite(6, entries.length - 1, ["n2", "n5"])
+    overwrite(7, entries.length - 2, ["n2", "n4"])
+    overwrite(8, entries.length - 3, ["n2", "n3"])
+    overwrite(9, 1, ["n1", "n2"])
+    overwrite(10, 0, servers(3))
+    const more = [only("n3", "n4"), ...filler].map((command) => ({ term: 10, command }))
+    const log = { ...logOf(), entries: [...cluster.node("n1").log.entries, ...more] }
+    cluster.handle("n1", appendEntries(leader("n2", { currentTerm: 10, log }), "n1", 1))
+    same(cluster.node("n1").voters, ["n3", "n4"], `${cluster.story()}\nthe voters`)
+  })
+
+  rowsWith(["membership", "snapshots"])(`
+    11d.49 [19 21 27] if no configuration is left in the log, the snapshot's is in effect
+      n1 | InstallSnapshot 7/4, voters n2 n4, oldVoters n1 n2 | voters n2 n4, oldVoters n1 n2
+         | InstallSnapshot 9/4, voters n2 n4                  | voters n2 n4, oldVoters none
+         | timeout                                            | follower, no RequestVote
+      configured 3, voters n1 n2 n4, oldVoters n1 n2 n3
+        | InstallSnapshot 2/2, term 2, voters n1 n5 or InstallSnapshot 9/2, term 2, voters n1 n5 | voters n1 n5, oldVoters none
+      leads 4 | changeMembership n1 n2 n3 then 4x beat then compact | voters n1 n2 n3
+              | changeMembership n1 then lose                       | voters n1
+              | n2 elect then 3x n2 beat                            | voters n1 n2 n3, oldVoters none
+
+    11d.50 [20 23] a change starts and ends even if the whole log was compacted
+      leads 3 | compact then changeMembership n1 n2 | not declined, oldVoters n1 n2 n3
+      voters n1 n2, oldVoters n1 n2 n3, log (4/2), elected | success all then success all | voters n1 n2, oldVoters none
+  `)
+
+  check("11d.54", [18, 19, 20, 21, 22, 23, 24, 25, 27, 28], "random events on one server", { timeFactor: 3 }, () => {
+    walksInReplication(["membership", "transfer"], 30)
+    walksInReplication(["membership", "snapshots"], 30)
+  })
+
+  check("11d.60", [21, 23, 24, 27], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
+    walksInReplication(["membership"], 12, ["reads"])
+  })
+
+  check(
+    "11d.61",
+    [18, 20, 21, 23, 24, 25, 27, 28],
+    "anything else may begin or end during a change",
+    { timeFactor: 3 },
+    () => {
+      for (const name of ["change", "removal"] as const) overlaps(name, followReplication)
+    },
+  )
+
+  schedules(`
+    11d.51 [18 19 20 21 23 25 27 28] random schedules with membership changes and snapshots
+      71-82 | voters 3, spare 2, steps 250, chapters membership snapshots
+  `)
+})

@@ -1,0 +1,69 @@
+import { check, group, same } from "#suite"
+import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { ReadsModel } from "./model.ts"
+import { overlaps } from "../rows/overlaps.ts"
+import { rowWith } from "../rows/rows.ts"
+import { led } from "../rows/starts.ts"
+import { walks, type Bystander } from "../walks/walk.ts"
+
+function compareWithModel(
+  chapters: readonly Chapter[],
+  lease: number | null,
+  count: number,
+  meanwhile: readonly Bystander[] = [],
+): void {
+  walks({
+    chapters,
+    meanwhile,
+    lease,
+    count,
+    begin: (walk) => {
+      const model = new ReadsModel(walk, lease)
+      return (random) => model.move(random)
+    },
+  })
+}
+
+group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
+  check("11e.45", [32, 34], "more than a thousand reads can wait, and each gets its result", () => {
+    for (const result of ["readable", "notReadable"]) {
+      const cluster = led(["reads"])
+      const count = result === "readable" ? 1_100 : 300
+      for (let i = 0; i < count; i++) cluster.read("n1")
+      if (result === "readable") cluster.beat("n1", 3)
+      else cluster.handle("n1", { type: "Confirm", from: "n2", to: "n1", term: 2, round: 1 })
+      const results = [...cluster.machines.readResults.values()].filter((each) => each === result)
+      const then = result === "readable" ? "all messages arrive, for three heartbeats" : "n1 steps down"
+      same(results.length, count, `n1 leads and receives ${count} reads; then ${then}: how many are ${result}`)
+    }
+  })
+
+  check("11e.46", [31, 33], "a round may take many heartbeats, and a leader may need many rounds", () => {
+    const row = rowWith(["reads"])
+    row(`leads 3, voters n1 n2 n3 | read then 120x heartbeatTimeout then lose | waiting 1
+      | heartbeatTimeout | Confirm to n2 n3 round #1 | ConfirmResponse | answered 1`)
+    row(`leads 3, voters n1 n2 n3 | 300x: lose then read then ConfirmResponse | answered 1 300
+      | lose then read then ConfirmResponse, round #45 then ConfirmResponse, round #1 | waiting 301`)
+  })
+
+  check("11e.47", [29, 30, 31, 32, 33, 34], "random events: every read is answered at the right step", () => {
+    compareWithModel(["reads"], null, 15)
+    compareWithModel(["reads", "membership", "prevote"], null, 30)
+  })
+
+  check("11e.48", [29, 30, 31, 32, 33, 34, 35], "random events, with leases", () => {
+    compareWithModel(["reads"], 62.5, 25)
+    compareWithModel(["reads", "membership", "prevote", "transfer"], 62.5, 30)
+  })
+
+  check("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
+    compareWithModel(["reads"], null, 10, ["snapshots"])
+  })
+
+  check("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {
+    overlaps("round", (walk) => {
+      const model = new ReadsModel(walk, null)
+      return () => model.requireRound()
+    })
+  })
+})

@@ -1,0 +1,108 @@
+import { check, forSeeds, group, holds, same } from "#suite"
+import { project } from "../project.ts"
+import { rowsWith } from "../rows/rows.ts"
+import { TimedCluster } from "../clusters/timed-cluster.ts"
+
+group("11e", "Leases", () => {
+  rowsWith(["reads"])(`
+    11e.25 [35] during the lease, reads are served immediately; once it expires, they are not
+      leads 3, lease 100 | read 1000 then settle                                  | answered 1
+                         | read 1000 then read 1001 then read 1050 then read 1099 | answered 2 3 4 5
+                         | read 1100 then read 1101                               | waiting 6 7
+
+    11e.26 [35] a lease starts when the Confirm is sent, not when the reply arrives
+      leads 3, lease 100 | read 1000 then read 1090       | waiting 1 2
+                         | ConfirmResponse then read 1150 | waiting 3
+
+    11e.27 [35] a round's lease starts at the \`now\` of the first read that waited for that round
+      leads 3, lease 100 | read 1000 then read 1090 then ConfirmResponse | answered 1, waiting 2
+                         | heartbeatTimeout then ConfirmResponse         | answered 2
+                         | read 1150 then read 1189                      | answered 3 4
+                         | read 1190                                     | waiting 5
+
+    11e.28 [35] during the first round, there is no lease yet
+      leads 3, lease 100 | read 1000 then read 1001 | waiting 1 2
+
+    11e.29 [35] when a lease has ended, the next round starts another one
+      leads 3, lease 100 | read 1000 then settle then read 1200 then settle | answered 1 2
+                         | read 1299                                        | answered 3
+                         | read 1300                                        | waiting 4
+
+    11e.30 [35] a lease is not extended by heartbeats or by reads served under it
+      leads 3, lease 100 | read 1000 then settle then read 1040 then read 1080 then read 1099 | answered 1 2 3 4
+                         | 3x beat then read 1120                                             | waiting 5
+
+    11e.43 [34 35] a read within the lease overtakes one that is waiting, and both are served
+      leads 3, lease 100 | read 1000 then settle then read then read 1010 | answered 1 3, waiting 2
+                         | 3x beat                                        | answered 2
+
+    11e.31 [35] a read without \`now\` neither uses nor starts a lease
+      leads 3, lease 100 | read then settle then read 1    | answered 1, waiting 2
+      leads 3, lease 100 | read 1000 then settle then read | answered 1, waiting 2
+      leads 3, lease 100 | read then read then read 1000 then 3x beat then read 1010 | answered 1 2 3, waiting 4
+
+    11e.32 [35] if \`stepWith\` was given no lease, every read needs a round
+      leads 3 | read 1000 then settle then read 1000 then read 1001 | answered 1, waiting 2 3
+
+    11e.33 [35] without a majority, there is no lease
+      leads 5, lease 100 | read 1000 then ConfirmResponse then read 1001 | waiting 1 2
+
+    11e.34 [35] a lease ends with the term, so a re-elected leader needs a new round
+      leads 3, lease 100 | read 1000 then settle                                    | answered 1
+                         | deposed then lose then elect then 3x beat then read 1010 | waiting 2
+                         | 3x beat then read 1020                                   | answered 2 3
+
+    11e.35 [30 35] even with a lease, an entry from the leader's own term must be committed first
+      leads 3, lease 100 | deposed then lose then timeout then all-but AppendEntries | leader
+                         | read 1000 then ConfirmResponse then read 1010             | waiting 1 2
+                         | lose                                                      |
+                         | 4x: heartbeatTimeout then all-but Confirm                 | answered 1 2
+  `)
+
+  rowsWith(["reads", "transfer"])(`
+    11e.36 [35] there is no lease in a term in which the leader told a server to take over
+      leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | answered 1, told n2
+                         | read 1010                                           | waiting 2
+
+    11e.37 [35] there is no lease after a failed transfer either, because the successor may still start an election
+      leads 3, lease 100 | read 1000 then settle then transferLeadership to n2     | answered 1, told n2
+                         | electionTimeout then read 1010                          | waiting 2
+                         | heartbeatTimeout then all-but TimeoutNow then read 1020 | waiting 3
+
+    11e.38 [35] leases resume in a later term
+      leads 3, lease 100 | transferLeadership to n2                  | told n2
+                         | deposed then lose then elect then 3x beat |
+                         | read 1000 then settle then read 1010      | answered 1 2
+  `)
+
+  check("11e.39", [35], "a lease ends early enough before the shortest timeout to allow for clock drift", () => {
+    for (const shortest of [150, 100, 333, 1_000, 60_000])
+      for (const drift of [0.1, 0, 0.001, 0.05, 0.2, 1.5]) {
+        const lease = project.leaseFor(shortest, drift)
+        const most = shortest / (1 + drift)
+        const scenario = `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${most.toFixed(2)} ms on ours`
+        holds(lease <= most + 1e-9, scenario, `at most ${most.toFixed(2)}`, String(lease))
+        // No real clock is that fast, so a lease may be as short as it likes.
+        if (drift < 1) holds(lease >= most / 2 - 1e-9, scenario, `at least ${(most / 2).toFixed(2)}`, String(lease))
+      }
+  })
+
+  check("11e.40", [30, 35], "with drifting clocks and changing leaders, no read is stale", { timeFactor: 5 }, () => {
+    forSeeds(11_540, 3, (seed) => {
+      const timed = new TimedCluster(3, seed)
+      timed.run(1200)
+    })
+  })
+
+  check("11e.41", [34], "with drifting clocks, every read eventually gets a reply", { timeFactor: 5 }, () => {
+    forSeeds(11_560, 1, (seed) => {
+      const timed = new TimedCluster(3, seed)
+      timed.run(800)
+      timed.calm()
+      timed.run(1500)
+      const { cluster, asked } = timed
+      const open = [...asked.keys()].filter((read) => !cluster.machines.readResults.has(read))
+      same(open, [], `${cluster.story()}\nreads still pending long after the last fault`)
+    })
+  })
+})

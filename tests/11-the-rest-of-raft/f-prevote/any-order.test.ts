@@ -1,0 +1,46 @@
+import { check, group } from "#suite"
+import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { moveInElections, PreVoteModel, TransferModel } from "./model.ts"
+import { overlaps } from "../rows/overlaps.ts"
+import { rowWith } from "../rows/rows.ts"
+import { walks, type Bystander } from "../walks/walk.ts"
+
+function compareWithModel(chapters: readonly Chapter[], count: number, meanwhile: readonly Bystander[] = []): void {
+  walks({
+    chapters,
+    meanwhile,
+    count,
+    begin: (walk) => {
+      if (chapters.includes("prevote")) walk.models.push(new PreVoteModel(walk))
+      if (chapters.includes("transfer")) walk.models.push(new TransferModel(walk))
+      return (random) => moveInElections(walk, random, chapters.includes("transfer") ? 1 : 0)
+    },
+  })
+}
+
+group("11f", "Events in any order", { timeFactor: 3 }, () => {
+  check("11f.61", [36, 37, 38, 39, 40, 41], "random events: pre-vote and check-quorum", () => {
+    compareWithModel(["prevote"], 40)
+    compareWithModel(["prevote", "membership"], 20)
+  })
+
+  check("11f.62", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, with transfers", () => {
+    compareWithModel(["transfer"], 20)
+    compareWithModel(["prevote", "transfer", "membership"], 40)
+  })
+
+  check("11f.69", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, while other chapters are busy", () => {
+    compareWithModel(["prevote", "transfer", "flow"], 13, ["snapshots", "reads"])
+    const row = "leads 3 | read then 2x beat then electionTimeout | leader | electionTimeout | follower"
+    rowWith(["prevote", "reads"])(row)
+  })
+
+  check("11f.70", [36, 37, 38, 39, 40, 41], "anything else may begin or end between two election timeouts", () => {
+    overlaps("checkQuorum", (walk) => void walk.models.push(new PreVoteModel(walk)))
+  })
+
+  check("11f.71", [42, 43, 44, 46], "anything else may begin or end during a transfer", () => {
+    for (const name of ["transfer", "slowTransfer"] as const)
+      overlaps(name, (walk) => void walk.models.push(new TransferModel(walk)))
+  })
+})

@@ -1,0 +1,63 @@
+import { check, group, holds, same } from "#suite"
+import type { AppendEntries, Index } from "../../../projects/03-planning/contract.ts"
+import { accepted, endOf, sentOf } from "../../raft/build.ts"
+import { commandOf, handleText } from "../rows/notation.ts"
+import { rowsWith } from "../rows/rows.ts"
+import { startOf } from "../rows/starts.ts"
+
+const lastIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
+
+const copies = (count: number, command: string): readonly string[] => Array.from({ length: count }, () => command)
+
+group("11g", "Bounds", () => {
+  check("11g.30", [49], "thousands of tiny entries are also limited by maxInFlight", () => {
+    const cluster = startOf(["flow"], "log 1 2, voters n1 n2, flowing n2")
+    const commands = copies(500, commandOf(130))
+    const effects = Array.from({ length: 19 }, () => cluster.handle("n1", { type: "proposeAll", commands }))
+    const size = 130 * (Math.max(3, ...sentOf(effects.flat(), "AppendEntries", "n2").map(lastIn)) - 3)
+    const scenario = "one entry is in flight to n2; 19 times, a proposeAll appends 500 entries of 130 characters"
+    holds(size > 900_000 && size < 1_200_000, scenario, "about maxInFlight characters are sent", String(size))
+  })
+
+  check("11g.31", [47, 64, 73], "entries that are just too long for one message are divided, and all are sent", () => {
+    // JSON needs six characters for a control character.
+    for (const commands of [copies(5, "x".repeat(839_000)), ["x".repeat(900_000), "\u0001".repeat(549_200)]]) {
+      const cluster = startOf(["flow"], "log 1 2, voters n1 n2 n3, flowing n2 n3")
+      handleText(cluster, "n1", "success all, from n2 n3")
+      const effects = [...cluster.handle("n1", { type: "proposeAll", commands })]
+      const end = endOf(cluster.node("n1").log)
+      const scenario = `nothing is in flight; a proposeAll appends ${commands.length} entries, with a little over 4 Mi characters`
+      for (const id of ["n2", "n3"]) {
+        let has = 3
+        for (let replies = 0; replies < commands.length && has < end; replies++) {
+          for (const message of sentOf(effects, "AppendEntries", id))
+            if (message.prevLogIndex <= has) has = Math.max(has, lastIn(message))
+          effects.push(...cluster.handle("n1", accepted(id, "n1", 6, has)))
+        }
+        same(has, end, `${scenario}\n${id} keeps acknowledging what it has been sent: the end of its log`)
+      }
+      const isWhole = sentOf(effects, "AppendEntries").some(({ entries }) => entries.length >= commands.length)
+      holds(!isWhole, scenario, "at most 4 Mi characters in a message", "all of them in one message")
+    }
+  })
+
+  check("11g.32", [47], "if a message to one follower is cut, the others are not sent anything twice", () => {
+    const cluster = startOf(["flow"], "log 1 2, voters n1 n2 n3, flowing n2 n3")
+    handleText(cluster, "n1", "success all, from n2")
+    const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
+    const later = cluster.handle("n1", accepted("n2", "n1", 6, 3))
+    const indexes = sentOf([...effects, ...later], "AppendEntries", "n3").flatMap(({ prevLogIndex, entries }) =>
+      entries.map((_, i) => prevLogIndex + 1 + i),
+    )
+    const scenario = `one entry is in flight to n3, none to n2; a proposeAll appends five entries of 839,000 characters`
+    same(indexes, [...new Set(indexes)], `${scenario}\nn2 repeats its last success: the entries sent to n3`)
+  })
+})
+
+group("11g", "Pipelining", () => {
+  rowsWith(["flow", "reads"])(`
+    11g.33 [47] reads and their rounds do not affect pipelining
+      log 1 2, voters n1 n2 n3 n4 n5, flowing n2 | read then heartbeatTimeout then ConfirmResponse, from n3 |
+                                                 | 5x propose 70000 | sent n2 = 9, loaded n3 <= 1
+  `)
+})

@@ -1,0 +1,252 @@
+import { check, group, holds, same } from "#suite"
+import type { Json, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { FullEffect } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { accepted, endOf, logOf, sentOf } from "../../raft/build.ts"
+import { sizeOf } from "../rows/claims.ts"
+import { FullCluster } from "../clusters/full-cluster.ts"
+import { commandOf, handleText } from "../rows/notation.ts"
+import { overlaps } from "../rows/overlaps.ts"
+import { project, stepWith } from "../project.ts"
+import { followReplication, walksInReplication } from "../walks/replication-walk.ts"
+import { rowsWith, rowWith } from "../rows/rows.ts"
+import { schedules } from "../clusters/schedule.ts"
+import { led, savedAs, startOf } from "../rows/starts.ts"
+
+group("11g", "Pipelining", () => {
+  rowsWith(["flow"])(`
+    11g.1 [47] a batch of 64 Ki characters is sent immediately, even if the previous message has no reply yet
+      log 1 2, flowing n2 n3 | propose 65536                    | sent n2 = 4
+                             | propose 40000 then propose 40000 | sent n2 = 6
+
+    11g.2 [47] 500 small entries are sent without waiting for a reply
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | 499x propose | loaded n2 = 0
+                                              | propose      | sent n2 = 503
+                                              | 3x propose   | loaded n2 = 0
+
+    11g.3 [47] smaller batches are held back until a reply arrives
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | 490x propose then propose 40000 | loaded n2 = 0
+                                              | success 3 then heartbeatTimeout | sent n2 >= 4
+      log 1 2, flowing n2 n3 | propose 65000 | loaded n2 = 0
+
+    11g.4 [47] each follower is treated separately: one is sent several messages while another waits
+      log 1 2, flowing n2 | 5x propose 70000                                            | sent n2 = 8, loaded n3 <= 1
+                          | success 3, from n3 then heartbeatTimeout then propose 70000 | sent n3 = 9
+      voters n1 n2 n3, elected | propose then success 0 then 3x propose 70000 | sent n2 = 4
+
+    11g.5 [47] a reply from an earlier term does not count
+      log 1 2, flowing n2 n3 | deposed then lose then electionTimeout then voteGranted, from n2 n3 | leader
+                             | success 3, from n3 then 5x propose 70000                            | loaded n2 <= 1
+                             | success 3 then propose 70000                                        | sent n2 = 9
+
+    11g.6 [48] after a refusal, the follower is sent one message at a time
+      log 1 2, flowing n2 n3 | propose 70000                       |
+                             | success false then 5x propose 70000 | loaded n2 <= 1
+                             | propose 70000                       | sent n3 = 10
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | propose 70000 then success false, conflict 3/null |
+                                              | 3x propose 70000                                  | loaded n2 <= 1
+
+    11g.19 [48] each refusal is answered with at most one message
+      log 1 2, flowing n2 n3 | 5x propose 70000 |
+                             | success false    | loaded n2 <= 1
+                             | 4x success false | loaded n2 <= 4
+
+    11g.7 [48] after a successful reply, a follower is sent several messages at a time again
+      log 1 2, flowing n2 n3 | propose 70000 then success false then heartbeatTimeout |
+                             | success 3 then 4x propose 70000 then heartbeatTimeout  | loaded n2 >= 3, sent n2 = 8
+  `)
+
+  check("11g.20", [47], "a success does not make the leader resend the entries that are still in flight", () => {
+    const cluster = startOf(["flow"], "log 1 2, flowing n2 n3")
+    for (let i = 0; i < 4; i++) cluster.propose("n1", commandOf(70_000))
+    for (const matchIndex of [4, 5, 5, 3]) {
+      const size = sizeTo("n2", [cluster.handle("n1", accepted("n2", "n1", 6, matchIndex))])
+      same(size, 0, `${cluster.story()}\nall entries were sent already: the characters sent to n2 again`)
+    }
+  })
+
+  check("11g.15", [47], "a follower that is far behind is sent everything once a matching entry is found", () => {
+    // A term starts where a later message does, whether messages have 100 entries or 500.
+    const terms = Array.from({ length: 1_600 }, (_, i) => (i < 504 ? 1 : i < 1_004 ? 2 : 3))
+    rowWith(["flow", "backtracking"])(`
+      log ${terms.join(" ")}, flowing n3 | success false, conflict 5/null then n2 has 4 then heartbeatTimeout | sent n2 >= 1101`)
+  })
+})
+
+group("11g", "Bounds", () => {
+  rowsWith(["flow"])(`
+    11g.8 [49] once maxInFlight characters are in flight, no more are sent
+      log 1 2, flowing n2 n3 | 20x propose 100000 | characters n2 <= 1214112, characters n2 >= 883040
+
+    11g.9 [49] many small entries are also limited by maxInFlight
+      log 1 2, voters n1 n2 n3, flowing n2 n3 | 700x propose 2000 | characters n2 <= 1179648, characters n2 >= 917504
+
+    11g.10 [49 72] a follower that has reached the limit still receives heartbeats, but without entries
+      log 1 2, flowing n2 n3 | 20x propose 100000  |
+                             | heartbeatTimeout    | messages n2 >= 1, loaded n2 = 0
+                             | 2x heartbeatTimeout | messages n2 >= 2, loaded n2 = 0
+
+    11g.11 [49] a follower that has reached the limit does not slow down the others
+      log 1 2, flowing n2 n3
+        | 20x: propose 100000 then success all, from n3                                | commitIndex 23
+        | propose 100000                                                               | sent n3 = 24, loaded n2 = 0
+        | propose then heartbeatTimeout then success 24, from n3 then heartbeatTimeout | sent n3 = 25
+        | 5x propose 100000                                                            | sent n3 = 30
+
+    11g.17 [49] a server that is down is not sent the same entries with every heartbeat
+      voters n1 n2 n3, elected | 80x propose 30000     |
+                               | 100x heartbeatTimeout | messages n2 >= 100, characters n2 <= 2162688
+      log 1 2, flowing n2 n3 | propose 70000 then propose 30000 or propose 70000 then success false |
+                             | 20x heartbeatTimeout | messages n2 >= 20, loaded n2 <= 10
+
+    11g.12 [49] after an acknowledgement, more entries are sent
+      log 1 2, flowing n2 n3 | 20x propose 100000                                 | sent n2 <= 15
+                             | success 8                                          | sent n2 >= 17, prevLogIndex n2 <= 19
+                             | success 18 then success all then 8x propose 100000 | sent n2 = 31
+
+    11g.13 [48 49 74] if a follower at the limit received none of the entries, its refusal makes the leader resend them
+      leads 3 | cut n3                          |
+              | 14x: propose 100000 then settle | commitIndex 15
+              | heal then 20x beat              | all end 15, all commitIndex 15
+  `)
+
+  check("11g.18", [64], "every message fits in a frame, however long the entries are", () => {
+    same(project.maxInFlight, 1_048_576, "maxInFlight")
+    const cluster = led(["flow"])
+    for (let i = 0; i < 130; i++) cluster.propose("n1", commandOf(100_000))
+    for (let rounds = 0; rounds < 40; rounds++) {
+      cluster.heartbeat("n1")
+      const several = cluster.inFlight.filter(
+        (message) => message.type === "AppendEntries" && message.entries.length > 1,
+      )
+      const longest = Math.max(0, ...several.map(sizeOf))
+      const scenario = "130 entries of 100,000 characters; each follower sends one reply for everything it receives"
+      holds(
+        longest <= 4 * 1_048_576,
+        scenario,
+        "at most 4 Mi characters in a message with several entries",
+        String(longest),
+      )
+      cluster.deliverWhere(({ type }) => type === "AppendEntries")
+      const answers = cluster.inFlight
+      cluster.inFlight = ["n2", "n3"].flatMap((id) => answers.findLast(({ from }) => from === id) ?? [])
+      cluster.deliverWhere(({ type }) => type === "AppendEntriesResponse")
+    }
+    const ends = cluster.nodes.map(({ log }) => endOf(log))
+    same(ends, [131, 131, 131], `${cluster.story()}\nthe ends of all logs`)
+  })
+
+  check("11g.21", [47, 49], "sizes are in characters of JSON, whatever the commands are", () => {
+    for (const [what, command] of Object.entries(commandsOf(40_000))) {
+      const cluster = startOf(["flow"], "log 1 2, flowing n2 n3")
+      const propose = (count: number) =>
+        sizeTo(
+          "n2",
+          Array.from({ length: count }, () => cluster.propose("n1", command)),
+        )
+      const scenario = `one entry is in flight to n2. Each command is ${what}, about 40,000 characters as JSON`
+      same(propose(1), 0, `${scenario}\nthe characters sent to n2 after one command`)
+      const two = propose(1)
+      holds(two >= 65_536, `${scenario}\nafter the second command`, "both are sent", `${two} characters are sent`)
+      const all = two + propose(30)
+      const expected = "about maxInFlight characters are sent"
+      holds(all > 900_000 && all < 1_200_000, `${scenario}\nafter 32 commands`, expected, `${all} characters are sent`)
+    }
+  })
+
+  check("11g.22", [47, 49], "if many commands arrive in one step, they are sent at once, up to maxInFlight", () => {
+    for (const [count, length, least, most] of [
+      [1_600, 30, 33_000, 48_100],
+      [6, 70_000, 420_000, 420_100],
+      [90, 70_000, 900_000, 5_300_000],
+    ] as const) {
+      const cluster = startOf(["flow"], "log 1 2, flowing n2 n3")
+      const commands = Array.from({ length: count }, () => commandOf(length))
+      const size = sizeTo("n2", [cluster.handle("n1", { type: "proposeAll", commands })])
+      const scenario = `one entry is in flight to n2; a proposeAll appends ${count} entries of ${length} characters`
+      holds(size >= least && size <= most, scenario, `${least} to ${most} characters are sent to n2`, String(size))
+    }
+  })
+
+  check("11g.23", [49, 64], "an entry of any length is sent, and messages after a refusal also fit in a frame", () => {
+    // JSON needs six characters for a control character.
+    const [long, longest] = ["x".repeat(900_000), "\u0001".repeat(750_000)]
+    const entries = [long, longest, long, long, long, long, long].map((command) => ({ term: 1, command }))
+    const saved = { n1: savedAs({ log: { ...logOf(), entries } }), n2: savedAs() }
+    const cluster = new FullCluster(["n1", "n2"], { step: stepWith(["flow"]), saved })
+    const scenario = "a new leader has six entries of 900,000 characters and, as entry 2, one of 4,500,000; n2 has none"
+    cluster.timeout("n1")
+    cluster.deliverWhere(({ type }) => type !== "AppendEntries")
+    cluster.loseAll() // project 5's `lead` has sent these, and rule 64 does not bind it
+    for (let turn = 0; turn < 200 && endOf(cluster.node("n2").log) < entries.length; turn++) {
+      const [message] = cluster.inFlight
+      if (!message) cluster.heartbeat("n1")
+      const sizes =
+        message?.type === "AppendEntries" ? message.entries.map(({ command }) => (command === long ? 0.9 : 4.5)) : []
+      const fits = sizes.length === 1 || sizes.reduce((sum, size) => sum + size, 0) < 4.1
+      holds(fits, scenario, "at most 4 Mi characters in a message with several entries", `${sizes.join(" + ")} million`)
+      cluster.deliver()
+    }
+    same(endOf(cluster.node("n2").log), entries.length, `${scenario}\nthe end of n2's log, after many heartbeats`)
+  })
+
+  rowsWith(["flow", "membership"])(`
+    11g.24 [47 49] a server that is not yet a voter is treated like any other follower
+      leads 5, voters n1 n2 n3 or leads 5, voters n1
+        | cut n5 then changeMembership n1 n4 n5 then 6x beat | configurations 0, n4 end 2
+        | 3x propose 70000                                   | sent n4 = 5
+        | 20x propose 100000 then 3x heartbeatTimeout        | characters n4 <= 1004112
+  `)
+
+  rowsWith(["flow", "snapshots"])(`
+    11g.14 [47 49] pipelining works in a compacted log, even if entries in flight were removed
+      log (5/2) 3 4, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
+                                   | 3x propose 70000                                                            | sent n3 = 12
+      log (5/2) 3 4, voters n1 n2 n3, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9 |
+                                                    | 16x propose 100000 | characters n2 <= 1214112, characters n2 >= 800000
+      log (5/2) 3 4, flowing n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
+                                   | 3x propose 70000 then heartbeatTimeout then success 9 then heartbeatTimeout | sent n2 = 12
+  `)
+
+  check("11g.25", [47, 48, 49, 64, 72, 73, 74, 75], "random events on one server", { timeFactor: 3 }, () => {
+    walksInReplication(["flow"], 12)
+    walksInReplication(["flow", "snapshots"], 8)
+    walksInReplication(["flow", "membership", "transfer"], 8)
+  })
+
+  check("11g.34", [47, 48, 49], "anything else may begin or end while entries are in flight", { timeFactor: 3 }, () => {
+    overlaps("pipeline", followReplication)
+  })
+
+  check("11g.26", [64], "a message fits in a frame, whichever event makes the leader send it", () => {
+    const commands = Array.from({ length: 5 }, () => commandOf(900_000))
+    const cluster = startOf(["flow", "snapshots"], "log (5/2), servers 5, elected")
+    for (const event of ["success all, from n2 n3", "success false, from n4"]) handleText(cluster, "n1", event)
+    cluster.heartbeat("n1")
+    cluster.handle("n1", { type: "proposeAll", commands })
+    for (const event of ["installed, from n4", "success 5, from n5"]) handleText(cluster, "n1", event)
+    cluster.heartbeat("n1")
+    const most = Math.max(...cluster.inFlight.map((message) => ("entries" in message ? message.entries.length : 0)))
+    const scenario = `each entry has 900,000 characters\n${cluster.story()}`
+    holds(most <= 4, scenario, "at most 4 Mi characters in a message", `a message with ${most} entries`)
+  })
+
+  schedules(`
+    11g.16 [47 48 49] random schedules, together with backtracking and snapshots
+      11700-11705 | voters 3, steps 150, chapters flow
+      11706-11711 | voters 3, steps 150, chapters flow backtracking snapshots
+      11712       | voters 1, steps 100, chapters flow
+  `)
+})
+
+/** Commands that have about `length` characters as JSON, but a very different number of bytes, items or own characters. */
+function commandsOf(length: number): Readonly<Record<string, Json>> {
+  return {
+    "a string of snowmen": "☃".repeat(length),
+    "a string of quotation marks": '"'.repeat(length / 2),
+    "an object with an array": { type: "plain", words: ["SET", "x".repeat(length)] },
+  }
+}
+
+/** The size of the entries that some steps send to a server. */
+const sizeTo = (id: ServerId, steps: readonly (readonly FullEffect[])[]): number =>
+  sentOf(steps.flat(), "AppendEntries", id).reduce((size, message) => size + sizeOf(message), 0)

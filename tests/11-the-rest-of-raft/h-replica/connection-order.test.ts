@@ -1,0 +1,146 @@
+import { check, forSeeds, group, holds, same, show } from "#suite"
+import { Random } from "../../../workshop/lib/random.ts"
+import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
+import { runPipelines } from "./pipelines.ts"
+import { stepWith } from "../project.ts"
+import { alone, Server } from "./replicas.ts"
+import { leader3, startWith } from "./rows.ts"
+
+group("11h", "The order on a connection", () => {
+  replicaRows(startWith(["reads"]))(`
+    11h.28 [61] a read sees the writes that came before it on its connection
+      leads | w: SET k v (on 1) and r: GET k (on 1) then n2 follows then n2 follows | w OK, r "v"
+      leads, lease 100 | a: GET k (at 1000) then n2 follows                                                           | a null
+                       | w: SET k v (at 1001) (on 1) then r: GET k (at 1002) (on 1) then n2 follows then n2 follows | w OK, r "v"
+
+    11h.32 [61] a read does not see the writes that come after it on its connection
+      leads | w: SET job 1 then n2 follows                                                              | w OK
+            | r: GET job (on 1) and d: DEL job (on 1) then success all then n2 follows then n2 follows  | r "1", d 1
+      leads | w: SET job 1 then n2 follows                                                              | w OK
+            | r: GET job (on 1) then d: DEL job (on 1) then success all then n2 follows then n2 follows | r "1", d 1
+      leads | w: SET job 1 then n2 follows                                                              | w OK
+            | r: EXISTS job (on 1) and s: keys * (on 1) and d: DEL job (on 1) and t: EXISTS job (on 1) then success all then n2 follows then n2 follows | r 1, s [job], d 1, t 0
+
+    11h.75 [53 61] a read is not served with an earlier one on its connection
+      leads | n2 follows then a: GET k (on 1) then heartbeatTimeout then b: GET k (on 1) then ConfirmResponse | a null
+
+    11h.33 [53 61] requests on other connections, and answered ones, do not put a read into the log
+      leads | w: SET k v (on 1) and r: GET x (on 2) and s: GET x (on 2) then v: SET k w (on 1) | appended SET k v; SET k w
+            | n2 follows then n2 follows                                                       | w OK, r null, s null, v OK
+            | t: GET k (on 1) then n2 follows                                                  | t "w", not saved
+      leads | r: GET x and w: SET k v and s: GET x                                             | appended SET k v
+  `)
+
+  check("11h.34", [61], "a read under a lease does not see an older state than the read before it", () => {
+    const n1 = leader3({ step: stepWith(["reads"], 100) })
+    n1.take(["n2 follows"])
+    // x starts a round that grants a lease. a, b and y arrive before that, and c afterwards.
+    const inputs = ["x: GET n (at 1000)", "heartbeatTimeout", "a: GET n (at 1001) (on 1)", "b: GET n (at 1002) (on 1)"]
+    inputs.push("y: GET n (at 1003) (on 3)", "ConfirmResponse", "c: GET n (at 1004) (on 1)")
+    inputs.push("w: INCR n (on 2)", "success all", "n2 follows", "n2 follows")
+    for (const input of inputs) n1.take([input])
+    const got = n1.answers.filter((answer) => /^[abc] /.test(answer)).toSorted()
+    const isInOrder = got.length === 3 && !/"1".*null/.test(got.join())
+    holds(isInOrder, inputs.join("\n"), "replies for a, b and c; if one sees the INCR, so do the later ones", show(got))
+  })
+
+  check("11h.35", [53, 61], "random pipelines that share a key see its changes in the order they were sent", () => {
+    forSeeds(1, 6, (seed) => {
+      runPipelines(new Random(seed), seed % 3 === 0 ? null : 1_000)
+    })
+  })
+})
+
+const long = "x".repeat(300)
+
+group("11h", "Limits", () => {
+  /** A single server whose store has room for one long value, but not for two. */
+  const small = () =>
+    alone({ chapters: ["reads"], limits: { maxState: JSON.stringify(alone().machine.store).length + 500 } })
+
+  check("11h.36", [66], "a write that does not fit is refused, and fits as soon as keys are deleted", () => {
+    const n1 = small()
+    n1.take([`a: SET one ${long}`, `b: SET two ${long}`, "c: EXISTS one two", "heartbeatTimeout"])
+    same(n1.answers, ["a OK", "b ERR", "c 1"], "there is room for one long value; SET one, SET two, EXISTS one two")
+    n1.take([`d: SET one ${long.toUpperCase()}`, "e: DEL one", `f: SET two ${long}`])
+    same(n1.answers.slice(3), ["d OK", "e 1", "f OK"], "then, together: SET one again, DEL one, SET two")
+    same(
+      n1.machine.applied,
+      n1.node.lastApplied - 1,
+      "`applied`, which counts refused commands, but not the leader's own entry",
+    )
+  })
+
+  check("11h.37", [66], "a repeated command gets its first reply, however full the store is by then", () => {
+    const n1 = small()
+    n1.take(["a: open", "b: open", `c: 1.1 SET one ${long}`, `d: 2.1 SET two ${long}`, `e: 1.1 SET one ${long}`])
+    const scenario = "there is room for one long value; session 1 sets one, session 2 sets two"
+    same(n1.answers.slice(2), ["c OK", "d ERR", "e OK"], `${scenario}, and session 1 repeats its command`)
+    n1.take(["f: 1.2 DEL one", `g: 2.1 SET two ${long}`, "h: EXISTS two", "heartbeatTimeout"])
+    same(
+      n1.answers.slice(5),
+      ["f 1", "g ERR", "h 0"],
+      `${scenario}; DEL one; session 2 repeats its command; EXISTS two`,
+    )
+  })
+
+  check("11h.38", [66], "a store that is too large already can still shrink", () => {
+    const donor = alone({ chapters: ["snapshots"], compactAt: 4 })
+    for (let i = 0; i < 12; i++) donor.take([`a: SET k${i} ${long}`])
+    const { saved } = donor
+    const n1 = alone({ chapters: ["snapshots"], saved, limits: { maxState: 10 } })
+    n1.take(["a: DEL k0", "b: SET k1 x", "c: SET k1 y", "d: INCR n"])
+    const scenario = "a server starts with more than `maxState`; DEL k0, SET k1 x, SET k1 y, INCR n"
+    same(n1.answers, ["a 1", "b OK", "c OK", "d ERR"], scenario)
+  })
+
+  check("11h.73", [66], "the store may have exactly `maxState` characters, whichever command fills it", () => {
+    const earlier = ["o: open", "p: SET n 9", `q: 1.1 SET long ${long}`]
+    for (const line of ["SET k Zoë☃", 'SET k "', "INCR n", "incr m", "1.2 INCR n", `SET long ${long}x`]) {
+      const roomy = alone()
+      roomy.take([...earlier, `a: ${line}`])
+      const size = JSON.stringify(roomy.machine.store).length
+      for (const maxState of [size, size - 1]) {
+        const n1 = alone({ limits: { maxState } })
+        n1.take([...earlier, `a: ${line}`])
+        const scenario = `maxState ${maxState}; ${line.slice(0, 20)} would make the store ${size} characters long`
+        same(n1.answers.at(-1), maxState === size ? roomy.answers.at(-1) : "a ERR", `${scenario}: the reply`)
+        const [got, expected] = [n1, roomy].map(({ machine }) => ({ ...machine.sessions["1"], reply: null }))
+        same(got, expected, `${scenario}: session 1, apart from its reply`)
+      }
+    }
+  })
+
+  check("11h.74", [66], "the limits apply when an entry is applied, on the leader and on followers alike", () => {
+    const limits = { maxState: JSON.stringify(alone().machine.store).length + 500, maxKeys: 1 }
+    const lines = [`SET one ${long}`, `SET two ${long}`, "DEL one", `SET two ${long}`, "SET k v", "open", "1.1 KEYS *"]
+    const [n1, follower] = [leader3({ limits }), new Server("n1", { limits })]
+    for (const line of lines) n1.take([`a: ${line}`])
+    n1.take(["success all"])
+    const scenario = `room for one long value, maxKeys 1; committed together: ${lines.join("; ").replaceAll(long, "…")}`
+    same(n1.answers, ["a OK", "a ERR", "a 1", "a OK", "a OK", 'a "1"', "a ERR"], `${scenario}\nthe replies`)
+    follower.take([`n2 leads 1: ${lines.join("; ")} (commit 7)`])
+    same(follower.machine, n1.machine, `${scenario}\na follower's machine, compared with the leader's`)
+    same(n1.machine.applied, lines.length, `${scenario}\n\`applied\``)
+  })
+
+  check("11h.39", [66], "KEYS is refused while the store has too many keys", () => {
+    const n1 = alone({ chapters: ["reads"], limits: { maxKeys: 1 } })
+    for (const input of ["o: open", "a: SET j v", "b: KEYS *", "c: SET k v", "d: keys j", "e: 1.1 KEYS *", "f: DEL j"])
+      n1.take([input, "heartbeatTimeout"])
+    n1.take(["g: KEYS *", "heartbeatTimeout"])
+    const scenario = "maxKeys 1; SET j v, KEYS *, SET k v, keys j, KEYS * in a session, DEL j, KEYS *"
+    same(n1.answers.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
+  })
+
+  check("11h.88", [66], "KEYS is refused if the keys and the pattern are both long", () => {
+    const maxState = JSON.stringify(alone().machine.store).length + 2_000
+    const n1 = alone({ chapters: ["reads"], limits: { maxState } })
+    const [key, end] = ["k".repeat(1_000), "b".repeat(Math.ceil(maxState / 1_000) + 1)]
+    const inputs = ["o: open", `a: SET j ${key}`, `b: KEYS *${end}`, "c: DEL j", `d: SET ${key} v`]
+    inputs.push(`e: KEYS *${end}`, `f: 1.1 keys *${end}`, `g: KEYS ${end}*`)
+    for (const input of inputs) n1.take([input, "heartbeatTimeout"])
+    const scenario = `maxState ${maxState}; … is 1,000 characters\n${inputs.join("\n").replaceAll(key, "…")}\nthe replies`
+    same(n1.answers.slice(1), ["a OK", "b []", "c 1", "d OK", "e ERR", "f ERR", "g []"], scenario)
+  })
+})

@@ -1,0 +1,257 @@
+import { check, forSeeds, group, holds, same, show } from "#suite"
+import { Random } from "../../../workshop/lib/random.ts"
+import { addresses } from "../../10-the-system/project.ts"
+import { endOf, servers } from "../../raft/build.ts"
+import { configurationsIn } from "../rows/configurations.ts"
+import { Server } from "./replicas.ts"
+import { compactedAfter, inSession, leader3, snapshotOf } from "./rows.ts"
+
+/** n1 leads, and has committed an entry. The check plays the other servers. Operator `o` gives the orders. */
+class Leader {
+  readonly n1: Server
+  readonly #story: string[]
+  #seen = 0
+
+  constructor(count = 3, cluster = addresses) {
+    this.n1 = new Server("n1", { chapters: ["membership", "transfer"], voters: servers(count), cluster }).lead()
+    for (const input of ["voteGranted, from n3", "success all, from n2 n3"]) this.n1.take([input])
+    this.#story = [`n1 leads ${count} servers; \`cluster\` has ${Object.keys(cluster).join(" ")}`]
+  }
+
+  /** Gives n1 a batch of inputs, `count` times. */
+  gets(count: number, ...inputs: readonly string[]): this {
+    for (let i = 0; i < count; i++) this.n1.take(inputs)
+    this.#story.push(`${count}x ${inputs.join(" and ")}`)
+    return this
+  }
+
+  order(line: string): this {
+    return this.gets(1, `o: RAFT ${line}`)
+  }
+
+  /** Lets heartbeats pass. The given servers acknowledge everything after each. */
+  beats(count: number, ids: string): this {
+    for (let i = 0; i < count; i++)
+      for (const input of ["heartbeatTimeout", `success all, from ${ids}`]) this.n1.take([input])
+    this.#story.push(`${count} heartbeats, acknowledged by ${ids}`)
+    return this
+  }
+
+  /** Checks the operator's new replies. */
+  replies(expected: "not yet" | "ERR" | "a bulk string"): this {
+    const all = this.n1.answers.filter((answer) => answer.startsWith("o "))
+    const kinds = all.slice(this.#seen).map((answer) => (answer.startsWith('o "') ? "a bulk string" : answer.slice(2)))
+    this.#seen = all.length
+    same(kinds.join(", ") || "not yet", expected, `${this.scenario}\nthe reply to the operator`)
+    return this
+  }
+
+  hasTold(...ids: readonly string[]): this {
+    const told = this.n1.sent.flatMap(({ type, to }) => (type === "TimeoutNow" ? [to] : []))
+    same(told, ids, `${this.scenario}\nthe servers that were sent TimeoutNow`)
+    return this
+  }
+
+  hasConfigurations(count: number): this {
+    same(configurationsIn(this.n1.node).length, count, `${this.scenario}\nthe number of configurations in the log`)
+    return this
+  }
+
+  get scenario(): string {
+    return this.#story.join("\n")
+  }
+}
+
+group("11h", "An operator's orders", () => {
+  check("11h.64", [67], "an order waits ten heartbeats for the servers that it needs, and no longer", () => {
+    const waiting = () => new Leader().beats(12, "n2 n3").order("transfer n3").beats(9, "n2").replies("not yet")
+    waiting().gets(1, "p: RAFT transfer n3").beats(2, "n2").replies("ERR").beats(1, "n2").hasTold()
+    waiting()
+      .gets(2, "heartbeatTimeout", "heartbeatTimeout", "heartbeatTimeout")
+      .replies("ERR")
+      .beats(2, "n2 n3")
+      .hasTold()
+    waiting().gets(1, "success all, from n3").beats(2, "n2").replies("a bulk string").hasTold("n3")
+    for (const message of ["success false", "ConfirmResponse", "received 10"])
+      waiting().gets(1, `${message}, from n3`).beats(2, "n2").replies("a bulk string")
+    waiting().gets(5, "minimumElectionTimeout", "electionTimeout", "success all").replies("not yet")
+    const change = () => new Leader().order("members n1 n3").beats(8, "n2").replies("not yet")
+    change().beats(3, "n2").replies("ERR").hasConfigurations(0)
+    const five = new Leader(5).order("members n1 n2 n3 n4 n5").beats(1, "n4").gets(3, "heartbeatTimeout")
+    five.replies("not yet").beats(2, "n5").replies("a bulk string")
+    new Leader().order("members n1 n3 n4").beats(2, "n2").replies("a bulk string")
+    change().beats(6, "n2 n3").replies("a bulk string").hasConfigurations(2)
+  })
+
+  check("11h.65", [67], "a message that arrives just before an order does not count as a response", () => {
+    const n1 = new Leader().gets(1, "heartbeatTimeout", "success all, from n3", "o: RAFT transfer n3")
+    n1.beats(12, "n2").replies("ERR").hasTold()
+  })
+
+  check("11h.86", [67], "a server that only sends requests does not count as responding", () => {
+    for (const request of ["PreVote, from n3, term 2", "RequestVote, from n3, term 1"])
+      new Leader().order("members n1 n3").gets(12, "heartbeatTimeout", "success all, from n2", request).replies("ERR")
+  })
+
+  check("11h.66", [67], "an order is refused if Raft would decline it by the time it can be carried out", () => {
+    for (const line of ["members", "members n2 n2"])
+      new Leader().order(line).beats(12, "n2 n3").replies("ERR").hasTold()
+    const deposed = new Leader().order("transfer n3").gets(1, "heartbeatTimeout", "success false, from n3, term 2")
+    deposed.gets(12, "heartbeatTimeout").replies("ERR")
+    const transfers = new Leader().order("transfer n3").beats(2, "n2 n3").replies("a bulk string")
+    transfers.order("transfer n2").beats(12, "n2 n3").replies("ERR").hasTold("n3")
+    const changes = new Leader().gets(1, "changeMembership n1 n3").order("members n1 n2")
+    changes.beats(12, "n2").replies("ERR").hasConfigurations(1)
+    const uncommitted = new Leader().gets(1, "changeMembership n1 n2 n3").gets(1, "success 2").order("members n1 n2")
+    uncommitted.gets(12, "heartbeatTimeout", "success 2").replies("ERR").hasConfigurations(2)
+  })
+
+  check("11h.67", [52, 67], "a change that replaces one whose new server never catches up is not refused", () => {
+    const leader = new Leader().order("members n1 n2 n3 n4").beats(3, "n2 n3").replies("a bulk string")
+    leader.order("members n1 n2").beats(6, "n2 n3").replies("a bulk string").hasConfigurations(2)
+    same(
+      leader.n1.operatorTexts.length,
+      1,
+      `${leader.scenario}\nthe number of \`tell\`s, for the change that was replaced`,
+    )
+  })
+
+  check("11h.87", [67], "a server that has acknowledged entries for an earlier change must respond", () => {
+    const adding = () => new Leader().order("members n1 n4 n5").beats(3, "n2 n3").replies("a bulk string")
+    adding().beats(2, "n2 n4").order("members n1 n4").beats(12, "n2 n3").replies("ERR").hasConfigurations(0)
+    adding().beats(2, "n2 n4").order("members n1 n4").beats(3, "n2 n4").replies("a bulk string")
+    adding().beats(2, "n2 n4").order("members n1 n5").beats(3, "n2 n3").replies("a bulk string")
+  })
+
+  check("11h.68", [52, 67], "clients are served while an order waits, and can give up without ending it", () => {
+    const leader = new Leader().order("transfer n3").gets(1, "a: INCR n", "b: INCR n", "b gives up").beats(1, "n2")
+    same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
+    leader.beats(2, "n2 n3").replies("a bulk string")
+  })
+
+  check("11h.84", [53, 67], "other requests on its connection do not put an order into the log, or the reverse", () => {
+    for (const [inputs, count] of [
+      [["a: INCR n (on 1)", "o: RAFT transfer n3 (on 1)"], 1],
+      [["o: RAFT transfer n3 (on 1)", "a: GET n (on 1)"], 0],
+    ] as const) {
+      const leader = new Leader()
+      const before = endOf(leader.n1.node.log)
+      leader.gets(1, ...inputs).beats(4, "n2 n3")
+      same(endOf(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
+      leader.replies("a bulk string")
+    }
+  })
+
+  check("11h.69", [67], "`constructor`, which every JavaScript object inherits, is not a server in `cluster`", () => {
+    new Leader().order("members n1 n2 n3 constructor").beats(12, "n2 n3").replies("ERR")
+  })
+
+  check("11h.70", [63], "the successor is the voter on the new list that has the most of the log", () => {
+    // n5 has even more, but is not on the list, or has stopped responding.
+    for (const list of ["n2 n3 n4", "n2 n3 n4 n5"]) {
+      const leader = new Leader(5).gets(1, ...Array.from({ length: 11 }, () => "a: INCR n"))
+      const replies = ["success 11, from n5", "success 10, from n3", "success 2, from n2", "success 9, from n4"]
+      leader.gets(1, ...replies).order(`members ${list}`)
+      leader.gets(list.includes("n5") ? 12 : 2, "heartbeatTimeout", ...replies.slice(list.includes("n5") ? 1 : 0))
+      leader.replies("a bulk string").beats(2, "n2 n3 n4 n5").hasTold("n3").hasConfigurations(0)
+      const reply = leader.n1.answers.find((answer) => answer.startsWith("o ")) ?? ""
+      holds(reply.includes("n3"), leader.scenario, "a reply that names n3", show(reply))
+    }
+  })
+
+  check("11h.71", [63, 67], "a server that is not a voter yet cannot be the successor", () => {
+    new Leader().order("members n4 n3 n5").beats(3, "n2 n3").replies("a bulk string").hasTold("n3")
+    new Leader().order("members n3").beats(3, "n2 n3").replies("a bulk string").hasTold("n3")
+    new Leader().order("members n4 n3 n5").beats(12, "n2").replies("ERR").hasTold()
+    const adding = new Leader().gets(1, "a: INCR n", "b: INCR n", "changeMembership n1 n2 n3 n4").order("members n3 n4")
+    adding.gets(3, "heartbeatTimeout", "success 2, from n4", "success 1, from n3").replies("a bulk string")
+    adding.beats(2, "n3").hasTold("n3")
+    const moves = new Leader().order("members n4 n5").beats(2, "n2 n3").replies("a bulk string")
+    moves.beats(1, "n4 n5").hasTold().hasConfigurations(1)
+  })
+
+  check("11h.79", [51, 63, 67], "random orders, while some servers are silent or another order is carried out", () => {
+    forSeeds(1, 60, (seed) => runOrder(new Random(seed)))
+  })
+
+  check("11h.80", [52, 53, 56, 61, 67], "whatever deposes a leader, each waiting request gets one reply", () => {
+    const snapshot = snapshotOf(compactedAfter(inSession).donor, 2)
+    const end = snapshot.lastIncludedIndex
+    const first = ["a: INCR n (on 1)", "b: GET n (on 1)", "c: GET n (on 2)", "d: GET n", "e: GET n", "f: GET n"]
+    const second = ["g: INCR n (on 2)", "o: RAFT transfer n3", "p: RAFT members n1 n3"]
+    for (const [between, hasSnapshot] of [
+      ["heartbeatTimeout", true],
+      ["transferLeadership to n3", false],
+    ] as const) {
+      const n1 = leader3({ chapters: ["snapshots", "membership", "reads", "transfer"] })
+      for (const inputs of [["success all"], first, [between], second]) n1.take(inputs)
+      if (hasSnapshot) n1.handle(snapshot)
+      n1.take([`n2 leads 2: open; open ${hasSnapshot ? `(commit ${end + 1}, after ${end}/2)` : "(commit 2)"}`])
+      for (let i = 0; i < 12; i++) n1.take(["heartbeatTimeout"])
+      const deposed = `n2 sends ${hasSnapshot ? "a snapshot and " : ""}committed entries in term 2`
+      const scenario = ["n1 leads", ...first, between, ...second, deposed, "12 heartbeats: the replies"].join("\n")
+      const expected = [...first, ...second].map((request) => `${request[0]} error`)
+      same(n1.replies.map(({ client, reply }) => `${client} ${reply.type}`).toSorted(), expected, scenario)
+    }
+  })
+
+  check("11h.85", [52, 53], "clients are redirected to a leader even if it is not one of the voters", () => {
+    const n1 = new Server("n1", { chapters: ["reads"], voters: ["n1", "n3"] })
+    n1.take(["n2 leads 1: open (commit 1)", "a: SET k v", "b: GET k"])
+    const expected = ["a MOVED 0 10.0.0.2:8002", "b MOVED 0 10.0.0.2:8002"]
+    same(n1.answers, expected, "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies")
+  })
+
+  check("11h.82", [52, 67], "an order's effects are passed on: a transfer restarts the election timer", () => {
+    const { n1, scenario } = new Leader()
+    const inputs = ["o: RAFT transfer n3", "heartbeatTimeout", "success all, from n3", "heartbeatTimeout"]
+    const isReset = inputs.flatMap((input) => n1.take([input])).some(({ type }) => type === "resetElectionTimer")
+    same(isReset, true, `${scenario}\n${inputs.join("\n")}\nwhether the timer is restarted`)
+  })
+})
+
+/** Gives one order to a leader in a random situation, and works out from rules 63 and 67 what must happen. */
+function runOrder(random: Random): void {
+  const some = (chance: number) => servers(5).filter(() => random.chance(chance))
+  const count = random.pick([3, 4, 4, 5])
+  const [voters, missing] = [servers(count), random.chance(0.2) ? random.pick(["n2", "n3", "n5"]) : null]
+  const leader = new Leader(count, Object.fromEntries(Object.entries(addresses).filter(([id]) => id !== missing)))
+  leader.gets(1, "a: INCR n", "b: INCR n", "c: INCR n")
+  const state = random.pick(["calm", "calm", "adding", "adding", "joint", "transfer"] as const)
+  const isAdding = state === "adding" && count < 5
+  if (isAdding) leader.gets(1, "changeMembership n1 n2 n3 n4 n5")
+  if (state === "joint") leader.gets(1, `changeMembership ${voters.join(" ")}`)
+  if (state === "transfer") leader.gets(1, "transferLeadership to n2")
+  const responding = some(random.pick([0.4, 0.8])).filter((id) => id !== "n1" && (isAdding || voters.includes(id)))
+  const isTransfer = random.chance(state === "joint" ? 0.8 : 0.15)
+  // What a change does during a transfer is left open, unless it needs another successor.
+  const list = some(0.65).filter((id) => state !== "transfer" || (id !== "n1" && id !== "n2"))
+  const named = isTransfer
+    ? [random.pick([...responding, random.pick(servers(5))])]
+    : random.chance(0.5)
+      ? list
+      : list.toReversed()
+  const staying = named.filter((id) => voters.includes(id))
+  if (state === "transfer" && staying.length === 0) return
+  const counted = named.filter((id) => id === "n1" || responding.includes(id) || !voters.includes(id))
+  const handsOver = isTransfer || (staying.length > 0 && !named.includes("n1"))
+  const successors = staying.filter((id) => responding.includes(id))
+  const isAccepted =
+    !named.some((id) => id === missing) &&
+    state !== "transfer" &&
+    (isTransfer || (state !== "joint" && counted.length * 2 > named.length)) &&
+    (!handsOver || successors.length > 0)
+
+  leader.order(`${isTransfer ? "transfer" : "members"} ${named.join(" ")}`.trim())
+  // Nobody has the whole log yet, and the servers that are being added have the most.
+  const beat = ["heartbeatTimeout", ...responding.map((id) => `success ${voters.includes(id) ? 1 : 3}, from ${id}`)]
+  for (let i = 0; i < 12 && leader.n1.replies.length === 0; i++) leader.gets(1, ...beat)
+  leader.replies(isAccepted ? "a bulk string" : "ERR").beats(isAdding || state === "joint" ? 5 : 2, "n2 n3 n4 n5")
+  const expected = isAccepted && !handsOver ? named : isAdding ? servers(5) : voters
+  same(leader.n1.node.voters.toSorted(), expected.toSorted(), `${leader.scenario}\nthe voters`)
+  if (!isAccepted || !handsOver) return void leader.hasTold(...(state === "transfer" ? ["n2"] : []))
+  const reply = leader.n1.answers[0] ?? ""
+  const told = leader.n1.sent.find(({ type }) => type === "TimeoutNow")?.to ?? "nobody"
+  holds(successors.includes(told), leader.scenario, `TimeoutNow to ${successors.join(" or ")}`, told)
+  if (!isTransfer) holds(reply.includes(told), leader.scenario, `a reply that names ${told}`, show(reply))
+}

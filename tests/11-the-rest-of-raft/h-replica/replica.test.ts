@@ -1,0 +1,151 @@
+import { check, group, holds, matches, same, show } from "#suite"
+import type { FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { integer, plain } from "../../10-the-system/project.ts"
+import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
+import { requestVote, servers } from "../../raft/build.ts"
+import { compactedAfter, inSession, startWith } from "./rows.ts"
+import { project } from "../project.ts"
+import { alone, Server } from "./replicas.ts"
+
+group("11h", "The replica", () => {
+  check("11h.1", [50], "a replica starts with nothing applied and no waiting clients", () => {
+    const node = project.startNode("n2", {
+      ...project.firstSaved(servers(3)),
+      currentTerm: 4,
+      votedFor: "n1",
+    })
+    const replica = project.startFullReplica<string>(node)
+    same(replica.node, node, "startFullReplica: the node")
+    same(replica.service.waiting, [], "startFullReplica: the waiting clients")
+    same(Object.keys(replica.reads), [], "startFullReplica: the waiting reads")
+    const { applied, opened, sessions } = replica.service.machine
+    same({ applied, opened, sessions: Object.keys(sessions) }, { applied: 0, opened: 0, sessions: [] }, "the machine")
+  })
+
+  check("11h.2", [50, 55], "a replica restores its machine from the snapshot at startup", () => {
+    const { donor, machine } = compactedAfter(inSession)
+    const replica = project.startFullReplica<string>(project.startNode("n1", donor.saved))
+    same(replica.service.machine, machine, "the machine after 10 requests, a compaction and a restart")
+    same(machine.sessions["1"]?.sequence, 1, "the last command number in the snapshot, for a session with one command")
+  })
+
+  replicaRows(startWith([]))(`
+    11h.3 [51] three batched requests cause one save of the final state, before any other output
+      leads | a: SET k v and b: open and c: 1.1 INCR n | saved, appended SET k v; open; 1.1 INCR n, no replies
+
+    11h.4 [51] an input that changes nothing does not affect the save, whether it comes first or last
+      leads | heartbeatTimeout and a: SET k v | saved
+      leads | a: SET k v and heartbeatTimeout | saved
+
+    11h.6 [51] nothing is saved when nothing has changed
+      n1    |                              | not saved
+      leads | heartbeatTimeout             | not saved
+      n1    | a: SET k v                   | not saved
+      n1    | RequestVote, from n3, term 1 | saved
+            | RequestVote                  | not saved
+            | RequestVote, from n3         | not saved
+      n1    | n2 leads 1: open             | saved
+            | n2 leads 1: open             | not saved
+            | n2 leads 1: open (commit 1)  | not saved
+
+    11h.8 [51 52] replies are sent in the same order as the inputs
+      alone | a: INCR n and b: INCR n and c: open and d: INCR n | a 1, b 2, c "1", d 3, in order
+
+    11h.9 [52] a request gets exactly one reply, once its entry is applied
+      leads | a: SET k v and b: INCR n then c: INCR n               | no replies
+            | success 1                                             | a OK
+            | success 3, from n3 and success 3 and heartbeatTimeout | b 1, c 2
+
+    11h.11 [52] a request gets TRYAGAIN when its entry is replaced by another leader's committed entry
+      leads | a: SET k mine then n2 leads 2: SET k theirs | no replies
+            | n2 leads 2: SET k theirs (commit 1)         | a TRYAGAIN
+  `)
+
+  replicaRows(startWith(["snapshots"]))(`
+    11h.5 [51] a new term, vote, entry or snapshot is saved
+      n1                 | electionTimeout                                                                       | saved
+      n1                 | RequestVote, term 1                                                                   | saved
+      n1                 | success 0, term 5 then RequestVote                                                    | saved
+      leads              | success false, term 5                                                                 | saved
+      n1                 | n2 leads 1: open then RequestVote, term 2 then n2 leads 2: INCR n                     | saved
+      n1                 | n2 leads 1: open                                                                      | saved
+      alone, compactAt 4 | a: open then b: open then c: open then d: open then e: open then f: open then g: open | saved
+  `)
+
+  replicaRows(startWith(["reads"]))(`
+    11h.10 [52 53] a non-leader redirects to the leader if it knows one, even for reads
+      n1 | n2 leads 3:               | no replies
+         | a: GET k and b: SET k v   | a MOVED 0 10.0.0.2:8002, b MOVED 0 10.0.0.2:8002
+         | c: open and d: 1.1 INCR n | c MOVED 0 10.0.0.2:8002, d MOVED 0 10.0.0.2:8002, log
+      n1 | a: GET k and b: SET k v   | a CLUSTERDOWN, b CLUSTERDOWN
+         | c: open and d: 1.1 INCR n | c CLUSTERDOWN, d CLUSTERDOWN
+
+    11h.12 [52 53] a client that gives up gets UNKNOWN exactly once, even for a read
+      leads | a: INCR n and b: INCR n and c: GET n and d: GET n | no replies
+            | a gives up and c gives up                         | a UNKNOWN, c UNKNOWN
+            | n2 follows                                        | b 2, d "2"
+            | b gives up and d gives up                         | no replies
+  `)
+
+  check("11h.7", [51, 52], "messages are sent in the same order as the inputs", () => {
+    const n1 = new Server("n1")
+    const outputs = n1.handle(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
+    const types = outputs.map(({ type }) => type)
+    const votes = n1.sent.map((m) => `${m.to} ${m.term} ${"voteGranted" in m && m.voteGranted}`)
+    same(votes, ["n2 1 true", "n3 2 true", "n2 3 true"], "vote requests for terms 1, 2, 3 in one batch: the replies")
+    same(types.filter((type) => type === "save").length, 1, "the number of saves")
+    same([n1.node.currentTerm, n1.node.votedFor], [3, "n2"], "its term and its vote")
+    same(types.includes("resetElectionTimer"), true, "whether the timer is restarted")
+  })
+
+  check("11h.13", [52], "followers apply the same entries and do not reply to clients", () => {
+    const requests = ["open", "1.1 INCR n", "1.1 INCR n", "SET k v"]
+    const leads = alone()
+    for (const request of requests) leads.take([`a: ${request}`])
+    const follower = new Server("n1")
+    follower.take(["n2 leads 1: open; 1.1 INCR n (commit 1)", `n2 leads 1: ${requests.join("; ")} (commit 4)`])
+    same(follower.machine, leads.machine, "both servers' machines after `open`, a repeated INCR and a SET")
+    same(follower.machine.applied, 4, "how many entries are applied")
+    same(follower.replies, [], "the follower's replies")
+  })
+
+  check("11h.14", [52], "entries that are not requests do not change the machine", () => {
+    const n1 = alone({ chapters: ["membership"] })
+    n1.ask("a", plain("INCR n"))
+    const { machine, node } = n1
+    n1.handle({ type: "changeMembership", voters: ["n1"] })
+    const more = n1.node.log.entries.length - node.log.entries.length
+    holds(more > 0 && n1.node.lastApplied > node.lastApplied, "the membership changes", "new entries", String(more))
+    same(JSON.stringify(n1.machine), JSON.stringify(machine), "a configuration is committed: the machine")
+    n1.ask("b", plain("INCR n"))
+    matches(
+      n1.replies,
+      [
+        { client: "a", reply: integer(1) },
+        { client: "b", reply: integer(2) },
+      ],
+      "INCR, a membership change, INCR: the replies",
+    )
+    same(n1.machine.applied, 2, "`applied` after two requests, the leader's own entry and a configuration entry")
+  })
+
+  check("11h.15", [52], "the operator is notified when a request is declined", () => {
+    const n1 = new Server("n1", { chapters: ["membership", "transfer"] })
+    n1.handle({ type: "changeMembership", voters: ["n1"] })
+    same(n1.operatorTexts.length, 1, "a follower is asked to change the membership: the number of operator messages")
+    n1.handle({ type: "transferLeadership", to: "n2" })
+    same(n1.operatorTexts.length, 2, "then it is asked to transfer leadership: the number of operator messages")
+    const why = "because the suite says so"
+    const step: FullStep = (node) => {
+      return { state: node, effects: [{ type: "declined", what: "changeMembership", why }], because: [] }
+    }
+    const declines = new Server("n1", { step })
+    declines.handle({ type: "heartbeatTimeout" })
+    holds(
+      declines.operatorTexts.join().includes(why),
+      "a request is declined with a reason",
+      `a message containing "${why}"`,
+      show(declines.operatorTexts),
+    )
+  })
+})

@@ -1,0 +1,153 @@
+import { holds, same } from "#suite"
+import type { Cluster, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Request, RespValue } from "../../../projects/10-the-system/contract.ts"
+import type {
+  Chapter,
+  FullEvent,
+  FullInput,
+  FullMessage,
+  FullNode,
+  FullOutput,
+  FullReplica,
+  Limits,
+  ReplicaOptions,
+  Saved,
+} from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { addresses } from "../../10-the-system/project.ts"
+import { clientInput, formatReply } from "../../10-the-system/b-replica/rows.ts"
+import { servers, vote } from "../../raft/build.ts"
+import { Machines } from "../clusters/machines.ts"
+import { eventsOf } from "../rows/notation.ts"
+import { project, roomy, stepWith } from "../project.ts"
+
+export interface ServerOptions {
+  readonly chapters?: readonly Chapter[]
+  readonly voters?: readonly ServerId[]
+  readonly saved?: Saved
+  readonly compactAt?: number
+  readonly limits?: Partial<Limits>
+  readonly step?: ReplicaOptions["step"]
+  readonly cluster?: Cluster
+}
+
+/** A server under test, and what it has sent to clients, servers and the operator. */
+export class Server {
+  readonly replies: { readonly client: string; readonly reply: RespValue }[] = []
+  readonly sent: FullMessage[] = []
+  readonly operatorTexts: string[] = []
+  readonly #options: ReplicaOptions
+  #replica: FullReplica<string>
+
+  constructor(id: ServerId, options: ServerOptions = {}) {
+    const { chapters = [], voters = servers(3), saved, compactAt = 1_000_000, step, cluster = addresses } = options
+    this.#options = { ...roomy, ...options.limits, step: step ?? stepWith(chapters), cluster, compactAt }
+    this.#replica = project.startFullReplica<string>(project.startNode(id, saved ?? project.firstSaved(voters)))
+  }
+
+  get node(): FullNode {
+    return this.#replica.node
+  }
+
+  get machine(): FullReplica<string>["service"]["machine"] {
+    return this.#replica.service.machine
+  }
+
+  /** The state that must survive a crash. */
+  get saved(): Saved {
+    return savedOf(this.node)
+  }
+
+  /** Handles inputs that arrive together. */
+  handle(...inputs: readonly FullInput<string>[]): readonly FullOutput<string>[] {
+    const { replica, outputs } = project.handleAll(this.#options, this.#replica, inputs)
+    requireSave(this.node, replica.node, inputs, outputs)
+    this.#replica = replica
+    for (const output of outputs) {
+      if (output.type === "reply") this.replies.push(output)
+      if (output.type === "send") this.sent.push(output.message)
+      if (output.type === "tell") this.operatorTexts.push(output.text)
+    }
+    return outputs
+  }
+
+  /**
+   * Handles inputs that arrive together, written as in project 10's `b-replica/rows.ts`. After `n2 follows`, n2 has n1's log
+   * and has confirmed that n1 is the leader.
+   */
+  take(inputs: readonly string[]): readonly FullOutput<string>[] {
+    if (inputs[0] !== "n2 follows") return this.handle(...inputs.flatMap((text) => this.#inputsOf(text)))
+    const beat = () => [...this.take(["heartbeatTimeout"]), ...this.take(["success all", "ConfirmResponse"])]
+    return [...beat(), ...beat(), ...beat()]
+  }
+
+  /** A read may have a time: `a: GET k (at 1050)`, and any request may have a connection: `a: GET k (at 1050) (on 1)`. */
+  #inputsOf(text: string): readonly FullInput<string>[] {
+    const [, request = text, now, on] = /^(.+?)(?: \(at (\d+)\))?(?: \(on (\d+)\))?$/.exec(text) ?? []
+    const input = clientInput(request, this.node)
+    if (input) return [{ ...input, ...(now && { now: Number(now) }), ...(on && { connection: Number(on) }) }]
+    const rounds = new Set(this.sent.flatMap((message) => (message.type === "Confirm" ? [message.round] : [])))
+    return eventsOf(text, { node: () => this.node, rounds, machines: new Machines() }, this.node.id).filter(isInput)
+  }
+
+  ask(client: string, request: Request): readonly FullOutput<string>[] {
+    return this.handle(asks(client, request))
+  }
+
+  /** All replies in row notation, such as `a OK`. */
+  get answers(): readonly string[] {
+    return this.replies.map(formatReply)
+  }
+
+  /** Makes the server the leader: it starts an election, and n2 votes for it if necessary. */
+  lead(): this {
+    this.handle({ type: "minimumElectionTimeout" }, { type: "electionTimeout" })
+    const { role, currentTerm, id } = this.node
+    if (role !== "leader") this.handle(vote("n2", id, currentTerm))
+    return this
+  }
+}
+
+const savedOf = ({ currentTerm, votedFor, log, snapshot }: Saved): Saved => ({ currentTerm, votedFor, log, snapshot })
+
+const isIdentical = (a: Saved, b: Saved): boolean =>
+  a.currentTerm === b.currentTerm && a.votedFor === b.votedFor && a.log === b.log && a.snapshot === b.snapshot
+
+/** Every batch in every check must obey rule 51. */
+function requireSave(
+  before: FullNode,
+  after: FullNode,
+  inputs: readonly FullInput<string>[],
+  outputs: readonly FullOutput<string>[],
+): void {
+  const [first] = outputs
+  const saves = outputs.filter(({ type }) => type === "save").length
+  const save = saves === 1 && first?.type === "save" ? first : undefined
+  const isUnchanged = isIdentical(before, after)
+  if (isUnchanged ? saves === 0 : save && isIdentical(save.before, before) && isIdentical(save.after, after)) return
+  const types = (some: readonly { readonly type: string }[]) =>
+    some
+      .slice(0, 12)
+      .map(({ type }) => type)
+      .join(", ")
+  const scenario = `${before.id} handles a batch: ${types(inputs)}`
+  if (saves === 0)
+    return same(savedOf(after), savedOf(before), `${scenario}\nthere is no save, so by rule 51 this is unchanged`)
+  const expected = isUnchanged ? "no save, as nothing has changed (rule 51)" : "one save, as the first output (rule 51)"
+  if (isUnchanged || !save) return holds(false, scenario, expected, types(outputs))
+  same(savedOf(save.before), savedOf(before), `${scenario}\n\`before\` in the save (rule 51)`)
+  same(savedOf(save.after), savedOf(after), `${scenario}\n\`after\` in the save (rule 51)`)
+}
+
+/** Whether an event can be an input. The replica creates the other events itself, from requests. */
+function isInput(event: FullEvent): event is FullEvent & FullInput<string> {
+  return !["propose", "proposeAll", "read", "compact"].includes(event.type)
+}
+
+export function asks(client: string, request: Request): FullInput<string> {
+  return { type: "request", client, request }
+}
+
+/** Returns the leader of a single-server cluster, which commits immediately. */
+export function alone(options: ServerOptions = {}): Server {
+  return new Server("n1", { voters: ["n1"], ...options }).lead()
+}

@@ -1,0 +1,153 @@
+import { check, group, holds, same, show } from "#suite"
+import type { Request } from "../../../projects/10-the-system/contract.ts"
+import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { addresses, plain } from "../../10-the-system/project.ts"
+import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
+import { accepted, appendEntries, leader, logOf, servers } from "../../raft/build.ts"
+import { project, roomy, stepWith } from "../project.ts"
+import { asks, Server } from "./replicas.ts"
+import { leader3, startWith } from "./rows.ts"
+
+group("11h", "Requests, as in project 10", () => {
+  replicaRows(startWith([]))(`
+    11h.54 [52] a request waits while its fate is open, even if the server no longer leads
+      leads | a: SET k v and b: INCR n then success false, term 2 then heartbeatTimeout | no replies
+            | AppendEntries, term 2, prevLog 2/1, leaderCommit 2                    | a OK, b 1
+      leads | a: INCR n and b: INCR n and c: INCR n                                 | no replies
+            | n2 leads 2: INCR n (commit 2, after 1/1)                              | a 1, b TRYAGAIN, c TRYAGAIN
+      leads | a: INCR n and b: INCR n and c: INCR n then n3 leads 2: SET n 5        | no replies
+            | electionTimeout then voteGranted true then d: INCR n                  | no replies
+            | b gives up and c gives up                                             | b UNKNOWN, c UNKNOWN
+            | success all                                                           | a TRYAGAIN, d 6
+      leads | a: INCR n and b: INCR n and c: INCR n then n3 leads 2: SET n 5        | no replies
+            | electionTimeout then voteGranted true then d: INCR n and d gives up   | d UNKNOWN
+            | success all                                                           | a TRYAGAIN, b TRYAGAIN, c TRYAGAIN
+
+    11h.55 [51 52] a client may give up in the batch that brings its request, and the request is still applied
+      leads | a: INCR n and a gives up | a UNKNOWN, appended INCR n
+            | b: INCR n then success all | b 2
+      alone | a: INCR n and a gives up | a 1
+      leads | a: INCR n                | no replies
+            | success 1 and a gives up | a 1
+
+    11h.76 [68] a refusal in the leader's term makes it forget what that follower has, and nothing else does
+      leads | a: INCR n then success 1, from n2 n3                  | matchIndex n2=1 n3=1
+            | success false, term 0 and success false, from n9      | matchIndex n2=1 n3=1
+            | success false                                         | matchIndex n2=0 n3=1
+      leads | a: open and b: open and c: open then success 3, from n2 n3            | matchIndex n2=3 n3=3
+            | success false, conflict 3/null and success false, from n3, conflict 2/1 | matchIndex n2=0 n3=0
+  `)
+
+  replicaRows(startWith(["reads", "transfer"]))(`
+    11h.56 [52 53] a candidate, its voters, and a leader during a transfer know of no leader for a request
+      n1    | n2 leads 1: then electionTimeout and a: SET k v and b: GET k           | a CLUSTERDOWN, b CLUSTERDOWN
+      leads | n2 follows then transferLeadership to n3 and a: SET k v and b: INCR n | a CLUSTERDOWN, b CLUSTERDOWN
+      n1    | RequestVote, term 1 and a: SET k v and b: GET k                        | a CLUSTERDOWN, b CLUSTERDOWN
+
+    11h.57 [52 53] a batch may contain a change of leader
+      n1    | a: INCR n and n2 leads 1: and b: INCR n and c: GET n | a CLUSTERDOWN, b MOVED 0 10.0.0.2:8002, c MOVED 0 10.0.0.2:8002
+      leads | a: INCR n and AppendEntries, from n3, term 2 and b: INCR n | b MOVED 0 10.0.0.3:8003
+      leads | a: INCR n and success false, term 2 and b: INCR n          | b CLUSTERDOWN
+
+    11h.81 [53] a read is served as usual during a transfer, and in a joint configuration
+      leads                                  | n2 follows then transferLeadership to n3 | no replies
+                                             | a: GET k then n2 follows                 | a null, not saved
+      leads, voters n1, oldVoters n1 n2 n3   | n2 follows                               | no replies
+                                             | a: GET k                                 | no replies, not saved
+                                             | n2 follows                               | a null
+      leads, voters n2, oldVoters n1 n2 n3   | n2 follows then a: GET k then n2 follows | a null, not saved
+
+    11h.83 [68] a successor that has lost entries gets them again too
+      leads | n2 follows then a: open then transferLeadership to n2 then success false | matchIndex n2=0 n3=0
+
+    11h.58 [52 61] a read that follows or precedes a write on its connection can be given up
+      leads | w: SET k v (on 1) and r: GET k (on 1) then r gives up | r UNKNOWN
+            | n2 follows                                            | w OK
+      leads | r: GET k (on 1) then w: SET k v (on 1) then r gives up | r UNKNOWN
+            | n2 follows                                             | w OK
+      leads | r: GET k (on 1) then s: GET k (on 1) then r gives up   | r UNKNOWN
+            | n2 follows                                             | s null
+  `)
+
+  check("11h.59", [52], "a request gets TRYAGAIN if a leader's own entry or a configuration replaces its entry", () => {
+    for (const command of [null, { type: "configuration", voters: [...servers(3)], oldVoters: [] }]) {
+      const n1 = leader3()
+      n1.take(["a: SET k v"])
+      const log = { ...logOf(), entries: [{ term: 2, command }] }
+      n1.handle(appendEntries(leader("n2", { currentTerm: 2, log, commitIndex: 1 }), "n1", 0))
+      same(n1.answers, ["a TRYAGAIN"], `a's entry is replaced by a committed one with the command ${show(command)}`)
+    }
+  })
+
+  check("11h.60", [52, 53], "a redirect puts a host with colons in brackets", () => {
+    const n2 = { raft: { host: "::2", port: 7002 }, client: { host: "fe80::2", port: 8002 } }
+    const n1 = new Server("n1", { chapters: ["reads"], cluster: { ...addresses, n2 } })
+    n1.take(["n2 leads 1:", "a: SET k v", "b: GET k"])
+    const expected = ["a MOVED 0 [fe80::2]:8002", "b MOVED 0 [fe80::2]:8002"]
+    same(n1.answers, expected, "n2 leads, and its client address has the host fe80::2; SET k v and GET k at n1")
+  })
+
+  check("11h.61", [52], "an entry's command is the request, with nothing added or changed", () => {
+    const command = { name: "set", args: ["", "Zoë \r\n☃"] }
+    const requests: readonly Request[] = [
+      { type: "plain", command },
+      { type: "open" },
+      { type: "once", session: "1", sequence: 999_999_999_999_999, command },
+      { type: "plain", command },
+    ]
+    const n1 = leader3()
+    n1.handle(...requests.map((request) => ({ type: "request" as const, client: "a", request, connection: 7, now: 9 })))
+    const commands = n1.node.log.entries.map((entry) => entry.command)
+    same(commands, requests, "four requests arrive with a connection and a time: the commands in the log")
+  })
+
+  check("11h.62", [52, 53], "any value can identify a client, and two that look alike are different clients", () => {
+    const clients: readonly unknown[] = [0, "", false, "0", { id: 1 }, { id: 1 }, () => 1]
+    const options = { ...roomy, step: stepWith(["reads"]), cluster: addresses, compactAt: 1_000 }
+    for (const line of ["INCR n", "GET n"])
+      for (const gone of [0, 4]) {
+        const inputs: readonly FullInput<unknown>[] = [
+          ...clients.map((client) => ({ type: "request" as const, client, request: plain(line) })),
+          { type: "giveUp", client: clients[gone] },
+          { type: "heartbeatTimeout" },
+        ]
+        const first = project.handleAll(options, project.startFullReplica<unknown>(leader3(options).node), inputs)
+        const confirms = first.outputs.flatMap((it) =>
+          it.type === "send" && it.message.type === "Confirm" ? [it.message] : [],
+        )
+        const second = project.handleAll(options, first.replica, [
+          accepted("n2", "n1", 1, first.replica.node.log.entries.length),
+          ...confirms.map((each) => ({ ...each, type: "ConfirmResponse" as const, from: each.to, to: "n1" })),
+          { ...accepted("n2", "n1", 2, 0), success: false },
+        ])
+        const places = ({ outputs }: typeof first) =>
+          outputs.flatMap((output) => (output.type === "reply" ? [clients.indexOf(output.client)] : [])).toSorted()
+        const scenario = `the clients ${show(clients)} send ${line}, and the one at position ${gone} gives up`
+        same(places(first), [gone], `${scenario}: the positions of those that get a reply`)
+        const rest = [...clients.keys()].filter((i) => i !== gone)
+        same(places(second), rest, `${scenario}; the others reply, and n1 steps down: those that get a reply now`)
+      }
+  })
+
+  check("11h.63", [51, 52, 53], "more than a thousand requests can arrive and wait together", { timeFactor: 3 }, () => {
+    for (const [line, batches, size] of [
+      ["INCR n", 1, 1_100],
+      ["ECHO #", 1, 1_100],
+      ["ECHO #", 150, 1],
+    ] as const) {
+      const n1 = leader3({ chapters: ["reads"] })
+      const numbers = Array.from({ length: batches * size }, (_, i) => String(i + 1))
+      const inputs = numbers.map((number) => asks(number, plain(line.replace("#", number))))
+      for (let i = 0; i < batches; i++) n1.handle(...inputs.slice(i * size, (i + 1) * size))
+      n1.take(["n2 follows"])
+      const right = n1.replies.filter(({ client, reply }) => "value" in reply && String(reply.value) === client)
+      const scenario = `${numbers.length} clients send ${line.replace("#", "with their number")}, ${size} at a time; then n2 replies`
+      holds(
+        right.length === numbers.length,
+        scenario,
+        "each gets its number",
+        `${right.length} do: ${show(n1.answers.slice(-3))}`,
+      )
+    }
+  })
+})

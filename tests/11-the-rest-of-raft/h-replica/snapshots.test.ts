@@ -1,0 +1,207 @@
+import { check, forSeeds, group, holds, matches, same } from "#suite"
+import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { once, open, plain } from "../../10-the-system/project.ts"
+import { sent, servers } from "../../raft/build.ts"
+import { Random } from "../../../workshop/lib/random.ts"
+import { compactedAfter, inSession, leader3, snapshotOf } from "./rows.ts"
+import { project, stepWith } from "../project.ts"
+import { alone, asks, Server } from "./replicas.ts"
+
+group("11h", "The replica", () => {
+  check("11h.21", [54], "the log is compacted at `compactAt` entries, not much earlier; some entries remain", () => {
+    for (const compactAt of [4, 7, 8, 20]) {
+      const n1 = alone({ chapters: ["snapshots"], compactAt })
+      let base = 0
+      for (let i = 1; i <= 4 * compactAt; i++) {
+        const had = n1.node.lastApplied - base + 1
+        n1.ask(String(i), plain("INCR n"))
+        const { log, lastApplied, snapshot } = n1.node
+        const [left, label] = [lastApplied - log.base.index, `compactAt ${compactAt}, ${i} requests`]
+        same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends and the log starts`)
+        // A replica may compact with the next inputs.
+        holds(left <= compactAt, label, `at most ${compactAt} applied entries in the log`, String(left))
+        if (log.base.index === base) continue
+        holds(left >= compactAt / 4, `${label}: compacted`, "at least compactAt / 4 entries left", String(left))
+        const expected = "at least compactAt / 2 entries before compaction"
+        holds(had >= compactAt / 2, `${label}: compacted`, expected, `${had} entries`)
+        base = log.base.index
+      }
+      const scenario = `compactAt ${compactAt}, four times as many requests`
+      holds(base >= 2 * compactAt, scenario, "repeated compaction", String(base))
+    }
+  })
+
+  check("11h.22", [54], "followers also compact their logs but keep unapplied entries", () => {
+    const requests = Array.from({ length: 40 }, (_, i) => `SET k${i % 5} ${i}`)
+    const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
+    for (let commit = 0; commit <= 34; commit++) {
+      follower.take([`n2 leads 1: ${requests.join("; ")} (commit ${commit})`])
+      if (commit === 3)
+        same(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
+    }
+    const { log, lastApplied } = follower.node
+    const left = lastApplied - log.base.index
+    const scenario = "40 entries, 34 committed one by one, compactAt 8"
+    holds(left >= 2 && left <= 8, scenario, "2 to 8 applied entries left", String(left))
+    same(log.base.index + log.entries.length, 40, "where its log ends")
+  })
+
+  check("11h.23", [55], "a command repeated after a snapshot is not executed again", () => {
+    const { donor } = compactedAfter(inSession)
+    const again = alone({ chapters: ["snapshots"], saved: donor.saved })
+    again.take(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
+    const scenario = "session command 1 is INCR n; after a snapshot and restart, commands 1, 2 and `open` are sent"
+    same(again.answers, ["a 1", "b 2", 'c "2"'], scenario)
+  })
+
+  check("11h.24", [55], "the machine is exactly the same with and without snapshots", () => {
+    forSeeds(1, 1, (seed) => {
+      const random = new Random(seed)
+      const withoutSnapshots = alone()
+      let n1 = alone({ chapters: ["snapshots"], compactAt: 4 + random.below(6) })
+      for (let i = 0; i < 50; i++) {
+        const session = String(1 + random.below(3))
+        const request = random.pick([open, once(session, 1 + random.below(6), "INCR n"), plain(`SET k${session} ${i}`)])
+        withoutSnapshots.ask(String(i), request)
+        n1.ask(String(i), request)
+        if (random.chance(0.1)) n1 = alone({ chapters: ["snapshots"], saved: n1.saved, compactAt: 4 })
+      }
+      n1.ask("last", open)
+      withoutSnapshots.ask("last", open)
+      same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "`open` after 50 requests with compactions and restarts")
+      same(n1.machine, withoutSnapshots.machine, "the machine after 50 requests with compactions and restarts")
+    })
+  })
+
+  check("11h.25", [56], "the machine is restored from a snapshot sent by the leader", () => {
+    const { donor, machine } = compactedAfter(inSession)
+    const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
+    n1.take(["n2 leads 1: SET gone 1; open; open (commit 3)"])
+    n1.handle(snapshotOf(donor, 1))
+    same(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
+    same(n1.node.lastApplied, donor.node.snapshot.lastIncludedIndex, "lastApplied")
+    const from = n1.node.lastApplied
+    for (let i = from; i < from + 30; i++) {
+      const after = `${i}/${i === from ? "1" : "2"}`
+      n1.take([`n2 leads 2: SET m${i} x (commit ${i + 1}, after ${after})`])
+    }
+    const { snapshot } = n1.node
+    const upTo = snapshot.lastIncludedIndex
+    holds(upTo > from, "30 more entries, compactAt 8", "another compaction", String(upTo))
+    const counted = project.startFullReplica<string>(project.startNode("n1", n1.saved)).service.machine.applied
+    same(counted, machine.applied + upTo - from, "the `applied` count in the server's own snapshot")
+  })
+
+  check("11h.26", [56], "a client whose entry is part of the snapshot gets UNKNOWN; others keep waiting", () => {
+    const { donor } = compactedAfter(inSession)
+    const index = donor.node.snapshot.lastIncludedIndex
+    const [next, clients] = [String(index + 1), Array.from({ length: index + 2 }, (_, i) => String(i + 1))]
+    const [gone, kept] = [leader3({ chapters: ["snapshots"] }), leader3({ chapters: ["snapshots"] })]
+    for (const server of [gone, kept]) server.take(clients.map((client) => `${client}: INCR other`))
+    gone.handle(snapshotOf(donor, 2))
+    const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
+    same(
+      gone.answers.toSorted(),
+      unknown.toSorted(),
+      `${index + 2} clients are waiting; a snapshot up to ${index} arrives`,
+    )
+    same(gone.take(["1 gives up"]), [], "the first client then gives up: the outputs")
+    gone.take([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
+    same(gone.answers[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
+    kept.handle(snapshotOf(donor, 1))
+    kept.take([`n2 leads 2: (commit ${next}, after ${next}/1)`])
+    const last = kept.replies.at(-1)
+    matches(last, { client: next, reply: { type: "integer" } }, "the entries after the snapshot are kept and committed")
+  })
+
+  check("11h.31", [56], "with many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
+    const { donor } = compactedAfter(inSession)
+    const index = donor.node.snapshot.lastIncludedIndex
+    const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
+    const past = clients.slice(0, index)
+    const [all, some] = [leader3({ chapters: ["snapshots"] }), leader3({ chapters: ["snapshots"] })]
+    all.take(past.map((client) => `${client}: INCR n`))
+    all.handle(snapshotOf(donor, 1))
+    const unknown = past.map((client) => `${client} UNKNOWN`)
+    same(
+      all.answers.toSorted(),
+      unknown.toSorted(),
+      `${index} clients are waiting, and a snapshot covering all their entries arrives`,
+    )
+    some.take(clients.map((client) => `${client}: INCR n`))
+    some.take(past.map((client) => `${client} gives up`))
+    some.handle(snapshotOf(donor, 1))
+    const end = String(index + 3)
+    some.take([`n2 leads 2: (commit ${end}, after ${end}/1)`])
+    const answers = some.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
+    const expected = clients.slice(index).map((client) => ({ client, type: "integer" }))
+    same(answers, expected, "three clients are waiting for entries after the snapshot: their replies")
+  })
+
+  check("11h.27", [51, 52, 53], "a batch gives the same result as one input at a time", { timeFactor: 3 }, () => {
+    forSeeds(1, 4, (seed) => {
+      runTwins(new Random(seed))
+    })
+  })
+})
+
+/** Runs three servers that receive inputs in batches, each with a twin that receives the same inputs one by one. */
+function runTwins(random: Random): void {
+  const chapters = project.chapters
+  const step = stepWith(chapters)
+  const pairs = servers(3).map((id) => [new Server(id, { chapters }), new Server(id, { chapters })] as const)
+  let inFlight: readonly FullMessage[] = []
+  for (let i = 0; i < 60; i++) {
+    const [batched, single] = random.pick(pairs)
+    const { id } = batched.node
+    const mine = inFlight.filter(({ to }) => to === id).slice(0, 1 + random.below(6))
+    inFlight = inFlight.filter((message) => !mine.includes(message))
+    const inputs: FullInput<string>[] = [...mine]
+    // At most one read, because reads that arrive together may be confirmed together, while the twin would confirm them separately.
+    for (let more = random.below(4); more > 0; more--) inputs.push(randomInput(random, `${i}.${more}`, more === 1))
+    const before = new Map([batched, single].map(({ sent }) => [sent, sent.length]))
+    const together = batched.handle(...inputs)
+    const apart = inputs.flatMap((input) => handleLikeStep(single, step, input))
+    inFlight = [...inFlight, ...batched.sent.slice(before.get(batched.sent))]
+    const label = `${i} batches so far; the last one, at ${id}: ${inputs.map(({ type }) => type).join(", ")}`
+    matches(
+      batched.saved,
+      single.saved,
+      `${label}\nits saved state, compared with that of its twin, which received the inputs one by one`,
+    )
+    same(batched.machine, single.machine, `${label}\nthe machine, compared with its twin's`)
+    same(batched.replies, single.replies, `${label}\nthe replies, compared with its twin's`)
+    same(
+      restartsTimer(together),
+      restartsTimer(apart),
+      `${label}\nwhether the timer is restarted, compared with its twin`,
+    )
+    // The entries may be divided differently among the messages.
+    const others = ({ sent }: Server): readonly FullMessage[] =>
+      sent.slice(before.get(sent)).filter(({ type }) => type !== "AppendEntries")
+    matches(others(batched), others(single), `${label}\nmessages other than AppendEntries, compared with its twin's`)
+  }
+}
+
+const restartsTimer = (some: readonly { readonly type: string }[]): boolean =>
+  some.some(({ type }) => type === "resetElectionTimer")
+
+/** Handles one input. If it is one of Raft's events, its messages and `resetElectionTimer` must be passed on. */
+function handleLikeStep(server: Server, step: FullStep, input: FullInput<string>): readonly FullOutput<string>[] {
+  const { node } = server
+  const outputs = server.handle(input)
+  const isRefusal = input.type === "AppendEntriesResponse" && !input.success // rule 68
+  if (input.type === "request" || input.type === "giveUp" || isRefusal) return outputs
+  const { effects } = step(node, input)
+  const scenario = `${node.id}, a ${node.role}, receives ${input.type}`
+  same(sent(outputs), sent(effects), `${scenario}: the messages, compared with those from \`step\``)
+  same(restartsTimer(outputs), restartsTimer(effects), `${scenario}: whether the timer is restarted`)
+  return outputs
+}
+
+function randomInput(random: Random, client: string, mayRead: boolean): FullInput<string> {
+  if (random.chance(0.15)) return { type: "electionTimeout" }
+  if (random.chance(0.25)) return { type: "minimumElectionTimeout" }
+  if (random.chance(0.25)) return { type: "heartbeatTimeout" }
+  return asks(client, random.pick([plain("INCR n"), plain(mayRead ? "GET n" : "INCR m"), open]))
+}

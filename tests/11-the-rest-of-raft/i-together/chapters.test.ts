@@ -1,0 +1,28 @@
+import { check, forSeeds, group } from "#suite"
+import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { Random } from "../../../workshop/lib/random.ts"
+import { project } from "../project.ts"
+import { runFullSchedule, schedules } from "../clusters/schedule.ts"
+
+group("11i", "Everything at once", () => {
+  schedules(`
+    11i.1 [57] all chapters: three servers, and two more that can be added
+      1-60 | voters 3, spare 2, steps 300
+
+    11i.2 [57] all chapters: clusters of five, one and two servers
+      101-115 | voters 5, spare 1, steps 250
+      116-130 | voters 1, spare 1, steps 250
+      131-145 | voters 2, spare 1, steps 250
+  `)
+
+  check("11i.3", [57], "random combinations of chapters", { timeFactor: 5 }, () => {
+    forSeeds(201, 80, (seed) => {
+      runFullSchedule({ seed, voters: 3, spare: 1, steps: 200, chapters: someChapters(new Random(seed)) })
+    })
+  })
+})
+
+function someChapters(random: Random): readonly Chapter[] {
+  const chosen = project.chapters.filter(() => random.chance(0.5))
+  return chosen.length > 0 ? chosen : [random.pick(project.chapters)]
+}

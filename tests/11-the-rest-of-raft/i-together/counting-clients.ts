@@ -1,0 +1,91 @@
+import { fail, show } from "#suite"
+import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Request, RespValue } from "../../../projects/10-the-system/contract.ts"
+import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { isError, once, open, plain } from "../../10-the-system/project.ts"
+
+/** A client's current request, which it retries until it succeeds. */
+interface Pending {
+  readonly kind: "open" | "count" | "read"
+  readonly request: Request
+  /** The largest count that any client had seen when this request started. */
+  readonly floor: number
+  /** The server the client is waiting for, and the client name used for this attempt. */
+  waits: { readonly at: ServerId; readonly name: string } | null
+}
+
+/**
+ * Clients that increment and read one counter, each in a session. The replies are easy to check: no two clients get the
+ * same number, the number never decreases, and at the end it equals the number of increments.
+ */
+export class CountingClients {
+  /** The number of increments started. */
+  begun = 0
+  /** The largest count that any client has seen. */
+  seen = 0
+  readonly #pending = new Map<string, Pending>()
+  readonly #sessions = new Map<string, { readonly name: string; sequence: number }>()
+  readonly #numbers = new Set<number>()
+  #tries = 0
+
+  /** Returns the client's next request to server `at`: a retry of the pending request, or a new one. */
+  ask(client: string, at: ServerId, prefersReading: boolean): FullInput<string> {
+    const pending = this.#pending.get(client) ?? this.#next(client, prefersReading)
+    const name = `${client}#${++this.#tries}`
+    pending.waits = { at, name }
+    this.#pending.set(client, pending)
+    return { type: "request", client: name, request: pending.request }
+  }
+
+  wants(client: string): boolean {
+    return this.#pending.has(client)
+  }
+
+  /** The server the client is waiting for, and the client name used for this attempt. */
+  waits(client: string): { readonly at: ServerId; readonly name: string } | null {
+    return this.#pending.get(client)?.waits ?? null
+  }
+
+  crashed(server: ServerId): void {
+    for (const pending of this.#pending.values()) if (pending.waits?.at === server) pending.waits = null
+  }
+
+  answer(name: string, reply: RespValue): void {
+    const [client = ""] = name.split("#")
+    const pending = this.#pending.get(client)
+    if (pending?.waits?.name !== name) return // the client has since tried another server
+    pending.waits = null
+    if (["MOVED", "CLUSTERDOWN", "TRYAGAIN", "UNKNOWN"].some((word) => isError(reply, word))) return
+    this.#pending.delete(client)
+    this.#checkReply(client, pending, reply)
+  }
+
+  #next(client: string, prefersReading: boolean): Pending {
+    const session = this.#sessions.get(client)
+    const common = { floor: this.seen, waits: null }
+    if (prefersReading) return { ...common, kind: "read", request: plain("GET n") }
+    if (!session) return { ...common, kind: "open", request: open }
+    this.begun++
+    session.sequence++
+    return { ...common, kind: "count", request: once(session.name, session.sequence, "INCR n") }
+  }
+
+  #checkReply(client: string, { kind, floor }: Pending, reply: RespValue): void {
+    if (kind === "open") {
+      if (reply.type !== "bulk") return wrong(`${client} opens a session`, "the session's name", reply)
+      this.#sessions.set(client, { name: reply.value, sequence: 0 })
+      return
+    }
+    const value = reply.type === "null" ? 0 : Number("value" in reply ? reply.value : Number.NaN)
+    const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have started`
+    const isOnce = kind === "read" || (value > floor && !this.#numbers.has(value))
+    if (!(value >= floor && value <= this.begun && isOnce))
+      return wrong(what, "a valid count that no other client received", reply)
+    if (kind === "count") this.#numbers.add(value)
+    this.seen = Math.max(this.seen, value)
+  }
+}
+
+function wrong(scenario: string, expected: string, reply: RespValue): never {
+  return fail("broken", `a client got ${show(reply)}`, { scenario, expected, got: show(reply) })
+}

@@ -1,0 +1,85 @@
+import { check, forSeeds, group, holds, matches, same } from "#suite"
+import type { FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { integer, once, open, plain } from "../../10-the-system/project.ts"
+import { appendEntries, endOf, leader, logOf, requestVote, servers } from "../../raft/build.ts"
+import { runOnDisks } from "./disk-schedule.ts"
+import { everyCrash } from "../a-disk/every-crash.ts"
+import { asks } from "../h-replica/replicas.ts"
+import { compactedAfter, inSession, snapshotOf } from "../h-replica/rows.ts"
+import type { DiskClusterOptions } from "../clusters/disk-cluster.ts"
+
+const three: DiskClusterOptions = { chapters: [], voters: servers(3) }
+
+/** After each crash, as after any step, the cluster compares the server's state with what other servers could have observed. */
+const survives = (...batch: readonly FullMessage[]) => Array.from(everyCrash(three, [], batch))
+
+group("11i", "Everything at once", () => {
+  check("11i.20", [58], "after any crash, a server remembers every vote it has sent", () => {
+    survives(requestVote("n2", "n1", 1))
+  })
+
+  check("11i.21", [58], "after any crash, a server remembers the newest term and the last vote it sent", () => {
+    survives(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
+  })
+
+  check("11i.22", [58], "acknowledged entries survive any crash", () => {
+    const n2 = leader("n2", { log: logOf(1, 1, 1) })
+    const earlier = [[appendEntries(n2, "n1", 0, 1)]]
+    const batch = [appendEntries(n2, "n1", 1, 1), appendEntries(n2, "n1", 2, 1)]
+    for (const { sent, node, description } of everyCrash(three, earlier, batch)) {
+      const acknowledged = Math.max(1, ...sent.map((m) => ("matchIndex" in m ? m.matchIndex : 0)))
+      const end = endOf(node.log)
+      const expected = `the entries up to ${acknowledged}, which n1 has acknowledged`
+      holds(end >= acknowledged, description, expected, String(end))
+    }
+  })
+
+  check("11i.23", [58], "acknowledged commands survive any crash, even on a single server", () => {
+    const only: DiskClusterOptions = { chapters: [], voters: ["n1"] }
+    const earlier = [[{ type: "electionTimeout" as const }], [asks("a", open)]]
+    const batch = [asks("b", once("1", 1, "INCR n")), asks("c", plain("INCR n"))]
+    for (const { replies, cluster, description } of everyCrash(only, earlier, batch)) {
+      const done = replies.filter((reply) => reply.includes("integer")).length
+      let value = 0
+      cluster.onReply = (_, reply) => {
+        value = Number("value" in reply ? reply.value : 0)
+      }
+      cluster.handle("n1", { type: "electionTimeout" }, asks("d", plain("INCR n")))
+      const scenario = `two INCRs are sent, ${done} acknowledged; ${description}\nthen one more INCR is sent`
+      holds(value > done && value <= 3, scenario, `more than ${done}`, String(value))
+    }
+  })
+
+  check("11i.24", [58], "an installed snapshot survives any crash, along with its sessions", () => {
+    const { donor } = compactedAfter(inSession)
+    const { lastIncludedIndex, lastIncludedTerm } = donor.node.snapshot
+    const batch = [snapshotOf(donor, lastIncludedTerm)]
+    const options: DiskClusterOptions = { chapters: ["snapshots"], voters: servers(3) }
+    for (const { sent, node, cluster, description } of everyCrash(options, [[requestVote("n3", "n1", 1)]], batch)) {
+      const isInstalled = sent.some((m) => m.type === "InstallSnapshotResponse" && m.installed)
+      const has = node.snapshot.lastIncludedIndex
+      holds(
+        has === lastIncludedIndex || (!isInstalled && has === 0),
+        description,
+        "the snapshot, if n1 has acknowledged it",
+        String(has),
+      )
+      same(node.log.base.index, has, `${description}\nwhere the log starts`)
+      if (has === 0) continue
+      const { machine } = cluster.process("n1").replica.service
+      matches(machine.sessions["1"]?.reply, integer(1), `${description}\nthe session's stored reply`)
+    }
+  })
+
+  check("11i.25", [58], "random schedules: three servers with disks, and a shared counter", { timeFactor: 5 }, () => {
+    forSeeds(1, 6, (seed) => {
+      runOnDisks(seed, { voters: 3, spare: 0, steps: 200 })
+    })
+  })
+
+  check("11i.26", [58], "random schedules with membership changes and leadership transfers", { timeFactor: 5 }, () => {
+    forSeeds(1_001, 6, (seed) => {
+      runOnDisks(seed, { voters: 3, spare: 1, steps: 200 })
+    })
+  })
+})

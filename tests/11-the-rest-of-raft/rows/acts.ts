@@ -1,0 +1,167 @@
+import { fail, same } from "#suite"
+import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { FullEffect, FullEvent, FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { accepted, rejected, sentOf, vote } from "../../raft/build.ts"
+import { natural } from "../../raft/notation.ts"
+import { configurationsIn } from "./configurations.ts"
+import type { FullCluster } from "../clusters/full-cluster.ts"
+import { eventsOf, handleText } from "./notation.ts"
+
+/** Runs a row's events and the actions in `acts`. */
+
+/** A cluster, and the results of the most recent cell's events. */
+export interface Scene {
+  readonly cluster: FullCluster
+  /** The servers' states before that cell, the effects of its events, and its last event. */
+  before: readonly FullNode[]
+  effects: readonly FullEffect[]
+  last: FullEvent | undefined
+  /** The last request from an operator. */
+  request: FullEvent | undefined
+}
+
+export function happen(scene: Scene, cell: string): void {
+  const [, rounds = "1", text = cell] = /^(\d+)x: (.+)$/.exec(cell) ?? []
+  scene.before = scene.cluster.nodes
+  scene.effects = []
+  for (let round = 0; round < natural(rounds); round++)
+    for (const each of text.split(" then ").filter((it) => it !== "")) {
+      const [, times = "1", id = "n1", what = ""] = /^(?:(\d+)x )?(?:(n\d|all) )?(.+)$/.exec(each) ?? []
+      for (let time = 0; time < natural(times); time++)
+        for (const one of id === "all" ? scene.cluster.ids : [id]) handle(scene, one, what)
+    }
+}
+
+function handle(scene: Scene, id: ServerId, text: string): void {
+  const [name = "", ...words] = text.split(" ")
+  const effects = acts[name]?.(scene.cluster, id, words) ?? eventsOn(scene, id, text)
+  scene.effects = [...scene.effects, ...effects]
+}
+
+function eventsOn(scene: Scene, id: ServerId, text: string): readonly FullEffect[] {
+  const { cluster } = scene
+  return eventsOf(text, cluster, id).flatMap((event) => {
+    scene.last = event
+    if (event.type === "changeMembership" || event.type === "transferLeadership") scene.request = event
+    return cluster.handle(id, event)
+  })
+}
+
+type Act = (cluster: FullCluster, id: ServerId, words: readonly string[]) => readonly FullEffect[]
+
+/** Wraps a cluster-wide action so that it reports no effects. */
+const withoutEffects =
+  (act: (...args: Parameters<Act>) => void): Act =>
+  (...args) => {
+    act(...args)
+    return []
+  }
+
+const acts: Readonly<Record<string, Act>> = {
+  timeout: (cluster, id) => cluster.timeout(id),
+  /** Sends a read, optionally with a time. If the read's round has not started yet, a heartbeat starts it. */
+  read: (cluster, id, [now]) => {
+    const effects = cluster.read(id, now === undefined ? undefined : natural(now))
+    const isAsked =
+      cluster.machines.readResults.has(cluster.reads) || cluster.inFlight.some(({ type }) => type === "Confirm")
+    return isAsked ? effects : [...effects, ...cluster.heartbeat(id)]
+  },
+  /** `answered heartbeat`, as in project 5: a heartbeat may be empty, so that the entries follow only on the reply. */
+  answered: (cluster, id) => {
+    const effects = cluster.heartbeat(id)
+    const empty = sentOf(effects, "AppendEntries").filter(({ entries }) => entries.length === 0)
+    const replies = empty.map(({ to, term, prevLogIndex }) => accepted(to, id, term, prevLogIndex))
+    return [...effects, ...replies.flatMap((reply) => cluster.handle(id, reply))]
+  },
+  /** The server learns that another server is in a newer term. */
+  deposed: (cluster, id) => cluster.handle(id, vote("n3", id, cluster.node(id).currentTerm + 1, false)),
+  compact: (cluster, id, [index]) => cluster.compact(id, index === undefined ? undefined : natural(index)),
+  /** `n2 has 5`: n2 replies to n1 as if it had n1's log up to index 5. */
+  has: (cluster, id, [end]) => answerAs(cluster, id, natural(end)),
+  /** The server is sent a snapshot from the beginning and acknowledges every part except the last one. */
+  collects: (cluster, id) => collect(cluster, id),
+  /** `rest 7/4`: n2 sends the remaining parts of that snapshot, after those the server already has. */
+  rest: (cluster, id, [place]) => sendRest(cluster, id, String(place)),
+
+  beat: withoutEffects((cluster, id) => cluster.beat(id, 1)),
+  elect: withoutEffects((cluster, id) => cluster.elect(id)),
+  restart: withoutEffects((cluster, id) => cluster.restart(id)),
+  settle: withoutEffects((cluster) => cluster.settleOrFail()),
+  cut: withoutEffects((cluster, _, ids) => cluster.cut(...ids)),
+  heal: withoutEffects((cluster) => cluster.cut()),
+  /** Drops the messages in flight that have the given types or receivers (default: all messages). */
+  lose: withoutEffects((cluster, _, some) =>
+    cluster.loseWhere(({ type, to }) => some.length === 0 || some.includes(type) || some.includes(to)),
+  ),
+  /** Delivers copies of all messages in flight, newest first; the originals stay in flight. */
+  copies: withoutEffects((cluster) => {
+    for (let at = cluster.inFlight.length - 1; at >= 0; at--) cluster.deliver(at, { keep: true })
+  }),
+  /** Delivers all messages in flight, except those with the given types or receivers. */
+  "all-but": withoutEffects((cluster, _, some) =>
+    cluster.deliverWhere(({ type, to }) => !some.includes(type) && !some.includes(to)),
+  ),
+  /** `until 2 configurations`: delivers messages until the server's log has that many configurations. */
+  until: withoutEffects((cluster, id, [count]) => {
+    for (let i = 0; i < 200 && configurationsIn(cluster.node(id)).length < natural(count); i++) {
+      if (cluster.inFlight.length === 0) cluster.heartbeat(id)
+      cluster.deliver()
+    }
+  }),
+}
+
+/** Removes and returns the oldest message to the given server. */
+function take(cluster: FullCluster, id: ServerId): FullMessage | undefined {
+  const at = cluster.inFlight.findIndex(({ to }) => to === id)
+  const message = cluster.inFlight[at]
+  if (message) cluster.lose(at)
+  return message
+}
+
+/** Replies to n1's messages on behalf of `id`, until that server accepts entries or is sent a snapshot part. */
+function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly FullEffect[] {
+  const effects: FullEffect[] = []
+  for (let tries = 0; tries < 60; tries++) {
+    const message = take(cluster, id)
+    const { currentTerm } = cluster.node("n1")
+    if (!message) effects.push(...cluster.heartbeat("n1"))
+    if (message?.type === "InstallSnapshot") return effects
+    if (message?.type !== "AppendEntries") continue
+    const { prevLogIndex, entries } = message
+    if (prevLogIndex > end) effects.push(...cluster.handle("n1", rejected(id, "n1", currentTerm)))
+    else return [...effects, ...cluster.handle("n1", accepted(id, "n1", currentTerm, prevLogIndex + entries.length))]
+  }
+  return fail("broken", `${id} has n1's log up to ${end}, but never receives the entries after that`, {
+    scenario: cluster.story(),
+    expected: `${id} to be sent matching entries or an InstallSnapshot`,
+    got: "neither",
+  })
+}
+
+function collect(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
+  cluster.loseAll()
+  for (let parts = 0, end = 0; parts < 40; parts++) {
+    const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
+    if (!message) break
+    same(message.offset, end, `${cluster.story()}\nwhere the next part for ${id} starts`)
+    if (message.done) return []
+    end += message.data.length
+    handleText(cluster, "n1", `received ${end}, from ${id}`)
+  }
+  return fail("broken", `${id} acknowledges each part of the snapshot, but never receives the last one`, {
+    scenario: cluster.story(),
+    expected: "a part with `done` set",
+    got: "none",
+  })
+}
+
+function sendRest(cluster: FullCluster, id: ServerId, place: string): readonly FullEffect[] {
+  const effects: FullEffect[] = []
+  for (let tries = 0; tries < 5; tries++) {
+    const answer = cluster.inFlight.findLast((message) => message.type === "InstallSnapshotResponse")
+    if (!answer || answer.installed) break
+    const part = `${answer.received}-${Math.min(answer.received + 100, 300)}`
+    effects.push(...handleText(cluster, id, `InstallSnapshot ${place} ${part}`))
+  }
+  return effects
+}

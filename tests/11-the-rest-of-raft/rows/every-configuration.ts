@@ -1,0 +1,67 @@
+import { rethrow } from "#suite"
+import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Configuration } from "../../../projects/11-the-rest-of-raft/contract.ts"
+
+/**
+ * Every chapter must work while the membership changes. So a row that does not name its voters runs again in each kind of
+ * configuration that cannot change its outcome, and random schedules start in different kinds.
+ *
+ * The configuration is in the servers' first snapshot. Without chapter 4, it stays in effect, so no chapter depends on that one.
+ */
+export interface Kind {
+  readonly name: string
+  /** The configuration that takes the place of a plain list of these servers. */
+  readonly of: (all: readonly ServerId[]) => Configuration
+  /** Whether a row has the same outcome, although other servers make up a majority. */
+  readonly fits: (row: string) => boolean
+}
+
+/** No server counts votes or replies. */
+const onlyFollows = (row: string): boolean =>
+  !/\b(leads|elect|elected|flowing|asking|timeout|electionTimeout|TimeoutNow)\b/.test(row)
+
+/** Only n1 counts, and it counts itself, so a list with only n1 always agrees. (A successor would have to be in both lists.) */
+const onlyN1Counts = (row: string): boolean =>
+  !/\b(n[2-9]|all) (elect|timeout|electionTimeout|TimeoutNow)\b|transferLeadership|\b(leads|servers) 1/.test(row)
+
+/** There are three servers, and n2 is in every majority, so a list with only n2 agrees whenever they do. */
+const n2Decides = (row: string): boolean =>
+  onlyFollows(row) ||
+  !/\b(from|to|cut) n[3-9]|\bn[3-9] has|\b(cut|lose|all-but)( \w+)? n2|\b(leads|servers) [^3]/.test(row)
+
+const kinds: readonly Kind[] = [
+  { name: "n1 is leaving", of: (all) => ({ voters: ["n2"], oldVoters: all }), fits: n2Decides },
+  { name: "n1 is joining", of: (all) => ({ voters: all, oldVoters: ["n2"] }), fits: n2Decides },
+  { name: "the others are leaving", of: (all) => ({ voters: ["n1"], oldVoters: all }), fits: onlyN1Counts },
+  { name: "the others are joining", of: (all) => ({ voters: all, oldVoters: ["n1"] }), fits: onlyN1Counts },
+  // A follower's configuration may be far behind its leader's.
+  { name: "n1 is the only voter", of: () => only(["n1"]), fits: onlyFollows },
+  { name: "n1 is not a voter", of: (all) => only(all.slice(1)), fits: onlyFollows },
+  { name: "n1 is new and knows of no voters", of: () => only([]), fits: onlyFollows },
+]
+
+const only = (voters: readonly ServerId[]): Configuration => ({ voters, oldVoters: [] })
+
+/** Runs a row again in each kind of configuration that fits. @param row  its first cell and its events, without the results */
+export function inOtherKinds(row: string, run: (kind: Kind) => void): void {
+  if (/\b(voters|oldVoters|configured)\b/.test(row)) return
+  for (const kind of kinds.filter(({ fits }) => fits(row))) {
+    try {
+      run(kind)
+    } catch (failure) {
+      rethrow(failure, `these steps pass with one list of voters, but not in a configuration in which ${kind.name}`)
+    }
+  }
+}
+
+/** The configuration in which a random schedule starts: a joint one for every other seed. */
+export function configurationFor(seed: number, all: readonly ServerId[]): Configuration {
+  if (seed % 2 === 0 || all.length < 3) return only(all)
+  const choices = [
+    { voters: all.slice(1), oldVoters: all },
+    { voters: all.slice(1), oldVoters: all.slice(0, -1) },
+    { voters: all, oldVoters: all.slice(0, 1) },
+    { voters: all.slice(0, 1), oldVoters: all },
+  ]
+  return choices[Math.floor(seed / 2) % choices.length] ?? only(all)
+}

@@ -1,0 +1,38 @@
+import { show } from "#suite"
+import type { RaftEvent } from "../../../projects/03-planning/contract.ts"
+import type { FullEvent, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { formatEvent, formatNode, hasUsualVoters } from "../../raft/format.ts"
+
+/** Formats servers and events for failure messages. */
+
+const old = new Set<string>([
+  "AppendEntries",
+  "AppendEntriesResponse",
+  "RequestVote",
+  "RequestVoteResponse",
+  "propose",
+  "heartbeatTimeout",
+  "electionTimeout",
+])
+
+/** Whether this event type also exists in projects 3 to 7. */
+export function isOld<E extends FullEvent>(event: E): event is E & RaftEvent {
+  return old.has(event.type)
+}
+
+export function formatFullNode(node: FullNode): string {
+  const voters = hasUsualVoters(node) ? `, voters ${node.voters.join(" ")}` : "" // they can change, so they are always shown
+  return `${formatNode(node)}${voters}${node.heard ? ", hears from a leader" : ""}`
+}
+
+export function formatFullEvent(event: FullEvent): string {
+  if (isOld(event)) {
+    const flag = "leadershipTransfer" in event && event.leadershipTransfer
+    return formatEvent(event) + (flag ? ", at the leader's request" : "")
+  }
+  const { type, ...fields } = event
+  if (!("from" in event)) return `${type} ${show(fields)}`
+  const { from, to, term, ...rest } = fields as typeof event
+  const data = "data" in rest ? { ...rest, data: `${rest.data.length} characters` } : rest
+  return `${type} from ${from} to ${to} (term ${term}, ${show(data)})`
+}

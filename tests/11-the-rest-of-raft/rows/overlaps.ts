@@ -1,0 +1,209 @@
+import { rethrow, show } from "#suite"
+import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Chapter, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { accepted, endOf, logOf, rejected, sent, servers } from "../../raft/build.ts"
+import { maxPart } from "../clusters/machines.ts"
+import { project, stepWith } from "../project.ts"
+import { savedAs } from "./starts.ts"
+import { Walk, type Taken } from "../walks/walk.ts"
+
+/**
+ * The things that take time on a leader, each as a list of stages. A check lets each begin and end between any two stages of
+ * another, while a model follows the steps. A random walk reaches most of these orders too rarely (ADR 35).
+ */
+
+/** The other servers. They reply only when they are told to, and only to what n1 has really sent. */
+class Followers {
+  readonly #walk: Walk
+  /** How much of n1's log each server has. */
+  readonly #has = new Map<ServerId, Index>(["n2", "n4"].map((id) => [id, 2]))
+  /** For each server, the last entries or part, and the last Confirm, that it has not answered. */
+  readonly #logs = new Map<ServerId, FullMessage>()
+  readonly #confirms = new Map<ServerId, FullMessage>()
+
+  constructor(walk: Walk) {
+    this.#walk = walk
+  }
+
+  observe({ effects }: Taken): void {
+    for (const message of sent(effects)) {
+      if (message.type === "Confirm") this.#confirms.set(message.to, message)
+      if (message.type === "AppendEntries" || message.type === "InstallSnapshot") this.#logs.set(message.to, message)
+    }
+  }
+
+  confirm(...ids: readonly ServerId[]): void {
+    for (const id of ids) {
+      const message = this.#confirms.get(id)
+      if (message?.type !== "Confirm") continue
+      this.#walk.handle({ type: "ConfirmResponse", from: id, to: "n1", term: message.term, round: message.round })
+    }
+  }
+
+  /** The servers reply until they have the log as it is now. */
+  catchUp(...ids: readonly ServerId[]): void {
+    const end = endOf(this.#walk.node.log)
+    for (const id of ids) this.#replyUntil(id, () => (this.#walk.node.matchIndex[id] ?? 0) >= end)
+  }
+
+  /** The server replies until it is sent a part of the snapshot. */
+  askForSnapshot(id: ServerId): void {
+    this.#replyUntil(id, () => this.#logs.get(id)?.type === "InstallSnapshot")
+  }
+
+  reply(from: ServerId): void {
+    const message = this.#logs.get(from)
+    this.#logs.delete(from)
+    const has = this.#has.get(from) ?? 0
+    if (message?.type === "AppendEntries") {
+      const { term, prevLogIndex, entries } = message
+      if (prevLogIndex > has) return this.#walk.handle(rejected(from, "n1", term))
+      this.#has.set(from, Math.max(has, prevLogIndex + entries.length))
+      this.#walk.handle(accepted(from, "n1", term, prevLogIndex + entries.length))
+    }
+    if (message?.type !== "InstallSnapshot") return
+    const { term, lastIncludedIndex, offset, data, done } = message
+    if (done) this.#has.set(from, Math.max(has, lastIncludedIndex))
+    const fields = { lastIncludedIndex, received: offset + data.length, installed: done }
+    this.#walk.handle({ type: "InstallSnapshotResponse", from, to: "n1", term, ...fields })
+  }
+
+  /** A leader that makes no progress is the business of other checks, so this only gives up. */
+  #replyUntil(id: ServerId, isDone: () => boolean): void {
+    const walk = this.#walk
+    const isFollower = (): boolean => walk.node.role === "leader" && id in walk.node.nextIndex
+    for (let tries = 0; tries < 30 && isFollower() && !isDone(); tries++)
+      if (this.#logs.has(id)) this.reply(id)
+      else walk.handle({ type: "heartbeatTimeout" })
+  }
+}
+
+interface Activity {
+  readonly chapters: readonly Chapter[]
+  readonly stages: Readonly<Record<string, (walk: Walk, followers: Followers) => void>>
+}
+
+const changeTo = (voters: readonly ServerId[]): Activity => ({
+  chapters: ["membership"],
+  stages: {
+    [`a change to ${voters.join(" ")} is requested`]: (walk) => walk.handle({ type: "changeMembership", voters }),
+    "n5 catches up": (_, followers) => followers.catchUp("n5"),
+    "n2, n4 and n5 catch up": (_, followers) => followers.catchUp("n2", "n4", "n5"),
+    "n2 and n5 catch up": (_, followers) => followers.catchUp("n2", "n5"),
+  },
+})
+
+const transferTo = (to: ServerId): Activity => ({
+  chapters: ["transfer"],
+  stages: {
+    [`a transfer to ${to} is requested`]: (walk) => walk.handle({ type: "transferLeadership", to }),
+    [`${to} catches up`]: (_, followers) => followers.catchUp(to),
+    "the transfer times out": (walk) => walk.timeOut(),
+  },
+})
+
+const [snapshotData, longCommand] = ["x".repeat(maxPart + 1), "x".repeat(70_000)]
+
+/** At first n1 leads n1 to n4. n2 and n4 lack only its last entry, and n3 has an empty log. */
+const activities = {
+  round: {
+    chapters: ["reads"],
+    stages: {
+      "a read arrives": (walk) => walk.handle({ type: "read", read: 1 }),
+      "n2 confirms": (_, followers) => followers.confirm("n2"),
+      "the others confirm": (_, followers) => followers.confirm("n5", "n3", "n4"),
+    },
+  },
+  change: changeTo(["n1", "n2", "n5"]),
+  removal: changeTo(["n2", "n5"]),
+  transfer: transferTo("n2"),
+  // n3 may need the snapshot first, and both changes remove it.
+  slowTransfer: transferTo("n3"),
+  snapshot: {
+    chapters: ["snapshots"],
+    stages: {
+      "the log is compacted, and n3 needs the snapshot": (walk, followers) => {
+        walk.handle({ type: "compact", index: walk.node.lastApplied, data: snapshotData })
+        followers.askForSnapshot("n3")
+      },
+      "n3 acknowledges a part": (_, followers) => followers.reply("n3"),
+      "n3 gets the rest": (_, followers) => followers.catchUp("n3"),
+    },
+  },
+  pipeline: {
+    chapters: ["flow"],
+    stages: {
+      "a long command is proposed": (walk) => walk.handle({ type: "propose", command: longCommand }),
+      "another is proposed": (walk) => walk.handle({ type: "propose", command: longCommand }),
+      "n2 and n4 catch up": (_, followers) => followers.catchUp("n2", "n4"),
+    },
+  },
+  checkQuorum: {
+    chapters: ["prevote"],
+    stages: {
+      "the election timer fires": (walk) => walk.timeOut(),
+      "n2 replies": (_, followers) => followers.reply("n2"),
+      "the timer fires again": (walk) => walk.timeOut(),
+    },
+  },
+  newTerm: {
+    chapters: [],
+    stages: {
+      "n1 is deposed": (walk) => walk.handle(rejected("n4", "n1", walk.node.currentTerm + 1)),
+      "n1 is elected again": (walk) => walk.elect(),
+    },
+  },
+} satisfies Readonly<Record<string, Activity>>
+
+/** All ways to cut a list into two parts that are not empty. */
+const cutsOf = <T>(list: readonly T[]) =>
+  list.slice(1).map((_, i) => [list.slice(0, i + 1), list.slice(i + 1)] as const)
+
+/** The orders in which `inner` begins between two stages of `outer`, and ends either there or after `outer`. */
+function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readonly T[])[] {
+  return cutsOf(outer).flatMap(([start, end]) => [
+    [...start, ...inner, ...end],
+    ...cutsOf(inner).map(([first, rest]) => [...start, ...first, ...end, ...rest]),
+  ])
+}
+
+/** Adds the models of those chapters to a new walk. @returns a function to call after each stage, if the model needs one */
+type Follow = (walk: Walk, chapters: readonly Chapter[]) => (() => void) | undefined
+
+/** Plays the named activity together with each one from another chapter. */
+export function overlaps(name: keyof typeof activities, follow: Follow): void {
+  const own: Activity = activities[name]
+  for (const other of Object.values<Activity>(activities)) {
+    if (other.chapters.some((chapter) => own.chapters.includes(chapter))) continue
+    const chapters = [...own.chapters, ...other.chapters]
+    const step = stepWith(chapters)
+    const [a, b] = [Object.entries(own.stages), Object.entries(other.stages)]
+    for (const stages of [...ordersOf(a, b), ...ordersOf(b, a)]) {
+      const walk = new Walk(
+        project.startNode("n1", savedAs({ currentTerm: 2, log: logOf(1, 2), voters: servers(4) })),
+        step,
+      )
+      const followers = new Followers(walk)
+      walk.models.push(followers)
+      const afterStage = follow(walk, own.chapters)
+      try {
+        lead(walk, followers)
+        for (const [, play] of stages) {
+          play(walk, followers)
+          walk.handle({ type: "heartbeatTimeout" }) // many rules let a leader wait for it
+          afterStage?.()
+        }
+      } catch (failure) {
+        const plan = stages.map(([what]) => what).join("; ")
+        rethrow(failure, `with the chapters ${show(chapters)}, in this order: ${plan}\n${walk.story()}`)
+      }
+    }
+  }
+}
+
+function lead(walk: Walk, followers: Followers): void {
+  walk.elect()
+  walk.handle({ type: "propose", command: "a" })
+  followers.catchUp("n2", "n4")
+  walk.handle({ type: "propose", command: "b" })
+}

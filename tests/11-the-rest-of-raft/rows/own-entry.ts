@@ -1,0 +1,24 @@
+import type { FullEffect, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { endOf, termIn } from "../../raft/build.ts"
+
+/**
+ * Projects 5 and 7 allow a new leader to append an entry of its own, but the checks name entries by their indexes. This
+ * wrapper takes that entry back, with everything that follows from it. It is not for chapters 4 and 5, which require the entry.
+ */
+export function withoutOwnEntry(step: FullStep): FullStep {
+  return (before, event) => {
+    const stepped = step(before, event)
+    if (before.role === "leader" || stepped.state.role !== "leader") return stepped
+    const { log, commitIndex, lastApplied } = before
+    const end = endOf(log)
+    if (endOf(stepped.state.log) !== end + 1) return stepped
+    const nextIndex = Object.fromEntries(Object.keys(stepped.state.nextIndex).map((peer) => [peer, end + 1]))
+    const heartbeat = { prevLogIndex: end, prevLogTerm: termIn(log, end) ?? 0, entries: [], leaderCommit: commitIndex }
+    const effects = stepped.effects.flatMap((effect): readonly FullEffect[] => {
+      if (effect.type === "apply") return []
+      const isAppend = effect.type === "send" && effect.message.type === "AppendEntries"
+      return [isAppend ? { ...effect, message: { ...effect.message, ...heartbeat } } : effect]
+    })
+    return { ...stepped, state: { ...stepped.state, log, commitIndex, lastApplied, nextIndex }, effects }
+  }
+}

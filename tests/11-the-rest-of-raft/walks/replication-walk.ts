@@ -1,0 +1,164 @@
+import type { Entry, Json, Term } from "../../../projects/03-planning/contract.ts"
+import type { Chapter, Configuration, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import type { Random } from "../../../workshop/lib/random.ts"
+import { accepted, endOf, rejected, sent, termIn } from "../../raft/build.ts"
+import { configurationUpTo } from "../rows/configurations.ts"
+import { FlowModel } from "../g-flow/model.ts"
+import { checkPart, maxPart } from "../clusters/machines.ts"
+import { stepRules } from "./step-rules.ts"
+import { oneOf, someVoters, walks, type Bystander, type Taken, type Walk } from "./walk.ts"
+
+/** Walks for chapters 3, 4 and 7, in which n1 leads and follows in turn. They reach states that are rare in a schedule. */
+export function walksInReplication(
+  chapters: readonly Chapter[],
+  count: number,
+  meanwhile: readonly Bystander[] = [],
+): void {
+  walks({
+    chapters,
+    meanwhile,
+    count,
+    begin: (walk) => {
+      const others = new Others(walk, chapters)
+      walk.models.push(others)
+      followReplication(walk, chapters)
+      return (random) => others.move(random)
+    },
+  })
+}
+
+/** Adds the models of chapters 2, 3, 4 and 7, if they are included. */
+export function followReplication(walk: Walk, chapters: readonly Chapter[]): undefined {
+  walk.models.push(...stepRules(chapters).map((observe) => ({ observe })))
+  if (chapters.includes("flow")) walk.models.push(new FlowModel(walk))
+}
+
+const longData = "0123456789 ".repeat(0.25 * maxPart)
+const longCommands = [20_000, 40_000, 70_000, 70_000, 250_000].map((length) => "x".repeat(length))
+
+/** The other servers, an operator and some clients. */
+class Others {
+  readonly #walk: Walk
+  readonly #chapters: readonly Chapter[]
+  /** The latest entries and parts that n1 has sent. Any of them may get a reply, or several. */
+  #sent: readonly FullMessage[] = []
+  /** The position in n1's last reply to a part. */
+  #received = 0
+
+  constructor(walk: Walk, chapters: readonly Chapter[]) {
+    this.#walk = walk
+    this.#chapters = chapters
+  }
+
+  observe({ after, effects }: Taken): void {
+    for (const message of sent(effects)) {
+      if (message.type === "InstallSnapshot") checkPart(after.snapshot, message)
+      if (message.type === "InstallSnapshotResponse") this.#received = message.received
+      if (message.type === "AppendEntries" || message.type === "InstallSnapshot")
+        this.#sent = [message, ...this.#sent.slice(0, 15)]
+    }
+  }
+
+  move(random: Random): void {
+    const walk = this.#walk
+    const has = (chapter: Chapter): number => (this.#chapters.includes(chapter) ? 1 : 0)
+    const [leads, follows] = walk.node.role === "leader" ? [1, 0] : [0, 1]
+    oneOf(random, [
+      [follows * (4 + 40 * has("flow")), () => walk.elect()],
+      [0.5 + follows, () => walk.timeOut()],
+      [follows, () => walk.handle({ type: "minimumElectionTimeout" })],
+      [0.7 + follows * (4 + 8 * has("membership")), () => this.#sendEntries(random)],
+      [has("snapshots") * (0.5 + follows * (16 - 10 * has("membership"))), () => this.#sendPart(random)],
+      [has("snapshots") * (2 + 3 * leads), () => this.#compact(random)],
+      [1 + 24 * leads, () => this.#reply(random)],
+      [0.5 + 5 * leads, () => walk.handle({ type: "heartbeatTimeout" })],
+      [leads * (4 + 8 * has("flow")), () => this.#propose(random)],
+      [
+        has("membership") * (0.5 + 4 * leads),
+        () => walk.handle({ type: "changeMembership", voters: someVoters(random) }),
+      ],
+      [has("transfer") * leads, () => walk.handle("transferLeadership to n2")],
+      [has("transfer") * follows, () => walk.handle(`TimeoutNow, term ${this.#leadersTerm(random)}`)],
+    ])
+  }
+
+  #leadersTerm(random: Random): Term {
+    const step = random.pick([-1, 0, 0, 0, 0, 0, 0, 0, 1])
+    return this.#walk.node.currentTerm + (step === 0 && this.#walk.hasLed ? 1 : step)
+  }
+
+  #propose(random: Random): void {
+    const some = this.#chapters.includes("flow") ? ["small", ...longCommands] : ["small"]
+    const command = random.pick(some)
+    const commands = Array.from({ length: random.pick([1, 1, 1, 2, 6]) }, () => command)
+    this.#walk.handle({ type: "proposeAll", commands })
+  }
+
+  #compact(random: Random): void {
+    const index = Math.max(0, this.#walk.node.lastApplied + random.pick([-2, -1, 0, 0, 0, 1]))
+    this.#walk.handle({ type: "compact", index, data: longData.slice(0, random.pick([10, maxPart, 3 * maxPart])) })
+  }
+
+  /** Replies to a recent message. n3 refuses most entries, so it falls behind. */
+  #reply(random: Random): void {
+    const message = this.#sent[random.below(random.pick([2, 4, 16]))]
+    if (!message) return
+    const { to: from, term } = message
+    if (message.type === "AppendEntries") {
+      const isRefused = random.chance(from === "n3" ? 0.6 : 0.1)
+      const end = message.prevLogIndex + message.entries.length
+      this.#walk.handle(isRefused ? rejected(from, "n1", term) : accepted(from, "n1", term, end))
+    }
+    if (message.type !== "InstallSnapshot") return
+    const { lastIncludedIndex, offset, data, done } = message
+    const installed = random.chance(done ? 0.6 : 0.1)
+    const received = random.pick([0, offset, ...(done ? [] : [offset + data.length, offset + data.length])])
+    this.#walk.handle({ type: "InstallSnapshotResponse", from, to: "n1", term, lastIncludedIndex, received, installed })
+  }
+
+  /** A leader extends n1's log, or replaces entries of earlier terms that are not committed. */
+  #sendEntries(random: Random): void {
+    const { node } = this.#walk
+    const [term, end] = [this.#leadersTerm(random), endOf(node.log)]
+    const isReplaced = (termIn(node.log, end) ?? 0) < term
+    const prevLogIndex = isReplaced ? Math.max(node.commitIndex, end - random.below(5)) : end
+    const entries: Entry[] = []
+    let last = configurationUpTo(node, prevLogIndex).configuration
+    for (let count = random.below(4); count > 0; count--) {
+      const isChange = this.#chapters.includes("membership") && random.chance(0.5)
+      if (isChange) last = configurationAfter(last, random)
+      entries.push({ term, command: isChange ? commandFor(last) : null })
+    }
+    const leaderCommit = Math.max(0, prevLogIndex + entries.length - random.below(6))
+    const fields = { prevLogIndex, prevLogTerm: termIn(node.log, prevLogIndex) ?? 0, entries, leaderCommit }
+    this.#walk.handle({ type: "AppendEntries", from: "n2", to: "n1", term, ...fields })
+  }
+
+  /** A leader sends one of the three parts of a snapshot. Most are of the same snapshot, and in sequence. */
+  #sendPart(random: Random): void {
+    const { node } = this.#walk
+    const { log, commitIndex } = node
+    const term = this.#leadersTerm(random)
+    const lastIncludedIndex = 3 * (Math.floor(commitIndex / 3) + random.pick([0, 1, 1, 1, 1, 1, 2, 3]))
+    const own = termIn(log, lastIncludedIndex) ?? null
+    const isShared = lastIncludedIndex <= commitIndex || lastIncludedIndex % 2 === 0 || termIn(log, endOf(log)) === term
+    const lastIncludedTerm = own !== null && isShared ? own : term
+    const mine = configurationUpTo(node, lastIncludedIndex).configuration
+    const isOther = lastIncludedTerm !== own && this.#chapters.includes("membership")
+    const configuration = isOther ? configurationAfter(mine, random) : mine
+    const offset = random.chance(0.7) ? this.#received % 60 : 20 * random.below(3)
+    const data = `${offset} of ${lastIncludedIndex}, ${term}`.padEnd(20)
+    const fields = { lastIncludedIndex, lastIncludedTerm, configuration, offset, data, done: offset === 40 }
+    this.#walk.handle({ type: "InstallSnapshot", from: "n2", to: "n1", term, ...fields })
+  }
+}
+
+function configurationAfter({ voters, oldVoters }: Configuration, random: Random): Configuration {
+  return oldVoters.length > 0 ? { voters, oldVoters: [] } : { voters: someVoters(random), oldVoters: voters }
+}
+
+const commandFor = ({ voters, oldVoters }: Configuration): Json => ({
+  type: "configuration",
+  voters: [...voters],
+  oldVoters: [...oldVoters],
+})

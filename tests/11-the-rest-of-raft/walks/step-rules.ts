@@ -1,0 +1,23 @@
+import type { Chapter, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { checkBacktracking } from "../b-backtracking/rules.ts"
+import type { FullStepped } from "../rows/configurations.ts"
+import { checkMembership } from "../d-membership/rules.ts"
+import { stepWith } from "../project.ts"
+import { checkSnapshots } from "../c-snapshots/rules.ts"
+
+/** Returns the functions that compare a step with the rules of chapters 2, 3 and 4, if they are included. */
+export const stepRules = (chapters: readonly Chapter[]): readonly ((step: FullStepped) => void)[] => [
+  ...(chapters.includes("backtracking") ? [checkBacktracking] : []),
+  ...(chapters.includes("snapshots") ? [checkSnapshots] : []),
+  ...(chapters.includes("membership") ? [checkMembership] : []),
+]
+
+/** Like `stepWith`, but every step is compared with those rules. */
+export function checkedStepWith(chapters: readonly Chapter[], lease: number | null = null): FullStep {
+  const [step, rules] = [stepWith(chapters, lease), stepRules(chapters)]
+  return (before, event) => {
+    const result = step(before, event)
+    for (const check of rules) check({ before, event, after: result.state, effects: result.effects })
+    return result
+  }
+}
