@@ -1,5 +1,6 @@
 import { check, fail, group } from "#suite"
 import { Foul } from "../../workshop/raft/hunt/fair-play.ts"
+import { ticketNames } from "../../workshop/raft/hunt/ticket.ts"
 import {
   formatCounts,
   isWon,
@@ -7,7 +8,6 @@ import {
   runOnce,
   runsPerTrial,
   runsToWin,
-  ticketNames,
   type Contest,
   type Trial,
 } from "../../workshop/raft/hunt/trial.ts"

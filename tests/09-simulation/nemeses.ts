@@ -3,7 +3,7 @@
 import type { Message, ServerId } from "../../projects/03-planning/contract.ts"
 import type { CreateNemesis } from "../../projects/09-simulation/contract.ts"
 import type { Attack } from "../../projects/09-simulation/given/attack.ts"
-import type { TicketName } from "../../workshop/raft/hunt/trial.ts"
+import type { TicketName } from "../../workshop/raft/hunt/ticket.ts"
 
 /** Loses messages instead of delaying them: a candidate reaches only n3, and only the votes that it grants get through. */
 const onlyTheThird: CreateNemesis =

@@ -6,6 +6,7 @@ import { bold, cyan, dim, green, mark, red, wrap, wrapForTerminal } from "../lib
 import { Foul } from "../raft/hunt/fair-play.ts"
 import { formatHunt, huntLegend } from "../raft/hunt/hunt-timeline.ts"
 import { loadTicket } from "../raft/hunt/load-ticket.ts"
+import { ticketNames, type TicketName } from "../raft/hunt/ticket.ts"
 import {
   formatCounts,
   isWon,
@@ -14,10 +15,8 @@ import {
   runsPerTrial,
   runsToWin,
   runTrial,
-  ticketNames,
   type Contest,
   type Run,
-  type TicketName,
   type Trial,
 } from "../raft/hunt/trial.ts"
 import { chooseRaft, type Choice, type Chosen } from "../raft/link/choose.ts"

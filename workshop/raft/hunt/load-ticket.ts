@@ -2,7 +2,8 @@ import { memoize } from "../../lib/memoize.ts"
 import { reference } from "../../run/code-source.ts"
 import { raftText } from "../lab/changed-rafts.ts"
 import { linkHunting, linkRaft, linkTickets, raftIn } from "../link/link.ts"
-import type { Contest, TicketName } from "./trial.ts"
+import type { TicketName } from "./ticket.ts"
+import type { Contest } from "./trial.ts"
 
 /** All tickets share one copy of the simulator, which then has to be optimized only once. */
 const loadShared = memoize(async () => ({

@@ -1,35 +1,10 @@
-/** Judges a nemesis against a ticket, for project 9's suite and for `workshop hunt`. The tickets themselves are sealed in a kit. */
+/** Judges a nemesis against a ticket, for project 9's suite and for `workshop hunt`. */
 
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import type { Happening, Hunted, Hunting } from "../../../projects/09-simulation/given/hunt.ts"
-import type { Law } from "../link/link.ts"
 import { Foul, withFairPlay } from "./fair-play.ts"
-
-export const ticketNames = ["A", "B", "C"] as const
-
-export type TicketName = (typeof ticketNames)[number]
-
-/** A Raft with a hidden bug. Until the ticket is won, nothing of this may be shown but the leads that were reached, and the next. */
-export interface Ticket {
-  /** The id of a changed Raft: see `lab/changed-rafts.ts`. */
-  readonly bug: string
-  /** What must happen before the bug can do harm, in order. */
-  readonly leads: readonly Lead[]
-  /** The rule that the Raft breaks. */
-  readonly rule: Law
-  /** Explains the bug, and how it causes what the ticket reports. */
-  readonly cause: string
-}
-
-export interface Lead {
-  /** A clause, such as `two servers were candidates in the same term`. */
-  readonly what: string
-  /** A question that helps to get there. */
-  readonly hint: string
-  /** Returns the first happening at which it is true. */
-  find(run: readonly Happening[]): Happening | undefined
-}
+import type { Lead, Ticket } from "./ticket.ts"
 
 /** Rules 61 to 63. The best nemeses that strike at random were lucky in about one run of ten: see ADR 40. */
 export const [runsPerTrial, runsToWin] = [20, 8]

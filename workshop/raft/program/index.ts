@@ -3,7 +3,7 @@
 import type { Action, Raft } from "../../../projects/08-testing/contract.ts"
 import type { Limits } from "../../languages/pipe/pipe.ts"
 import { UsageError } from "../../lib/stages.ts"
-import type { Laws } from "../link/link.ts"
+import type { Laws } from "../link/laws.ts"
 import { Adapter } from "./adapter.ts"
 import { ProgramRaft, type Assumptions, type Occurrence } from "./program-raft.ts"
 import { majorityFirst, rulesFor, votesStay } from "./rules.ts"

@@ -2,7 +2,7 @@
 
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always, Moment } from "../../../projects/08-testing/contract.ts"
-import type { Law, Laws } from "../link/link.ts"
+import type { Law, Laws } from "../link/laws.ts"
 import type { ProgramRaft } from "./program-raft.ts"
 
 export const votesStay = "A vote is never forgotten (section 5.2)"
