@@ -1,7 +1,15 @@
-import { afterEach, expect, test, vi } from "vitest"
+import { once } from "node:events"
+import { createRequire } from "node:module"
+import { connect, Socket } from "node:net"
+import { afterEach, expect, onTestFinished, test, vi } from "vitest"
 import type { Client } from "../../projects/01-kv-server/contract.ts"
 import { Connections } from "../../projects/10-the-system/given/connections.ts"
+import type * as Listening from "../../projects/10-the-system/given/listener.ts"
 import { encode } from "../../solutions/01-kv-server/resp.ts"
+import { freePort } from "../lib/ports.ts"
+import { evaluate } from "../raft/link/evaluate.ts"
+import { bundleText } from "../run/bundle.ts"
+import { reference } from "../run/code-source.ts"
 
 /** A machine that is switched off neither accepts nor refuses a connection. No address behaves like that on every laptop. */
 function switchedOff(): { readonly connections: Connections; readonly accept: (client: Client) => void } {
@@ -49,4 +57,41 @@ test("a command that cannot be encoded gets an error reply, so that a client doe
     type: "reply",
     reply: { type: "error", value: expect.stringMatching(/^ERR .*€/) as unknown },
   })
+})
+
+test("a client that falls idle a second time can still make room for a new one", async () => {
+  // The listener needs a finished project 1.
+  const bundled = await bundleText(reference, 'export * from "./projects/10-the-system/given/listener.ts"', {
+    format: "cjs",
+  })
+  const { listen } = evaluate(bundled.outputFiles[0]?.text ?? "", createRequire(import.meta.url)) as typeof Listening
+  const [timeouts, port] = [vi.spyOn(Socket.prototype, "setTimeout"), await freePort()]
+  const listener = await listen(
+    { host: "127.0.0.1", port },
+    (_, answer) => answer({ type: "simple", value: "OK" }),
+    () => undefined,
+  )
+  const clients: Socket[] = []
+  onTestFinished(async () => {
+    timeouts.mockRestore()
+    for (const client of clients) client.destroy()
+    await listener.close()
+  })
+  const ask = async (client: Socket): Promise<string> => {
+    client.write("*2\r\n$3\r\nGET\r\n$1\r\nx\r\n")
+    return String(await once(client, "data"))
+  }
+  const first = connect(port, "127.0.0.1")
+  clients.push(first)
+  await ask(first)
+  // Waiting for the real timeout would take 30 seconds.
+  const fallIdle = () => timeouts.mock.contexts.find((socket) => socket instanceof Socket)?.emit("timeout")
+  fallIdle()
+  await ask(first)
+  fallIdle()
+  for (let i = 0; i < 1_000; i++) {
+    const client = connect(port, "127.0.0.1")
+    clients.push(client)
+    expect(await ask(client)).toBe("+OK\r\n")
+  }
 })

@@ -150,7 +150,11 @@ export class GateSimulation {
     ]
     const empty = this.#code.firstSaved([])
     return {
-      identity: { member: `${name}@foreign`, cluster: { founder: "n1@foreign", restoredAt: 0 }, founders: names },
+      identity: {
+        member: `${name}@foreign`,
+        cluster: { founder: "n1@foreign", begunAt: 0, isRestored: false },
+        founders: names,
+      },
       saved: { ...empty, currentTerm: 2, log: { ...empty.log, entries } },
     }
   }
@@ -230,7 +234,7 @@ export class GateSimulation {
 
   #put(server: Server, input: FullInput<number>): void {
     const { folder, gate, directory } = server
-    const first = found(gate, directory, server.replica.node)
+    const first = found(gate, directory, server.replica.node, this.#now)
     if (first) {
       folder.saved = first
       server.replica = this.#replicaOn(folder)

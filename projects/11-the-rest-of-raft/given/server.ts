@@ -24,6 +24,8 @@ await runServer(usage, more, async (options, typed) => {
     throw new UsageError(`--compact-at ${compactAt}: expected a positive number of entries`)
   if ([options.isNew, join, restore, backup].filter(Boolean).length > 1)
     throw new UsageError("--new, --join, --restore and --backup exclude each other: pass at most one")
+  if (voters !== undefined && (join === true || restore !== undefined))
+    throw new UsageError("--voters is for the first start with --new: it cannot be used with --join or --restore")
   if (typeof backup === "string") {
     await backUp(code, options, backup)
     return null

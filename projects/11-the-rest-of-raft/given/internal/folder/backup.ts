@@ -67,7 +67,7 @@ export async function restoreFrom(file: string, { cluster, id }: ServerOptions):
     log: { base: { index: 1, term: 1 }, entries: [] },
     snapshot: { ...snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1, data },
   }
-  return { identity: { member, cluster: { founder: member, restoredAt: now }, founders: [] }, restored }
+  return { identity: { member, cluster: { founder: member, begunAt: now, isRestored: true }, founders: [] }, restored }
 }
 
 async function isListening(address: Address): Promise<boolean> {

@@ -77,7 +77,7 @@ export class Directory {
     this.#locate(stamp.from)
     if (areStrangers(cluster, stamp.cluster)) {
       // The servers that are left over may be a majority of the old cluster. If they kept running, they would acknowledge writes.
-      if ((cluster?.restoredAt ?? 0) < (stamp.cluster?.restoredAt ?? 0)) throw leftOver(to, from)
+      if (cluster && stamp.cluster?.isRestored && stamp.cluster.begunAt > cluster.begunAt) throw leftOver(to, from)
       this.report(`${to} and ${from} are from different clusters, so they ignore each other. Check the --data of both`)
     } else if (packet.type === "Hello" && packet.voters.length > 0 && !packet.voters.includes(member))
       this.report(describeNonVoter(to, packet.voters.map(nameOf)))

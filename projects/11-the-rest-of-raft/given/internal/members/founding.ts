@@ -12,12 +12,16 @@ import type { Gate } from "./gate.ts"
 import type { Identity } from "./identity.ts"
 import { nameOf } from "./names.ts"
 
-/** Begins a cluster, if that is up to this server and the time has come. @returns what it must save, and then start from */
-export function found(gate: Gate, directory: Directory, node: FullNode): Saved | null {
+/**
+ * Begins a cluster, if that is up to this server and the time has come.
+ * @param now  in milliseconds since 1970
+ * @returns what it must save, and then start from
+ */
+export function found(gate: Gate, directory: Directory, node: FullNode, now: number): Saved | null {
   const { member, founders } = gate.identity
   if (!isWaiting(gate.identity, node) || firstOf(founders) !== nameOf(member)) return null
   if (othersOf(gate.identity).some((name) => directory.lastHeardFrom(name)?.cluster !== null)) return null
-  gate.enter({ founder: member, restoredAt: 0 })
+  gate.enter({ founder: member, begunAt: now, isRestored: false })
   const voters = founders.flatMap((name) => directory.find(name) ?? [])
   const term = node.currentTerm + 1
   const entries = [{ term, command: { type: "configuration", voters, oldVoters: [] } }]

@@ -17,8 +17,10 @@ export interface Identity {
 export interface ClusterId {
   /** The member that began the cluster. No member begins two. */
   readonly founder: ServerId
-  /** When the cluster was restored from a backup, in milliseconds since 1970. 0 if it began without data. */
-  readonly restoredAt: number
+  /** In milliseconds since 1970. */
+  readonly begunAt: number
+  /** Whether it began with the data of a backup. */
+  readonly isRestored: boolean
 }
 
 /** Whether two servers are in different clusters. One that is in none yet may join any. */
@@ -35,7 +37,7 @@ const name = ".identity"
 
 export const isIdentity = (file: string): boolean => file.startsWith(name)
 
-export const clusterShape = z.object({ founder: z.string(), restoredAt: z.int() })
+export const clusterShape = z.object({ founder: z.string(), begunAt: z.int(), isRestored: z.boolean() })
 
 const shape = z.union([
   z.object({ member: z.string(), cluster: clusterShape.nullable(), founders: z.array(z.string()) }),

@@ -19,7 +19,8 @@ export function fullCommands(engine: Operated, directory: Directory): ConsoleCom
     return new Promise((resolve) => {
       engine.request({ type: "plain", command: { name: "RAFT", args } }, (reply) => {
         const text = withNames("value" in reply ? reply.value : "")
-        resolve(reply.type === "error" ? `refused: ${text.replace(/^ERR /, "")}` : text)
+        // After UNKNOWN, the change may still happen.
+        resolve(reply.type === "error" && !text.startsWith("UNKNOWN") ? `refused: ${text.replace(/^ERR /, "")}` : text)
       })
     })
   }
