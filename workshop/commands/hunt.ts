@@ -74,7 +74,7 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
 async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
   const create = (await linkNemeses(learnersCode))[`nemesis${name}`]
   if (typeof create !== "function")
-    throw new UsageError(`projects/09-simulation/index.ts must export \`nemesis${name}\` from "./nemesis.ts"`)
+    throw new UsageError(`projects/09-simulation/index.ts does not export \`nemesis${name}\`: add it to the exports, from nemesis.ts`)
   return (random) => {
     const nemesis = asLearners(create)(random)
     return typeof nemesis === "function" ? asLearners(nemesis) : nemesis

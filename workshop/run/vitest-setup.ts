@@ -1,5 +1,4 @@
 import { url } from "node:inspector"
-import { basename, dirname } from "node:path"
 import { beforeAll, expect, inject, test } from "vitest"
 import { readSpec } from "../lib/spec.ts"
 import { root, stages } from "../lib/stages.ts"
@@ -23,8 +22,9 @@ declare module "vitest" {
 }
 
 const kind = inject("kind")
-const stage = stages.find(({ name }) => name === basename(dirname(expect.getState().testPath ?? "")))
-if (!stage) throw new Error(`${expect.getState().testPath ?? "this"} is not part of a suite`)
+const { testPath = "this" } = expect.getState()
+const stage = stages.find(({ name }) => testPath.replaceAll("\\", "/").includes(`/tests/${name}/`))
+if (!stage) throw new Error(`${testPath} is not part of a suite`)
 
 const checks: CheckInfo[] = []
 collector.add = ({ info, run }) => {
