@@ -5,8 +5,8 @@ const { test } = suites("reference", "solutions")
 
 /** The files of a suite that StrykerJS runs, if not all of them. */
 const someFiles: Readonly<Record<string, string>> = {
-  "10-the-system": "[a-e]*.test.ts", // 10f starts other processes, in which no mutant is active
-  "11-the-rest-of-raft": "[b-g]*.test.ts", // the disk and server code is not mutated
+  "10-the-system": "[a-e]*/*.test.ts", // 10f starts other processes, in which no mutant is active
+  "11-the-rest-of-raft": "[b-g]*/*.test.ts", // the disk and server code is not mutated
 }
 
 /** For StrykerJS (`stryker.config.js`), which cannot select a single project from `vitest.config.ts`. */

@@ -201,30 +201,30 @@ describe("a student", () => {
     await student.prints("search --bug commit-old-term", 1, "counting its copies")
   })
 
-  test("can hunt a ticket, about which no readable file has anything to say", async () => {
-    const file = "projects/09-simulation/nemesis.ts"
-    const skeleton = student.read(file)
-    student.write(file, skeleton.replace(/return notImplemented\("nemesisB".*/, "return () => []"))
-    await student.prints("hunt B --seed 1 --hint", 1, /leads term 1.*Hint: The ticket says/)
-    student.write(file, skeleton)
-    const secrets = Object.values(tickets).flatMap(({ cause, rule, leads }) => [
-      cause,
-      rule.name,
-      ...leads.map(({ hint }) => hint),
-    ])
-    const ids = Object.values(tickets).map(({ bug }) => bug)
-    const tells = (text: string): boolean =>
-      secrets.some((each) => text.includes(each)) ||
-      (/ticket/i.test(text) && ids.some((id) => !/ticket/.test(id) && text.includes(id)))
-    expect(files.filter((path) => tells(student.read(path)))).toEqual([])
-  })
-
   test("is told when something is not in the kit", async () => {
     await student.prints("kit elsewhere --without tests", 2, "not in this kit")
     await student.prints("exam make students.csv", 2, "not in this kit")
     await student.prints("tutor", 0, "already has the instructions")
     await student.prints("diff 4", 2, "not released")
   })
+})
+
+test("a student can hunt a ticket, about which no readable file has anything to say", async () => {
+  const file = "projects/09-simulation/nemesis.ts"
+  const skeleton = student.read(file)
+  student.write(file, skeleton.replace(/return notImplemented\("nemesisB".*/, "return () => []"))
+  await student.prints("hunt B --seed 1 --hint", 1, /leads term 1.*Hint: The ticket says/)
+  student.write(file, skeleton)
+  const secrets = Object.values(tickets).flatMap(({ cause, rule, leads }) => [
+    cause,
+    rule.name,
+    ...leads.map(({ hint }) => hint),
+  ])
+  const ids = Object.values(tickets).map(({ bug }) => bug)
+  const tells = (text: string): boolean =>
+    secrets.some((each) => text.includes(each)) ||
+    (/ticket/i.test(text) && ids.some((id) => !/ticket/.test(id) && text.includes(id)))
+  expect(files.filter((path) => tells(student.read(path)))).toEqual([])
 })
 
 describe("a release", () => {
