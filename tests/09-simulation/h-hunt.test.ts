@@ -25,7 +25,8 @@ function judge(contest: Contest): Trial {
   }
 }
 
-group("9h", "The hunt", { timeFactor: 5 }, () => {
+// The hunt is about a third of the core's work, and has three of its 56 checks.
+group("9h", "The hunt", { timeFactor: 5, points: 8 }, () => {
   for (const [i, { name, ...loaded }] of tickets.entries()) {
     check(`9h.${i + 1}`, [60, 61 + i], `your nemesis reproduces ticket ${name}`, () => {
       const trial = judge({ ...loaded, nemesis: project[`nemesis${name}`] })
