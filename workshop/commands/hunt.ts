@@ -1,6 +1,6 @@
 import type { CreateNemesis } from "../../projects/09-simulation/contract.ts"
-import { requireSuites } from "../lib/sealed/kit-info.ts"
-import { parseStage, root, UsageError } from "../lib/stages.ts"
+import { hasReference, requireSuites } from "../lib/sealed/kit-info.ts"
+import { parseStage, root, stages, UsageError } from "../lib/stages.ts"
 import { print, progressLine } from "../lib/text/output.ts"
 import { bold, cyan, dim, green, mark, red, wrap, wrapForTerminal } from "../lib/text/style.ts"
 import { Foul } from "../raft/hunt/fair-play.ts"
@@ -41,7 +41,7 @@ const stage = parseStage("9")
 /** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
 const learnersCode: CodeSource = {
   tree: root,
-  reference: reference.reference.filter((n) => n < stage.n),
+  reference: stages.filter((each) => each.n < stage.n && hasReference(each)).map(({ n }) => n),
   fillIn: stage.n,
 }
 
@@ -74,7 +74,9 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
 async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
   const create = (await linkNemeses(learnersCode))[`nemesis${name}`]
   if (typeof create !== "function")
-    throw new UsageError(`projects/09-simulation/index.ts does not export \`nemesis${name}\`: add it to the exports, from nemesis.ts`)
+    throw new UsageError(
+      `projects/09-simulation/index.ts does not export \`nemesis${name}\`: add it to the exports, from nemesis.ts`,
+    )
   return (random) => {
     const nemesis = asLearners(create)(random)
     return typeof nemesis === "function" ? asLearners(nemesis) : nemesis
@@ -97,17 +99,17 @@ function asLearners<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Resu
   }
 }
 
-/** In milliseconds of processor time. A run takes about a fiftieth of this. */
-const timeLimit = 2_000
-
-/** Makes a run. @param isSlow  whether the Raft may be in another language, and must not be interrupted */
-function runnerFor(contest: Contest, isSlow: boolean): (seed: number) => Run {
+/** Makes a run. @param other  a Raft that is not the ticket's */
+function runnerFor(contest: Contest, other?: Chosen): (seed: number) => Run {
   const line = progressLine()
+  // In milliseconds of processor time. A run takes a fiftieth of the shorter limit, but much longer in Python.
+  const [timeLimit, suspects] = other ? [10_000, ", in it or in the Raft"] : [2_000, ""]
   return (seed) => {
     line.show(() => `… seed ${seed}`)
-    const done = isSlow ? { value: runOnce(contest, seed) } : runWithin(() => runOnce(contest, seed), timeLimit)
+    const run = (): Run => runOnce(contest, seed)
+    const done = other?.program ? { value: run() } : runWithin(run, timeLimit) // a program has limits of its own
     line.clear()
-    if (!done) throw new Foul(`the run with seed ${seed} did not end: an infinite loop, or too slow?`)
+    if (!done) throw new Foul(`the run with seed ${seed} did not end. Is there an infinite loop${suspects}?`)
     if (done.value.violation) refuseUnwritten(done.value.violation)
     return done.value
   }
@@ -115,7 +117,7 @@ function runnerFor(contest: Contest, isSlow: boolean): (seed: number) => Run {
 
 async function onTicket(name: TicketName, contest: Contest, options: HuntOptions): Promise<boolean> {
   const { ticket, raft } = contest
-  const run = runnerFor(contest, false)
+  const run = runnerFor(contest)
   if (options.seed !== undefined) {
     const only = run(options.seed)
     printRun(only, Infinity)
@@ -154,7 +156,7 @@ function printHint(hint: string): void {
 
 async function onOtherRaft(name: TicketName, contest: Contest, chosen: Chosen, options: HuntOptions): Promise<boolean> {
   const { raft, program, again } = chosen
-  const run = runnerFor(contest, program !== undefined)
+  const run = runnerFor(contest, chosen)
   const trial = options.seed === undefined ? runTrial(contest.ticket, run) : undefined
   const best = trial?.hit ?? trial?.nearMiss ?? run(options.seed ?? 1)
   program?.verify()

@@ -102,6 +102,13 @@ function addSimulations(program: Command): void {
     )
     .argument("<ticket>", "A, B or C")
     .option("--seed <seed>", "make only the run with this seed, and show all of its timeline", integer(0))
-    .option("--hint", "also give a hint for the first thing that does not happen yet")
+    .addOption(
+      new Option("--hint", "also give a hint for the first thing that does not happen yet").conflicts([
+        "subject",
+        "on",
+        "bug",
+        "program",
+      ]),
+    )
     .action(call(async () => (await import("./hunt.ts")).hunt))
 }

@@ -76,17 +76,18 @@ function onMessages(random: Dice): Nemesis {
     })
 }
 
-/** In each term, some links are dead. An entry then reaches only some followers, and each leader has different ones. */
+/** Each leader's entries reach only some followers, and each leader has different ones. */
 function onLinks(random: Dice): Nemesis {
-  const share = random.pick([0, 0, 0.2, 0.4])
-  if (share === 0) return () => []
-  const isDead = new Map<string, boolean>()
-  return ({ sent }) =>
-    sent.flatMap((message): readonly Attack[] => {
-      const link = `${message.type} ${String(message.term)} ${message.from} ${message.to}`
-      if (!isDead.has(link)) isDead.set(link, message.type === "AppendEntries" && random.chance(2 * share))
-      return isDead.get(link) === true ? [{ kind: "drop", message }] : []
-    })
+  const share = random.pick([0, 0, 0.4, 0.8])
+  const dead = new Map<string, boolean>()
+  const isLost = ({ type, term, from, to }: Message): boolean => {
+    if (share === 0 || type !== "AppendEntries") return false
+    const link = `${String(term)} ${from} ${to}`
+    const isDead = dead.get(link) ?? random.chance(share)
+    dead.set(link, isDead)
+    return isDead
+  }
+  return ({ sent }) => sent.filter(isLost).map((message) => ({ kind: "drop", message }))
 }
 
 /**
