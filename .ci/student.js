@@ -137,6 +137,8 @@ const steps = [
   ["run", () => run("run --subject solutions docs/examples/07-election.ts", 0, /RequestVote true leader 1/)],
   ["search", () => run("search --bug commit-old-term", 1, /Leader Completeness/)],
   ["simulate", () => run("simulate --subject solutions --seconds 5", 0, /linearizable/)],
+  ["a hunt", () => run("simulate --until-failure --bug commit-old-term", 1, /Shrunk from/)],
+  ["a ticket", () => run("hunt A", 2, /nemesisA` is not written yet/)],
   ["lab", () => page("lab figure-8", /<script/)],
   ["the game", game],
   ["cluster of project 10", () => cluster(10, 18_001)],

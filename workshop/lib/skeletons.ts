@@ -5,7 +5,7 @@ import { join, relative, resolve } from "node:path"
 import { brotliCompressSync, brotliDecompressSync } from "node:zlib"
 import { filesIn, languageOf, sourcesIn } from "./files.ts"
 import { folder, root, stages, UsageError, type Stage } from "./stages.ts"
-import { git } from "./git.ts"
+import { tryGit } from "./git.ts"
 import { memoize } from "./memoize.ts"
 
 const shared = "projects/not-implemented.ts"
@@ -55,12 +55,12 @@ export function changedFiles(stage: Stage, tree = root): readonly string[] {
   )
 }
 
-/** The texts in the projects' folders, by path, without the files that git ignores. A downloaded archive has no git. */
+/** The texts in the projects' folders, by path, without the files that git ignores. A downloaded archive has no git, nor has every machine. */
 function textsIn(tree: string): ReadonlyMap<string, string> {
   const folders = stages.map((stage) => folder("projects", stage))
-  const listed = existsSync(join(tree, ".git"))
-    ? git(tree, ["ls-files", "-z", "--cached", "--others", "--exclude-standard", ...folders]).split("\0")
-    : folders.flatMap((path) => filesIn(path, tree))
+  const args = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", ...folders]
+  const known = existsSync(join(tree, ".git")) ? tryGit(tree, args) : undefined
+  const listed = known?.split("\0") ?? folders.flatMap((path) => filesIn(path, tree))
   const paths = [...new Set(listed)].filter(
     (path) => path !== "" && !path.includes("/.") && existsSync(join(tree, path)),
   )
