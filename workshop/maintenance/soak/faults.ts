@@ -1,6 +1,6 @@
 import type { After } from "../../lib/clean-up.ts"
 import { createQueue } from "../../lib/concurrency.ts"
-import { freePorts, LocalCluster } from "../../raft/cluster/local-cluster.ts"
+import { freePorts, LocalCluster, type Ports } from "../../raft/cluster/local-cluster.ts"
 import { encodeCommand, send } from "../../raft/cluster/status.ts"
 import { until, Violation } from "../../raft/cluster/violation.ts"
 import { hideFiles, rejoin, setMembers } from "./recipes.ts"
@@ -149,10 +149,19 @@ async function failDisk(id: string, signal: "SIGXFSZ" | "SIGIO", { cluster, last
 /** Starts a second server that uses `id`'s files. @throws Violation unless it refuses to start */
 async function mustRefuse(id: string, { cluster, after }: Context, why: string): Promise<void> {
   const { server, folder } = cluster.options
-  const another = new LocalCluster({ server, folder, ids: [id], ports: [await freePorts()], fresh: false })
+  const another = new LocalCluster({ server, folder, ids: [id], ports: [await otherPorts(cluster)], fresh: false })
   after(() => another.close())
   another.start(id, [])
   const hasRefused = async (): Promise<boolean> => (await another.exited(id)) === 1
   if (!(await another.ready(id).then(() => false, hasRefused)))
     throw new Violation(`${why}, but another server with this id started`)
+}
+
+/** In a long soak, `freePorts` comes round again, and the ports of a server that is down look free. */
+async function otherPorts(cluster: LocalCluster): Promise<Ports> {
+  const taken = cluster.options.ports.flatMap(({ client, raft }) => [client, raft])
+  for (;;) {
+    const ports = await freePorts()
+    if (!taken.includes(ports.client) && !taken.includes(ports.raft)) return ports
+  }
 }
