@@ -31,7 +31,7 @@ interface Way extends Pick<Asked, "faults"> {
   readonly seeds: number
 }
 
-const hunts: Way = { faults: undefined, seeds: 400 }
+const hunts: Way = { faults: undefined, seeds: 300 }
 const atRandom: Way = { faults: "some", seeds: 20 }
 
 /** Measures how many planted bugs `simulate --until-failure` finds, and compares that with faults at random. Takes ten minutes. */
@@ -46,12 +46,17 @@ export async function measureHunts(): Promise<void> {
 /** A step that only breaks a law does not count: the run must show the harm. @returns the CPU time, in seconds */
 async function measure(what: string, ids: readonly string[], { faults, seeds }: Way): Promise<number> {
   const [line, missed] = [progressLine(), new Array<string>()]
+  // All bugs share one simulator. Otherwise, this would mostly measure how long Node takes to optimize each copy.
+  let { consensus } = await linkRaft(reference)
+  const serve: typeof consensus.serve = (...args) => consensus.serve(...args)
+  const served = { consensus: { ...consensus, serve } }
+  const [simulation, hunting] = [await linkSimulation(reference, served), await linkHunting(served)]
   let total = 0
   for (const id of ids) {
     line.show(() => `… ${id}`)
     const { stage, bug } = findBug(id)
     const raft = await linkMutant(stage, bug)
-    const [simulation, hunting] = [await linkSimulation(reference, raft), await linkHunting(raft)]
+    consensus = raft.consensus
     const setting = { simulation, hunting, raft, isProgram: false, wanted: {} }
     const run = (seed: number) =>
       judgeRun(setting, planRun({ faults, servers: undefined, seconds: undefined }, seed, true), seed)

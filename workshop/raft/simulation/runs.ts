@@ -66,11 +66,12 @@ export function judgeRun(setting: Setting, plan: RunPlan, seed: number): Verdict
 }
 
 function hunt({ hunting, raft, wanted }: Setting, { servers }: RunPlan, seed: number): Ran {
-  const events: TraceEvent[] = []
-  const onEvent = (event: TraceEvent): void => void events.push(event)
-  const hunted = hunting.hunt({ seed, servers, raft, nemesis: hunting.allRounder, onEvent, ...wanted })
+  const options = { seed, servers, raft, nemesis: hunting.allRounder, ...wanted }
+  const hunted = hunting.hunt(options)
+  // Of hundreds of hunts, one is shown. Running it again costs less than keeping the events of all.
   const trace: Ran["trace"] = () => {
-    const lines = events.map((event) => JSON.stringify(event))
+    const lines: string[] = []
+    hunting.hunt({ ...options, onEvent: (event) => lines.push(JSON.stringify(event)) })
     return {
       lines,
       hash: createHash("sha256")
