@@ -5,8 +5,10 @@ import { memoize } from "./memoize.ts"
 
 export interface Rule {
   readonly number: number
-  /** The rule's text on one line, with Markdown removed. */
+  /** The rule's text on one line, with Markdown removed. It begins with the rule's name. */
   readonly text: string
+  /** Its tolerances and corner cases, which the page folds away, in the same form. Empty if it has none. */
+  readonly finePrint: string
   /** The group of checks, such as `11c`, that the nearest heading above the rule names; empty if none does. */
   readonly group: string
   /** The place in the spec of the heading above the rule, counting from 0 the headings that have rules. A learner takes one step at a time. */
@@ -14,8 +16,6 @@ export interface Rule {
   /** The page that has the rule, relative to the root. */
   readonly path: string
   readonly line: number
-  /** Whether the rule starts a list. Markdown keeps only a list's first number and renumbers the rest. */
-  readonly isFirst: boolean
   /** Whether it is optional: its section, or the rule itself, is marked with `_Further_`. */
   readonly isFurther: boolean
   /** Whether it is optional, but part of a core function: `_Further_ (in your …)`. Breaking such a rule does not fail the core. */
@@ -81,17 +81,17 @@ function parseSpec(stage: Stage): Spec {
 export const specOf = (n: number): Spec => readSpec(parseStage(String(n)))
 
 /**
- * Returns the numbered items of every section whose heading starts with "Rules". A page told in steps has one in each step.
+ * Returns the list items of every section whose heading starts with "Rules". A page told in steps has one in each step.
  * @param before  the rules of the earlier pages. The result begins with them
  */
 export function parseRules(markdown: string, path = "README.md", before: readonly Rule[] = []): readonly Rule[] {
-  const rules: (Rule & { text: string })[] = [...before]
+  const rules = [...before]
   let step = 0
   let rulesLevel = 0 // the level of the "Rules" heading that we are under, or 0
   let group = ""
-  let isFirst = true
   let isFurther = false
-  for (const [index, line] of markdown.split("\n").entries()) {
+  const lines = markdown.split("\n")
+  for (const [index, line] of lines.entries()) {
     const level = /^(#{2,}) /.exec(line)?.[1]?.length
     if (level !== undefined && (rulesLevel === 0 || level <= rulesLevel))
       rulesLevel = /^#+ Rules\b/.test(line) ? level : 0
@@ -99,34 +99,35 @@ export function parseRules(markdown: string, path = "README.md", before: readonl
     if (level !== undefined) step = (rules.at(-1)?.step ?? -1) + 1
     if (rulesLevel === 0) continue
     if (level !== undefined || line.startsWith("_Further")) isFurther = line.startsWith("_")
-    const item = /^(\d+)\. (.*)$/.exec(line)
-    if (item) {
-      const text = item[2] ?? ""
-      const marked = isFurther || text.startsWith("_Further_")
-      const isInCore = text.startsWith("_Further_ (in your ")
-      rules.push({
-        number: Number(item[1]),
-        text: plain(text),
-        group,
-        step,
-        path,
-        line: index + 1,
-        isFirst,
-        isFurther: marked,
-        isInCore,
-      })
-    }
-    const last = rules.at(-1)
-    if (!item && last && /^ {2,}\S/.test(line)) last.text += " " + plain(line.trim())
-    if (line !== "") isFirst = !item && !line.startsWith("  ")
+    const item = itemAt(lines, index)
+    if (!item) continue
+    const isInCore = item.text.includes("_Further_ (in your ")
+    const isMarked = item.text.includes("_Further_")
+    rules.push({ ...item, group, step, path, line: index + 1, isFurther: isFurther || isMarked, isInCore })
   }
   return rules
+}
+
+const firstLine = /^- (?<start>.*) <sub>rule (?<number>\d+)<\/sub>$/
+
+/** Until version 3, the number came first. `workshop update` keeps such a page if a student has made notes in it. */
+const olderFirstLine = /^(?<number>\d+)\. (?<start>.*)$/
+
+/** The rule that begins in this line, if one does. The indented lines below belong to it. */
+function itemAt(lines: readonly string[], index: number): Pick<Rule, "number" | "text" | "finePrint"> | undefined {
+  const [first = "", ...below] = lines.slice(index)
+  const { number, start } = (firstLine.exec(first) ?? olderFirstLine.exec(first))?.groups ?? {}
+  if (number === undefined || start === undefined) return undefined
+  const end = below.findIndex((line) => /^\S/.test(line))
+  const whole = [start, ...below.slice(0, end === -1 ? undefined : end)].join("\n")
+  const [text = "", finePrint = ""] = whole.split(/<details>.*<\/summary>|<\/details>/).map(plain)
+  return { number: Number(number), text, finePrint }
 }
 
 export function parseHints(markdown: string): readonly Hint[] {
   const folded = /<details>\s*<summary>([\s\S]*?)<\/summary>([\s\S]*?)<\/details>/g
   return [...markdown.matchAll(folded)].map(([, summary = "", body = ""]) => {
-    const [, rules = "", title = summary] = /^Hint \d+ \((rules? [^)]*)\): (.*)$/.exec(plain(summary).trim()) ?? []
+    const [, rules = "", title = summary] = /^Hint \d+ \((rules? [^)]*)\): (.*)$/.exec(plain(summary)) ?? []
     return { title, rules: rulesIn(rules), body: body.trim() }
   })
 }
@@ -139,5 +140,9 @@ export function rulesIn(where: string): readonly number[] {
 }
 
 function plain(markdown: string): string {
-  return markdown.replaceAll("**", "").replace(/\[([^\]]*)\]\([^)]*\)/g, "$1")
+  return markdown
+    .replaceAll("**", "")
+    .replace(/\[([^\]]*)\]\([^)]*\)/g, "$1")
+    .replace(/\s*\n\s*/g, " ")
+    .trim()
 }

@@ -53,7 +53,12 @@ export function formatStageFeedback(record: StageResult): string {
 function formatRules(stage: number, { rules }: CheckRecord): string {
   const spec = specOf(stage)
   const found = spec.rules.filter(({ number }) => rules.includes(number))
-  return found.map(({ number, text, path, line }) => `Rule ${number} (${path}:${line}): ${text}\n`).join("\n")
+  return found
+    .map(
+      ({ number, text, finePrint, path, line }) =>
+        `Rule ${number} (${path}:${line}): ${text}${finePrint && ` Fine print: ${finePrint}`}\n`,
+    )
+    .join("\n")
 }
 
 /** Formats text as an indented code block, since it may contain code fences. */

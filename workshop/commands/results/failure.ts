@@ -59,11 +59,16 @@ function labelled(label: string, text: string, colour: typeof red = String): rea
   )
 }
 
-/** Up to three rules are quoted. Of more, only the names are, since the failure is not about all of them. */
+/** Up to three rules are quoted, with their fine print. Of more, only the names are, since the failure is not about all of them. */
 function ruleBlocks(rules: readonly Rule[]): readonly Block[] {
-  if (rules.length <= 3) return rules.map(({ number, text }) => block(labelled("rule", `${number}. ${text}`), 1))
+  if (rules.length <= 3) return rules.flatMap(quoted)
   const names = rules.map(({ number, text }) => `${number}. ${text.split(/[.,:] /)[0] ?? ""}`)
   return [block(labelled("rules", names.join("; ")), 1, 0.5)]
+}
+
+function quoted({ number, text, finePrint }: Rule): readonly Block[] {
+  const rule = block(labelled("rule", `${number}. ${text}`), 1)
+  return finePrint === "" ? [rule] : [rule, block(labelled("", `Fine print: ${finePrint}`), 1)]
 }
 
 const placesOf = (rules: readonly Rule[]): readonly string[] =>

@@ -126,11 +126,8 @@ export function ruleProblems(
 ): readonly string[] {
   const problems: string[] = []
   const numbers = spec.rules.map(({ number }) => number)
-  for (const [i, { number, path, isFirst }] of spec.rules.entries()) {
-    const where = `${path}: rule ${number}`
-    if (numbers.indexOf(number) !== i) problems.push(`${where} appears twice`)
-    if (!isFirst && number !== (numbers[i - 1] ?? 0) + 1)
-      problems.push(`${where} is rendered with a different number: put a <!-- --> line before it`)
+  for (const [i, { number, path }] of spec.rules.entries()) {
+    if (numbers.indexOf(number) !== i) problems.push(`${path}: rule ${number} appears twice`)
   }
   const checked = new Set(checks.flatMap(({ rules }) => rules))
   for (const { number, path } of spec.rules) {
