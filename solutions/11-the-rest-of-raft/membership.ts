@@ -54,8 +54,8 @@ function whyNot(node: FullNode, voters: readonly ServerId[]): string | undefined
   if (voters.length === 0) return "a cluster needs at least one voter"
   if (twice !== undefined) return `${twice} is listed twice`
   if (oldVoters.length > 0 || configured.index > commitIndex) return "the last change is not committed yet"
-  // Otherwise, a leader from an earlier term may have started a change that no other server knows about. This bug was found in
-  // the dissertation's single-server changes: https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E
+  // A precaution. Changes of a single server need it, since an earlier leader may have started a change that this one does not
+  // know about. Joint configurations do not have that bug: https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E
   if (termAt(log, commitIndex) !== currentTerm) return "no entry from this term is committed yet"
   return undefined
 }
