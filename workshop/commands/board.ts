@@ -64,7 +64,8 @@ function formatState(stage: Stage, started: boolean): string {
 }
 
 function formatNextStep(stage: Stage | undefined, started: boolean): string {
-  if (!stage) return green("Every project in this version is done.")
+  if (!stage)
+    return `${green("Every project in this version is done.")} Where to go from here: ${cyan("docs/after.md")}`
   const n = String(stage.n)
   const result = savedResult(stage)
   if (!started && languageFor(stage))

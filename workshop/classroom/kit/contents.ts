@@ -30,6 +30,7 @@ const copied = [
   "tsconfig.json",
   "docs/introduction.md",
   "docs/raft-first.md",
+  "docs/after.md",
   "docs/pictures/",
   "docs/diagrams/",
   "docs/prepare.md",
