@@ -1,14 +1,15 @@
-import { readdirSync } from "node:fs"
+import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { defineConfig } from "vitepress"
 import { gameFiles, gamePage } from "../../workshop/raft/game/server.ts"
 import { staticLabFiles } from "../../workshop/raft/lab/page-files.ts"
 import { documents, linkedSources } from "./pages.ts"
 import { deckNames, slideFiles } from "../../workshop/classroom/slides/build.ts"
-import { base, forStudents, repository } from "./site-options.ts"
+import { previewFiles, siteDescription, withPreview } from "./preview.ts"
+import { address, base, forStudents, repository } from "./site-options.ts"
 import { markdownOptions, pageOf, rewrite } from "./render.ts"
 import { sidebar } from "./sidebar.ts"
-import { writeFiles } from "../../workshop/lib/files.ts"
+import { filesIn, writeFiles } from "../../workshop/lib/files.ts"
 import { scratch } from "../../workshop/lib/stages.ts"
 
 /** A leader and two followers. Inlined to save the browser a request. */
@@ -27,7 +28,7 @@ const otherFolders = readdirSync(base).filter((name) => !/^(docs|projects)$|\.md
  */
 export default defineConfig({
   title: "Raft, in eleven projects",
-  description: "Build the Raft consensus algorithm in TypeScript",
+  description: siteDescription,
   lang: "en",
   base: "./", // the built site works at any URL, even in a subfolder of another site
   head: [["link", { rel: "icon", href: `data:image/svg+xml,${encodeURIComponent(icon)}` }]],
@@ -45,11 +46,15 @@ export default defineConfig({
         aside: false,
         next: { text: "Raft in twenty minutes", link: "/docs/introduction" },
       })
+    return { description: pages.find(({ path }) => rewrite(path) === relativePath)?.summary ?? "" }
   },
   buildEnd: async ({ outDir }) => {
     writeFiles(outDir, await staticLabFiles())
     writeFiles(join(outDir, "lab"), await gameFiles({ isSite: true }))
     if (!forStudents) writeFiles(outDir, await slideFiles(deckNames(), true, (path) => pageOf(path, pages, sources)))
+    writeFiles(outDir, previewFiles())
+    for (const path of filesIn(".", outDir).filter((each) => each.endsWith(".html")))
+      writeFiles(outDir, [[path, withPreview(readFileSync(join(outDir, path), "utf8"), path, address)]])
   },
   vite: {
     server: { watch: { ignored: ["**/.workshop/**"] } },

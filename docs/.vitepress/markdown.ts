@@ -23,6 +23,8 @@ export interface Document {
   readonly path: string
   /** The first heading, without its markup. */
   readonly title: string
+  /** How it begins, without markup, for the preview of a link. */
+  readonly summary: string
   /** All anchors that a link can use: headings, and HTML elements with an `id`. */
   readonly anchors: ReadonlySet<string>
   /** Link targets. */
@@ -61,6 +63,7 @@ export function parseDocument(path: string, markdown: string): Document {
   return {
     path,
     title: headings[0] ?? path,
+    summary: summaryOf(blocks),
     anchors: new Set([...anchorsOf(headings), ...found.id.map(({ text }) => text)]),
     links: found.href,
     pictures: found.src,
@@ -70,8 +73,17 @@ export function parseDocument(path: string, markdown: string): Document {
 }
 
 /** Text without its markup. */
-function textOf({ children }: Token): string {
-  return (children ?? []).map(({ content }) => content).join("")
+export function textOf(inline: Token | undefined): string {
+  return (inline?.children ?? []).map(({ type, content }) => (type === "softbreak" ? " " : content)).join("")
+}
+
+/** The first sentences of "The idea" in a spec, and otherwise of the page. */
+function summaryOf(blocks: readonly Token[]): string {
+  const idea = blocks.findIndex(({ content }) => content === "The idea")
+  const paragraph = blocks.find((_, i) => i > idea && blocks[i - 1]?.type === "paragraph_open")
+  const [first = "", ...others] = textOf(paragraph).split(/(?<=[.?]) /)
+  const fitting = others.filter((_, i) => [first, ...others.slice(0, i + 1)].join(" ").length <= 250)
+  return [first, ...fitting].join(" ")
 }
 
 function fenceOf({ info, content }: Token, line: number, before: Token | undefined): Fence {

@@ -4,6 +4,7 @@ import { pictureSources } from "../../workshop/maintenance/pictures/series.ts"
 import { gamePage } from "../../workshop/raft/game/server.ts"
 import { anchorOf, type Document } from "./markdown.ts"
 import { documentFor, targetOf } from "./pages.ts"
+import { labelWideTables } from "./tables.ts"
 
 type Markdown = Parameters<NonNullable<MarkdownOptions["config"]>>[0]
 type State = Parameters<Markdown["core"]["process"]>[0]
@@ -53,6 +54,8 @@ export function markdownOptions(
     snippet: false,
     config: (markdown) => {
       escapeForVue(markdown)
+      markdown.renderer.rules.table_open = (tokens, index, options, _env, self) =>
+        self.renderToken(tokens, index, options) // VitePress's own drops the class
       markdown.core.ruler.push("workshop", (state) => {
         const from = documentOf(state.env)
         if (from === undefined) return
@@ -61,6 +64,7 @@ export function markdownOptions(
         if (from === "README.md") makeFrontPage(state, repository)
         linkPicturesToLab(state, from)
         linkCommandsToGame(state, from)
+        labelWideTables(state.tokens)
       })
     },
   }

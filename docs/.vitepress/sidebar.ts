@@ -20,16 +20,17 @@ const groups = [
 /** The documents that are listed first in their group. The others are in alphabetical order. */
 const first = ["docs/README.md", "docs/student.md", "docs/self-learner.md", "docs/instructor.md", "docs/paper.md"]
 
-const introduction = "docs/introduction.md"
+const [introduction, after] = ["docs/introduction.md", "docs/after.md"]
 
 /**
- * Builds the sidebar from the existing documents, so new ones are added automatically. It starts with the book: the introduction
- * and every page of the specs. "Previous" and "next" follow this order.
+ * Builds the sidebar from the existing documents, so new ones are added automatically. It starts with the book: the introduction,
+ * every page of the specs, and what comes after. "Previous" and "next" follow this order.
  */
 export function sidebar(all: readonly Document[]): Item[] {
   const inBook = [
     "README.md",
     introduction,
+    after,
     ...stages.flatMap((stage) => readSpec(stage).pages.map(({ path }) => path)),
   ]
   const rank = ({ path }: Document): number => (first.includes(path) ? first.indexOf(path) : first.length)
@@ -38,7 +39,10 @@ export function sidebar(all: readonly Document[]): Item[] {
     const members = sorted.filter(({ path }) => groups.find(({ pattern }) => pattern.test(path))?.text === text)
     return { text, collapsed, items: members.map(item) }
   })
-  const book = { text: "The course", items: [...itemsFor([introduction], all), ...projectItems(all)] }
+  const book = {
+    text: "The course",
+    items: [...itemsFor([introduction], all), ...projectItems(all), ...itemsFor([after], all)],
+  }
   return [{ text: "Start here", link: "/" }, book, ...sections.filter(({ items }) => items.length > 0)]
 }
 

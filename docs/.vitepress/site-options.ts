@@ -9,7 +9,9 @@ import { linkedSources } from "./pages.ts"
 import { sourceName } from "./render.ts"
 import { contentOf } from "./source-pages.ts"
 
-const audience = /--for[= ](\S+)/.exec(process.argv.join(" "))?.[1]
+const option = (name: string) => new RegExp(`--${name}[= ](\\S+)`).exec(process.argv.join(" "))?.[1]
+
+const audience = option("for")
 if (audience !== undefined && audience !== "students")
   throw new Error(`--for ${audience}: unknown audience; expected students`)
 
@@ -39,6 +41,16 @@ export const repository = webAddress(
     ? spawnSync("git", ["remote", "get-url", "origin"], { cwd: root, encoding: "utf8" }).stdout
     : `${process.env.GITHUB_SERVER_URL ?? ""}/${process.env.GITHUB_REPOSITORY}`,
 )
+
+/** The site's URL, ending in `/`: the one given with `--address`, or else where `site.yml` publishes it. */
+export const address = option("address")?.replace(/\/?$/, "/") ?? (forStudents ? undefined : pagesAddress(repository))
+if (address !== undefined && !URL.canParse(address))
+  throw new Error(`--address ${address}: expected a URL such as https://example.org/raft/`)
+
+function pagesAddress(repository: string | undefined): string | undefined {
+  const [, owner, name] = /^https:\/\/github\.com\/([^/]+)\/(.+?)(?:\.git)?$/.exec(repository ?? "") ?? []
+  return owner === undefined || name === undefined ? undefined : `https://${owner}.github.io/${name}/`
+}
 
 /** Converts a remote such as `git@example.org:ann/raft.git` to an HTTPS URL, removing any user name or token. */
 function webAddress(remote: string | null): string | undefined {

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { chromium, type Browser, type BrowserContext, type Locator, type Page } from "playwright-core"
+import { chromium, type Browser, type BrowserContext, type Locator, type Page, type Route } from "playwright-core"
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest"
 import { filesIn } from "../../lib/files.ts"
 import { scratch } from "../../lib/stages.ts"
@@ -49,9 +49,13 @@ function linksIn(from: string): readonly Link[] {
   })
 }
 
-const links = filesIn(".", site)
-  .filter((path) => path.endsWith(".html") && path !== "404.html")
-  .flatMap(linksIn)
+const pages = filesIn(".", site).filter((path) => path.endsWith(".html") && path !== "404.html")
+const links = pages.flatMap(linksIn)
+
+function serve(route: Route): Promise<void> {
+  const path = fileAt(route.request().url())
+  return route.fulfill(path === undefined ? { status: 404, body: "PAGE NOT FOUND" } : { path })
+}
 
 let browser: Browser
 let context: BrowserContext
@@ -62,10 +66,7 @@ beforeAll(async () => {
   context = await browser.newContext({ viewport: { width: 1500, height: 900 }, reducedMotion: "reduce" })
   context.setDefaultTimeout(patience)
   await context.addInitScript("delete window.IntersectionObserver") // otherwise, VitePress fetches the page of every link in sight
-  await context.route("**", (route) => {
-    const path = fileAt(route.request().url())
-    return route.fulfill(path === undefined ? { status: 404, body: "PAGE NOT FOUND" } : { path })
-  })
+  await context.route("**", serve)
 })
 afterEach(async () => {
   if (hasBrowser) await Promise.all(context.pages().map((page) => page.close()))
@@ -104,6 +105,36 @@ async function follow(link: Locator): Promise<Page> {
 
 test("every link leads to a file", () => {
   expect(links.filter(({ address }) => fileAt(address) === undefined)).toEqual([])
+})
+
+test("every page has a preview: its title, a description and a picture", () => {
+  for (const path of pages) {
+    const html = readFileSync(join(site, path), "utf8")
+    const tag = (name: string) => new RegExp(`<meta property="og:${name}" content="([^"]*)">`).exec(html)?.[1] ?? ""
+    expect([tag("title"), tag("description")], path).not.toContain("")
+    expect(tag("image"), path).toMatch(/preview\.png$/)
+    if (!URL.canParse(tag("image"))) expect(fileAt(new URL(tag("image"), base + path).href), path).toBeDefined()
+  }
+  expect(readFileSync(join(site, "projects/07-leader-election/index.html"), "utf8")).toMatch(
+    /og:description" content="In 2020, /,
+  )
+})
+
+inBrowser("on a phone, no table has to be scrolled sideways", async () => {
+  const phone = await browser.newContext({ viewport: { width: 390, height: 660 }, javaScriptEnabled: false })
+  await phone.route("**", serve)
+  const page = await phone.newPage()
+  const withTables = pages.filter(
+    (path) => !/^(lab|slides)\//.test(path) && readFileSync(join(site, path), "utf8").includes("<table"),
+  )
+  expect(withTables.length).toBeGreaterThan(20)
+  for (const path of withTables) {
+    await page.goto(base + path)
+    const tooWide =
+      "[...document.querySelectorAll('table')].filter((each) => each.scrollWidth > each.clientWidth + 1 || each.clientWidth > 390)"
+    expect(await page.evaluate(`${tooWide}.map((each) => each.textContent.slice(0, 60))`), path).toEqual([])
+  }
+  await phone.close()
 })
 
 const firstOfEachKind = [...new Map(links.toReversed().map((link) => [link.kind, link])).values()]

@@ -10,19 +10,46 @@ import { commandProblems } from "../documents/commands.ts"
 import { linkProblems } from "../documents/links.ts"
 
 const all = documents()
+const specPages = stages.flatMap((stage) => readSpec(stage).pages)
+
+const wordsIn = (text: string): number => text.split(/\s+/).length
+const unfolded = (text: string): string => text.replace(/<details>[^]*?<\/details>/g, "")
+const sectionOf = (text: string, heading: string): string => text.split(`\n## ${heading}\n`)[1]?.split("\n## ")[0] ?? ""
+const itemsOf = (section: string): readonly string[] => section.split(/^- /m).slice(1)
 
 test("every link and anchor exists", () => {
   expect(linkProblems(all)).toEqual([])
 })
 
-test("every project and chapter opens with its idea, a picture and a prediction; no page has more than 3,000 words", () => {
-  for (const { path, text, firstStep } of stages.flatMap((stage) => readSpec(stage).pages)) {
-    expect(text.split(/\s+/).length, path).toBeLessThanOrEqual(3_000)
+test("every project and chapter opens with its idea, a picture and a prediction; no page shows more than 3,000 words", () => {
+  for (const { path, text, firstStep } of specPages) {
+    expect(wordsIn(unfolded(text)), path).toBeLessThanOrEqual(3_000)
     if (firstStep !== "")
       expect(text, path).toMatch(
         /^# .*(\n(?!## ).*)*\n## The idea\n[^]*!\[[^]*\*\*Predict\.\*\*[^]*<details>[^]*## First step/,
       )
   }
+})
+
+test("a rule begins with its name, and has at most 120 words outside its fine print", () => {
+  for (const { path, line, text } of stages.flatMap((stage) => readSpec(stage).rules)) {
+    const source = specPages.find((page) => page.path === path)?.text.split("\n")[line - 1]
+    expect(source, `${path}:${line}`).toMatch(/^- \*\*/)
+    expect(wordsIn(text), `${path}:${line}`).toBeLessThanOrEqual(120)
+  }
+})
+
+test("every page of a spec links the glossary, and each of its traps begins by naming a mistake", () => {
+  for (const { path, text } of specPages) {
+    expect(text, path).toContain("docs/glossary.md")
+    for (const trap of itemsOf(sectionOf(text, "Traps"))) expect(trap, path).toMatch(/^_/)
+  }
+})
+
+test("every question under Discuss has a folded answer", () => {
+  for (const { path } of all)
+    for (const question of itemsOf(sectionOf(readFileSync(join(root, path), "utf8"), "Discuss")))
+      expect(question, path).toContain("<summary>Answer</summary>")
 })
 
 test("the sections called Challenge name the levels that the game has for those projects and chapters", () => {

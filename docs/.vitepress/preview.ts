@@ -1,0 +1,31 @@
+/** What a chat or a social network shows for a link to the site: a title, a description and a picture (https://ogp.me/). */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { root } from "../../workshop/lib/stages.ts"
+
+const pictureName = "preview.png"
+
+/** The picture, by its path in the site. It is 1200 by 630 pixels. */
+export const previewFiles = (): ReadonlyMap<string, Buffer> =>
+  new Map([[pictureName, readFileSync(join(root, "docs", pictureName))]])
+
+/** For a page that does not describe itself. */
+export const siteDescription = "Build the Raft consensus algorithm in eleven projects. Then try to break it."
+
+/**
+ * Adds the tags for a preview to a page, from its own title and description.
+ * @param path  the page's path in the site
+ * @param address  the site's URL, ending in `/`. Without it, the picture's address is relative, which some services do not follow
+ */
+export function withPreview(html: string, path: string, address: string | undefined): string {
+  const tags = {
+    "og:type": "website",
+    "og:title": /<title>([^<]*)/.exec(html)?.[1]?.replaceAll('"', "&quot;") ?? "",
+    "og:description": /<meta\s+name="description"\s+content="([^"]+)"/.exec(html)?.[1] ?? siteDescription,
+    "og:image": (address ?? "../".repeat(path.split("/").length - 1)) + pictureName,
+    "og:image:alt": "Build Raft. Then try to break it.",
+  }
+  const lines = Object.entries(tags).map(([property, content]) => `<meta property="${property}" content="${content}">`)
+  const card = '<meta name="twitter:card" content="summary_large_image">'
+  return html.replace("</title>", () => ["</title>", ...lines, card].join("\n"))
+}
