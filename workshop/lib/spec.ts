@@ -143,6 +143,6 @@ function plain(markdown: string): string {
   return markdown
     .replaceAll("**", "")
     .replace(/\[([^\]]*)\]\([^)]*\)/g, "$1")
-    .replace(/\s*\n\s*/g, " ")
+    .replace(/\s*\n\s*(?:- )?/g, " ")
     .trim()
 }

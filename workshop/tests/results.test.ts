@@ -30,6 +30,23 @@ test("the board does not call a project done on the results of other code", asyn
   await clone.prints("", 0, /▶ 4 The log .*some checks not run yet.* npx workshop test 4 shows your progress/)
 })
 
+test("a failing check prints the fine print of its rule, once there is code that it could be about", async () => {
+  const own = new Clone()
+  expect((await own.workshop("test", "4f.3")).out).not.toContain("Fine print")
+  own.solve("04-the-log")
+  const index = "projects/04-the-log/index.ts"
+  own.write(
+    index,
+    own
+      .read(index)
+      .replace(
+        /export function appendEntries\(/,
+        "export const appendEntries = (log: Log) => ({ success: true, log })\nfunction unused(",
+      ),
+  )
+  await own.prints("test 4f.3", 1, /rule 17\. A message .* Fine print of rule 17: A message starts below the base if/)
+})
+
 test("after an endless loop, only the function that looped gets less time, and its failures say so", async () => {
   const stage = parseStage("4")
   const slow = `const used = () => process.cpuUsage().user + process.cpuUsage().system

@@ -48,6 +48,7 @@ export function failureBlocks(check: CheckOutcome, outcome: Outcome): readonly B
   return [
     block(heading(`${id} ${title}`, bold), 1, 2),
     ...ruleBlocks(cited),
+    ...(isUnwritten ? [] : finePrintBlocks(cited)),
     ...details,
     ...(read.length > 0 ? [block(labelled("read", read.join(", ")), 1, 0.5)] : []),
   ]
@@ -59,16 +60,19 @@ function labelled(label: string, text: string, colour: typeof red = String): rea
   )
 }
 
-/** Up to three rules are quoted, with their fine print. Of more, only the names are, since the failure is not about all of them. */
+/** Up to three rules are quoted. Of more, only the names are, since the failure is not about all of them. */
 function ruleBlocks(rules: readonly Rule[]): readonly Block[] {
-  if (rules.length <= 3) return rules.flatMap(quoted)
+  if (rules.length <= 3) return rules.map(({ number, text }) => block(labelled("rule", `${number}. ${text}`), 1))
   const names = rules.map(({ number, text }) => `${number}. ${text.split(/[.,:] /)[0] ?? ""}`)
   return [block(labelled("rules", names.join("; ")), 1, 0.5)]
 }
 
-function quoted({ number, text, finePrint }: Rule): readonly Block[] {
-  const rule = block(labelled("rule", `${number}. ${text}`), 1)
-  return finePrint === "" ? [rule] : [rule, block(labelled("", `Fine print: ${finePrint}`), 1)]
+/** The spec folds the fine print away, so this may be the first time that the learner sees it. */
+function finePrintBlocks(rules: readonly Rule[]): readonly Block[] {
+  const texts = rules
+    .filter(({ finePrint }) => finePrint !== "")
+    .map(({ number, finePrint }) => `Fine print of rule ${number}: ${finePrint}`)
+  return texts.length === 0 ? [] : [block(labelled("", texts.join("\n")), 1, rules.length <= 3 ? 1 : 0.5)]
 }
 
 const placesOf = (rules: readonly Rule[]): readonly string[] =>
