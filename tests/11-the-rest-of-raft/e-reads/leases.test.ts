@@ -10,7 +10,7 @@ group("11e", "Leases", () => {
                          | read 1000 then read 1001 then read 1050 then read 1099 | answered 2 3 4 5
                          | read 1100 then read 1101                               | waiting 6 7
 
-    11e.26 [35] a lease starts when the Confirm is sent, not when the reply arrives
+    11e.26 [35] a lease starts with the read, not when the reply arrives
       leads 3, lease 100 | read 1000 then read 1090       | waiting 1 2
                          | ConfirmResponse then read 1150 | waiting 3
 
