@@ -1,0 +1,3 @@
+module workshop.local/adapter
+
+go 1.25

@@ -1,0 +1,176 @@
+package main
+
+// Remote calls. A Call becomes a message, and its goroutine waits for another message with the reply.
+
+import (
+	"bytes"
+	"encoding/gob"
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+type network struct {
+	outbox  []message
+	calls   int
+	waiting []*pendingCall
+}
+
+type message struct {
+	To   string `json:"to"`
+	Type string `json:"type"`
+	Name string `json:"name"`
+	Text string `json:"text"`
+	Body body   `json:"body"`
+}
+
+type body struct {
+	Life, Call int // the caller's
+	Term       int // the caller's, when it was last asked
+	Method     string
+	Type       string
+	IsReply    bool
+	Data       []byte
+}
+
+type pendingCall struct {
+	number int
+	reply  chan []byte // nil for a failure
+}
+
+// callTimeout is how long a Call waits for its reply. The course's network takes between no time and seven seconds.
+const callTimeout = time.Second
+
+func (s *server) call(to int, method string, args, reply any) bool {
+	s.calls++
+	pending := &pendingCall{s.calls, make(chan []byte, 1)}
+	s.waiting = append(s.waiting, pending)
+	method = method[strings.LastIndex(method, ".")+1:]
+	if !reflect.ValueOf(s.raft).MethodByName(method).IsValid() {
+		panic(fmt.Sprintf("labrpc: unknown method %s", method))
+	}
+	s.send(to, body{Life: s.life, Call: s.calls, Term: s.term, Method: method, Type: typeOf(method, args)}, args)
+	timer := time.AfterFunc(callTimeout, func() { s.finishCall(pending.number, nil) })
+	data := <-pending.reply
+	timer.Stop()
+	if data != nil {
+		decode(data, reply)
+	}
+	return data != nil
+}
+
+// finishCall reports whether the Call was still waiting.
+func (s *server) finishCall(number int, reply []byte) bool {
+	i := slices.IndexFunc(s.waiting, func(pending *pendingCall) bool { return pending.number == number })
+	if i >= 0 {
+		s.waiting[i].reply <- reply
+		s.waiting = slices.Delete(s.waiting, i, i+1)
+	}
+	return i >= 0
+}
+
+func (s *server) failCalls() {
+	for len(s.waiting) > 0 {
+		s.finishCall(s.waiting[0].number, nil)
+	}
+}
+
+func (s *server) send(to int, b body, value any) {
+	b.Data = encode(value)
+	m := message{s.ids[to], b.Type, b.Method, describe(reflect.ValueOf(value)), b}
+	if b.IsReply {
+		m.Type, m.Name = m.Type+"Response", reflect.TypeOf(value).Elem().Name()
+	}
+	if m.Text = strings.TrimSuffix(strings.TrimPrefix(m.Text, "{"), "}"); to == s.me {
+		s.receive(to, b)
+	} else {
+		s.outbox = append(s.outbox, m)
+	}
+}
+
+// receive does not wait for the Raft. The result says whether the handler, if there is one, has returned.
+func (s *server) receive(from int, b body) (hasReturned func() bool) {
+	isDone := b.IsReply
+	if !b.IsReply {
+		go func() {
+			handler := reflect.ValueOf(s.raft).MethodByName(b.Method)
+			args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
+			decode(b.Data, args.Interface())
+			handler.Call([]reflect.Value{args.Elem(), reply})
+			b.IsReply, isDone = true, true
+			s.send(from, b, reply.Interface())
+		}()
+	} else if b.Life != s.life || !s.finishCall(b.Call, b.Data) {
+		s.note("No Call is waiting for this reply any more.")
+	}
+	return func() bool { return isDone }
+}
+
+var aboutVotes, aboutSnapshots = regexp.MustCompile(`(?i)vote|elect|ballot`), regexp.MustCompile(`(?i)snap`)
+
+// typeOf returns the nearest of the paper's three calls. No verdict depends on it.
+func typeOf(method string, args any) string {
+	switch names := fmt.Sprintf("%s %T", method, args); {
+	case aboutVotes.MatchString(names):
+		return "RequestVote"
+	case aboutSnapshots.MatchString(names):
+		return "InstallSnapshot"
+	}
+	return "AppendEntries"
+}
+
+// encode uses gob, as the course's network does: fields in lower case are lost, and zero values do not overwrite anything.
+func encode(values ...any) []byte {
+	var data bytes.Buffer
+	encoder := gob.NewEncoder(&data)
+	for _, value := range values {
+		if err := encoder.Encode(value); err != nil {
+			failToCode(err)
+		}
+	}
+	return data.Bytes()
+}
+
+func decode(data []byte, into any) {
+	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(into); err != nil {
+		failToCode(err)
+	}
+}
+
+func failToCode(err error) {
+	what := fmt.Sprint("a message cannot be passed on: ", err)
+	failHere(what)
+	running.fail("error", what, "")
+	select {}
+}
+
+// describe shows a message with its author's names. Unlike %+v, it follows pointers, and leaves out what is not sent.
+func describe(value reflect.Value) string {
+	var parts []string
+	switch value = follow(value); {
+	case !value.IsValid():
+		return "nil"
+	case value.Kind() == reflect.Struct && value.Type() != reflect.TypeFor[time.Time]():
+		for i := range value.NumField() {
+			if field := value.Type().Field(i); field.IsExported() {
+				parts = append(parts, field.Name+": "+describe(value.Field(i)))
+			}
+		}
+		return "{" + strings.Join(parts, ", ") + "}"
+	case value.Kind() == reflect.Slice && value.Type().Elem().Kind() == reflect.Uint8:
+		return fmt.Sprintf("%d bytes", value.Len())
+	case value.Kind() == reflect.Slice:
+		const mostShown = 4
+		for i := range min(value.Len(), mostShown) {
+			parts = append(parts, describe(value.Index(i)))
+		}
+		if value.Len() > mostShown {
+			parts = append(parts, fmt.Sprintf("and %d more", value.Len()-mostShown))
+		}
+		return "[" + strings.Join(parts, ", ") + "]"
+	}
+	return fmt.Sprint(value)
+}

@@ -1,0 +1,151 @@
+package main
+
+// One life of one server, from Make until it crashes. It lives in a bubble of testing/synctest, which gives it a clock of its
+// own. That clock moves only when the adapter waits.
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"workshop.local/adapter/hooks/labrpc"
+)
+
+// What a Raft and a Persister have in every year of the course.
+type (
+	raft interface {
+		GetState() (term int, isLeader bool)
+		Start(command any) (index, term int, isLeader bool)
+	}
+	persister interface {
+		ReadRaftState() []byte
+		ReadSnapshot() []byte
+	}
+)
+
+type disk struct {
+	// Lives counts the starts, so that a reply to an earlier life is not taken for one to this.
+	Lives           int
+	State, Snapshot []byte
+}
+
+type server struct {
+	network
+	service
+	goroutines
+	ids       []string
+	me, life  int
+	raft      raft
+	persister persister
+	work      chan func()
+	done      chan struct{}
+	term      int // as GetState last returned them
+	isLeader  bool
+	notes     []string // for the story
+	failure   *failure
+}
+
+const (
+	// The clock moves in steps of this size.
+	tick = 5 * time.Millisecond
+	// patience is how long a method that should return at once may take, on the server's clock.
+	patience = 10 * time.Second
+)
+
+func newServer(t *testing.T, id string, ids []string, saved disk) *server {
+	s := &server{ids: ids, me: slices.Index(ids, id), life: saved.Lives + 1, work: make(chan func()), done: make(chan struct{})}
+	s.goroutines = newGoroutines(uint64(s.life*len(ids) + s.me))
+	go synctest.Test(t, func(*testing.T) {
+		for f := range s.work { // the clock stands still here, because this channel is from outside the bubble
+			f()
+			synctest.Wait()
+			s.done <- struct{}{}
+		}
+	})
+	s.do(func() { s.boot(saved) })
+	return s
+}
+
+// do calls f in the server's bubble, and returns when all its goroutines are blocked. Only f may use the other methods.
+func (s *server) do(f func()) {
+	switchTo(s)
+	s.work <- f
+	<-s.done
+}
+
+func (s *server) boot(saved disk) {
+	maker := reflect.ValueOf(makeRaft)
+	peers := make([]*labrpc.ClientEnd, len(s.ids))
+	for to := range peers {
+		peers[to] = &labrpc.ClientEnd{Send: func(method string, args, reply any) bool { return s.call(to, method, args, reply) }}
+	}
+	s.persister = reflect.New(maker.Type().In(2).Elem()).Interface().(persister)
+	switch p := s.persister.(type) {
+	case interface{ SaveStateAndSnapshot(state, snapshot []byte) }:
+		p.SaveStateAndSnapshot(saved.State, saved.Snapshot)
+	case interface{ Save(state, snapshot []byte) }:
+		p.Save(saved.State, saved.Snapshot)
+	}
+	applyCh := s.startService(maker.Type().In(3).Elem(), saved.Snapshot)
+	s.mustReturn("Make", func() {
+		made := maker.Call([]reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(s.me), reflect.ValueOf(s.persister), applyCh})
+		s.raft = made[0].Interface().(raft)
+		close(s.made)
+	})
+}
+
+func (s *server) disk() disk {
+	return disk{s.life, s.persister.ReadRaftState(), s.persister.ReadSnapshot()}
+}
+
+// waitUntil moves the clock until the condition holds, and reports whether it does.
+func (s *server) waitUntil(limit time.Duration, condition func() bool) bool {
+	for synctest.Wait(); !condition(); synctest.Wait() {
+		if limit -= tick; limit < 0 || s.failure != nil {
+			return false
+		}
+		s.turns = 0
+		time.Sleep(tick)
+	}
+	return true
+}
+
+func (s *server) wait(duration time.Duration) {
+	s.waitUntil(duration, func() bool { return false })
+}
+
+// mustReturn calls a method of the Raft on a new goroutine. It waits until that has returned, or a goroutine is held back.
+func (s *server) mustReturn(name string, method func()) {
+	hasReturned := false
+	go func() {
+		method()
+		hasReturned = true
+	}()
+	if !s.waitUntil(patience, func() bool { return hasReturned || s.held != nil }) {
+		s.hang(name)
+	}
+}
+
+// getState updates s.term and s.isLeader.
+func (s *server) getState() {
+	if synctest.Wait(); s.failure != nil {
+		return
+	}
+	// The question is ours, and so it is no occasion to hold a goroutine back.
+	armed, hasReturned := s.armed, false
+	s.armed = nil
+	go func() {
+		s.term, s.isLeader = s.raft.GetState()
+		hasReturned = true
+	}()
+	if synctest.Wait(); !hasReturned && s.held != nil {
+		s.note("The goroutine at %s goes on, since GetState waits for it.", s.held.place)
+		s.release()
+	}
+	if !s.waitUntil(patience, func() bool { return hasReturned }) {
+		s.hang("GetState")
+	}
+	s.armed = armed
+}

@@ -1,0 +1,113 @@
+package main
+
+// The service above the Raft. Like the course's tester, it is one goroutine that reads applyCh and takes snapshots. Its
+// state is the list of the commands that it has got.
+
+import (
+	"bytes"
+	"encoding/gob"
+	"fmt"
+	"reflect"
+	"slices"
+)
+
+// A command has a type of its own, so that nothing that a Raft puts in its log by itself is taken for one.
+type command string
+
+func init() { gob.RegisterName("command", command("")) }
+
+type service struct {
+	state
+	applied           []any // since the last reply: commands, and states that were restored
+	made              chan struct{}
+	snapshotNow       chan struct{}
+	snapshotAfterNext bool
+	serviceIsIn       string // the Raft's method that it is calling
+}
+
+type state struct {
+	Index    int      `json:"index"`
+	Commands []string `json:"commands"`
+}
+
+// startService returns applyCh.
+func (s *server) startService(applyMsg reflect.Type, snapshot []byte) reflect.Value {
+	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, applyMsg), 0)
+	s.made, s.snapshotNow = make(chan struct{}), make(chan struct{}, 1)
+	if len(snapshot) > 0 {
+		s.restore(readSnapshot(snapshot))
+	}
+	cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.snapshotNow)}, {Dir: reflect.SelectRecv, Chan: applyCh}}
+	go func() {
+		for {
+			switch chosen, m, isOpen := reflect.Select(cases); {
+			case !isOpen:
+				return
+			case chosen == 0:
+				s.takeSnapshot()
+			case m.FieldByName("SnapshotValid").IsValid() && m.FieldByName("SnapshotValid").Bool():
+				s.install(intField(m, "SnapshotTerm"), intField(m, "SnapshotIndex"), m.FieldByName("Snapshot").Bytes())
+			case m.FieldByName("CommandValid").Bool():
+				s.apply(intField(m, "CommandIndex"), m.FieldByName("Command").Interface())
+			}
+		}
+	}()
+	return applyCh
+}
+
+func intField(m reflect.Value, name string) int {
+	n, _ := integer(m.FieldByName(name))
+	return n
+}
+
+func (s *server) apply(index int, value any) {
+	if index <= s.Index && serviceIgnoresOldCommands {
+		return
+	}
+	if index != s.Index+1 {
+		s.fail("error", fmt.Sprintf("applyCh delivers CommandIndex %d, but the service expects %d", index, s.Index+1), "")
+		return
+	}
+	s.Index = index
+	if c, ok := value.(command); ok {
+		s.Commands, s.applied = append(s.Commands, string(c)), append(s.applied, c)
+	}
+	if s.snapshotAfterNext {
+		s.snapshotAfterNext = false
+		s.note("Its service calls Snapshot(%d).", index)
+		s.takeSnapshot()
+	}
+}
+
+func (s *server) takeSnapshot() {
+	<-s.made
+	if raft, ok := s.raft.(interface{ Snapshot(int, []byte) }); ok {
+		s.serviceIsIn = "Snapshot"
+		raft.Snapshot(s.Index, encode(s.Index, s.Commands)) // the tester's snapshots also begin with the index
+		s.serviceIsIn = ""
+	}
+}
+
+func (s *server) install(term, index int, snapshot []byte) {
+	if raft, ok := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool }); ok && serviceAsksBeforeInstalling {
+		s.serviceIsIn = "CondInstallSnapshot"
+		ok = raft.CondInstallSnapshot(term, index, snapshot)
+		if s.serviceIsIn = ""; !ok {
+			return
+		}
+	}
+	s.restore(state{index, readSnapshot(snapshot).Commands})
+}
+
+func (s *server) restore(to state) {
+	s.state, s.applied = state{to.Index, slices.Clone(to.Commands)}, append(s.applied, to)
+}
+
+// readSnapshot returns an empty state for anything that is not a snapshot.
+func readSnapshot(snapshot []byte) state {
+	read := state{Commands: []string{}}
+	if decoder := gob.NewDecoder(bytes.NewReader(snapshot)); decoder.Decode(&read.Index) != nil || decoder.Decode(&read.Commands) != nil {
+		return state{Commands: []string{}}
+	}
+	return read
+}

@@ -1,0 +1,121 @@
+package main
+
+// A server's log, commit index and vote, read from the fields that recognize.go has found.
+
+import (
+	"encoding/json"
+	"fmt"
+)
+
+type fields struct {
+	commands, terms, commit field
+	vote                    *field // nil if votes are not checked
+	first                   *first // nil if snapshots are not tested
+	firstOfNewLog           int    // the index of the first element: 0 for a placeholder, or else 1
+}
+
+type field struct {
+	name string
+	source
+	offset int // what is added to its value: 1 in a Raft that counts from 0
+}
+
+// first gives the index of the first element of the log's slice, after a snapshot.
+type first struct {
+	field
+	initial        cell // its value until then
+	hasPlaceholder bool // whether that element only stands for the snapshot's last entry
+}
+
+const nobody = -1
+
+type view struct {
+	base, commit, vote int
+	log                []entry // after the base
+}
+
+type entry struct {
+	term    int
+	command command // "" for anything that was not proposed
+}
+
+func (e entry) MarshalJSON() ([]byte, error) {
+	if e.command == "" {
+		return json.Marshal([]any{e.term, nil})
+	}
+	return json.Marshal([]any{e.term, e.command})
+}
+
+func (f *fields) String() string {
+	text := fmt.Sprintf("log=%s, commit=%s", sliceOf(f.commands.name), f.commit.name)
+	if f.vote != nil {
+		text += ", vote=" + f.vote.name
+	}
+	if f.first != nil {
+		text += ", first=" + f.first.name
+	}
+	return text
+}
+
+func (f *fields) commitIndex(s *server) int {
+	return max(0, f.commit.read(s.raft)[0].number+f.commit.offset)
+}
+
+func (f *fields) view(s *server) view {
+	v := view{commit: f.commitIndex(s), vote: nobody, log: []entry{}}
+	if f.vote != nil && s.term > 0 {
+		v.vote = serverIn(f.vote.read(s.raft), len(s.ids))
+	}
+	first := f.firstOfNewLog
+	if f.first != nil {
+		saved := func() int { return readSnapshot(s.disk().Snapshot).Index }
+		if index, isCompacted := f.first.index(f.first.read(s.raft), saved); isCompacted {
+			first, v.base = index, f.first.baseFor(index)
+		}
+	}
+	commands, terms := f.commands.read(s.raft), f.terms.read(s.raft)
+	for i := v.base + 1 - first; i < min(len(commands), len(terms)); i++ {
+		v.log = append(v.log, entry{terms[i].number, commands[i].command})
+	}
+	return v
+}
+
+// index interprets the field's values. If they are those of an empty slice, only the saved snapshot can say where it begins.
+func (f *first) index(values []cell, savedSnapshot func() int) (index int, isCompacted bool) {
+	if len(values) == 0 {
+		return savedSnapshot() + 1, savedSnapshot() > 0
+	}
+	if values[0] != f.initial {
+		return values[0].number + f.offset, true
+	}
+	// In a Raft that counts from 0, a snapshot of the first entry may leave the field as it was.
+	index = values[0].number + f.offset
+	return index, f.baseFor(index) == 1 && savedSnapshot() == 1
+}
+
+func (f *first) baseFor(index int) int {
+	if f.hasPlaceholder {
+		return max(0, index)
+	}
+	return max(0, index-1)
+}
+
+func serverIn(values []cell, servers int) int {
+	if len(values) == 1 && values[0].isNumber && values[0].number >= 0 && values[0].number < servers {
+		return values[0].number
+	}
+	return nobody
+}
+
+func (v view) last() int { return v.base + len(v.log) }
+
+// inCommonWith counts the entries at the beginning of v.log that the earlier view also has.
+func (v view) inCommonWith(earlier view) (count int) {
+	if v.base != earlier.base {
+		return 0
+	}
+	for count < min(len(v.log), len(earlier.log)) && v.log[count] == earlier.log[count] {
+		count++
+	}
+	return count
+}

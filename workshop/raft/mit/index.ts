@@ -1,0 +1,97 @@
+/** `--mit`: builds an adapter for a Raft from MIT's course. README.md explains this folder. */
+
+import { spawnSync } from "node:child_process"
+import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync, utimesSync } from "node:fs"
+import { join } from "node:path"
+import { filesIn, hashFiles, readFiles, writeFiles } from "../../lib/files.ts"
+import { root, scratch, UsageError } from "../../lib/stages.ts"
+import { clip, dim } from "../../lib/text/style.ts"
+import { makeTree } from "../../lib/trees.ts"
+import { findGo, goBuild, writeOverlay, type Go } from "./go.ts"
+
+export interface MitAdapter {
+  readonly command: readonly string[]
+  /** The fields that were recognized, as `--fields` would name them. */
+  readonly fields: string
+}
+
+const sources = join(root, "workshop/raft/mit")
+const cache = join(scratch, "mit")
+
+/** With this code, our Go programs say that what they printed is for the Raft's author. */
+const refused = 3
+
+/**
+ * Builds the adapter, unless it is in the cache. The Raft's folder is only read.
+ * @param fields  the value of `--fields`, or ""
+ * @throws UsageError
+ */
+export function buildMitAdapter(folder: string, fields: string): MitAdapter {
+  const refusal = (problem: string): UsageError => new UsageError(`--mit ${folder}: ${problem.trim()}`)
+  requireWellFormed(fields)
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+    throw refusal("expected the folder of a Raft, such as src/raft or src/raft1, but this is not a folder")
+  const go = findGo()
+  const work = makeTree("mit")
+  writeFiles(work, readFiles(filesIn(".", sources), sources))
+  writeOverlay(go, work)
+  const language = /[\d.]+/.exec(go.version)?.[0] ?? ""
+  const use = (modules: string): void => writeFiles(work, [["go.work", `go ${language}\n${modules}\n`]])
+
+  use("use ./prepare")
+  const prepare = cachedBuild(go, work, "prepare", (complaints) => new Error(complaints))
+  const prepared = spawnSync(prepare, [realpathSync(folder), work], { encoding: "utf8" })
+  if (prepared.status !== 0) throw prepared.status === refused ? refusal(prepared.stderr) : new Error(prepared.stderr)
+
+  use("use ./adapter\nuse ./lab")
+  const adapter = cachedBuild(go, work, "adapter", (complaints) => refusal(describeComplaints(complaints)))
+  const described = spawnSync(adapter, ["describe", work, fields], { encoding: "utf8", timeout: 60_000 })
+  if (described.status === refused) throw refusal(described.stderr)
+  if (described.status !== 0) {
+    const how = /^(fatal error|panic): .*/m.exec(described.stderr)?.[0] ?? described.stderr
+    throw refusal(`a short run without faults ${described.error ? "did not end" : `crashed: ${clip(how, 300)}`}`)
+  }
+  return { command: [adapter, "serve", work, fields], fields: described.stdout.trim() }
+}
+
+function requireWellFormed(fields: string): void {
+  const isWellFormed = (pair: string): boolean => /^(log|term|commit|vote|first)=\S+$/.test(pair)
+  if (fields !== "" && !fields.split(",").every(isWellFormed))
+    throw new UsageError(
+      `--fields ${fields}: expected pairs such as log=entries,commit=state.done; the keys are log, term, commit, vote and first`,
+    )
+}
+
+/** Returns the path of a program, which is named after all that it is made from. */
+function cachedBuild(go: Go, work: string, folder: string, errorFor: (complaints: string) => Error): string {
+  const inputs = [folder, "lab", "overlay"].flatMap((each) => filesIn(each, work))
+  const program = join(cache, `${folder}-${hashFiles([["go", go.version], ...readFiles(inputs, work)]).slice(0, 16)}`)
+  if (existsSync(program)) {
+    utimesSync(program, new Date(), new Date())
+    return program
+  }
+  if (folder === "prepare") process.stderr.write(dim("Building with Go. The first time, this takes about a minute.\n"))
+  const built = join(work, "built")
+  const complaints = goBuild(go, work, folder, built)
+  if (complaints !== null) throw errorFor(complaints)
+  mkdirSync(cache, { recursive: true })
+  renameSync(built, program)
+  removeUnused()
+  return program
+}
+
+/** Every edit of a Raft leaves a program of some megabytes. */
+function removeUnused(): void {
+  const day = 24 * 60 * 60 * 1000
+  for (const path of readdirSync(cache).map((name) => join(cache, name)))
+    if ((statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - day) rmSync(path, { force: true })
+}
+
+/** Puts the compiler's first complaint in one line. Columns are left out, since the hooks have moved them. */
+function describeComplaints(complaints: string): string {
+  if (/GOPROXY=off|missing go\.sum entry|no required module provides/.test(complaints))
+    return "the Raft imports a module that is not on this computer. Run `go mod download` in its folder"
+  const [, place, what] = /^lab\/(\S+?:\d+)(?::\d+)?: (.*)/m.exec(complaints) ?? []
+  if (place !== undefined) return `the Raft does not compile: ${place}: ${what ?? ""}`
+  return `the adapter cannot be built with this Raft: ${clip(complaints, 400)}`
+}
