@@ -1,5 +1,6 @@
 import { lastIndex } from "#04-the-log"
 import type { Property, Raft, Schedule, World } from "../../projects/08-testing/contract.ts"
+import { isProgramNode } from "./program.ts"
 import { properties as figure3 } from "./properties.ts"
 import { formatAction, formatReaction } from "./words.ts"
 import { attempt, begin, replay } from "./world.ts"
@@ -36,17 +37,19 @@ function story(raft: Raft, { servers, actions }: Schedule, properties: readonly 
 
 /**
  * Draws the logs as in Figure 8, with one row per server and each entry's term below its index. Entries that the server
- * considers committed are in brackets.
+ * considers committed are in brackets, and those that a program has only in its snapshot in parentheses.
  */
 function table({ nodes }: World, number: number): readonly string[] {
   const name = number < 26 ? `(${String.fromCharCode(97 + number)})` : `(${String(number + 1)})`
   const indexes = Array.from({ length: Math.max(...nodes.map(({ log }) => lastIndex(log))) }, (_, i) => i + 1)
   const cells = (texts: readonly string[]) => texts.map((text) => text.padStart(5)).join("")
   const widest = Math.max(...nodes.map(({ id }) => id.length), name.length)
-  const rows = nodes.map(({ id, log, role, currentTerm, commitIndex }) => {
+  const rows = nodes.map((node) => {
+    const { id, log, role, currentTerm, commitIndex } = node
     const terms = indexes.map((index) => {
       const term = log.entries[index - log.base.index - 1]?.term
       if (term === undefined) return index <= log.base.index ? "· " : ""
+      if (isProgramNode(node) && index <= node.snapshotIndex) return `(${String(term)})`
       return index <= commitIndex ? `[${String(term)}]` : `${String(term)} `
     })
     return `${id.padEnd(widest)} |${cells(terms)}   ${role}, term ${String(currentTerm)}`

@@ -3,7 +3,6 @@ import type {
   Action,
   Found,
   Property,
-  Raft,
   Replayed,
   Searched,
   SearchOptions,
@@ -13,6 +12,7 @@ import type {
 import { properties as figure3 } from "./properties.ts"
 import { pick, random, type Random } from "../../projects/08-testing/given/random.ts"
 import { lastIndex } from "./log.ts"
+import type { WithMoreActions } from "./program.ts"
 import { attempt, begin } from "./world.ts"
 
 export function search({
@@ -40,7 +40,7 @@ export function search({
 
 /** Runs one random schedule, up to its first violation. Any `sometimes` property that is satisfied is removed from `awaited`. */
 export function tryOut(
-  raft: Raft,
+  raft: WithMoreActions,
   servers: number,
   seed: number,
   length: number,
@@ -49,11 +49,12 @@ export function tryOut(
 ): Replayed {
   const next = random(seed)
   const weather = weatherOf(next)
+  const ownAction = raft.moreActions?.(seed)
   const actions: Action[] = []
   let world = begin(raft, servers)
   let violation: Violation | null = null
   while (actions.length < length && violation === null) {
-    const action = choose(world, weather, next, actions.length)
+    const action = ownAction?.(world) ?? choose(world, weather, next, actions.length)
     const attempted = attempt(raft, world, action, properties)
     if (attempted === null) continue
     actions.push(action)

@@ -63,5 +63,8 @@ function replayLoosely(raft: Raft, schedule: Schedule, properties: readonly Prop
 function alike(inFlight: readonly Message[], wanted: Message): Message {
   if (inFlight.includes(wanted)) return wanted
   const { type, from, to } = wanted
-  return inFlight.findLast((each) => each.type === type && each.from === from && each.to === to) ?? wanted
+  const similar = inFlight.filter((each) => each.type === type && each.from === from && each.to === to)
+  // A program's message may have a serial number, which changes even if what it says does not.
+  const same = "text" in wanted ? similar.find((each) => "text" in each && each.text === wanted.text) : undefined
+  return same ?? similar.at(-1) ?? wanted
 }

@@ -1,6 +1,7 @@
-import type { Effect, Log, Message, RaftNode } from "../../projects/03-planning/contract.ts"
+import type { Effect, Json, Log, Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Action, Moment } from "../../projects/08-testing/contract.ts"
 import { lastDifference, lastIndex } from "./log.ts"
+import { isProgramNode } from "./program.ts"
 
 /** The entries' terms, in order. Long lists show only the first and last few. */
 export function termsOf({ entries }: Pick<Log, "entries">): string {
@@ -23,7 +24,7 @@ export function formatAction(action: Action): string {
     case "heartbeat":
       return `${action.server}'s heartbeat is due`
     case "propose":
-      return `A client proposes ${JSON.stringify(action.command)} to ${action.server}`
+      return formatProposal(action.server, action.command)
     case "crash":
       return `${action.server} crashes and restarts`
     case "deliver":
@@ -33,6 +34,19 @@ export function formatAction(action: Action): string {
     case "drop":
       return `${action.message.to} never receives ${formatMessage(action.message)}`
   }
+}
+
+/** A program is asked for a snapshot, or given one of its choices, by a command. */
+function formatProposal(server: string, command: Json): string {
+  if (command === "compact") return `${server} is asked to take a snapshot`
+  if (typeof command === "string" && command.startsWith("choose "))
+    return `On ${server}, ${command.slice("choose ".length)}`
+  return `A client proposes ${formatCommand(command)} to ${server}`
+}
+
+/** Commands such as x=1 need no quotes, and have none in the lab. */
+function formatCommand(command: Json): string {
+  return typeof command === "string" && /^[a-z][\w=]*$/i.test(command) ? command : JSON.stringify(command)
 }
 
 /** A short description of a message, without its receiver. */
@@ -77,6 +91,7 @@ export function formatReaction({ before, after, effects }: Moment): string {
   const lowered = Object.entries(after.nextIndex).filter(
     ([peer, next]) => before.role === "leader" && after.role === "leader" && next < (before.nextIndex[peer] ?? 0),
   )
+  const report = after !== before && isProgramNode(after) ? after.report : undefined
   const said = [
     ...roleChange(before, after),
     ...voteChange(before, after),
@@ -84,9 +99,22 @@ export function formatReaction({ before, after, effects }: Moment): string {
     ...learned.map(([peer, match]) => `knows that ${peer} has everything up to ${String(match)}`),
     ...lowered.map(([peer, next]) => `moves nextIndex for ${peer} back to ${String(next)}`),
     ...(commitIndex > before.commitIndex ? [`considers everything up to entry ${String(commitIndex)} committed`] : []),
+    ...(commitIndex < before.commitIndex
+      ? [`lets its commit index fall from ${String(before.commitIndex)} to ${String(commitIndex)}`]
+      : []),
+    ...(report?.did ?? applying(effects)),
     ...sending(effects),
   ]
-  return said.length === 0 ? "Nothing changes." : `It ${said.join("; ")}.`
+  const sentences = [...(said.length === 0 ? [] : [`It ${said.join("; ")}.`]), ...(report?.note ? [report.note] : [])]
+  // What a choice changes, the next steps show.
+  return sentences.length === 0 && report?.call !== "choose" ? "Nothing changes." : sentences.join(" ")
+}
+
+function applying(effects: readonly Effect[]): readonly string[] {
+  const commands = effects.flatMap((effect) =>
+    effect.type === "apply" && effect.entry.command !== null ? [formatCommand(effect.entry.command)] : [],
+  )
+  return commands.length === 0 ? [] : [`applies ${commands.join(", ")}`]
 }
 
 /** By value: a step may return a copy, as it always does in another language. */

@@ -43,8 +43,9 @@ export function printBrokenLaw({ property, what }: Violation, seed: number, prog
 /** For a program in which nothing was found: says what that does and does not mean. */
 export function printCoverage(program: Program | undefined): void {
   if (!program) return
-  const { tested, untested } = program.coverage()
+  const { tested, untested, warnings } = program.coverage()
   print(`  ${wrap(`Tested: ${tested}.`, 2)}`)
   printWarning("Not tested:")
   for (const each of untested) print(`  - ${wrap(each, 4)}`)
+  warnings.forEach(printWarning)
 }

@@ -54,6 +54,7 @@ function describeStory(property: string, story: string): string {
     "An action is one event of the story; those that were not needed have been left out.",
     "The tables show each log by the terms of its entries.",
     /\[\d+\]/.test(story) && "Brackets mean that the server has committed the entry.",
+    /\|.*\(\d+\)/.test(story) && "Parentheses mean that a snapshot has replaced the entry.",
   ]
     .filter((sentence) => sentence !== false)
     .join(" ")

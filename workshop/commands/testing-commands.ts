@@ -39,6 +39,7 @@ export const programOptions = (command: Command, ...others: readonly string[]): 
       ).conflicts(["subject", "on", "bug", ...others]),
     )
     .option("--ordered", "with --program: messages never overtake each other or arrive twice, as on TCP")
+    .option("--no-duplicates", "with --program: messages may overtake each other, but never arrive twice")
     .option("--no-restarts", "with --program: servers never lose their memory")
 
 export function addTestingCommands(program: Command): void {

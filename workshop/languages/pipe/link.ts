@@ -8,6 +8,9 @@ import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "
 /** A program and its arguments, or a line for the system's shell. */
 export type Command = readonly string[] | string
 
+/** Whether a program's standard error is shown with ours. */
+export type Stderr = "inherit" | "ignore"
+
 /** Why a program is no longer running. */
 export type Ending =
   | { readonly kind: "missing"; readonly reason: string }
@@ -15,7 +18,13 @@ export type Ending =
   | { readonly kind: "stuck"; readonly seconds: number }
 
 export type Request = { readonly program: number } & (
-  | { readonly type: "start"; readonly command: Command; readonly cwd: string; readonly relay: boolean }
+  | {
+      readonly type: "start"
+      readonly command: Command
+      readonly cwd: string
+      readonly stderr: Stderr
+      readonly relay: boolean
+    }
   | { readonly type: "read"; readonly write: string }
   | { readonly type: "stop"; readonly grace: number }
 )
@@ -74,9 +83,9 @@ export class Links {
   }
 
   /** Starts a program. It does not outlive this process. */
-  open(command: Command, cwd: string): Link {
+  open(command: Command, cwd: string, stderr: Stderr = "inherit"): Link {
     const program = this.#requests + 1
-    const files = this.#request({ type: "start", program, command, cwd, relay: this.#relay })
+    const files = this.#request({ type: "start", program, command, cwd, stderr, relay: this.#relay })
     const { clock } = this.#shared
     let ending: Ending | undefined
     const exchange = files ? direct(...files) : (write: string) => this.#request({ type: "read", program, write })

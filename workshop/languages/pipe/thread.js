@@ -6,7 +6,7 @@ import { clearTimeout, setInterval, setTimeout } from "node:timers"
 import { fileURLToPath, URL } from "node:url"
 import { workerData } from "node:worker_threads"
 
-/** @import { Answers, Command, Ending, Request, Shared } from "./link.ts" */
+/** @import { Answers, Command, Ending, Request, Shared, Stderr } from "./link.ts" */
 
 /** @type {Shared & { port: import("node:worker_threads").MessagePort }} */
 const { port, answered, clock } = workerData
@@ -27,12 +27,12 @@ class Program {
   /** @type {AsyncIterator<string> | undefined} */
   #chunks
 
-  /** @param {Command} command @param {string} cwd */
-  constructor(command, cwd) {
+  /** @param {Command} command @param {string} cwd @param {Stderr} stderr */
+  constructor(command, cwd, stderr) {
     const shell = typeof command === "string"
     const [file = "", ...args] = shell ? [command] : command
     // `detached` makes it the leader of a process group, so that everything it starts can be killed with it.
-    const child = spawn(file, args, { cwd, shell, detached: !isWindows, stdio: ["pipe", "pipe", "inherit"] })
+    const child = spawn(file, args, { cwd, shell, detached: !isWindows, stdio: ["pipe", "pipe", stderr] })
     const { pid } = child
     this.child = child
     this.input = child.stdin.on("error", () => undefined) // it shows when the output ends
@@ -108,7 +108,7 @@ const programs = new Map()
 /** @param {Request} request */
 async function handle(request) {
   if (request.type === "start") {
-    const program = new Program(request.command, request.cwd)
+    const program = new Program(request.command, request.cwd, request.stderr)
     programs.set(request.program, program)
     return request.relay ? null : program.handOver()
   }

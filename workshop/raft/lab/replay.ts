@@ -2,6 +2,7 @@ import type { Entry, Log, Message, RaftNode } from "../../../projects/03-plannin
 import type { Action, Raft, Violation, World } from "../../../projects/08-testing/contract.ts"
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
 import type { TestingWithLaws } from "../link/link.ts"
+import { moreActions } from "../program/more-actions.ts"
 import { hasProject11, readResults, staleRead, type ReadResult } from "./reads.ts"
 import { parseAction, formatAction } from "./scene.ts"
 import { commonPrefixLength } from "./action-tree.ts"
@@ -158,6 +159,8 @@ export class SceneReplayer {
     const leaders = world.nodes.filter((node) => node.role === "leader" && hasProject11(node))
     if (leaders.length > 0 && next() < 0.15)
       return `${pick(["m", "k", "g"], next)}${pick(leaders, next)?.id.slice(1) ?? ""}`
+    const own = moreActions(seed + this.#actions.length)(world)
+    if (own) return formatAction(own, world)
     const action = this.#tools.suggest(world, next)
     const isRepeated = action.type === "propose" && this.#actions.some((each) => each.startsWith("p")) && next() < 0.5
     return isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)

@@ -7,6 +7,7 @@ import type {
   InstallSnapshot,
   InstallSnapshotResponse,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { choiceCommand, choiceIn, snapshotCommand } from "../program/program-node.ts"
 
 /** All messages that can be shown. Project 11 adds a few to project 8's. */
 export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse | Confirm | ConfirmResponse
@@ -79,12 +80,13 @@ export const sizes = { min: 2, max: 7 } as const
  * - `r1`: n1 receives the last command again
  * - `m1 k1` (project 11 only): n1 is asked to change the membership to all servers (or to the first three, if all are already
  *   members); n1 compacts its log
+ * - `k1 o1:10%20ms%20pass` (a program): n1 is asked for a snapshot; n1 is given this choice, which is escaped as in a URL
  * - `g1` (project 11 only): a client reads from n1. The reads of a scene are numbered from 1
  * - `V12`: the newest in-flight RequestVote from n1 to n2 is delivered; `V12.1`: the one before it; `v`, `A`, `a`, `S`, `s`,
  *   `Q` (Confirm) and `q`: the other message types. With a trailing `-`, the message is lost; with `+`, a copy stays in flight.
  * Messages are identified by type rather than content, so scenes can be replayed on code that sends slightly different messages.
  */
-const notation = /^(?:[thprcmkg][1-9]|p[1-9]:[\w=]+|[VvAaSsQq][1-9][1-9](?:\.\d+)?[-+]?)$/
+const notation = /^(?:[thprcmkg][1-9]|p[1-9]:[\w=]+|o[1-9]:\S+|[VvAaSsQq][1-9][1-9](?:\.\d+)?[-+]?)$/
 
 const serverActions = { t: "timeout", h: "heartbeat", p: "propose", c: "crash" } as const
 const messageTypes: Readonly<Record<string, string>> = {
@@ -99,7 +101,7 @@ const messageTypes: Readonly<Record<string, string>> = {
 }
 
 /** Operator requests and reads are sent as client commands that start with these words. */
-const requests = { m: "members", k: "compact", g: "read" } as const
+const requests = { m: "members", k: snapshotCommand, g: "read", o: "choose" } as const
 
 /** Returns the type of an operator request or a read; `null` for other actions. */
 export function requestOf(action: Action): (typeof requests)[keyof typeof requests] | null {
@@ -126,6 +128,7 @@ export function parseAction(
     }
   }
   if (kind === "k") return { type: "propose", server, command: requests.k }
+  if (kind === "o") return { type: "propose", server, command: choiceCommand(decodeURIComponent(text.slice(3))) }
   if (kind === "g") {
     const reads = actions.slice(0, at + 1).filter((each) => each.startsWith("g"))
     return { type: "propose", server, command: `${requests.g} ${reads.length}` }
@@ -144,6 +147,8 @@ export function parseAction(
 
 /** Formats an action. The notation for a message depends on which other messages are in flight. */
 export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight">): string {
+  const choice = action.type === "propose" ? choiceIn(action.command) : null
+  if ("server" in action && choice !== null) return `o${action.server.slice(1)}:${encodeURIComponent(choice)}`
   if ("server" in action)
     return letterOf({ ...serverActions, ...requests }, requestOf(action) ?? action.type) + action.server.slice(1)
   const { type, from, to } = action.message
@@ -168,7 +173,7 @@ export function formatSchedule(
   let world = testing.begin(raft, servers)
   const commands = new Set<string>()
   return actions.map((action) => {
-    const command = action.type === "propose" && JSON.stringify(action.command)
+    const command = action.type === "propose" && requestOf(action) === null && JSON.stringify(action.command)
     const isRepeated = command !== false && commands.has(command)
     if (command !== false) commands.add(command)
     const written = isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)

@@ -1,13 +1,11 @@
 /** Calls an adapter. Its servers can only go forward, so to go back, a server is started again and given the same calls. */
 
-import { join } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
-import { Links, type Command } from "../../languages/pipe/link.ts"
-import { describeFault, Pipe, type Fault, type Limits } from "../../languages/pipe/pipe.ts"
-import { root } from "../../lib/stages.ts"
+import type { Limits } from "../../languages/pipe/pipe.ts"
 import { clip } from "../../lib/text/style.ts"
-import { AdapterError, parseReply, RaftError, type Call, type Reply } from "./protocol.ts"
+import { AdapterProcess } from "./process.ts"
+import { AdapterError, describeFailure, parseReply, type Call, type Failure, type Reply } from "./protocol.ts"
 
 /** A call to a server, and the calls before it. The first is a `start`. */
 export interface Past {
@@ -24,60 +22,76 @@ const longestKept = 4_000
 /** A search never goes back, so it would not notice randomness. Some lives of servers are therefore repeated, up to this many calls. */
 const longestRepeated = 1_000
 
-const advice: Readonly<Record<Fault["kind"], string>> = {
-  missing: "Check the command. On Windows, a script such as npx needs `cmd /c` before it.",
-  exited: "Its own output, above, may say why. It should catch the Raft's exceptions, and reply with `error`.",
-  stuck:
-    "Does it end each reply with a line break, and flush its output? If so, send it this call in a debugger: something loops or waits.",
-  unasked: "Write one line for each call, and print everything else to standard error.",
+/** A call that brought the program down. */
+interface Downfall {
+  readonly before: Past | null
+  readonly call: string
+  readonly failure: Failure
 }
 
 export class Adapter {
-  readonly #links = new Links(join(root, "workshop/languages/pipe"))
-  readonly #pipe: Pipe
-  readonly #limits: Limits
-  /** Where each of the program's servers is now. A server is missing after an exception, which leaves it in an unknown state. */
+  readonly #process: AdapterProcess
+  /** Where each of the program's servers is now. A server is missing after a failure, which leaves it in an unknown state. */
   readonly #current = new Map<ServerId, Past>()
+  /** By their call. It takes long to wait for a hang and to start again, so each is tried only once. */
+  readonly #downfalls = new Map<string, readonly Downfall[]>()
+  /** The latest of them, until `verify` has tried it a second time. */
+  #unconfirmed: Downfall | undefined
   #lives = 0
   #fault: AdapterError | undefined
 
   constructor(command: string, limits: Limits = { start: 60, reply: 5 }) {
-    this.#pipe = new Pipe(this.#links.open(parseCommand(command), process.cwd()))
-    this.#limits = limits
+    this.#process = new AdapterProcess(command, limits)
   }
 
   /**
    * Makes a call to a server that is in the state after `before`.
    * @param read  may throw an `AdapterError` too
-   * @throws RaftError
    * @throws AdapterError, and from then on at every call: the tools catch what a step throws, but not what a start throws
    */
-  call<T>(before: Past | null, request: Call, read: (reply: Reply, past: Past) => T): T {
+  call<T>(before: Past | null, request: Call, read: (reply: Reply | Failure, past: Past) => T): T {
     return this.#guarded(() => {
+      const call = JSON.stringify(request)
+      const unanswered = { call, reply: null, before, length: (before?.length ?? 0) + 1 }
+      const known = this.#downfalls.get(call)?.find((each) => hasSameCalls(each.before, before))
+      if (known) return read(known.failure, unanswered)
       const now = this.#current.get(request.id)
       this.#current.delete(request.id)
       if (before && before !== now) this.#repeat(before)
       if (!before && now && (this.#lives++ < 30 || this.#lives % 50 === 0)) this.#repeat(beginningOf(now))
-      const call = JSON.stringify(request)
-      const [line = ""] = this.#ask([call])
-      const reply = parseReply(call, line)
-      const past = { call, reply: line.length > longestKept ? null : line, before, length: (before?.length ?? 0) + 1 }
-      this.#current.set(request.id, past)
+      const { reply, line } = this.#ask(call)
+      if ("kind" in reply) {
+        if (reply.kind !== "exception") this.#remember({ before, call, failure: reply })
+        return read(reply, unanswered)
+      }
+      const past = { ...unanswered, reply: line.length > longestKept ? null : line }
+      if (!reply.retire) this.#current.set(request.id, past)
       return read(reply, past)
     })
   }
 
-  /** Repeats each server's latest life. @throws AdapterError if it goes differently, or if there has been a fault before */
+  /**
+   * Repeats each server's latest life, and the latest hang or exit.
+   * @throws AdapterError if that goes differently, or if there has been a fault before
+   */
   verify(): void {
     this.#guarded(() => {
-      const lives = [...this.#current.values()]
+      const [lives, downfall] = [[...this.#current.values()], this.#unconfirmed]
       this.#current.clear()
+      this.#unconfirmed = undefined
       for (const life of lives) this.#repeat(beginningOf(life))
+      if (!downfall) return
+      const { before, call, failure } = downfall
+      if (before) this.#repeat(before)
+      const { reply } = this.#ask(call)
+      if ("kind" in reply && reply.kind === failure.kind) return
+      const what = `is not deterministic. Once, but not after the same calls again, a server ${describeFailure(failure)}`
+      throw new AdapterError(call, what, "Does it run out of memory, or keep something when a server is started again?")
     })
   }
 
   close(): void {
-    this.#links.close()
+    this.#process.close()
   }
 
   #guarded<T>(work: () => T): T {
@@ -90,20 +104,25 @@ export class Adapter {
     }
   }
 
-  #ask(calls: readonly string[]): readonly string[] {
-    const { lines, fault } = this.#pipe.ask(calls, this.#limits)
-    if (!fault) return lines
-    const call = calls[Math.min(lines.length, calls.length - 1)] ?? ""
-    if (fault.kind === "unasked") for (const line of [...lines, fault.line]) outcomeOf(call, line) // says more, if one is no reply
-    const isMissing = fault.kind === "exited" && / (12[67]|9009)$/.test(fault.how) // the shell's codes for that
-    const seen = isMissing ? ({ kind: "missing", reason: `the shell exited ${fault.how}` } as const) : fault
-    throw new AdapterError(call, describeFault(seen), advice[seen.kind])
+  #ask(call: string): { readonly reply: Reply | Failure; readonly line: string } {
+    const answer = this.#process.ask(call)
+    const [reply, line] = typeof answer === "string" ? [parseReply(call, answer), answer] : [answer, ""]
+    if ("kind" in reply ? reply.kind !== "exception" : reply.retire) {
+      this.#process.stop()
+      this.#current.clear()
+    }
+    return { reply, line }
+  }
+
+  #remember(downfall: Downfall): void {
+    this.#downfalls.set(downfall.call, [...(this.#downfalls.get(downfall.call) ?? []), downfall])
+    this.#unconfirmed = downfall
   }
 
   #repeat(last: Past): void {
     const chain: Past[] = []
     for (let past: Past | null = last; past; past = past.before) chain.push(past)
-    const lines = this.#ask(chain.reverse().map(({ call }) => call))
+    const lines = this.#process.repeat(chain.reverse().map(({ call }) => call))
     for (const [i, { call, reply }] of chain.entries()) {
       const line = lines[i] ?? ""
       if (reply !== null && reply !== line) requireSame(call, i, outcomeOf(call, reply), outcomeOf(call, line))
@@ -111,12 +130,9 @@ export class Adapter {
   }
 }
 
-/** Plain words and quotes need no shell. Without one in between, Windows can end the program when the workshop ends. */
-function parseCommand(line: string): Command {
-  const words = line.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []
-  const bare = line.replace(/"[^"$%]*"|'[^']*'/g, "")
-  const needsShell = /^\s*\w+=|[&|<>;$%*?()`"']|\s~|^~|\\\s/.test(bare)
-  return needsShell ? line : words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2"))
+function hasSameCalls(a: Past | null, b: Past | null): boolean {
+  while (a && b && a.call === b.call) [a, b] = [a.before, b.before]
+  return a === null && b === null
 }
 
 function beginningOf(past: Past): Past {
@@ -126,14 +142,8 @@ function beginningOf(past: Past): Past {
 
 type Outcome = Readonly<Record<string, unknown>>
 
-function outcomeOf(call: string, line: string): Outcome {
-  try {
-    return parseReply(call, line)
-  } catch (error) {
-    if (error instanceof RaftError) return { error: error.message }
-    throw error
-  }
-}
+/** `retire` is about the process, and not about a server. */
+const outcomeOf = (call: string, line: string): Outcome => ({ ...parseReply(call, line), retire: null })
 
 function requireSame(call: string, earlier: number, first: Outcome, second: Outcome): void {
   const field = Object.keys({ ...second, ...first }).find((key) => !isDeepStrictEqual(first[key], second[key]))

@@ -1,55 +1,40 @@
 /** `--program`: presents an adapter's servers, whatever their design, as a Raft with a pure `step`. */
 
-import type {
-  Effect,
-  Entry,
-  Json,
-  Message,
-  RaftEvent,
-  RaftNode,
-  ServerId,
-} from "../../../projects/03-planning/contract.ts"
-import type { Raft } from "../../../projects/08-testing/contract.ts"
+import type { Effect, Json, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Raft, Violation } from "../../../projects/08-testing/contract.ts"
 import type { Adapter, Past } from "./adapter.ts"
 import { Commands } from "./commands.ts"
-import {
-  blankNode,
-  effectsOnLog,
-  isFromLeader,
-  messagesOf,
-  observe,
-  type Observed,
-  type OpaqueMessage,
-} from "./observe.ts"
-import { AdapterError, RaftError, type Call, type Disk, type Reply } from "./protocol.ts"
+import { Coverage } from "./coverage.ts"
+import { isDiscarded, noTraffic, trafficAfter, type Network, type Traffic } from "./network.ts"
+import { blankNode, effectsOnLog, isFromLeader, observe, type Observed } from "./observe.ts"
+import { choiceIn, isProgramNode, noReport, snapshotCommand, type ProgramNode } from "./program-node.ts"
+import { AdapterError, describeFailure, type Call, type Disk, type Failure, type Reply } from "./protocol.ts"
+import { failureRules, forgottenVote, hasLost, snapshotsAreCommitted, votesStay } from "./rules.ts"
+import { applyAll, emptyStateMachine, type StateMachine } from "./state-machine.ts"
+import { wholeLog, type Cluster } from "./whole-log.ts"
 
 /** What a Raft may rely on. */
-export interface Assumptions {
-  /** Messages between two servers may be lost or late, but they never overtake each other or arrive twice. */
-  readonly ordered: boolean
+export interface Assumptions extends Network {
   /** If not, a server that "crashes" keeps its memory. */
   readonly restarts: boolean
 }
 
-/** What has occurred so far. A check that depends on one of these has not been made without it. */
-export type Occurrence = "vote" | "save" | "apply" | "reset" | "commit" | "restart" | "succession" | "old entries"
-
-/** What we know about a server besides its `RaftNode`. */
+/** What we know about a server besides its `ProgramNode`. */
 interface Life {
-  readonly past: Past
+  /** `null` before the first start. */
+  readonly past: Past | null
   readonly disk: Disk
-  /** For `ordered`: the last serial number sent to and received from each server. They outlast a restart. */
-  readonly sent: Readonly<Record<ServerId, number>>
-  readonly heard: Readonly<Record<ServerId, number>>
-  /** The index of the last command that the Raft itself has applied. */
-  readonly applied: number
-  /** How the last call applied a command wrongly. */
-  readonly misapplied: string | null
-  /** Commands that it did not append when it was the leader. */
-  readonly refused: readonly Json[]
+  readonly traffic: Traffic
+  readonly machine: StateMachine
+  /** Commands that it did not append when it was the leader; `null` after a choice, which may delay a command. */
+  readonly refused: readonly Json[] | null
 }
 
-type Stepped = ReturnType<Raft["step"]>
+const unborn: Life = { past: null, disk: {}, traffic: noTraffic, machine: emptyStateMachine, refused: [] }
+
+interface Stepped extends ReturnType<Raft["step"]> {
+  readonly state: ProgramNode
+}
 
 /**
  * How many entries each server should put in a message, from n1 on. Some bugs need a follower to acknowledge only a part of a
@@ -58,11 +43,11 @@ type Stepped = ReturnType<Raft["step"]>
 const maxEntries = [1, 1, 100, 1, 2] as const
 
 export class ProgramRaft implements Raft {
-  readonly occurred = new Set<Occurrence>()
+  readonly coverage = new Coverage()
   readonly #adapter: Adapter
   readonly #assumptions: Assumptions
   readonly #lives = new WeakMap<RaftNode, Life>()
-  #commands = new Commands()
+  #cluster = newCluster()
 
   constructor(adapter: Adapter, assumptions: Assumptions) {
     this.#adapter = adapter
@@ -70,100 +55,99 @@ export class ProgramRaft implements Raft {
   }
 
   readonly initialNode = (id: ServerId, voters: readonly ServerId[]): RaftNode => {
-    this.#commands = new Commands()
-    try {
-      return this.#start(blankNode(id, voters), { disk: {}, sent: {}, heard: {} })
-    } catch (error) {
-      if (!(error instanceof RaftError)) throw error
-      const call = JSON.stringify(startCall(id, voters, {}))
-      throw new AdapterError(call, `cannot start a new server: ${error.message}`, "A new server has an empty `disk`.")
-    }
+    this.#cluster = newCluster()
+    const request = startCall(id, voters, {})
+    const { state } = this.#call(blankNode(id, voters), unborn, request, null)
+    if (!state.report.broken) return state
+    const what = `cannot start a new server: ${state.report.broken.what}`
+    throw new AdapterError(JSON.stringify(request), what, "A new server has an empty `disk`.")
   }
 
-  readonly restart = (node: RaftNode): RaftNode => {
-    const life = this.#lifeOf(node)
-    if (!this.#assumptions.restarts) return this.#with({ ...node, lastApplied: 0 }, life) // only our state machine starts again
-    this.occurred.add("restart")
-    return this.#start(blankNode(node.id, node.voters), life)
+  readonly restart = (known: RaftNode): RaftNode => {
+    const [node, life] = this.#find(known)
+    // Without restarts, only our state machine starts again.
+    if (!this.#assumptions.restarts) return this.#with({ ...node, lastApplied: 0, report: noReport }, life)
+    return this.#call(node, life, startCall(node.id, node.voters, life.disk), null).state
   }
 
-  readonly step = (before: RaftNode, event: RaftEvent): Stepped => {
-    const life = this.#lifeOf(before)
-    const request = callFor(before, event, life, this.#commands)
-    if (request === null) {
-      const effects = event.type === "propose" ? [{ type: "refused", leader: before.leader } as const] : []
-      return { state: before, effects, because: [] }
+  readonly step = (known: RaftNode, event: RaftEvent): Stepped => {
+    const [node, life] = this.#find(known)
+    const request = isDiscarded(event, life.traffic, this.#assumptions) ? null : callFor(node, event, this.#cluster)
+    if (request) return this.#call(node, life, request, event)
+    const effects = event.type === "propose" ? [{ type: "refused", leader: node.leader } as const] : []
+    return { state: node, effects, because: [] }
+  }
+
+  /** @param event  `null` for a start */
+  #call(node: ProgramNode, life: Life, request: Call, event: RaftEvent | null): Stepped {
+    const before = event ? node : blankNode(node.id, node.voters)
+    const old = event ? life : { ...unborn, disk: life.disk, traffic: life.traffic }
+    // A call that fails leaves no state to show, so the server stays as it was.
+    const failed = (broken: Violation, did: string, note: string | null = null): Stepped => {
+      const report = { call: request.call, did: [did], note, broken }
+      return { state: this.#with({ ...node, report }, life), effects: [], because: [] }
     }
-    return this.#adapter.call(life.past, request, (reply, past) => {
-      const seen = observe(before, event, past.call, reply, this.#commands)
-      const proposed = request.call === "propose" ? this.#commands.decode(request.command) : undefined
-      const effects = [...effectsOnLog(before, proposed, seen)]
-      const refused = refusedAfter(life.refused, proposed, seen, past.call)
-      if (reply.reset ?? resetsByFigure2(before, event, seen.node)) effects.push({ type: "resetElectionTimer" })
-      const sent = { ...life.sent }
-      for (const message of messagesOf(seen.node, reply)) {
-        const serial = (sent[message.to] = (sent[message.to] ?? 0) + 1)
-        effects.push(toEffect(this.#assumptions.ordered ? { ...message, serial } : message))
+    return this.#adapter.call(old.past, request, (reply, past) => {
+      if ("kind" in reply) return failed(violationOf(node, reply), describeFailure(reply), reply.note)
+      const whole = wholeLog(before, request, reply, this.#cluster)
+      if (typeof whole === "string")
+        return failed({ property: snapshotsAreCommitted, what: whole }, describeBase(reply), reply.note)
+      const seen = observe(before, event, request, reply, whole)
+      const { commands, committed } = this.#cluster
+      seen.node.log.entries
+        .slice(before.commitIndex, seen.node.commitIndex)
+        .forEach((entry, i) => (committed[before.commitIndex + i] = entry))
+      const proposed = request.call === "propose" ? commands.decode(request.command) : undefined
+      const asked = request.call === "snapshot" ? { ...old.machine, hasNews: false } : old.machine
+      const { machine, did, broken } = applyAll(asked, seen.node, reply, this.#cluster)
+      const { traffic, sends } = trafficAfter(old.traffic, event, seen.node, reply, this.#assumptions)
+      const report = {
+        call: request.call,
+        did: seen.node.snapshotIndex === node.snapshotIndex ? did : [describeBase(reply), ...did],
+        note: reply.note ?? null,
+        broken: broken ?? this.#judgeVote(node, event, seen.node),
       }
-      const heard =
-        "from" in event && "serial" in event ? { ...life.heard, [event.from]: Number(event.serial) } : life.heard
-      this.#note(event, reply, seen)
-      const next = {
-        past,
-        sent,
-        heard,
-        refused,
-        ...diskAfter(life.disk, reply),
-        ...applying(life.applied, seen.node, reply, this.#commands),
-      }
-      return { state: this.#with(seen.node, next), effects, because: [] }
+      const state = { ...seen.node, canSnapshot: Boolean(reply.base) && machine.hasNews, report }
+      const disk = reply.save ? { ...old.disk, ...reply.save } : old.disk
+      const refused =
+        request.call === "choose" ? null : old.refused && refusedAfter(old.refused, proposed, seen, past.call)
+      this.#with(state, { past, disk, traffic, machine, refused })
+      if (life !== unborn) this.coverage.note(before, event, reply, seen)
+      const resets = reply.reset ?? resetsByFigure2(before, event, state)
+      const timer: readonly Effect[] = resets ? [{ type: "resetElectionTimer" }] : []
+      return { state, effects: [...effectsOnLog(before, proposed, seen), ...timer, ...sends], because: [] }
     })
   }
 
-  /** Describes how the call that led to this state applied a command wrongly, if it did. */
-  misapplied(node: RaftNode): string | null {
-    return this.#lives.get(node)?.misapplied ?? null
+  #judgeVote(before: RaftNode, event: RaftEvent | null, after: RaftNode): Violation | null {
+    const what = forgottenVote(before, after)
+    if (what === null) return null
+    if (event === null || !hasLost(before, after)) return { property: votesStay, what }
+    this.coverage.givenUpVote ??= what
+    return null
   }
 
-  #start(blank: RaftNode, { disk, sent, heard }: Pick<Life, "disk" | "sent" | "heard">): RaftNode {
-    return this.#adapter.call(null, startCall(blank.id, blank.voters, disk), (reply, past) => {
-      const { node } = observe(blank, null, past.call, reply, this.#commands)
-      return this.#with(node, {
-        past,
-        sent,
-        heard,
-        refused: [],
-        ...diskAfter(disk, reply),
-        ...applying(0, node, reply, this.#commands),
-      })
-    })
-  }
-
-  #with(node: RaftNode, life: Life): RaftNode {
+  #with(node: ProgramNode, life: Life): ProgramNode {
     this.#lives.set(node, life)
     return node
   }
 
-  #lifeOf(node: RaftNode): Life {
+  #find(node: RaftNode): readonly [ProgramNode, Life] {
     const life = this.#lives.get(node)
-    if (!life) throw new Error("a program cannot be put in a state that it has not reached by itself")
-    return life
-  }
-
-  #note(event: RaftEvent, { vote, save, apply, reset }: Reply, { node, added }: Observed): void {
-    const { occurred } = this
-    if (vote) occurred.add("vote")
-    if (save && !occurred.has("save") && Object.keys(save).length > 0) occurred.add("save")
-    if (apply?.length) occurred.add("apply")
-    if (typeof reset === "boolean") occurred.add("reset")
-    if ((node.log.entries[node.commitIndex - 1]?.command ?? null) !== null) occurred.add("commit")
-    const isOld = ({ term, command }: Entry): boolean => command !== null && term < node.currentTerm
-    if (node.role === "leader" && event.type === "RequestVoteResponse" && node.log.entries.some(isOld))
-      occurred.add("succession")
-    if (isFromLeader(event, node.currentTerm) && (added.at(-1)?.term ?? Infinity) < event.term)
-      occurred.add("old entries")
+    if (life && isProgramNode(node)) return [node, life]
+    throw new Error("a program cannot be put in a state that it has not reached by itself")
   }
 }
+
+const newCluster = (): Cluster => ({ commands: new Commands(), committed: [] })
+
+const violationOf = ({ id }: RaftNode, failure: Failure): Violation => ({
+  property: failureRules[failure.kind],
+  what: `${id} ${describeFailure(failure)}`,
+})
+
+const describeBase = ({ base }: Reply): string =>
+  base && base.index > 0 ? `now has a snapshot in place of the entries up to ${base.index}` : "no longer has a snapshot"
 
 function startCall(id: ServerId, servers: readonly ServerId[], disk: Disk): Call {
   return { call: "start", id, servers, disk, maxEntries: maxEntries[servers.indexOf(id) % maxEntries.length] ?? 1 }
@@ -173,52 +157,35 @@ function startCall(id: ServerId, servers: readonly ServerId[], disk: Disk): Call
  * Returns `null` if the server is not to see the event. In many designs, a follower has no heartbeat timer and a leader no
  * election timer, and a follower may pass a command on to the leader, which clients here would take for a refusal.
  */
-function callFor({ id, role }: RaftNode, event: RaftEvent, { heard }: Life, commands: Commands): Call | null {
+function callFor(
+  { id, role, canSnapshot, choices }: ProgramNode,
+  event: RaftEvent,
+  { commands }: Cluster,
+): Call | null {
   switch (event.type) {
     case "electionTimeout":
       return role === "leader" ? null : { call: "timeout", id }
     case "heartbeatTimeout":
       return role === "leader" ? { call: "heartbeat", id } : null
-    case "propose":
+    case "propose": {
+      if (event.command === snapshotCommand) return canSnapshot ? { call: "snapshot", id } : null
+      const choice = choiceIn(event.command)
+      if (choice !== null) return choices.includes(choice) ? { call: "choose", id, choice } : null
       return role === "leader" ? { call: "propose", id, command: commands.encode(event.command) } : null
+    }
     default:
-      if ("serial" in event && Number(event.serial) <= (heard[event.from] ?? 0)) return null
       return { call: "receive", id, from: event.from, body: "body" in event ? event.body : null }
   }
 }
 
-/** The tools pass a message on without looking at more than its type and addresses. Whatever shows one asks for its `text`. */
-const toEffect = (message: OpaqueMessage): Effect => ({ type: "send", message: message as unknown as Message })
-
-const diskAfter = (disk: Disk, { save }: Reply): Pick<Life, "disk"> => ({ disk: save ? { ...disk, ...save } : disk })
-
 /** For an adapter that does not report its timer: Figure 2, Rules for Servers. */
-function resetsByFigure2(before: RaftNode, event: RaftEvent, { role, currentTerm, votedFor }: RaftNode): boolean {
-  const hasVoted = event.type === "RequestVote" && votedFor === event.from
+function resetsByFigure2(
+  before: RaftNode,
+  event: RaftEvent | null,
+  { role, currentTerm, votedFor }: RaftNode,
+): boolean {
+  const hasVoted = event?.type === "RequestVote" && votedFor === event.from
   return hasVoted || isFromLeader(event, currentTerm) || (before.role === "leader" && role !== "leader")
-}
-
-/** Compares the commands that the Raft has applied with the committed commands that come next in its log. */
-function applying(
-  applied: number,
-  node: RaftNode,
-  { apply }: Reply,
-  commands: Commands,
-): Pick<Life, "applied" | "misapplied"> {
-  const { id, log, commitIndex } = node
-  for (const text of apply ?? []) {
-    if (text === null) continue
-    while (log.entries[applied]?.command === null) applied++
-    const next = applied < commitIndex ? log.entries[applied] : undefined
-    if (!next || next.command !== commands.decode(text)) {
-      const due = next
-        ? `the next command is ${JSON.stringify(next.command)}, in entry ${applied + 1}`
-        : `it has no committed command left to apply: its commit index is ${commitIndex}`
-      return { applied, misapplied: `${id} applied ${JSON.stringify(text)}, but ${due}` }
-    }
-    applied++
-  }
-  return { applied, misapplied: null }
 }
 
 /**

@@ -9,7 +9,8 @@ export type Disk = Readonly<Record<string, unknown>>
 
 export type Call = { readonly id: ServerId } & (
   | { readonly call: "start"; readonly servers: readonly ServerId[]; readonly disk: Disk; readonly maxEntries: number }
-  | { readonly call: "timeout" | "heartbeat" }
+  | { readonly call: "timeout" | "heartbeat" | "snapshot" }
+  | { readonly call: "choose"; readonly choice: string }
   | { readonly call: "propose"; readonly command: string }
   | { readonly call: "receive"; readonly from: ServerId; readonly body: unknown }
 )
@@ -18,29 +19,60 @@ const natural = z.int().min(0)
 
 const message = z.strictObject({
   to: z.string(),
-  type: z.enum(["RequestVote", "RequestVoteResponse", "AppendEntries", "AppendEntriesResponse"]),
+  type: z.enum([
+    "RequestVote",
+    "RequestVoteResponse",
+    "AppendEntries",
+    "AppendEntriesResponse",
+    "InstallSnapshot",
+    "InstallSnapshotResponse",
+  ]),
   body: z.unknown().refine((body) => body !== undefined, "Required: the message itself, as any JSON value"),
   name: z.string().nullish(),
   text: z.string().nullish(),
 })
+
+const restore = z.strictObject({ index: natural, commands: z.array(z.string().nullable()).nullable() })
 
 /** Optional fields may be `null`, which is how many languages write an empty list. */
 const reply = z.strictObject({
   role: z.enum(["follower", "candidate", "leader"]),
   term: z.int(),
   vote: z.string().nullish(),
+  base: z.strictObject({ index: natural, term: z.int().nullish() }).nullish(),
   keep: natural.nullish(),
   log: z.array(z.tuple([z.int(), z.string().nullable()], "Expected [term, command]")).nullable(),
   commit: natural,
-  apply: z.array(z.string().nullable()).nullish(),
+  apply: z.array(z.union([z.string(), z.null(), restore], "Expected a command, or {index, commands}")).nullish(),
   save: z.record(z.string(), z.unknown()).nullish(),
   send: z.array(message).nullish(),
   reset: z.boolean().nullish(),
+  choices: z.array(z.string().min(1)).nullish(),
+  note: z.string().nullish(),
+  retire: z.boolean().nullish(),
 })
 
-const thrown = z.object({ error: z.string(), where: z.string().nullish() })
+const circumstances = { where: z.string().nullish(), note: z.string().nullish() }
+const thrown = z.object({ error: z.string(), ...circumstances })
+const hung = z.object({ hang: z.string(), ...circumstances })
 
 export type Reply = z.infer<typeof reply>
+export type Restore = z.infer<typeof restore>
+export type MessageType = z.infer<typeof message>["type"]
+
+/** Why a call did not end with a state. */
+export interface Failure {
+  readonly kind: "exception" | "hang" | "exit"
+  readonly what: string
+  readonly where?: string | null | undefined
+  readonly note?: string | null | undefined
+}
+
+/** What the server does, as in "it hangs: …". */
+export function describeFailure({ kind, what, where }: Failure): string {
+  const verb = { exception: "throws an exception", hang: "hangs", exit: "ends the program" }[kind]
+  return `${verb}: ${what}${where ? ` (at ${where})` : ""}`
+}
 
 /** The adapter does not follow the protocol. This says nothing about the Raft behind it. */
 export class AdapterError extends UsageError {
@@ -51,26 +83,21 @@ export class AdapterError extends UsageError {
   }
 }
 
-/** An exception in the Raft, as reported by its adapter. */
-export class RaftError extends Error {
-  override readonly name = "Exception"
-}
-
-/** @throws RaftError or AdapterError */
-export function parseReply(call: string, line: string): Reply {
+/** @throws AdapterError */
+export function parseReply(call: string, line: string): Reply | Failure {
   const json = parseJson(line)
   if (typeof json !== "object" || json === null) {
     const what = `wrote a line that is not a JSON object: ${JSON.stringify(clip(line, 200))}`
     throw new AdapterError(call, what, "Print everything except replies to standard error.")
   }
-  const parsed = "error" in json ? thrown.safeParse(json) : reply.safeParse(json)
+  const parsed = ("error" in json ? thrown : "hang" in json ? hung : reply).safeParse(json)
   if (!parsed.success) {
     const what = `replied in the wrong shape: ${clip(line, 300)}\n${clip(z.prettifyError(parsed.error), 600)}`
     throw new AdapterError(call, what, "Correct these fields.")
   }
   const { data } = parsed
-  if ("error" in data)
-    throw new RaftError(`${data.error}${data.where ? ` (at ${data.where})` : ""}, in ${clip(call, 120)}`)
+  if ("error" in data) return { kind: "exception", what: data.error, where: data.where, note: data.note }
+  if ("hang" in data) return { kind: "hang", what: data.hang, where: data.where, note: data.note }
   // The order of messages to different servers means nothing, and often comes from a hash table.
   data.send?.sort((a, b) => Number(a.to > b.to) - Number(a.to < b.to))
   return data

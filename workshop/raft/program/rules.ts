@@ -1,22 +1,45 @@
-/** What a program is judged by, besides Figure 3 and exceptions. Each rule holds for a Raft of any design. */
+/** What a program is judged by, besides Figure 3. Each rule holds for a Raft of any design. */
 
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always, Moment } from "../../../projects/08-testing/contract.ts"
 import type { Law, Laws } from "../link/laws.ts"
-import type { ProgramRaft } from "./program-raft.ts"
+import { isProgramNode } from "./program-node.ts"
+import type { Failure } from "./protocol.ts"
 
 export const votesStay = "A vote is never forgotten (section 5.2)"
 export const majorityFirst = "A committed entry is on a majority (section 5.3)"
+export const appliedInOrder = "Committed commands are applied in order, each once (Figure 2)"
+export const snapshotsAreCommitted = "A snapshot stands for the committed entries (section 7)"
+export const neverBack = "A state machine never goes back (section 7)"
 
-export function rulesFor(subject: ProgramRaft): Laws {
-  const law = (name: string, broken: Law["broken"]): Law => ({ kind: "always", of: "step", name, broken })
-  const laws = [
-    law(votesStay, ({ before, after }) => forgottenVote(before, after)),
+export const failureRules: Readonly<Record<Failure["kind"], string>> = {
+  exception: "A server never throws an exception",
+  hang: "A server never hangs",
+  exit: "A server never exits",
+}
+
+const law = (name: string, broken: Law["broken"]): Law => ({ kind: "always", of: "step", name, broken })
+
+/** A rule that is checked while a reply is read, because it needs more than two states. */
+const reported = (name: string): Law =>
+  law(name, ({ before, after }) => {
+    const broken = after !== before && isProgramNode(after) ? after.report.broken : null
+    return broken?.property === name ? broken.what : null
+  })
+
+const majority: Always = { kind: "always", of: "state", name: majorityFirst, broken: earlyCommit }
+
+/** After a broken law, a search goes on to look for harm. A broken property is harm enough. */
+export const rules: Laws = {
+  laws: [
+    reported(votesStay),
     law("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
-    law("Committed commands are applied in order, each once (Figure 2)", ({ after }) => subject.misapplied(after)),
-  ]
-  const majority: Always = { kind: "always", of: "state", name: majorityFirst, broken: earlyCommit }
-  return { laws, watchedSteps: Infinity, moreProperties: [majority] }
+  ],
+  watchedSteps: Infinity,
+  moreProperties: [
+    majority,
+    ...[...Object.values(failureRules), appliedInOrder, snapshotsAreCommitted, neverBack].map(reported),
+  ],
 }
 
 /** It takes the place of project 8's "leaders count only what followers have", which reads our `matchIndex`. */
@@ -30,7 +53,7 @@ function earlyCommit({ before, after, nodes }: Moment): string | null {
 }
 
 /** A term that is lost without a vote does no harm. Nor does a vote that moves to the server that has won the term. */
-function forgottenVote(before: RaftNode, { id, currentTerm, votedFor, leader }: RaftNode): string | null {
+export function forgottenVote(before: RaftNode, { id, currentTerm, votedFor, leader }: RaftNode): string | null {
   if (before.votedFor === null || currentTerm > before.currentTerm) return null
   const isSameTerm = currentTerm === before.currentTerm
   if (isSameTerm && (votedFor === before.votedFor || (votedFor !== null && votedFor === leader))) return null
@@ -40,6 +63,16 @@ function forgottenVote(before: RaftNode, { id, currentTerm, votedFor, leader }: 
       ? "has no vote"
       : `votes for ${votedFor}`
   return `in term ${before.currentTerm}, ${id} voted for ${before.votedFor}, and now it ${now}`
+}
+
+/**
+ * Whether a server that voted for itself can no longer win that term. Figure 2 has it keep the vote. But only the server
+ * itself ever counts that vote, so it does no harm by giving it up.
+ */
+export function hasLost(before: RaftNode, after: RaftNode): boolean {
+  if (before.votedFor !== before.id || after.currentTerm !== before.currentTerm || after.role !== "follower")
+    return false
+  return before.role === "candidate" || (before.role === "follower" && after.leader !== null)
 }
 
 /** A restart, which sets `lastApplied` to 0, may lose entries that a majority has without this server. */

@@ -1,6 +1,7 @@
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
 import type { FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
+import { choiceIn } from "../../program/program-node.ts"
 import { termColour } from "../drawing.ts"
 import { hasProject11 } from "../reads.ts"
 import { commandName, isYes, requestOf, type AnyMessage } from "../scene.ts"
@@ -46,10 +47,11 @@ export function paraphrase(message: AnyMessage): readonly [text: string, fields:
 
 const entryName = (index: number, term: number): string => `${index} from term ${term}`
 
+const requestLabels: Partial<Record<AnyMessage["type"], string>> = { RequestVote: "vote?", InstallSnapshot: "snapshot" }
+
 /** Returns a short label for a message's arrow. */
 export function label(message: AnyMessage): string {
-  if (isOpaque(message))
-    return message.type.endsWith("Response") ? "reply" : message.type === "RequestVote" ? "vote?" : "append"
+  if (isOpaque(message)) return message.type.endsWith("Response") ? "reply" : (requestLabels[message.type] ?? "append")
   if (message.type === "RequestVote") return "vote?"
   if (message.type === "InstallSnapshot") return "snapshot"
   if (message.type === "Confirm") return "leader?"
@@ -78,6 +80,7 @@ export function describeAction(action: Action): Markup {
     compact: "replaces the applied entries with a snapshot",
     members: "is asked by an operator to change the membership",
     read: `receives ${command} from a client`,
+    choose: `is given a choice: ${choiceIn(command) ?? ""}`,
   } as const
   return html`<b>${action.server}</b> ${text[requestOf(action) ?? action.type]}`
 }
@@ -91,7 +94,7 @@ export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, st
     ...(hasProject11(node) && readingOf(node)),
     "terms in the log": log.entries.map(({ term }) => term),
   }
-  const fields = Object.entries(all).filter(([name]) => name !== "reading")
+  const fields = Object.entries(all).filter(([name]) => !["reading", "report", "choices", "canSnapshot"].includes(name))
   const textOf = (value: unknown): string =>
     JSON.stringify(value)
       .replace(/["{}[\]]/g, "")

@@ -1,4 +1,5 @@
 import type { Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
+import { choiceCommand, isProgramNode } from "../../program/program-node.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../replay.ts"
 import { describeRead, freshReads, hasProject11, waitingReads } from "../reads.ts"
 import { commandName, formatAction } from "../scene.ts"
@@ -42,10 +43,30 @@ export function laneView(
         >${field(id, "role", role)}${currentTerm > 0 && html` · ${field(id, "currentTerm", `term ${currentTerm}`)}`}</span
       >
       ${first}${logView(node, state, before, lane)}
-      <span class="actions">${others}${actionButton(`c${n}`, "crash", id, lane)}${moreButtons}</span>
+      <span class="actions"
+        >${others}${actionButton(`c${n}`, "crash", id, lane)}${moreButtons}${programButtons(node, lane)}</span
+      >
       ${readsView(node, state)} ${lane.showsFields && html`<small>${fieldsView(node)}</small>`}
     </div>
     <div class="inbox">${inboxView(node, state, lane)}</div>`
+}
+
+/** A program's server says itself whether it can take a snapshot, and which choices it has. */
+function programButtons(node: RaftNode, lane: LaneOptions): Markup | false {
+  if (!isProgramNode(node)) return false
+  const { id, canSnapshot } = node
+  const choices = [...new Set(node.choices)].map((choice) => {
+    const action = formatAction({ type: "propose", server: id, command: choiceCommand(choice) }, { inFlight: [] })
+    return actionButton(action, choice, `on ${id}`, lane)
+  })
+  return html`${canSnapshot && actionButton(`k${id.slice(1)}`, "compact", `${id}'s log`, lane)}
+  ${
+    choices.length > 0 &&
+    html`<details>
+      <summary>choices</summary>
+      ${choices}
+    </details>`
+  }`
 }
 
 /** The reads that the server has just answered or refused, and those that wait. */
@@ -78,14 +99,17 @@ export const mostEntries = (states: readonly ClusterState[]): number =>
   Math.min(cells.most, Math.max(0, ...states.map(longestLog)))
 
 function logView(
-  { id, log, commitIndex }: RaftNode,
+  node: RaftNode,
   cluster: ClusterState,
   before: ClusterState | undefined,
   { isIsolated }: LaneOptions,
 ): Markup {
+  const { id, log, commitIndex } = node
+  const index = isProgramNode(node) ? node.snapshotIndex : log.base.index
+  const base = { index, term: (entryAt(log, index) ?? log.base).term }
   const longest = longestLog(cluster)
-  const old = before?.nodes.find((node) => node.id === id)?.log
-  const hidden = Math.max(log.base.index, lastIndexOf(log) - cells.most)
+  const old = before?.nodes.find((each) => each.id === id)?.log
+  const hidden = Math.max(base.index, lastIndexOf(log) - cells.most)
   const shown = log.entries.slice(hidden - log.base.index).map((entry, i) => {
     const index = hidden + i + 1
     const isNew = old && entryAt(old, index)?.term !== entry.term
@@ -100,7 +124,7 @@ function logView(
     </li>`
   })
   const rest = (words: string): Markup => html`<li class="rest">${words}</li>`
-  const start = hidden === log.base.index ? html`<li>${snapshotView(log.base)}</li>` : rest(`${hidden} +`)
+  const start = hidden === base.index ? html`<li>${snapshotView(base)}</li>` : rest(`${hidden} +`)
   return html`<ol class="log ${longest >= cells.wide && "long"}" aria-label="${id}'s log">
     ${hidden > 0 && start}${shown}${lastIndexOf(log) === 0 && rest("empty")}${isIsolated && rest("cut off")}
   </ol>`

@@ -1,9 +1,10 @@
 import { meanings } from "../../meanings.ts"
+import { isProgramNode } from "../../program/program-node.ts"
 import { firstViolation, violationOf, type ClusterState } from "../replay.ts"
 import { describeRead, freshReads, hasProject11 } from "../reads.ts"
 import type { Difference } from "../story.ts"
 import { commonPrefixLength, type ActionTree } from "../action-tree.ts"
-import { programInScenes } from "../scene.ts"
+import { isSame, programInScenes } from "../scene.ts"
 import { legend } from "./timeline.ts"
 import type { Session } from "./lab-session.ts"
 import { html, type Markup } from "../markup.ts"
@@ -42,9 +43,13 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
       <td>${value}</td>
     </tr>`
   const sent = (frame?.sent ?? []).map((message) => `“${paraphrase(message)[0]}” to ${message.to}`).join(", ")
+  const after = frame?.after
+  const isNew = !before.nodes.some((node) => isSame(node, after)) // a server may ignore a step, and keep its last report
+  const { did = [], note = null } = after && isNew && isProgramNode(after) ? after.report : {}
   return html`<table>
     <tbody>
       ${changed.map((name) => row(name, html`<s>${old[name]}</s> → ${now[name]}`))} ${sent !== "" && row("sends", sent)}
+      ${did.length > 0 && row("also", did.join("; "))} ${note !== null && row("note", note)}
       ${frame?.reads.map((result) => row("to the client", describeRead(result)))}
     </tbody>
   </table>`

@@ -98,6 +98,7 @@ const symbols = {
   timeout: "T",
   heartbeat: "♥",
   propose: "+",
+  choose: "?",
   crash: "↯",
   members: "M",
   compact: "S",

@@ -1,0 +1,70 @@
+/** A program's messages. The tools may reorder and copy any message, so a kinder network discards some when they arrive. */
+
+import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import { clip } from "../../lib/text/style.ts"
+import type { MessageType, Reply } from "./protocol.ts"
+
+/** Messages may always be lost or late. */
+export interface Network {
+  /** Messages between two servers never overtake each other or arrive twice. */
+  readonly ordered: boolean
+  /** Whether a message may arrive twice, if the network is not `ordered`. */
+  readonly duplicates: boolean
+}
+
+/** A program's message. It has a type, a sender, a receiver and a term like ours, but none of the other fields. */
+interface OpaqueMessage extends Pick<Message, "from" | "to" | "term"> {
+  readonly type: MessageType
+  readonly name: string
+  readonly text: string
+  readonly body: unknown
+  /** On a kinder network: counts the messages from one server to another. */
+  readonly serial?: number
+}
+
+/** One server's messages. This outlasts a restart. */
+export interface Traffic {
+  /** The last serial number sent to each server. */
+  readonly sent: Readonly<Record<ServerId, number>>
+  /** A bit for each serial number received from each server. */
+  readonly heard: Readonly<Record<ServerId, bigint>>
+}
+
+export const noTraffic: Traffic = { sent: {}, heard: {} }
+
+export function isDiscarded(event: RaftEvent, { heard }: Traffic, { ordered }: Network): boolean {
+  if (!("from" in event && "serial" in event)) return false
+  const thisAndLater = (heard[event.from] ?? 0n) >> BigInt(Number(event.serial))
+  return ordered ? thisAndLater !== 0n : (thisAndLater & 1n) === 1n
+}
+
+/** @param node  the state after the call */
+export function trafficAfter(
+  traffic: Traffic,
+  event: RaftEvent | null,
+  { id: from, currentTerm: term }: RaftNode,
+  { send }: Reply,
+  { ordered, duplicates }: Network,
+): { readonly traffic: Traffic; readonly sends: readonly Effect[] } {
+  const [sent, heard] = [{ ...traffic.sent }, { ...traffic.heard }]
+  if (event && "from" in event && "serial" in event)
+    heard[event.from] = (heard[event.from] ?? 0n) | (1n << BigInt(Number(event.serial)))
+  const sends = (send ?? []).map(({ to, type, name, text, body }) => {
+    const message = { type, from, to, term, name: name ?? type, text: text ?? describeBody(body), body }
+    return toEffect(ordered || !duplicates ? { ...message, serial: (sent[to] = (sent[to] ?? 0) + 1) } : message)
+  })
+  return { traffic: { sent, heard }, sends }
+}
+
+/** The tools pass a message on without looking at more than its type and addresses. Whatever shows one asks for its `text`. */
+const toEffect = (message: OpaqueMessage): Effect => ({ type: "send", message: message as unknown as Message })
+
+const describeBody = (body: unknown): string =>
+  clip(
+    typeof body === "string"
+      ? body
+      : JSON.stringify(body)
+          .replace(/^{|}$|"/g, "")
+          .replace(/[,:]/g, "$& "),
+    160,
+  )

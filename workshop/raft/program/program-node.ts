@@ -1,0 +1,34 @@
+/** What the tools see of a program's server. The lab's page uses this file too. */
+
+import type { Json, RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Violation } from "../../../projects/08-testing/contract.ts"
+
+/** Its `log` is always whole, with the entries that a snapshot has replaced, so that no property has to skip them. */
+export interface ProgramNode extends RaftNode {
+  /** The Raft's own log begins after this entry. */
+  readonly snapshotIndex: number
+  readonly canSnapshot: boolean
+  readonly choices: readonly string[]
+  readonly report: Report
+}
+
+/** What happened in the call that led to a state. `solutions/08-testing/words.ts` puts it in the story. */
+export interface Report {
+  readonly call: "start" | "timeout" | "heartbeat" | "propose" | "receive" | "snapshot" | "choose" | null
+  /** What a comparison of the states does not show, such as "applies x=1". */
+  readonly did: readonly string[]
+  readonly note: string | null
+  readonly broken: Violation | null
+}
+
+export const noReport: Report = { call: null, did: [], note: null, broken: null }
+
+export const isProgramNode = (node: RaftNode): node is ProgramNode => "report" in node
+
+/** Project 8 has no actions for snapshots and choices, so they travel as commands, like an operator's requests in the lab. */
+export const snapshotCommand = "compact"
+export const choiceCommand = (choice: string): string => `choose ${choice}`
+
+/** The reverse of `choiceCommand`; `null` for any other command. */
+export const choiceIn = (command: Json): string | null =>
+  typeof command === "string" && command.startsWith("choose ") ? command.slice("choose ".length) : null

@@ -1,0 +1,100 @@
+/** Follows what a Raft gives to its state machine, and compares that with the committed commands. */
+
+import type { Entry } from "../../../projects/03-planning/contract.ts"
+import type { Violation } from "../../../projects/08-testing/contract.ts"
+import { clip } from "../../lib/text/style.ts"
+import type { ProgramNode } from "./program-node.ts"
+import type { Reply, Restore } from "./protocol.ts"
+import { appliedInOrder, neverBack, snapshotsAreCommitted } from "./rules.ts"
+import type { Cluster } from "./whole-log.ts"
+
+export interface StateMachine {
+  /** The index of the last command that was applied, or of the last snapshot that it was restored from. */
+  readonly index: number
+  /** Whether a command was applied since the last snapshot was asked for or restored. */
+  readonly hasNews: boolean
+}
+
+export const emptyStateMachine: StateMachine = { index: 0, hasNews: false }
+
+export interface Applied {
+  readonly machine: StateMachine
+  /** For the story. */
+  readonly did: readonly string[]
+  readonly broken: Violation | null
+}
+
+/** Goes through a reply's `apply`, up to the first item that is wrong. @param node  the state after the call */
+export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Reply, cluster: Cluster): Applied {
+  let machine = before
+  let broken: Violation | null = null
+  const done: (string[] | Restore)[] = []
+  for (const item of apply ?? []) {
+    if (item === null || broken) continue
+    const last = done.at(-1)
+    if (typeof item !== "string") done.push(item)
+    else if (Array.isArray(last)) last.push(item)
+    else done.push([item])
+    const next =
+      typeof item === "string" ? applyOne(machine, node, item, cluster) : restore(machine, node, item, cluster)
+    if ("property" in next) broken = next
+    else machine = next
+  }
+  const did = done.map((each) =>
+    Array.isArray(each)
+      ? `applies ${formatCommands(each)}`
+      : `restores its state machine from a snapshot up to entry ${each.index}, which holds ${formatCommands(commandsIn(each))}`,
+  )
+  return { machine, did, broken }
+}
+
+function applyOne(
+  machine: StateMachine,
+  node: ProgramNode,
+  text: string,
+  { commands }: Cluster,
+): StateMachine | Violation {
+  const { id, log, commitIndex, lastApplied, snapshotIndex } = node
+  let { index } = machine
+  while (log.entries[index]?.command === null) index++
+  // A thread may still be applying entries after the commit index has fallen.
+  const next = index < Math.max(commitIndex, lastApplied) ? log.entries[index] : undefined
+  if (next && next.command === commands.decode(text)) return { index: index + 1, hasNews: true }
+  const where = index < snapshotIndex ? ", which only its snapshot has" : ""
+  const due = next
+    ? `the next command is ${commands.encode(next.command)}, in entry ${index + 1}${where}`
+    : `it has no committed command left to apply: its commit index is ${commitIndex}`
+  return { property: appliedInOrder, what: `${id} applied ${text}, but ${due}` }
+}
+
+function restore(
+  machine: StateMachine,
+  { id }: ProgramNode,
+  snapshot: Restore,
+  cluster: Cluster,
+): StateMachine | Violation {
+  const { index } = snapshot
+  const { committed, commands } = cluster
+  const textsOf = (entries: readonly Entry[]): readonly string[] =>
+    entries.flatMap(({ command }) => (command === null ? [] : [commands.encode(command)]))
+  const restored = `${id} restored its state machine from a snapshot up to entry ${index}`
+  if (index > committed.length)
+    return { property: snapshotsAreCommitted, what: `${restored}, but no server has committed that entry` }
+  const [held, due] = [commandsIn(snapshot), textsOf(committed.slice(0, index))]
+  if (held.length !== due.length || held.some((text, i) => text !== due[i])) {
+    const what = `${restored}. It holds ${formatCommands(held)}, but the entries up to there have ${formatCommands(due)}`
+    return { property: snapshotsAreCommitted, what }
+  }
+  if (textsOf(committed.slice(index, machine.index)).length > 0)
+    return { property: neverBack, what: `${restored}, but had already applied entry ${machine.index}` }
+  return { index, hasNews: false }
+}
+
+const commandsIn = ({ commands }: Restore): readonly string[] => (commands ?? []).filter((text) => text !== null)
+
+/** A long list shows its end, where two lists most often differ. */
+function formatCommands(texts: readonly string[]): string {
+  const last = texts.slice(-8).map((text) => clip(text, 60))
+  if (texts.length > last.length) return `${texts.length} commands, ending with ${last.join(", ")}`
+  return texts.length === 0 ? "no commands" : last.join(", ")
+}
