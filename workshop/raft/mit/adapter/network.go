@@ -20,11 +20,12 @@ type network struct {
 }
 
 type message struct {
-	To   string `json:"to"`
-	Type string `json:"type"`
-	Name string `json:"name"`
-	Text string `json:"text"`
-	Body body   `json:"body"`
+	To      string `json:"to"`
+	Type    string `json:"type"`
+	Name    string `json:"name"`
+	Text    string `json:"text"`
+	Body    body   `json:"body"`
+	saysYes bool   // whether one of its fields is true
 }
 
 type body struct {
@@ -37,8 +38,9 @@ type body struct {
 }
 
 type pendingCall struct {
-	number int
-	reply  chan []byte // nil for a failure
+	number      int
+	isUnderLock bool
+	reply       chan []byte // nil for a failure
 }
 
 // callTimeout is how long a Call waits for its reply. The course's network takes between no time and seven seconds.
@@ -46,7 +48,7 @@ const callTimeout = time.Second
 
 func (s *server) call(to int, method string, args, reply any) bool {
 	s.calls++
-	pending := &pendingCall{s.calls, make(chan []byte, 1)}
+	pending := &pendingCall{s.calls, len(s.locks) > 0, make(chan []byte, 1)}
 	s.waiting = append(s.waiting, pending)
 	method = method[strings.LastIndex(method, ".")+1:]
 	if !reflect.ValueOf(s.raft).MethodByName(method).IsValid() {
@@ -80,11 +82,12 @@ func (s *server) failCalls() {
 
 func (s *server) send(to int, b body, value any) {
 	b.Data = encode(value)
-	m := message{s.ids[to], b.Type, b.Method, describe(reflect.ValueOf(value)), b}
+	text := strings.TrimSuffix(strings.TrimPrefix(describe(reflect.ValueOf(value)), "{"), "}")
+	m := message{s.ids[to], b.Type, b.Method, text, b, strings.Contains(text, ": true")}
 	if b.IsReply {
 		m.Type, m.Name = m.Type+"Response", reflect.TypeOf(value).Elem().Name()
 	}
-	if m.Text = strings.TrimSuffix(strings.TrimPrefix(m.Text, "{"), "}"); to == s.me {
+	if to == s.me {
 		s.receive(to, b)
 	} else {
 		s.outbox = append(s.outbox, m)

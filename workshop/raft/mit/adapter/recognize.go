@@ -166,7 +166,7 @@ func (r *recognizer) terms(log string) field {
 		})
 	}
 	isInLog := func(name string) bool { return sliceOf(name) == sliceOf(log) }
-	return r.choose(termRole, fits, func(string) bool { return len(r.senders) > 1 && len(r.at(settled)) > 0 }, isInLog)
+	return r.choose(termRole, fits, func(string) bool { return len(r.at(settled)) > 0 }, isInLog)
 }
 
 // offsetOf returns what must be added to a field to get the wanted number in the first sample, and whether that works in all.
@@ -209,13 +209,7 @@ func (r *recognizer) vote() *field {
 	if r.named["vote"] == "none" {
 		return nil
 	}
-	// A field that keeps a vote from an earlier term, or has 0 for nobody, would seem to change its vote.
-	fits := func(name string) bool {
-		return !isInSlice(name) && every(r.at(asked, settled), func(s sample) bool {
-			vote := serverIn(s.values[name], len(three))
-			return vote == nobody || s.term == 0 || slices.Contains(r.senders[s.term], vote)
-		})
-	}
+	fits := func(name string) bool { return !isInSlice(name) }
 	// The id of the leader is not known yet when a server is asked for its vote.
 	isProved := func(name string) bool {
 		votes := map[int]bool{}

@@ -17,7 +17,6 @@ import (
 type sample struct {
 	values  map[string][]cell
 	moment  moment
-	term    int
 	applied int // the service's last index
 	asker   int // for the moment "asked"
 }
@@ -39,7 +38,6 @@ type rehearsal struct {
 	sources       map[string]source
 	samples       []sample
 	entries       map[command]position // as Start returned them
-	senders       map[int][]int        // for each term, the servers that made calls in it
 	firstSnapshot int                  // its index, or 0
 	trouble       string               // why it ended early
 }
@@ -49,7 +47,7 @@ type position struct{ index, term int }
 var three = []string{"n1", "n2", "n3"}
 
 func rehearse(t *testing.T) *rehearsal {
-	r := &rehearsal{t: t, cutOff: nobody, sources: map[string]source{}, entries: map[command]position{}, senders: map[int][]int{}}
+	r := &rehearsal{t: t, cutOff: nobody, sources: map[string]source{}, entries: map[command]position{}}
 	for _, id := range three {
 		r.servers = append(r.servers, newServer(t, id, three, disk{}))
 	}
@@ -157,7 +155,7 @@ func (r *rehearsal) runUntil(otherwise string, condition func() bool) bool {
 	const step = 2 * tick
 	for range 20 * time.Second / step {
 		for _, s := range r.connected() {
-			s.do(func() { s.wait(step); s.getState() })
+			s.do(func() { s.wait(step); s.getState(true) })
 			r.deliver()
 		}
 		if r.hasFailed() || condition() {
@@ -176,11 +174,8 @@ func (r *rehearsal) deliver() {
 			from.outbox = nil
 			for _, m := range messages {
 				to := r.servers[slices.Index(three, m.To)]
-				if !m.Body.IsReply {
-					r.senders[from.term] = append(r.senders[from.term], from.me)
-				}
 				if to.me != r.cutOff && !r.hasFailed() {
-					to.do(func() { to.receive(from.me, m.Body); to.getState() })
+					to.do(func() { to.receive(from.me, m.Body); to.getState(true) })
 					if m.Type == "RequestVote" {
 						r.sample(to, asked)
 						r.samples[len(r.samples)-1].asker = from.me
@@ -208,7 +203,7 @@ func (r *rehearsal) sample(s *server, m moment) {
 		values[name] = source.read(s.raft)
 	}
 	maps.Copy(r.sources, sources)
-	r.samples = append(r.samples, sample{values: values, moment: m, term: s.term, applied: s.Index})
+	r.samples = append(r.samples, sample{values: values, moment: m, applied: s.Index})
 }
 
 // at returns the samples from moments of these kinds.

@@ -27,7 +27,9 @@ type (
 
 type disk struct {
 	// Lives counts the starts, so that a reply to an earlier life is not taken for one to this.
-	Lives           int
+	Lives int
+	// VoteTerm is the last term in which the server was seen to vote.
+	VoteTerm        int
 	State, Snapshot []byte
 }
 
@@ -43,6 +45,7 @@ type server struct {
 	done      chan struct{}
 	term      int // as GetState last returned them
 	isLeader  bool
+	isAsked   bool     // whether a call of GetState has yet to return
 	notes     []string // for the story
 	failure   *failure
 }
@@ -97,7 +100,7 @@ func (s *server) boot(saved disk) {
 }
 
 func (s *server) disk() disk {
-	return disk{s.life, s.persister.ReadRaftState(), s.persister.ReadSnapshot()}
+	return disk{Lives: s.life, State: s.persister.ReadRaftState(), Snapshot: s.persister.ReadSnapshot()}
 }
 
 // waitUntil moves the clock until the condition holds, and reports whether it does.
@@ -128,24 +131,34 @@ func (s *server) mustReturn(name string, method func()) {
 	}
 }
 
-// getState updates s.term and s.isLeader.
-func (s *server) getState() {
+// getState updates s.term and s.isLeader, and reports whether it has. Some Rafts keep their lock while they wait for replies.
+// Such a Raft may be left alone, since no reply would ever be in time if the clock moved on until GetState returns.
+func (s *server) getState(mayLeaveAlone bool) bool {
 	if synctest.Wait(); s.failure != nil {
-		return
+		return false
 	}
 	// The question is ours, and so it is no occasion to hold a goroutine back.
-	armed, hasReturned := s.armed, false
-	s.armed = nil
-	go func() {
-		s.term, s.isLeader = s.raft.GetState()
-		hasReturned = true
-	}()
-	if synctest.Wait(); !hasReturned && s.held != nil {
+	armed := s.armed
+	defer func() { s.armed = armed }()
+	if s.armed = nil; !s.isAsked {
+		s.isAsked = true
+		go func() {
+			s.term, s.isLeader = s.raft.GetState()
+			s.isAsked = false
+		}()
+	}
+	if synctest.Wait(); !s.isAsked {
+		return true
+	}
+	if mayLeaveAlone && slices.ContainsFunc(s.waiting, func(call *pendingCall) bool { return call.isUnderLock }) {
+		return false
+	}
+	if s.held != nil {
 		s.note("The goroutine at %s goes on, since GetState waits for it.", s.held.place)
 		s.release()
 	}
-	if !s.waitUntil(patience, func() bool { return hasReturned }) {
+	if !s.waitUntil(patience, func() bool { return !s.isAsked }) {
 		s.hang("GetState")
 	}
-	s.armed = armed
+	return s.failure == nil
 }

@@ -1,9 +1,8 @@
 package main
 
-// The protocol: what each call does to a server, and how the server is described afterwards.
+// The protocol: what each call does to a server.
 
 import (
-	"bytes"
 	"slices"
 	"strings"
 	"time"
@@ -23,10 +22,10 @@ type session struct {
 	*server
 	fields      *fields
 	told        view
-	toldTerm    int
 	toldDisk    disk
 	toldChoices []string
-	isCandidate bool
+	voteTerm    int // see disk
+	voteField   int // its last value
 }
 
 const (
@@ -40,10 +39,14 @@ func (s *session) answer(c call) (r reply) {
 	s.do(func() {
 		if s.failure == nil {
 			s.handle(c)
+		}
+		// The state behind a new command or a reply must be shown at once.
+		mayLeaveAlone := c.Call != "start" && c.Call != "propose" && !slices.ContainsFunc(s.outbox, func(m message) bool { return m.Body.IsReply })
+		if s.getState(mayLeaveAlone) {
 			s.letApply()
 		}
-		if s.failure == nil {
-			r = s.describe(c)
+		if isVisible := s.getState(mayLeaveAlone); s.failure == nil {
+			r = s.describe(c, isVisible)
 		} else {
 			r = reply{s.failure.kind: s.failure.what, "where": s.failure.where}
 		}
@@ -62,8 +65,7 @@ func (s *session) handle(c call) {
 		sent := len(s.outbox)
 		s.waitUntil(longestTimer, func() bool {
 			if len(s.ids) == 1 { // it has nobody to send to
-				s.getState()
-				return s.isLeader && s.Index >= s.told.last()
+				return s.getState(true) && s.isLeader && s.Index >= s.told.last()
 			}
 			return len(s.outbox) > sent || isNewlyHeld()
 		})
@@ -72,8 +74,8 @@ func (s *session) handle(c call) {
 	case "receive":
 		hasReturned := s.receive(slices.Index(s.ids, c.From), c.Body)
 		s.waitUntil(longPoll, func() bool { return hasReturned() || s.held != nil })
-		if s.isCandidate && c.Body.IsReply && c.Body.Type == "RequestVote" {
-			s.waitUntil(shortPoll, func() bool { s.getState(); return s.isLeader || s.term != s.toldTerm || s.held != nil })
+		if s.told.role == "candidate" && c.Body.IsReply && c.Body.Type == "RequestVote" {
+			s.waitUntil(shortPoll, func() bool { return !s.getState(true) || s.isLeader || s.term != s.told.term || s.held != nil })
 		}
 	case "snapshot":
 		if s.serviceIsIn == "" {
@@ -94,16 +96,12 @@ func (s *session) propose(c command) {
 
 // letApply gives the Raft time to apply what it has just committed, and the service time to finish.
 func (s *session) letApply() {
-	if s.getState(); s.failure != nil {
-		return
-	}
 	if commit := s.fields.commitIndex(s.server); commit > s.told.commit {
 		s.waitUntil(longPoll, func() bool { return s.Index >= commit || s.held != nil })
 	}
 	if !s.waitUntil(patience, func() bool { return s.serviceIsIn == "" || s.held != nil }) {
 		s.hang(s.serviceIsIn)
 	}
-	s.getState()
 }
 
 const (
@@ -145,55 +143,4 @@ func (s *session) choose(choice string) {
 	default:
 		s.release()
 	}
-}
-
-func (s *session) describe(c call) reply {
-	now := s.fields.view(s.server)
-	if s.held != nil && s.term == s.toldTerm && now.vote == nobody {
-		now.vote = s.told.vote // the goroutine may be between clearing the vote and raising the term
-	} else if s.held != nil && s.term != s.toldTerm && now.vote == s.told.vote {
-		now.vote = nobody // or the other way round
-	}
-	kept := now.inCommonWith(s.told)
-	r := reply{"role": s.role(c), "term": s.term, "commit": now.commit, "keep": now.base + kept, "log": now.log[kept:]}
-	if kept == 0 {
-		r["keep"] = 0
-	}
-	if now.vote != nobody {
-		r["vote"] = s.ids[now.vote]
-	}
-	if s.fields.first != nil {
-		r["base"] = reply{"index": now.base}
-	}
-	r["apply"], s.applied = s.applied, nil
-	if c.Call != "start" { // the protocol wants them with the next reply
-		r["send"], s.outbox = s.outbox, nil
-	}
-	if disk := s.disk(); c.Call == "start" || !bytes.Equal(disk.State, s.toldDisk.State) || !bytes.Equal(disk.Snapshot, s.toldDisk.Snapshot) {
-		r["save"], s.toldDisk = disk, disk
-	}
-	if choices := s.choices(); !slices.Equal(choices, s.toldChoices) {
-		r["choices"], s.toldChoices = choices, choices
-	}
-	s.told, s.toldTerm = now, s.term
-	return r
-}
-
-// role tells a candidate from a follower by what it does, since GetState does not: it has raised its term by itself.
-func (s *session) role(c call) string {
-	isRequest := c.Call == "receive" && !c.Body.IsReply
-	asksForVotes := slices.ContainsFunc(s.outbox, func(m message) bool { return m.Type == "RequestVote" })
-	switch {
-	case s.isLeader:
-		s.isCandidate = false
-		return "leader"
-	case s.term != s.toldTerm:
-		s.isCandidate = c.Call == "timeout" || asksForVotes
-	case isRequest && c.Body.Type != "RequestVote" && c.Body.Term >= s.term:
-		s.isCandidate = false
-	}
-	if s.isCandidate {
-		return "candidate"
-	}
-	return "follower"
 }

@@ -30,8 +30,9 @@ type first struct {
 const nobody = -1
 
 type view struct {
-	base, commit, vote int
-	log                []entry // after the base
+	role                     string
+	term, base, commit, vote int
+	log                      []entry // after the base
 }
 
 type entry struct {
@@ -62,8 +63,8 @@ func (f *fields) commitIndex(s *server) int {
 }
 
 func (f *fields) view(s *server) view {
-	v := view{commit: f.commitIndex(s), vote: nobody, log: []entry{}}
-	if f.vote != nil && s.term > 0 {
+	v := view{term: s.term, commit: f.commitIndex(s), vote: nobody, log: []entry{}}
+	if f.vote != nil {
 		v.vote = serverIn(f.vote.read(s.raft), len(s.ids))
 	}
 	first := f.firstOfNewLog

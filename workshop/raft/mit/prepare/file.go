@@ -17,6 +17,7 @@ import (
 type file struct {
 	path, text string
 	syntax     *ast.File
+	isTester   bool
 	edits      []edit
 }
 
@@ -44,7 +45,9 @@ func parseFolder(folder string) (files []*file) {
 		if err != nil {
 			refuse("the Raft does not compile: %v", err)
 		}
-		files = append(files, &file{path: name, text: string(text), syntax: syntax})
+		f := &file{path: name, text: string(text), syntax: syntax}
+		f.isTester = isTester(f)
+		files = append(files, f)
 	}
 	return files
 }

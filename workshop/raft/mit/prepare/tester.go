@@ -7,27 +7,37 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 )
 
 // isTester goes by the contents, since a Raft may have a config.go or a server.go of its own.
-func (f *file) isTester() bool {
+func isTester(f *file) bool {
 	importsTesting := slices.ContainsFunc(f.syntax.Imports, func(s *ast.ImportSpec) bool { return importPath(s) == "testing" })
 	return !f.declaresMake() && (importsTesting || f.declares("rfsrv") || f.declares("Rfproxy"))
 }
 
-// removeTester removes all of the tester's declarations, except those that the Raft uses, such as a constant.
+// removeTester removes the tester's declarations, and the author's functions that refer to them. What the Raft uses stays,
+// such as a constant.
 func removeTester(files []*file) {
-	used := map[string]bool{}
-	unused := map[ast.Decl]bool{}
+	var ofTester []string
+	for _, f := range files {
+		if f.isTester {
+			ofTester = slices.AppendSeq(ofTester, maps.Keys(f.syntax.Scope.Objects))
+		}
+	}
+	used, unused := map[string]bool{"Make": true}, map[ast.Decl]bool{}
 	for _, f := range files {
 		for _, declaration := range f.syntax.Decls {
-			if f.isTester() {
+			names := f.namesIn(declaration)
+			function, isFunction := declaration.(*ast.FuncDecl)
+			isHelper := isFunction && function.Recv == nil && function.Name.Name != "init"
+			if f.isTester || isHelper && slices.ContainsFunc(ofTester, func(name string) bool { return names[name] }) {
 				unused[declaration] = true
 			} else {
-				addNamesIn(declaration, f, used)
+				maps.Copy(used, names)
 			}
 		}
 	}
@@ -37,46 +47,47 @@ func removeTester(files []*file) {
 			for _, declaration := range f.syntax.Decls {
 				if unused[declaration] && slices.ContainsFunc(namesDeclaredBy(declaration), func(n string) bool { return used[n] }) {
 					delete(unused, declaration)
-					addNamesIn(declaration, f, used)
+					maps.Copy(used, f.namesIn(declaration))
 				}
 			}
 		}
 	}
 	for _, f := range files {
-		if f.isTester() {
-			f.remove(unused)
-		}
+		f.remove(unused)
 	}
 }
 
 // remove removes declarations, and the imports that only they needed.
 func (f *file) remove(unused map[ast.Decl]bool) {
-	used := map[string]bool{}
+	inRemoved, inKept := map[string]bool{}, map[string]bool{}
 	f.syntax.Decls = slices.DeleteFunc(f.syntax.Decls, func(declaration ast.Decl) bool {
 		if group, ok := declaration.(*ast.GenDecl); ok && group.Tok == token.IMPORT {
 			return false
 		}
-		if unused[declaration] {
-			f.replace(declaration.Pos(), declaration.End(), "")
-		} else {
-			addNamesIn(declaration, f, used)
+		if !unused[declaration] {
+			maps.Copy(inKept, f.namesIn(declaration))
+			return false
 		}
-		return unused[declaration]
+		maps.Copy(inRemoved, f.namesIn(declaration))
+		f.replace(declaration.Pos(), declaration.End(), "")
+		return true
 	})
 	f.syntax.Imports = slices.DeleteFunc(f.syntax.Imports, func(spec *ast.ImportSpec) bool {
-		if !used[importName(spec)] {
+		isUnused := !inKept[importName(spec)] && (inRemoved[importName(spec)] || f.isTester)
+		if isUnused {
 			f.replace(spec.Pos(), spec.End(), `_ "unsafe"`)
 		}
-		return !used[importName(spec)]
+		return isUnused
 	})
 }
 
-// addNamesIn adds the names that may refer to something at the level of the package.
-func addNamesIn(node ast.Node, f *file, names map[string]bool) {
+// namesIn returns the names that may refer to something at the level of the package.
+func (f *file) namesIn(node ast.Node) map[string]bool {
+	names := map[string]bool{}
 	ast.Inspect(node, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.SelectorExpr:
-			addNamesIn(node.X, f, names)
+			maps.Copy(names, f.namesIn(node.X))
 			return false
 		case *ast.Ident:
 			if node.Obj == nil || node.Obj == f.syntax.Scope.Lookup(node.Name) {
@@ -85,6 +96,7 @@ func addNamesIn(node ast.Node, f *file, names map[string]bool) {
 		}
 		return true
 	})
+	return names
 }
 
 // namesDeclaredBy counts a method as a part of its type.
@@ -120,7 +132,7 @@ func namesDeclaredBy(declaration ast.Decl) (names []string) {
 func habitsOfTester(files []*file) (asksBeforeInstalling, ignoresOldCommands bool) {
 	tester := ""
 	for _, f := range files {
-		if f.isTester() {
+		if f.isTester {
 			tester += regexp.MustCompile(`//.*`).ReplaceAllString(f.text, "")
 		}
 	}

@@ -1,0 +1,80 @@
+package main
+
+// The protocol: how a server is described after a call.
+
+import (
+	"reflect"
+	"slices"
+)
+
+// describe repeats the earlier state if the present one is not visible.
+func (s *session) describe(c call, isVisible bool) reply {
+	now := s.told
+	r := reply{}
+	if isVisible {
+		now = s.fields.view(s.server)
+		now.role, now.vote = s.role(c), s.vote(now.vote)
+		r["apply"], s.applied = s.applied, nil
+	} else {
+		s.note("It keeps its lock while it waits for replies, so its state is not shown yet.")
+	}
+	kept := now.inCommonWith(s.told)
+	r["role"], r["term"], r["commit"], r["log"] = now.role, now.term, now.commit, now.log[kept:]
+	if kept > 0 {
+		r["keep"] = now.base + kept
+	}
+	if now.vote != nobody {
+		r["vote"] = s.ids[now.vote]
+	}
+	if s.fields.first != nil {
+		r["base"] = reply{"index": now.base}
+	}
+	if c.Call != "start" { // the protocol wants them with the next reply
+		r["send"], s.outbox = s.outbox, nil
+	}
+	disk := s.disk()
+	if disk.VoteTerm = s.voteTerm; !reflect.DeepEqual(disk, s.toldDisk) {
+		r["save"], s.toldDisk = disk, disk
+	}
+	if choices := s.choices(); !slices.Equal(choices, s.toldChoices) {
+		r["choices"], s.toldChoices = choices, choices
+	}
+	s.told = now
+	return r
+}
+
+func (s *session) asksForVotes() bool {
+	return slices.ContainsFunc(s.outbox, func(m message) bool { return m.Type == "RequestVote" })
+}
+
+// role tells a candidate from a follower by what it does, since GetState does not: it has raised its term by itself.
+func (s *session) role(c call) string {
+	isFromLeader := c.Call == "receive" && !c.Body.IsReply && c.Body.Type != "RequestVote" && c.Body.Term >= s.term
+	isNewTerm := s.term != s.told.term && c.Call != "start"
+	switch {
+	case s.isLeader:
+		return "leader"
+	case isNewTerm && (c.Call == "timeout" || s.asksForVotes()), !isNewTerm && s.told.role == "candidate" && !isFromLeader:
+		return "candidate"
+	}
+	return "follower"
+}
+
+// vote believes the field only once the server has been seen to vote in this term. Until then, the field may hold a vote
+// from an earlier term, or a 0 that means nobody.
+func (s *session) vote(field int) int {
+	hasChanged := field != s.voteField
+	grantsVote := slices.ContainsFunc(s.outbox, func(m message) bool {
+		return m.Type == "RequestVoteResponse" && slices.Index(s.ids, m.To) == field && (m.saysYes || hasChanged)
+	})
+	if s.voteField = field; grantsVote || field == s.me && s.asksForVotes() {
+		s.voteTerm = s.term
+	}
+	switch {
+	case s.voteTerm != s.term || s.term == 0:
+		return nobody
+	case s.held != nil && s.term == s.told.term && s.told.vote != nobody:
+		return s.told.vote // the goroutine may be between changing the vote and raising the term
+	}
+	return field
+}
