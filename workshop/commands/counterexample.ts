@@ -1,5 +1,6 @@
 import type { Project as Testing, Raft } from "../../projects/08-testing/contract.ts"
 import { stagesOf, type Stage } from "../lib/stages.ts"
+import { choosesProgram } from "../raft/program/index.ts"
 import { isDeterministic, saveSchedule } from "../raft/lab/saved-scenes.ts"
 import { chooseRaft, type Choice } from "../raft/link/choose.ts"
 import { linkTesting } from "../raft/link/link.ts"
@@ -38,6 +39,6 @@ export function searchForScene(testing: Testing, raft: Raft, choice: Choice): re
     if (!isDeterministic(testing, raft, found.schedule)) return []
     return saveSchedule(testing, raft, testing.shrink(raft, found.schedule), choice)
   }
-  if (choice.program !== undefined) return search(50) // a program must not be interrupted in the middle of a call
+  if (choosesProgram(choice)) return search(50) // a program must not be interrupted in the middle of a call
   return runWithin(() => search(2_000), timeLimit)?.value ?? []
 }

@@ -69,7 +69,9 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   if (bug !== undefined) findChangedRaft(bug) // reports an unknown id before the page opens
   const scene = name === undefined ? newScene(count) : findScene(name)
   if (scene.raft === programInScenes && (bug ?? subject) === undefined)
-    throw new UsageError(`${name ?? ""}: this scene is for a Raft of your own design; add --program and its command`)
+    throw new UsageError(
+      `${name ?? ""}: this scene is for a Raft of your own design; add --program and its command, or --mit`,
+    )
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
   const defaultRaft = isCourse ? raftForLearner(scene) : scene.raft
   return { address: await serveLab(after, scene, options, on, bug ?? subject ?? defaultRaft), title: scene.title }

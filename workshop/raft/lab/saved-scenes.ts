@@ -5,7 +5,7 @@ import { root, scratch, UsageError } from "../../lib/stages.ts"
 import { messageOf, cyan, dim } from "../../lib/text/style.ts"
 import type { Choice } from "../link/choose.ts"
 import { course } from "./course.ts"
-import { formatProgramChoice } from "../program/index.ts"
+import { choosesProgram, formatProgramChoice } from "../program/index.ts"
 import { parseScene, programInScenes, sizes, formatScene, formatSchedule, type Scene } from "./scene.ts"
 
 /** The folders for scenes saved by commands and for the course's scenes. */
@@ -23,7 +23,7 @@ export function isDeterministic(testing: Testing, raft: Raft, schedule: Schedule
  */
 export function saveSchedule(testing: Testing, raft: Raft, schedule: Schedule, choice: Choice): readonly string[] {
   const { servers } = schedule
-  const { subject, bug, on, program } = choice
+  const { subject, bug, on } = choice
   if (subject?.includes("=") === true || servers < sizes.min || servers > sizes.max) return []
   const title = testing.replay(raft, schedule).violation?.property ?? ""
   const actions = formatSchedule(testing, raft, schedule)
@@ -35,7 +35,7 @@ export function saveSchedule(testing: Testing, raft: Raft, schedule: Schedule, c
     formatScene({
       title,
       servers,
-      raft: program === undefined ? (bug ?? subject ?? "projects") : programInScenes,
+      raft: choosesProgram(choice) ? programInScenes : (bug ?? subject ?? "projects"),
       actions,
       notes: [],
     }),

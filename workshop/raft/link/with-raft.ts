@@ -4,6 +4,7 @@ import { UsageError, type Stage } from "../../lib/stages.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type Choice, type Chosen } from "./choose.ts"
 import { describeFilledIn } from "../../run/compile/fill-in.ts"
+import { choosesProgram } from "../program/index.ts"
 import { filledInFor } from "./link.ts"
 
 /** Options that select a Raft and the tools that examine it. */
@@ -24,7 +25,7 @@ export async function withRaft<T, Tools extends object>(
   work: (chosen: Chosen, tools: Tools) => T | Promise<T>,
 ): Promise<T> {
   // A program saves its own state, which only our tools allow for.
-  const { source, what } = chooseTools(stage, options.program === undefined ? options.tools : "reference", options.on)
+  const { source, what } = chooseTools(stage, choosesProgram(options) ? "reference" : options.tools, options.on)
   const chosen = await chooseRaft(options)
   try {
     const tools = await link(source, chosen)

@@ -7,12 +7,25 @@ import { filesIn, hashFiles, readFiles, writeFiles } from "../../lib/files.ts"
 import { root, scratch, UsageError } from "../../lib/stages.ts"
 import { clip, dim } from "../../lib/text/style.ts"
 import { makeTree } from "../../lib/trees.ts"
+import type { Gaps } from "../program/coverage.ts"
 import { findGo, goBuild, writeOverlay, type Go } from "./go.ts"
 
 export interface MitAdapter {
   readonly command: readonly string[]
-  /** The fields that were recognized, as `--fields` would name them. */
-  readonly fields: string
+  /** The Raft's folder, and the fields that were recognized. */
+  readonly what: string
+  readonly gaps: Gaps
+}
+
+const gaps: Gaps = {
+  figure8: "That may take more schedules, or be impossible if a leader appends a blank entry",
+  duplicates: "duplicated messages, which the course's network does not have",
+  vote: "forgotten votes: no server was seen to record one",
+  apply: "applying commands: nothing arrived on applyCh",
+  reset: "the lengths of your timers, and when they are reset",
+  base: "snapshots: Snapshot did not shorten the log in a short run, or you said --fields first=none",
+  choices: "goroutines that are held back, which only `search` does",
+  always: "data races (use `go test -race`); the course's limits on time and messages; a crash in the middle of a step",
 }
 
 const sources = join(root, "workshop/raft/mit")
@@ -51,7 +64,7 @@ export function buildMitAdapter(folder: string, fields: string): MitAdapter {
     const how = /^(fatal error|panic): .*/m.exec(described.stderr)?.[0] ?? described.stderr
     throw refusal(`a short run without faults ${described.error ? "did not end" : `crashed: ${clip(how, 300)}`}`)
   }
-  return { command: [adapter, "serve", work, fields], fields: described.stdout.trim() }
+  return { command: [adapter, "serve", work, fields], what: `${folder} (${described.stdout.trim()})`, gaps }
 }
 
 function requireWellFormed(fields: string): void {

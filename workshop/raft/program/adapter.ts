@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Command } from "../../languages/pipe/link.ts"
 import type { Limits } from "../../languages/pipe/pipe.ts"
 import { clip } from "../../lib/text/style.ts"
 import { AdapterProcess } from "./process.ts"
@@ -40,7 +41,7 @@ export class Adapter {
   #lives = 0
   #fault: AdapterError | undefined
 
-  constructor(command: string, limits: Limits = { start: 60, reply: 5 }) {
+  constructor(command: Command, limits: Limits = { start: 60, reply: 5 }) {
     this.#process = new AdapterProcess(command, limits)
   }
 

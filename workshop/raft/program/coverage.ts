@@ -12,6 +12,21 @@ type Occurrence =
   | ("commit" | "restart" | "succession" | "old entries")
   | ("snapshot" | "snapshot from a leader" | "snapshot from the disk" | "choice")
 
+/** How the list of what was not tested words the items that depend on the adapter. */
+export type Gaps = Readonly<Record<keyof typeof gapsOfAnyAdapter, string>>
+
+const gapsOfAnyAdapter = {
+  figure8: "If your Raft limits the entries in a message, set that limit to `maxEntries`",
+  duplicates: "duplicated messages (--no-duplicates)",
+  vote: "forgotten votes: the adapter reports no `vote`",
+  apply: "applying commands: the adapter reports no `apply`",
+  reset: "when the election timer is reset: the adapter reports no `reset`",
+  base: "snapshots: the adapter reports no `base`",
+  choices: "the adapter's `choices`, which only `search` makes",
+  always:
+    "your own timers, network, files, state machine and replies to clients; reads; commands sent to followers; membership changes; a crash in the middle of a call",
+}
+
 export class Coverage {
   readonly occurred = new Set<Occurrence>()
   /** The first time that a candidate gave up its own vote after it had lost. */
@@ -42,7 +57,7 @@ export class Coverage {
   }
 
   /** For a verdict that finds nothing wrong. */
-  summarize({ ordered, duplicates, restarts }: Assumptions): Summary {
+  summarize({ ordered, duplicates, restarts }: Assumptions, gaps: Gaps = gapsOfAnyAdapter): Summary {
     const { occurred, givenUpVote } = this
     const when = (what: Occurrence, ...texts: readonly string[]) => (occurred.has(what) ? texts : [])
     const unless = (what: Occurrence, text: string): readonly string[] => (occurred.has(what) ? [] : [text])
@@ -54,24 +69,23 @@ export class Coverage {
       ...when("apply", "the order of applied commands"),
       ...when("snapshot", "snapshots"),
     ]
-    const figure8 =
-      "Figure 8: no follower ever received entries from an earlier term without one from the leader's own. If your Raft limits the entries in a message, set that limit to `maxEntries`"
+    const figure8 = `Figure 8: no follower ever received entries from an earlier term without one from the leader's own. ${gaps.figure8}`
     const untested = [
       ...unless("commit", "committing: no client's command was ever committed"),
       ...unless("succession", "a change of leader: no leader ever took over a command from an earlier term"),
       ...when("succession", ...unless("old entries", figure8)),
       ...unless("restart", restarts ? "restarts: no server crashed" : "restarts (--no-restarts)"),
       ...(ordered ? ["duplicated and reordered messages (--ordered)"] : []),
-      ...(ordered || duplicates ? [] : ["duplicated messages (--no-duplicates)"]),
-      ...unless("vote", "forgotten votes: the adapter reports no `vote`"),
-      ...unless("apply", "applying commands: the adapter reports no `apply`"),
-      ...unless("reset", "when the election timer is reset: the adapter reports no `reset`"),
-      ...unless("base", "snapshots: the adapter reports no `base`"),
+      ...(ordered || duplicates ? [] : [gaps.duplicates]),
+      ...unless("vote", gaps.vote),
+      ...unless("apply", gaps.apply),
+      ...unless("reset", gaps.reset),
+      ...unless("base", gaps.base),
       ...when("base", ...unless("snapshot", "snapshots: no server ever took one")),
       ...when("snapshot", ...unless("snapshot from a leader", "sending snapshots: no follower ever installed one")),
       ...when("snapshot", ...unless("snapshot from the disk", "saving snapshots: no server ever restarted with one")),
-      ...when("choices", ...unless("choice", "the adapter's `choices`, which only `search` makes")),
-      "your own timers, network, files, state machine and replies to clients; reads; commands sent to followers; membership changes; a crash in the middle of a call",
+      ...when("choices", ...unless("choice", gaps.choices)),
+      gaps.always,
     ]
     const warnings =
       givenUpVote === undefined

@@ -1,18 +1,23 @@
 /** `--program`: a Raft of any design, and what it is judged by. See docs/own-raft.md and ADR 31. */
 
 import type { Action, Raft } from "../../../projects/08-testing/contract.ts"
+import type { Command } from "../../languages/pipe/link.ts"
 import type { Limits } from "../../languages/pipe/pipe.ts"
 import { UsageError } from "../../lib/stages.ts"
 import type { Laws } from "../link/laws.ts"
+import { buildMitAdapter } from "../mit/index.ts"
 import { Adapter } from "./adapter.ts"
-import type { Coverage, Summary } from "./coverage.ts"
+import type { Coverage, Gaps, Summary } from "./coverage.ts"
 import { moreActions } from "./more-actions.ts"
+import { parseCommand } from "./process.ts"
 import { ProgramRaft, type Assumptions } from "./program-raft.ts"
 import { failureRules, majorityFirst, rules, snapshotsAreCommitted, votesStay } from "./rules.ts"
 
-/** The `--program`, `--ordered`, `--no-duplicates` and `--no-restarts` options. */
+/** The `--program`, `--mit`, `--fields`, `--ordered`, `--no-duplicates` and `--no-restarts` options. */
 export interface ProgramChoice {
   readonly program?: string | undefined
+  readonly mit?: string | undefined
+  readonly fields?: string | undefined
   readonly ordered?: boolean
   readonly duplicates?: boolean
   readonly restarts?: boolean
@@ -32,12 +37,16 @@ export interface Program {
   close(): void
 }
 
+export const choosesProgram = ({ program, mit }: ProgramChoice): boolean => (program ?? mit) !== undefined
+
 /** The options as they are typed, with a space before each. */
 export function formatProgramChoice(choice: ProgramChoice): string {
-  const { program } = choice
-  if (program === undefined) return ""
-  const quoted = /["$`]/.test(program) && !program.includes("'") ? `'${program}'` : `"${program}"`
-  return ["", "--program", quoted, ...assumptionOptions(choice)].join(" ")
+  const quote = (text: string): string =>
+    /^[\w./,=-]+$/.test(text) ? text : /["$`]/.test(text) && !text.includes("'") ? `'${text}'` : `"${text}"`
+  const withValues = (["program", "mit", "fields"] as const).flatMap((name) =>
+    choice[name] === undefined ? [] : [`--${name} ${quote(choice[name])}`],
+  )
+  return [...withValues, ...assumptionOptions(choice)].map((option) => ` ${option}`).join("")
 }
 
 const assumptionOptions = ({ ordered, duplicates, restarts }: ProgramChoice): readonly string[] => [
@@ -46,23 +55,40 @@ const assumptionOptions = ({ ordered, duplicates, restarts }: ProgramChoice): re
   ...(restarts === false ? ["--no-restarts"] : []),
 ]
 
+/** An adapter that can be started. */
+interface Source {
+  readonly command: Command
+  readonly what: string
+  /** Only for an adapter of ours, whose user cannot change it: what to say instead of advice on how to do so. */
+  readonly gaps?: Gaps
+}
+
+function sourceOf(choice: ProgramChoice): Source | undefined {
+  const { program, mit, fields } = choice
+  if (mit !== undefined) return buildMitAdapter(mit, fields ?? "")
+  if (fields !== undefined) throw new UsageError("--fields can be used only with --mit")
+  if (program?.trim() === "") throw new UsageError('--program: expected a command, such as "python3 adapter.py"')
+  if (program !== undefined) return { command: parseCommand(program), what: `the program ${program}` }
+  const [option] = assumptionOptions(choice)
+  if (option !== undefined) throw new UsageError(`${option} can be used only with --program or --mit`)
+  return undefined
+}
+
 /** Starts the program, if there is one. @throws UsageError */
 export function openProgram(choice: ProgramChoice, limits?: Limits): Program | undefined {
-  const { program: command, ordered = false, duplicates = true, restarts = true } = choice
-  const [option] = assumptionOptions(choice)
-  if (command === undefined && option !== undefined) throw new UsageError(`${option} can be used only with --program`)
-  if (command === undefined) return undefined
-  if (command.trim() === "") throw new UsageError('--program: expected a command, such as "python3 adapter.py"')
-  const assumptions = { ordered, duplicates, restarts }
-  const adapter = new Adapter(command, limits)
+  const source = sourceOf(choice)
+  if (!source) return undefined
+  const { ordered = false, duplicates = true, restarts = true, mit } = choice
+  const assumptions = { ordered, duplicates: duplicates && mit === undefined, restarts } // MIT's network never duplicates
+  const adapter = new Adapter(source.command, limits)
   const { initialNode, step, restart, coverage } = new ProgramRaft(adapter, assumptions)
   return {
     raft: { initialNode, step, restart, moreActions },
-    what: `the program ${command}`,
+    what: source.what,
     laws: rules,
     verify: () => adapter.verify(),
-    coverage: () => coverage.summarize(assumptions),
-    adviceFor: (property, actions) => adviceFor(property, actions, coverage, assumptions),
+    coverage: () => coverage.summarize(assumptions, source.gaps),
+    adviceFor: (property, actions) => (source.gaps ? [] : adviceFor(property, actions, coverage, assumptions)),
     close: () => adapter.close(),
   }
 }

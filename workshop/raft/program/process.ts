@@ -28,8 +28,8 @@ export class AdapterProcess {
   /** A program's last words are shown once. Shrinking would repeat them dozens of times. */
   #stderr: Stderr = "inherit"
 
-  constructor(command: string, limits: Limits) {
-    this.#command = parseCommand(command)
+  constructor(command: Command, limits: Limits) {
+    this.#command = command
     this.#limits = limits
     this.#pipe = new Pipe(this.#links.open(this.#command, process.cwd()))
   }
@@ -96,7 +96,7 @@ function faultOf(calls: readonly string[], lines: readonly string[], fault: Faul
 }
 
 /** Plain words and quotes need no shell. Without one in between, Windows can end the program when the workshop ends. */
-function parseCommand(line: string): Command {
+export function parseCommand(line: string): Command {
   const words = line.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []
   const bare = line.replace(/"[^"$%]*"|'[^']*'/g, "")
   const needsShell = /^\s*\w+=|[&|<>;$%*?()`"']|\s~|^~|\\\s/.test(bare)

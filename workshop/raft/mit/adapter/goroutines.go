@@ -164,8 +164,8 @@ func placeIn(stack []uintptr) string {
 	for frames, more := runtime.CallersFrames(stack), true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		if strings.HasPrefix(frame.File, raftModule+"/") && path.Base(frame.File) != "labgob.go" {
-			return fmt.Sprintf("%s:%d", strings.TrimPrefix(frame.File, raftPackage+"/"), frame.Line)
+		if strings.HasPrefix(frame.File, hooks.RaftModule+"/") && path.Base(frame.File) != "labgob.go" {
+			return fmt.Sprintf("%s:%d", strings.TrimPrefix(frame.File, hooks.RaftPackage+"/"), frame.Line)
 		}
 	}
 	return ""

@@ -1,8 +1,8 @@
 // Command adapter runs a Raft from MIT's course behind the protocol of docs/own-raft.md. See ../README.md.
 //
-//	adapter serve|describe FOLDER FIELDS
+//	adapter serve|describe WORK FIELDS
 //
-// FOLDER is for any files that the Raft writes, and FIELDS is the value of --fields. "describe" prints which fields were
+// WORK is where ../prepare has put the copy, and FIELDS is the value of --fields. "describe" prints which fields were
 // recognized. If one was not, the adapter prints a line for the Raft's author, and exits with code 3.
 
 //go:debug asynctimerchan=0
@@ -24,10 +24,7 @@ func main() {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(-1)
 	debug.SetMaxStack(16 << 20) // ends an endless recursion sooner
-	mode, folder, named := os.Args[1], os.Args[2], os.Args[3]
-	if err := os.Chdir(folder); err != nil {
-		panic(err)
-	}
+	mode, named := os.Args[1], os.Args[3]
 	installHooks()
 	// Only a test can use synctest.
 	testing.Main(nil, []testing.InternalTest{{Name: "adapter", F: func(t *testing.T) {

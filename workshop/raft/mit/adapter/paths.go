@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"workshop.local/adapter/hooks"
 )
 
 // A fieldPath leads from a value to one of its fields, through structs, pointers and interfaces.
@@ -72,7 +74,7 @@ func pathsIn(t reflect.Type, value reflect.Value, above fieldPath) (paths []fiel
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	if t.Kind() != reflect.Struct || t.Name() != "" && !strings.HasPrefix(t.PkgPath()+"/", raftModule+"/") {
+	if t.Kind() != reflect.Struct || t.Name() != "" && !strings.HasPrefix(t.PkgPath()+"/", hooks.RaftModule+"/") {
 		return []fieldPath{above}, []reflect.Type{t}
 	}
 	if slices.ContainsFunc(above, func(s step) bool { return s.in == t }) { // a pointer back

@@ -22,6 +22,7 @@ type service struct {
 	made              chan struct{}
 	snapshotNow       chan struct{}
 	snapshotAfterNext bool
+	lastSnapshot      int    // the index of the last that it has taken or restored. The tester never takes one twice.
 	serviceIsIn       string // the Raft's method that it is calling
 }
 
@@ -81,7 +82,8 @@ func (s *server) apply(index int, value any) {
 
 func (s *server) takeSnapshot() {
 	<-s.made
-	if raft, ok := s.raft.(interface{ Snapshot(int, []byte) }); ok {
+	if raft, ok := s.raft.(interface{ Snapshot(int, []byte) }); ok && s.Index > s.lastSnapshot {
+		s.lastSnapshot = s.Index
 		s.serviceIsIn = "Snapshot"
 		raft.Snapshot(s.Index, encode(s.Index, s.Commands)) // the tester's snapshots also begin with the index
 		s.serviceIsIn = ""
@@ -100,6 +102,7 @@ func (s *server) install(term, index int, snapshot []byte) {
 }
 
 func (s *server) restore(to state) {
+	s.lastSnapshot = to.Index
 	s.state, s.applied = state{to.Index, slices.Clone(to.Commands)}, append(s.applied, to)
 }
 

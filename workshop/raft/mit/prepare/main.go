@@ -2,7 +2,7 @@
 //
 //	prepare FOLDER WORK
 //
-// It writes WORK/lab, and WORK/adapter/raft.go, which tells the adapter about the Raft. If it cannot, it prints one line for
+// It writes WORK/lab, and two files raft.go in WORK/adapter that tell the adapter about the Raft. If it cannot, it prints one line for
 // the Raft's author and exits with code 3.
 package main
 
@@ -38,16 +38,17 @@ func main() {
 	m.writeGoMod()
 	inModule, _ := filepath.Rel(m.folder, folder)
 	asksFirst, ignoresOld := habitsOfTester(files)
+	raftPackage := path.Join(m.name, filepath.ToSlash(inModule))
+	write(filepath.Join(work, "adapter", "hooks", "raft.go"), fmt.Sprintf("package hooks\nconst RaftPackage, RaftModule = %q, %q\n", raftPackage, m.name))
 	write(filepath.Join(work, "adapter", "raft.go"), fmt.Sprintf(`package main
 
-import lab %[1]q
+import lab %q
 
 var makeRaft any = lab.Make
-var holdPoints = %#[2]v
+var holdPoints = %#v
 
-const raftPackage, raftModule = %[1]q, %[3]q
-const serviceAsksBeforeInstalling, serviceIgnoresOldCommands = %[4]t, %[5]t
-`, path.Join(m.name, filepath.ToSlash(inModule)), m.holdPoints, m.name, asksFirst, ignoresOld))
+const serviceAsksBeforeInstalling, serviceIgnoresOldCommands = %t, %t
+`, raftPackage, m.holdPoints, asksFirst, ignoresOld))
 }
 
 func refuse(format string, args ...any) {
@@ -118,6 +119,7 @@ func (m *module) copyPackage(folder string) {
 		files = slices.DeleteFunc(files, func(f *file) bool { return !f.declares("Persister") })
 	}
 	removeTester(files)
+	copyDataFiles(folder, filepath.Join(m.copy, inModule))
 	for _, f := range files {
 		// The course's own code runs as it is, so that no goroutine is held back in it.
 		if filepath.Base(folder) != "labgob" && filepath.Base(f.path) != "persister.go" {
@@ -128,6 +130,17 @@ func (m *module) copyPackage(folder string) {
 			m.copyImport(importPath(spec))
 		}
 		write(filepath.Join(m.copy, inModule, filepath.Base(f.path)), f.edited())
+	}
+}
+
+// copyDataFiles is for a Raft that reads or embeds its settings.
+func copyDataFiles(from, to string) {
+	entries, _ := os.ReadDir(from)
+	for _, entry := range entries {
+		if slices.Contains([]string{".json", ".yaml", ".yml", ".toml", ".ini", ".conf", ".env"}, filepath.Ext(entry.Name())) {
+			text, _ := os.ReadFile(filepath.Join(from, entry.Name()))
+			write(filepath.Join(to, entry.Name()), string(text))
+		}
 	}
 }
 

@@ -4,7 +4,9 @@ package hooks
 
 import (
 	"os"
+	"path/filepath"
 	"runtime"
+	"strings"
 )
 
 // The adapter sets these. Until then, the Raft's packages are being initialized.
@@ -38,4 +40,12 @@ var Stdout, Stderr = os.Stdout, os.Stderr
 func init() {
 	os.Stdout, _ = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	os.Stderr = os.Stdout
+	// Before the Raft's packages are initialized, since they may create files. A Raft may also look for a file beside its
+	// source, whose path starts with the name of the module.
+	lab := filepath.Join(os.Args[2], "lab")
+	if err := os.Chdir(filepath.Join(lab, strings.TrimPrefix(RaftPackage, RaftModule))); err != nil {
+		panic(err)
+	}
+	os.MkdirAll(filepath.Dir(RaftModule), 0o777)
+	os.Symlink(lab, RaftModule)
 }
