@@ -9,20 +9,28 @@ import type { Program } from "../raft/program/index.ts"
 /** In milliseconds. */
 const usualTime = 60_000
 
+/** In milliseconds: how long a program is searched for the harm that a broken rule does. The rule has a story of its own. */
+const timeForHarm = 10_000
+
 export interface Effort {
   /** The most tries. */
   readonly most: number
   /** Whether to stop although there are tries left. */
   isOver(): boolean
+  /** Call this when a rule is broken. */
+  windDown(): void
 }
 
 /** A number of tries that was asked for is always made. Otherwise, a slow Raft gets as many as fit in a minute. */
-export function effortFor({ bug, subject }: Choice, asked: number | undefined, usual: number): Effort {
+export function effortFor({ bug, subject, program }: Choice, asked: number | undefined, usual: number): Effort {
   const isOurs = bug !== undefined || subject === "solutions" // examples must have the same result on a busy machine
-  const started = performance.now()
+  let end = performance.now() + usualTime
   return {
     most: asked ?? usual,
-    isOver: () => asked === undefined && !isOurs && performance.now() - started > usualTime,
+    isOver: () => asked === undefined && !isOurs && performance.now() > end,
+    windDown: () => {
+      if (program !== undefined) end = Math.min(end, performance.now() + timeForHarm)
+    },
   }
 }
 

@@ -1,7 +1,15 @@
-import type { Bounds, Found, Project as Testing, Searched, SearchOptions } from "../../projects/08-testing/contract.ts"
+import type {
+  Bounds,
+  Found,
+  Project as Testing,
+  Searched,
+  SearchOptions,
+  Violation,
+} from "../../projects/08-testing/contract.ts"
 import { isDeterministic } from "../raft/lab/saved-scenes.ts"
 import type { Chosen } from "../raft/link/choose.ts"
-import { linkTesting } from "../raft/link/link.ts"
+import { focusOn, kindOf } from "../raft/link/findings.ts"
+import { linkTesting, type TestingWithLaws } from "../raft/link/link.ts"
 import { refuseUnwritten, withRaft, type ToolChoice } from "../raft/link/with-raft.ts"
 import { parseStage, UsageError } from "../lib/stages.ts"
 import type { CodeSource } from "../run/code-source.ts"
@@ -13,6 +21,7 @@ import { printStory } from "./story.ts"
 export interface RandomOptions extends ToolChoice {
   readonly seed: number
   readonly schedules: number | undefined
+  readonly keepGoing?: boolean
 }
 
 export interface ExhaustOptions extends ToolChoice, Bounds {
@@ -25,7 +34,8 @@ const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, pr
 export async function search(options: RandomOptions): Promise<boolean> {
   const { servers, seed, schedules } = options
   return withRaft(`Search · ${servers} servers`, parseStage("8"), options, link, (chosen, testing) => {
-    const command = (more: string): string => `npx workshop search --servers ${servers} ${more}${chosen.again}`
+    if (options.keepGoing) return keepGoing(options, chosen, testing)
+    const command = (more: string): string => formatCommand(options, chosen, more)
     const [line, effort, started] = [progressLine(), effortFor(options, schedules, 20_000), performance.now()]
     let current = seed
     let lawSeed = seed
@@ -39,12 +49,19 @@ export async function search(options: RandomOptions): Promise<boolean> {
           current = seed + progress.schedules
           line.show(() => `… ${formatProgress(progress, performance.now() - started)}`)
         }
-        const result = searchWithin(effort, testing, { raft, servers, seed, onProgress })
+        const result = searchWithin(effort, testing, {
+          raft,
+          servers,
+          seed,
+          properties: testing.properties,
+          onProgress,
+        })
         ;[tried, summary] = [result.schedules, formatProgress(result, performance.now() - started)]
         return result
       },
       (violation) => {
         line.clear()
+        effort.windDown()
         printBrokenLaw(violation, (lawSeed = current), chosen.program)
         print(`  ${dim("The search goes on, to see whether that does harm…")}`)
       },
@@ -69,6 +86,54 @@ export async function search(options: RandomOptions): Promise<boolean> {
   })
 }
 
+const formatCommand = ({ servers }: RandomOptions, { again }: Chosen, more: string): string =>
+  `npx workshop search --servers ${servers} ${more}${again}`
+
+/** `search --keep-going`: tells a story for each kind of violation, and lists them. True if there is none. */
+function keepGoing(options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+  const { servers, seed } = options
+  const [line, effort, started] = [progressLine(), effortFor(options, options.schedules, 20_000), performance.now()]
+  const findings = new Map<string, Violation>()
+  const { raft, properties } = focusOn((kind) => !findings.has(kind), testing, chosen.raft)
+  let [schedules, actions] = [0, 0]
+  let never: readonly string[] = []
+  const summary = (): string => formatProgress({ schedules, actions }, performance.now() - started)
+  const onProgress: SearchOptions["onProgress"] = (now) =>
+    line.show(() => `… ${count(schedules + now.schedules, "schedule")}, ${count(findings.size, "finding")}`)
+  for (let isNew = false; isNew || (schedules < effort.most && !effort.isOver());) {
+    const left = { ...effort, most: effort.most - schedules }
+    const part = searchWithin(left, testing, { raft, servers, seed: seed + schedules, properties, onProgress })
+    line.clear()
+    const { found } = part
+    isNew = found !== null && !findings.has(kindOf(found.violation))
+    schedules += part.schedules - Number(isNew) // that schedule is tried again, and now gets further
+    ;[actions, never] = [actions + part.actions, part.never]
+    if (!found || !isNew) continue
+    chosen.program?.verify()
+    refuseUnwritten(found.violation)
+    const kind = kindOf(found.violation)
+    const focus = focusOn((each) => each === kind, testing, chosen.raft)
+    const namesakes = [...findings.values()].filter(({ property }) => property === found.violation.property).length
+    print(`${bold(red(`Finding ${findings.size + 1}`))}, with seed ${found.seed}.`)
+    findings.set(kind, printFound({ ...chosen, raft: focus.raft }, focus.testing, found, options, namesakes))
+    print("")
+  }
+  chosen.program?.verify()
+  const again = formatCommand(options, chosen, `--seed ${seed} --schedules ${schedules} --keep-going`)
+  if (findings.size > 0) return printFindings([...findings.values()], summary(), again)
+  const isTested = printNoViolation(`${summary()}: no violation.`, never, chosen.advice)
+  if (isTested) printCoverage(chosen.program)
+  return isTested
+}
+
+function printFindings(findings: readonly Violation[], summary: string, again: string): false {
+  print(wrapForTerminal(`${bold(red(count(findings.length, "finding")))} in ${summary}:`))
+  findings.forEach(({ property, what }, i) => print(`${i + 1}. ${wrap(`${property}: ${what}`, 3)}`))
+  if (findings.length > 1) print(dim("One bug can cause several findings. Start with the first."))
+  print(`${dim("To reproduce:")} ${cyan(again)}`)
+  return false
+}
+
 /** Searches in portions of about 200 ms, since a search cannot be told to stop. The result does not depend on their sizes. */
 function searchWithin(effort: Effort, testing: Testing, options: SearchOptions): Searched {
   const started = performance.now()
@@ -78,7 +143,6 @@ function searchWithin(effort: Effort, testing: Testing, options: SearchOptions):
     const portion = Math.max(1, Math.floor((200 * done) / (performance.now() - started + 1)))
     const part = testing.search({
       ...options,
-      properties: testing.properties,
       seed: options.seed + done,
       schedules: Math.min(portion, effort.most - done),
       onProgress: (now) => options.onProgress?.({ schedules: done + now.schedules, actions: actions + now.actions }),
@@ -124,7 +188,14 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   })
 }
 
-function printFound(chosen: Chosen, testing: Testing, found: Omit<Found, "seed">, options: ToolChoice): void {
+/** @param namesakes  see `printStory`  @returns the violation as the story has it */
+function printFound(
+  chosen: Chosen,
+  testing: Testing,
+  found: Omit<Found, "seed">,
+  options: ToolChoice,
+  namesakes = 0,
+): Violation {
   const { raft, program } = chosen
   const { property, what } = found.violation
   if (!isDeterministic(testing, raft, found.schedule)) {
@@ -135,9 +206,9 @@ function printFound(chosen: Chosen, testing: Testing, found: Omit<Found, "seed">
     print(`\n${bold(`${property}:`)} ${what}\n`)
     const why = "`step` does not always return the same result for the same input. It must depend only on its input."
     print(wrap(`Replaying the same actions causes no violation: ${why}`, 0))
-    return
+    return found.violation
   }
-  printStory(testing, chosen, found.schedule, options)
+  return printStory(testing, chosen, found.schedule, options, namesakes) ?? found.violation
 }
 
 /** Without a leader nothing is committed, so finding no violation proves nothing. */

@@ -5,6 +5,7 @@ import { linkHunting, linkSimulation, linkTesting, type TestingWithLaws } from "
 import type { Choice, Chosen } from "../raft/link/choose.ts"
 import { reference, type CodeSource } from "../run/code-source.ts"
 import { withRaft, type ToolChoice } from "../raft/link/with-raft.ts"
+import { withRegularSnapshots } from "../raft/program/more-actions.ts"
 import { formatPlan, longRunEvery, planRun, usualServers, type Asked } from "../raft/simulation/plan.ts"
 import { isAboutProgress, judgeRun, parseEvent, trySeeds, type Tried, type Verdict } from "../raft/simulation/runs.ts"
 import { legend, formatTimeline } from "../raft/simulation/simulation-timeline.ts"
@@ -37,7 +38,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
     let [current, lawSeed] = [seed, seed]
     const tried = testing.storyFirst(
-      raft,
+      program ? withRegularSnapshots(raft) : raft,
       (watched, wanted) => {
         const onTime = (time: () => number) =>
           line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
@@ -52,6 +53,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
       },
       (violation) => {
         line.clear()
+        effort.windDown()
         printBrokenLaw(violation, (lawSeed = current), program)
       },
     )

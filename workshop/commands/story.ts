@@ -1,19 +1,30 @@
 /** Shrinks a failing schedule and tells it, for `search`, `exhaust`, `simulate` and `hunt`. */
 
-import type { Project as Testing, Raft, Schedule } from "../../projects/08-testing/contract.ts"
+import type { Project as Testing, Raft, Schedule, Violation } from "../../projects/08-testing/contract.ts"
 import type { Hunted } from "../../projects/09-simulation/given/hunt.ts"
 import { print, progressLine } from "../lib/text/output.ts"
 import { count, dim, wrap, wrapForTerminal } from "../lib/text/style.ts"
 import { scheduleOf } from "../raft/hunt/schedule.ts"
-import { isDeterministic, saveSchedule } from "../raft/lab/saved-scenes.ts"
+import { inLabNotation, isDeterministic, saveSchedule } from "../raft/lab/saved-scenes.ts"
 import type { Choice, Chosen } from "../raft/link/choose.ts"
 import { meanings } from "../raft/meanings.ts"
 import { printWarning } from "./effort.ts"
 
 type Subject = Pick<Chosen, "program"> & { readonly raft: Raft }
 
-/** Prints the story and the command that opens it in the lab. @param schedule  one that always breaks a property */
-export function printStory(testing: Testing, { raft, program }: Subject, schedule: Schedule, choice: Choice): void {
+/**
+ * Prints the story and the command that opens it in the lab.
+ * @param schedule   one that always breaks a property
+ * @param namesakes  how many stories about that property this command has told already. Their scenes are not replaced
+ * @returns the violation as the story has it
+ */
+export function printStory(
+  testing: Testing,
+  { raft, program }: Subject,
+  schedule: Schedule,
+  choice: Choice,
+  namesakes = 0,
+): Violation | null {
   const started = performance.now()
   const line = progressLine()
   let replays = 0
@@ -22,16 +33,18 @@ export function printStory(testing: Testing, { raft, program }: Subject, schedul
     line.show(() => `… shrinking: ${count(replays, "shorter schedule")} tried`)
     return raft.initialNode(id, voters)
   }
-  const smallest = testing.shrink({ ...raft, initialNode }, schedule)
+  const smallest = inLabNotation(testing, raft, testing.shrink({ ...raft, initialNode }, schedule)).schedule
   line.clear()
   const took = ((performance.now() - started) / 1000).toFixed(2)
   print(`Shrunk from ${count(schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
   const story = testing.explain(raft, smallest)
-  const property = testing.replay(raft, smallest).violation?.property ?? ""
+  const { violation } = testing.replay(raft, smallest)
+  const property = violation?.property ?? ""
   print(wrapForTerminal(story))
   print(`${dim(wrap(describeStory(property, story), 0))}\n`)
   program?.adviceFor(property, smallest.actions).forEach(printWarning)
-  saveSchedule(testing, raft, smallest, choice).forEach(print)
+  saveSchedule(testing, raft, smallest, choice, namesakes).forEach(print)
+  return violation
 }
 
 /** Only an exchange of messages that never ends has more, and shrinking all of it would take minutes. */

@@ -27,12 +27,18 @@ type reply struct {
 	Role   string            `json:"role"`
 	Term   uint64            `json:"term"`
 	Vote   string            `json:"vote,omitempty"`
+	Base   base              `json:"base"`
 	Keep   uint64            `json:"keep"`
 	Log    [][2]any          `json:"log"`
 	Commit uint64            `json:"commit"`
-	Apply  []string          `json:"apply,omitempty"`
+	Apply  []any             `json:"apply,omitempty"`
 	Save   map[string][]byte `json:"save,omitempty"`
 	Send   []message         `json:"send,omitempty"`
+}
+
+type base struct {
+	Index uint64 `json:"index"`
+	Term  uint64 `json:"term"`
 }
 
 type message struct {
@@ -44,10 +50,13 @@ type message struct {
 }
 
 type server struct {
-	node    *raft.RawNode
-	storage *raft.MemoryStorage
-	state   pb.HardState
-	shown   uint64 // the workshop already knows the log up to this index
+	node     *raft.RawNode
+	storage  *raft.MemoryStorage
+	state    pb.HardState
+	shown    uint64 // the workshop already knows the log up to this index
+	members  pb.ConfState
+	applied  uint64 // the state machine: how far it has got, and the commands up to there
+	commands []string
 }
 
 var servers = map[string]*server{}
@@ -59,6 +68,7 @@ var types = map[pb.MessageType]string{
 	pb.MsgVote: "RequestVote", pb.MsgVoteResp: "RequestVoteResponse",
 	pb.MsgApp: "AppendEntries", pb.MsgAppResp: "AppendEntriesResponse",
 	pb.MsgHeartbeat: "AppendEntries", pb.MsgHeartbeatResp: "AppendEntriesResponse",
+	pb.MsgSnap: "InstallSnapshot",
 }
 
 func main() {
@@ -76,37 +86,49 @@ func answer(c call) (result any) {
 			result = map[string]string{"error": fmt.Sprint(problem), "where": whereItPanicked()}
 		}
 	}()
+	r := reply{Save: map[string][]byte{}}
 	switch s := servers[c.ID]; c.Call {
 	case "start":
-		servers[c.ID] = start(c)
+		servers[c.ID] = start(c, &r)
 	case "timeout":
 		s.node.Campaign()
 	case "heartbeat":
 		s.node.Tick()
 	case "propose":
 		s.node.Propose([]byte(c.Command))
+	case "snapshot":
+		snapshot := must(s.storage.CreateSnapshot(s.applied, &s.members, must(json.Marshal(s.commands))))
+		r.Save["snapshot"] = must(snapshot.Marshal())
+		check(s.storage.Compact(s.applied))
 	case "receive":
 		var m pb.Message
 		check(m.Unmarshal(c.Body))
 		s.node.Step(m)
 	}
-	r := reply{Save: map[string][]byte{}}
 	servers[c.ID].drain(&r)
 	servers[c.ID].describe(&r)
 	return r
 }
 
-// start builds a server from its disk and nothing else. The log begins with a snapshot that names the members.
-func start(c call) *server {
+// start builds a server from its disk and nothing else. A new log begins with a snapshot that names the members.
+func start(c call, r *reply) *server {
 	s := &server{storage: raft.NewMemoryStorage(), state: pb.HardState{Term: 1, Commit: 1}}
 	first := pb.SnapshotMetadata{Index: 1, Term: 1}
 	for _, id := range c.Servers {
 		first.ConfState.Voters = append(first.ConfState.Voters, must(strconv.ParseUint(id[1:], 10, 64)))
 	}
-	check(s.storage.ApplySnapshot(pb.Snapshot{Metadata: first}))
+	snapshot := pb.Snapshot{Metadata: first, Data: []byte("[]")}
+	if saved := c.Disk["snapshot"]; saved != nil {
+		snapshot.Reset()
+		check(snapshot.Unmarshal(saved))
+	}
+	s.restore(snapshot, r)
 	check(s.state.Unmarshal(c.Disk["state"]))
+	if s.state.Commit < s.applied { // it is saved lazily, and the library refuses one that is behind the snapshot
+		s.state.Commit = s.applied
+	}
 	check(s.storage.SetHardState(s.state))
-	for index := 2; len(c.Disk[fmt.Sprint(index)]) > 0; index++ {
+	for index := s.applied + 1; len(c.Disk[fmt.Sprint(index)]) > 0; index++ {
 		var entry pb.Entry
 		check(entry.Unmarshal(c.Disk[fmt.Sprint(index)]))
 		check(s.storage.Append([]pb.Entry{entry}))
@@ -120,6 +142,14 @@ func start(c call) *server {
 	return s
 }
 
+// restore replaces the log and the state machine.
+func (s *server) restore(snapshot pb.Snapshot, r *reply) {
+	check(s.storage.ApplySnapshot(snapshot))
+	s.members, s.applied, s.shown, s.commands = snapshot.Metadata.ConfState, snapshot.Metadata.Index, 0, nil
+	check(json.Unmarshal(snapshot.Data, &s.commands))
+	r.Apply = append(r.Apply, map[string]any{"index": s.applied, "commands": s.commands})
+}
+
 // drain is the loop that the library asks of every application: save, send, apply.
 func (s *server) drain(r *reply) {
 	for s.node.HasReady() {
@@ -127,7 +157,12 @@ func (s *server) drain(r *reply) {
 		if !raft.IsEmptyHardState(ready.HardState) {
 			s.state = ready.HardState
 		}
-		if ready.MustSync { // false if only the commit index has changed, which a crash may therefore lose
+		hasSnapshot := !raft.IsEmptySnap(ready.Snapshot)
+		if hasSnapshot {
+			s.restore(ready.Snapshot, r)
+			r.Save["snapshot"], r.Save[fmt.Sprint(s.applied+1)] = must(ready.Snapshot.Marshal()), nil
+		}
+		if ready.MustSync || hasSnapshot { // false if only the commit index has changed, which a crash may therefore lose
 			r.Save["state"] = must(s.state.Marshal())
 		}
 		for _, entry := range ready.Entries {
@@ -141,22 +176,32 @@ func (s *server) drain(r *reply) {
 			r.Send = append(r.Send, message{fmt.Sprint("n", m.To), types[m.Type], m.Type.String(), text(m), must(m.Marshal())})
 		}
 		for _, entry := range ready.CommittedEntries {
-			if len(entry.Data) > 0 {
-				r.Apply = append(r.Apply, string(entry.Data))
+			if s.applied = entry.Index; len(entry.Data) > 0 {
+				r.Apply, s.commands = append(r.Apply, string(entry.Data)), append(s.commands, string(entry.Data))
 			}
 		}
 		s.node.Advance(ready)
+		for _, m := range ready.Messages {
+			if m.Type == pb.MsgSnap { // the library sends that follower nothing more until it hears that the snapshot has left
+				s.node.ReportSnapshot(m.To, raft.SnapshotFinish)
+			}
+		}
 	}
 }
 
 func (s *server) describe(r *reply) {
 	status := s.node.BasicStatus()
+	r.Base.Index = must(s.storage.FirstIndex()) - 1
+	r.Base.Term = must(s.storage.Term(r.Base.Index))
+	if s.shown < r.Base.Index {
+		s.shown = r.Base.Index
+	}
 	r.Role, r.Term, r.Commit, r.Keep = roles[status.RaftState], status.Term, status.Commit, s.shown
 	if status.Vote != raft.None {
 		r.Vote = fmt.Sprint("n", status.Vote)
 	}
 	for last := must(s.storage.LastIndex()); s.shown < last; s.shown++ {
-		var command any // null for the snapshot and for a new leader's blank entry
+		var command any // null for a new leader's blank entry
 		if at, _ := s.storage.Entries(s.shown+1, s.shown+2, 0); len(at) == 1 && len(at[0].Data) > 0 {
 			command = string(at[0].Data)
 		}
@@ -175,6 +220,8 @@ func text(m pb.Message) string {
 		return fmt.Sprintf("%d after entry %d of term %d, commit %d", len(m.Entries), m.Index, m.LogTerm, m.Commit)
 	case m.Type == pb.MsgAppResp:
 		return fmt.Sprint("has everything up to ", m.Index)
+	case m.Type == pb.MsgSnap:
+		return fmt.Sprintf("up to entry %d of term %d", m.Snapshot.Metadata.Index, m.Snapshot.Metadata.Term)
 	case m.Type == pb.MsgHeartbeat:
 		return fmt.Sprint("commit ", m.Commit)
 	}

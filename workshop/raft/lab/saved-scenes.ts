@@ -1,12 +1,13 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import type { Project as Testing, Raft, Schedule } from "../../../projects/08-testing/contract.ts"
+import type { Action, Project as Testing, Raft, Schedule } from "../../../projects/08-testing/contract.ts"
 import { root, scratch, UsageError } from "../../lib/stages.ts"
 import { messageOf, cyan, dim } from "../../lib/text/style.ts"
 import type { Choice } from "../link/choose.ts"
 import { course } from "./course.ts"
 import { formatProgramChoice } from "../program/index.ts"
-import { parseScene, programInScenes, sizes, formatScene, formatSchedule, type Scene } from "./scene.ts"
+import { formatExactly, formatScene, formatSchedule, parseAction, parseScene } from "./scene.ts"
+import { programInScenes, sizes, worldAfter, type Scene } from "./scene.ts"
 
 /** The folders for scenes saved by commands and for the course's scenes. */
 const savedFolder = join(scratch, "scenes")
@@ -18,17 +19,55 @@ export function isDeterministic(testing: Testing, raft: Raft, schedule: Schedule
 }
 
 /**
+ * Writes a failing schedule as a scene's actions. The lab's commands are x=1, x=2, …, and the schedule that is returned has
+ * them too, so that a story and its scene agree. Both keep the original commands if the violation depends on them.
+ */
+export function inLabNotation(
+  testing: Testing,
+  raft: Raft,
+  schedule: Schedule,
+): { readonly schedule: Schedule; readonly actions: readonly string[] } {
+  const actions = formatSchedule(testing, raft, schedule)
+  const renamed = testing.replay(raft, parseSchedule(testing, raft, schedule.servers, actions))
+  const isAlike =
+    renamed.violation?.property === testing.replay(raft, schedule).violation?.property &&
+    renamed.schedule.actions.length === actions.length
+  if (isAlike) return { schedule: renamed.schedule, actions }
+  const exact = schedule.actions.map((each, i) => (each.type === "propose" ? formatExactly(each) : (actions[i] ?? "")))
+  return { schedule, actions: exact }
+}
+
+function parseSchedule(testing: Testing, raft: Raft, servers: number, written: readonly string[]): Schedule {
+  let world = testing.begin(raft, servers)
+  const actions: Action[] = []
+  for (const at of written.keys()) {
+    const action = parseAction(written, at, world)
+    if (!action) continue
+    actions.push(action)
+    world = worldAfter(testing, raft, world, action)
+  }
+  return { servers, actions }
+}
+
+/**
  * Saves a failing schedule as a scene, replacing any earlier scene with the same title.
+ * @param namesakes  how many scenes with that title are to be kept
  * @returns lines that explain how to open it; none if the servers run different implementations, which the lab cannot show
  */
-export function saveSchedule(testing: Testing, raft: Raft, schedule: Schedule, choice: Choice): readonly string[] {
+export function saveSchedule(
+  testing: Testing,
+  raft: Raft,
+  schedule: Schedule,
+  choice: Choice,
+  namesakes = 0,
+): readonly string[] {
   const { servers } = schedule
   const { subject, bug, on, program } = choice
   if (subject?.includes("=") === true || servers < sizes.min || servers > sizes.max) return []
   const title = testing.replay(raft, schedule).violation?.property ?? ""
-  const actions = formatSchedule(testing, raft, schedule)
+  const { actions } = inLabNotation(testing, raft, schedule)
   const [law = ""] = title.toLowerCase().split(" (") // a law's name ends with its source in parentheses
-  const name = law.replace(/[^a-z0-9]+/g, "-")
+  const name = law.replace(/[^a-z0-9]+/g, "-") + (namesakes === 0 ? "" : `-${namesakes + 1}`)
   mkdirSync(savedFolder, { recursive: true })
   writeFileSync(
     join(savedFolder, `${name}.json`),

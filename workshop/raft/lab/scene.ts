@@ -1,5 +1,5 @@
 import * as z from "zod/mini"
-import type { Message } from "../../../projects/03-planning/contract.ts"
+import type { Json, Message } from "../../../projects/03-planning/contract.ts"
 import type { Action, Project as Testing, Raft, Schedule, World } from "../../../projects/08-testing/contract.ts"
 import type {
   Confirm,
@@ -7,7 +7,7 @@ import type {
   InstallSnapshot,
   InstallSnapshotResponse,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { choiceCommand, choiceIn, snapshotCommand } from "../program/program-node.ts"
+import { snapshotCommand } from "../program/program-node.ts"
 
 /** All messages that can be shown. Project 11 adds a few to project 8's. */
 export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse | Confirm | ConfirmResponse
@@ -77,10 +77,10 @@ export const sizes = { min: 2, max: 7 } as const
  * A short notation for actions:
  * - `t1 h1 p1 c1`: n1's election timer fires; its heartbeat timer fires; it receives a client command; it crashes
  * - `p1:INCR`: n1 receives this command instead of the next of `x=1`, `x=2`, …
+ * - `o1:%5B5%5D`: n1 receives some other command, which is JSON, escaped as in a URL. A program's choices are such commands
  * - `r1`: n1 receives the last command again
  * - `m1 k1` (project 11 only): n1 is asked to change the membership to all servers (or to the first three, if all are already
- *   members); n1 compacts its log
- * - `k1 o1:10%20ms%20pass` (a program): n1 is asked for a snapshot; n1 is given this choice, which is escaped as in a URL
+ *   members); n1 compacts its log, which a program can do too
  * - `g1` (project 11 only): a client reads from n1. The reads of a scene are numbered from 1
  * - `V12`: the newest in-flight RequestVote from n1 to n2 is delivered; `V12.1`: the one before it; `v`, `A`, `a`, `S`, `s`,
  *   `Q` (Confirm) and `q`: the other message types. With a trailing `-`, the message is lost; with `+`, a copy stays in flight.
@@ -128,7 +128,7 @@ export function parseAction(
     }
   }
   if (kind === "k") return { type: "propose", server, command: requests.k }
-  if (kind === "o") return { type: "propose", server, command: choiceCommand(decodeURIComponent(text.slice(3))) }
+  if (kind === "o") return { type: "propose", server, command: exactCommandIn(text) ?? null }
   if (kind === "g") {
     const reads = actions.slice(0, at + 1).filter((each) => each.startsWith("g"))
     return { type: "propose", server, command: `${requests.g} ${reads.length}` }
@@ -147,8 +147,7 @@ export function parseAction(
 
 /** Formats an action. The notation for a message depends on which other messages are in flight. */
 export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight">): string {
-  const choice = action.type === "propose" ? choiceIn(action.command) : null
-  if ("server" in action && choice !== null) return `o${action.server.slice(1)}:${encodeURIComponent(choice)}`
+  if (action.type === "propose" && requestOf(action) === "choose") return formatExactly(action)
   if ("server" in action)
     return letterOf({ ...serverActions, ...requests }, requestOf(action) ?? action.type) + action.server.slice(1)
   const { type, from, to } = action.message
@@ -159,10 +158,24 @@ export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight
   return `${letterOf(messageTypes, type)}${from.slice(1)}${to.slice(1)}${newer === 0 ? "" : `.${newer}`}${end}`
 }
 
+/** Formats a proposal with its command. */
+export const formatExactly = ({ server, command }: Extract<Action, { readonly type: "propose" }>): string =>
+  `o${server.slice(1)}:${encodeURIComponent(JSON.stringify(command))}`
+
+/** The reverse of `formatExactly`; `undefined` if the text is damaged. */
+function exactCommandIn(text: string): Json | undefined {
+  try {
+    return JSON.parse(decodeURIComponent(text.slice("o1:".length))) as Json
+  } catch {
+    return undefined
+  }
+}
+
 /** Returns the label for a command in a log diagram. */
 export function commandName(command: unknown): string {
   if (typeof command === "string") return command
-  return typeof command === "object" && command !== null && "type" in command ? "members" : "blank"
+  if (command === null || command === undefined) return "blank"
+  return typeof command === "object" && "type" in command ? "members" : JSON.stringify(command)
 }
 
 export function formatSchedule(
@@ -177,13 +190,17 @@ export function formatSchedule(
     const isRepeated = command !== false && commands.has(command)
     if (command !== false) commands.add(command)
     const written = isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)
-    try {
-      world = testing.act(raft, world, action)?.world ?? world
-    } catch {
-      // a step that throws an error ends the scene
-    }
+    world = worldAfter(testing, raft, world, action)
     return written
   })
+}
+
+export function worldAfter(testing: Pick<Testing, "act">, raft: Raft, world: World, action: Action): World {
+  try {
+    return testing.act(raft, world, action)?.world ?? world
+  } catch {
+    return world // a step that throws an error ends the scene
+  }
 }
 
 const matches = (message: Message, type: string, from: string, to: string): boolean =>
@@ -228,7 +245,9 @@ export function parseScene(text: string): Scene {
   if (!parsed.success) throw new Error(`invalid scene: ${z.prettifyError(parsed.error)}`)
   const { title, servers, raft, notes = {} } = parsed.data
   const actions = parsed.data.actions.match(/\S+/g) ?? []
-  const invalid = actions.find((each) => !notation.test(each))
+  const invalid = actions.find(
+    (each) => !notation.test(each) || (each.startsWith("o") && exactCommandIn(each) === undefined),
+  )
   if (invalid !== undefined) throw new Error(`invalid scene: unknown action ${invalid}`)
   const list = Object.entries(notes).map(([at, note]) => ({
     at: Number(at),

@@ -11,6 +11,11 @@ export class Commands {
     return text
   }
 
+  /** The string for a command in a log. */
+  textOf(command: Json): string {
+    return typeof command === "string" && this.#byText.has(command) ? command : this.encode(command)
+  }
+
   /** Returns `undefined` for a string that was never proposed. Equal commands are the same object, so logs compare quickly. */
   decode(text: string | null): Json | undefined {
     return text === null ? null : this.#byText.get(text)

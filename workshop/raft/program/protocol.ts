@@ -70,7 +70,7 @@ export interface Failure {
 
 /** What the server does, as in "it hangs: …". */
 export function describeFailure({ kind, what, where }: Failure): string {
-  const verb = { exception: "throws an exception", hang: "hangs", exit: "ends the program" }[kind]
+  const verb = { exception: "throws an exception", hang: "hangs", exit: "brings the program down" }[kind]
   return `${verb}: ${what}${where ? ` (at ${where})` : ""}`
 }
 

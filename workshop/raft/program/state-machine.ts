@@ -13,6 +13,8 @@ export interface StateMachine {
   readonly index: number
   /** Whether a command was applied since the last snapshot was asked for or restored. */
   readonly hasNews: boolean
+  /** After one fault, all that follows would be wrong too, and is not judged. */
+  readonly isSpoiled?: true
 }
 
 export const emptyStateMachine: StateMachine = { index: 0, hasNews: false }
@@ -24,20 +26,21 @@ export interface Applied {
   readonly broken: Violation | null
 }
 
-/** Goes through a reply's `apply`, up to the first item that is wrong. @param node  the state after the call */
+/** Goes through a reply's `apply`. @param node  the state after the call */
 export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Reply, cluster: Cluster): Applied {
   let machine = before
   let broken: Violation | null = null
   const done: (string[] | Restore)[] = []
   for (const item of apply ?? []) {
-    if (item === null || broken) continue
+    if (item === null) continue
     const last = done.at(-1)
     if (typeof item !== "string") done.push(item)
     else if (Array.isArray(last)) last.push(item)
     else done.push([item])
+    if (machine.isSpoiled) continue
     const next =
       typeof item === "string" ? applyOne(machine, node, item, cluster) : restore(machine, node, item, cluster)
-    if ("property" in next) broken = next
+    if ("property" in next) [broken, machine] = [next, { ...machine, hasNews: true, isSpoiled: true }]
     else machine = next
   }
   const did = done.map((each) =>
@@ -62,7 +65,7 @@ function applyOne(
   if (next && next.command === commands.decode(text)) return { index: index + 1, hasNews: true }
   const where = index < snapshotIndex ? ", which only its snapshot has" : ""
   const due = next
-    ? `the next command is ${commands.encode(next.command)}, in entry ${index + 1}${where}`
+    ? `the next command is ${commands.textOf(next.command)}, in entry ${index + 1}${where}`
     : `it has no committed command left to apply: its commit index is ${commitIndex}`
   return { property: appliedInOrder, what: `${id} applied ${text}, but ${due}` }
 }
@@ -76,7 +79,7 @@ function restore(
   const { index } = snapshot
   const { committed, commands } = cluster
   const textsOf = (entries: readonly Entry[]): readonly string[] =>
-    entries.flatMap(({ command }) => (command === null ? [] : [commands.encode(command)]))
+    entries.flatMap(({ command }) => (command === null ? [] : [commands.textOf(command)]))
   const restored = `${id} restored its state machine from a snapshot up to entry ${index}`
   if (index > committed.length)
     return { property: snapshotsAreCommitted, what: `${restored}, but no server has committed that entry` }
