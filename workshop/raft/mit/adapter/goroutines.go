@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"path"
 	"reflect"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -159,12 +160,15 @@ func (s *server) hang(method string) {
 	s.fail("hang", what, where)
 }
 
+var wrapsLock = regexp.MustCompile(`(?i)\.r?lock$`)
+
 // placeIn returns the innermost line of the Raft's own code in a stack, or "".
 func placeIn(stack []uintptr) string {
 	for frames, more := runtime.CallersFrames(stack), true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		if strings.HasPrefix(frame.File, hooks.RaftModule+"/") && path.Base(frame.File) != "labgob.go" {
+		isWrapper := path.Base(frame.File) == "labgob.go" || wrapsLock.MatchString(frame.Function)
+		if strings.HasPrefix(frame.File, hooks.RaftModule+"/") && !isWrapper {
 			return fmt.Sprintf("%s:%d", strings.TrimPrefix(frame.File, hooks.RaftPackage+"/"), frame.Line)
 		}
 	}

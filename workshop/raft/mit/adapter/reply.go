@@ -13,7 +13,7 @@ func (s *session) describe(c call, isVisible bool) reply {
 	r := reply{}
 	if isVisible {
 		now = s.fields.view(s.server)
-		now.role, now.vote = s.role(c), s.vote(now.vote)
+		now.role, now.vote = s.role(c, now.vote), s.vote(now.vote)
 		r["apply"], s.applied = s.applied, nil
 	} else {
 		s.note("It keeps its lock while it waits for replies, so its state is not shown yet.")
@@ -48,13 +48,14 @@ func (s *session) asksForVotes() bool {
 }
 
 // role tells a candidate from a follower by what it does, since GetState does not: it has raised its term by itself.
-func (s *session) role(c call) string {
+func (s *session) role(c call, voteField int) string {
 	isFromLeader := c.Call == "receive" && !c.Body.IsReply && c.Body.Type != "RequestVote" && c.Body.Term >= s.term
+	hasGivenUp := s.told.vote == s.me && voteField != s.me
 	isNewTerm := s.term != s.told.term && c.Call != "start"
 	switch {
 	case s.isLeader:
 		return "leader"
-	case isNewTerm && (c.Call == "timeout" || s.asksForVotes()), !isNewTerm && s.told.role == "candidate" && !isFromLeader:
+	case isNewTerm && (c.Call == "timeout" || s.asksForVotes()), !isNewTerm && s.told.role == "candidate" && !isFromLeader && !hasGivenUp:
 		return "candidate"
 	}
 	return "follower"

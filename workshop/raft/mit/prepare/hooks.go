@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 const hooks = "workshop.local/adapter/hooks"
@@ -61,7 +62,7 @@ func locksOrSends(statement ast.Stmt) bool {
 	case *ast.ExprStmt:
 		if call, ok := statement.X.(*ast.CallExpr); ok {
 			method, ok := call.Fun.(*ast.SelectorExpr)
-			return ok && (method.Sel.Name == "Lock" || method.Sel.Name == "RLock")
+			return ok && (strings.EqualFold(method.Sel.Name, "Lock") || strings.EqualFold(method.Sel.Name, "RLock"))
 		}
 	}
 	return false
