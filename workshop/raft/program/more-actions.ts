@@ -1,23 +1,64 @@
 /** When a program's servers are asked for a snapshot or given a choice. Project 8's search and the simulator know of neither. */
 
+import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Action, Raft, World } from "../../../projects/08-testing/contract.ts"
-import { pick, random } from "../../../projects/08-testing/given/random.ts"
+import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
 import { choiceCommand, isProgramNode, snapshotCommand } from "./program-node.ts"
 
 /**
  * For one schedule: returns an action to take instead of the search's own, or `null`. It has random numbers of its own, so
  * a seed means what it always did for an adapter that has no snapshots or choices.
  */
-export function moreActions(seed: number): (world: Pick<World, "nodes">) => Action | null {
+export function moreActions(seed: number): (world: World) => Action | null {
   const next = random(seed + 2 ** 31)
-  const rates = { snapshot: pick([0.02, 0.1, 0.5], next), choice: pick([0, 0.03, 0.1, 0.2], next) }
-  return ({ nodes }) => {
-    const node = pick(nodes, next)
+  const rates = {
+    snapshot: pick([0.02, 0.1, 0.5], next),
+    choice: pick([0, 0.03, 0.1, 0.2], next),
+    leaveBehind: pick([0, 0.9], next),
+  }
+  const leaveBehind = leavingBehind(next)
+  return (world) => {
+    const node = pick(world.nodes, next)
     if (!isProgramNode(node)) return null
     const server = node.id
     if (node.canSnapshot && next() < rates.snapshot) return { type: "propose", server, command: snapshotCommand }
-    const choice = node.choices.length > 0 && next() < rates.choice ? pick(node.choices, next) : undefined
-    return choice === undefined ? null : { type: "propose", server, command: choiceCommand(choice) }
+    if (node.choices.length > 0 && next() < rates.choice)
+      return { type: "propose", server, command: choiceCommand(pick(node.choices, next)) }
+    return node.hasSnapshots && next() < rates.leaveBehind ? leaveBehind(world) : null
+  }
+}
+
+/**
+ * The usual schedule has many elections and few commits, so a snapshot is rarely sent. Here the cluster gets on with its
+ * work while one server after another is cut off. A leader that is cut off still gets commands, which leaves it with a log
+ * that conflicts with the next leader's snapshot. Snapshots are slow to arrive, so that they are often out of date.
+ */
+function leavingBehind(next: Random): (world: World) => Action {
+  let away: ServerId | null = null
+  let commands = 0
+  const isSlow = (message: Pick<Message, "from"> & { readonly type: string }): boolean =>
+    message.type === "InstallSnapshot" && next() < 0.7
+  return ({ nodes, inFlight }) => {
+    const leaders = nodes.filter(({ role }) => role === "leader")
+    if (next() < 0.03) away = away === null ? pick([...nodes, ...leaders, ...leaders], next).id : null
+    const present = nodes.filter(({ id }) => id !== away)
+    const ready = inFlight.filter((message) => ![message.from, message.to].includes(away ?? "") && !isSlow(message))
+    const luck = next()
+    if (luck < 0.01) return { type: "crash", server: pick(nodes, next).id }
+    if (luck < 0.15 && leaders.length > 0)
+      return { type: "propose", server: pick(leaders, next).id, command: `s${++commands}` }
+    const lost = inFlight.find(
+      (message) => [message.from, message.to].includes(away ?? "") && message.type.startsWith("AppendEntries"),
+    )
+    if (lost) return { type: "drop", message: lost }
+    if (ready.length > 0) {
+      const message = pick(ready, next)
+      return { type: isSlow(message) ? "duplicate" : "deliver", message }
+    }
+    const leader = present.find(({ role }) => role === "leader")
+    return leader
+      ? { type: "heartbeat", server: leader.id }
+      : { type: "timeout", server: pick(present.length > 0 ? present : nodes, next).id }
   }
 }
 

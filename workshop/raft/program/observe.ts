@@ -10,7 +10,7 @@ export function blankNode(id: ServerId, voters: readonly ServerId[]): ProgramNod
   const log = { base: { index: 0, term: 0 }, entries: [] }
   const unseen = { oldVoters: [], votesGranted: [], nextIndex: {}, matchIndex: {} }
   const state = { currentTerm: 0, votedFor: null, leader: null, log, commitIndex: 0, lastApplied: 0 }
-  const more = { snapshotIndex: 0, canSnapshot: false, choices: [], report: noReport }
+  const more = { snapshotIndex: 0, hasSnapshots: false, canSnapshot: false, choices: [], report: noReport }
   return { id, voters, role: "follower", ...state, ...unseen, ...more }
 }
 
@@ -40,7 +40,7 @@ export function observe(
   const votedFor = reply.vote === "" ? null : (reply.vote ?? null)
   const choices = reply.choices ?? before.choices
   const state = { role, leader, currentTerm: term, votedFor, log, commitIndex, lastApplied, snapshotIndex, choices }
-  return { node: { ...before, ...state }, added }
+  return { node: { ...before, ...state, hasSnapshots: Boolean(reply.base) }, added }
 }
 
 const fromLeaders: readonly string[] = ["AppendEntries", "InstallSnapshot"] satisfies MessageType[]

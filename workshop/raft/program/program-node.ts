@@ -7,6 +7,8 @@ import type { Violation } from "../../../projects/08-testing/contract.ts"
 export interface ProgramNode extends RaftNode {
   /** The Raft's own log begins after this entry. */
   readonly snapshotIndex: number
+  /** Whether its adapter knows of snapshots at all, and whether it may be asked for one now. */
+  readonly hasSnapshots: boolean
   readonly canSnapshot: boolean
   readonly choices: readonly string[]
   readonly report: Report

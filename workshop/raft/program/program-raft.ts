@@ -107,7 +107,7 @@ export class ProgramRaft implements Raft {
         note: reply.note ?? null,
         broken: broken ?? this.#judgeVote(node, event, seen.node),
       }
-      const state = { ...seen.node, canSnapshot: Boolean(reply.base) && machine.hasNews, report }
+      const state = { ...seen.node, canSnapshot: seen.node.hasSnapshots && machine.hasNews, report }
       const disk = reply.save ? { ...old.disk, ...reply.save } : old.disk
       const refused =
         request.call === "choose" ? null : old.refused && refusedAfter(old.refused, proposed, seen, past.call)

@@ -34,6 +34,11 @@ const message = z.strictObject({
 
 const restore = z.strictObject({ index: natural, commands: z.array(z.string().nullable()).nullable() })
 
+const applied = z.union(
+  [z.string(), z.null(), z.strictObject({ index: z.int(), command: z.string() }), restore],
+  "Expected a command, {index, command} or {index, commands}",
+)
+
 /** Optional fields may be `null`, which is how many languages write an empty list. */
 const reply = z.strictObject({
   role: z.enum(["follower", "candidate", "leader"]),
@@ -43,7 +48,7 @@ const reply = z.strictObject({
   keep: natural.nullish(),
   log: z.array(z.tuple([z.int(), z.string().nullable()], "Expected [term, command]")).nullable(),
   commit: natural,
-  apply: z.array(z.union([z.string(), z.null(), restore], "Expected a command, or {index, commands}")).nullish(),
+  apply: z.array(applied).nullish(),
   save: z.record(z.string(), z.unknown()).nullish(),
   send: z.array(message).nullish(),
   reset: z.boolean().nullish(),

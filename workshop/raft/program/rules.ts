@@ -34,6 +34,9 @@ export const rules: Laws = {
   laws: [
     reported(votesStay),
     law("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
+    law("A snapshot replaces a log that conflicts with it (Figure 13)", ({ before, after }) =>
+      keptConflict(before, after),
+    ),
   ],
   watchedSteps: Infinity,
   moreProperties: [
@@ -73,6 +76,15 @@ export function hasLost(before: RaftNode, after: RaftNode): boolean {
   if (before.votedFor !== before.id || after.currentTerm !== before.currentTerm || after.role !== "follower")
     return false
   return before.role === "candidate" || (before.role === "follower" && after.leader !== null)
+}
+
+/** Such entries make the log end in the wrong term, and elections compare that term. */
+function keptConflict(before: RaftNode, after: RaftNode): string | null {
+  const index = isProgramNode(after) ? after.snapshotIndex : 0
+  const [was, is] = [before, after].map(({ log }) => log.entries[index - 1]?.term)
+  const next = before.log.entries[index]
+  if (was === is || !next || after.log.entries[index]?.term !== next.term) return null
+  return `${after.id} has a snapshot that ends with entry ${index} of term ${is}. Its own entry ${index} was from term ${was}, but it keeps the entries after that one`
 }
 
 /** A restart, which sets `lastApplied` to 0, may lose entries that a majority has without this server. */

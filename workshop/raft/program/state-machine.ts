@@ -31,15 +31,15 @@ export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Rep
   let machine = before
   let broken: Violation | null = null
   const done: (string[] | Restore)[] = []
-  for (const item of apply ?? []) {
-    if (item === null) continue
+  for (const written of apply ?? []) {
+    if (written === null) continue
+    const item = typeof written === "string" ? { command: written } : written
     const last = done.at(-1)
-    if (typeof item !== "string") done.push(item)
-    else if (Array.isArray(last)) last.push(item)
-    else done.push([item])
+    if ("commands" in item) done.push(item)
+    else if (Array.isArray(last)) last.push(item.command)
+    else done.push([item.command])
     if (machine.isSpoiled) continue
-    const next =
-      typeof item === "string" ? applyOne(machine, node, item, cluster) : restore(machine, node, item, cluster)
+    const next = "commands" in item ? restore(machine, node, item, cluster) : applyOne(machine, node, item, cluster)
     if ("property" in next) [broken, machine] = [next, { ...machine, hasNews: true, isSpoiled: true }]
     else machine = next
   }
@@ -54,7 +54,7 @@ export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Rep
 function applyOne(
   machine: StateMachine,
   node: ProgramNode,
-  text: string,
+  { command: text, index: claimed }: { readonly command: string; readonly index?: number },
   { commands }: Cluster,
 ): StateMachine | Violation {
   const { id, log, commitIndex, lastApplied, snapshotIndex } = node
@@ -62,12 +62,16 @@ function applyOne(
   while (log.entries[index]?.command === null) index++
   // A thread may still be applying entries after the commit index has fallen.
   const next = index < Math.max(commitIndex, lastApplied) ? log.entries[index] : undefined
-  if (next && next.command === commands.decode(text)) return { index: index + 1, hasNews: true }
+  const isNext = next !== undefined && next.command === commands.decode(text) && (claimed ?? index + 1) === index + 1
+  if (isNext) return { index: index + 1, hasNews: true }
   const where = index < snapshotIndex ? ", which only its snapshot has" : ""
   const due = next
     ? `the next command is ${commands.textOf(next.command)}, in entry ${index + 1}${where}`
     : `it has no committed command left to apply: its commit index is ${commitIndex}`
-  return { property: appliedInOrder, what: `${id} applied ${text}, but ${due}` }
+  return {
+    property: appliedInOrder,
+    what: `${id} applied ${text}${claimed === undefined ? "" : ` as entry ${claimed}`}, but ${due}`,
+  }
 }
 
 function restore(

@@ -94,7 +94,9 @@ export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, st
     ...(hasProject11(node) && readingOf(node)),
     "terms in the log": log.entries.map(({ term }) => term),
   }
-  const fields = Object.entries(all).filter(([name]) => !["reading", "report", "choices", "canSnapshot"].includes(name))
+  const fields = Object.entries(all).filter(
+    ([name]) => !["reading", "report", "choices", "hasSnapshots", "canSnapshot"].includes(name),
+  )
   const textOf = (value: unknown): string =>
     JSON.stringify(value)
       .replace(/["{}[\]]/g, "")
