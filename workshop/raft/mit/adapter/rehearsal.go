@@ -123,8 +123,8 @@ func (r *rehearsal) settle(m moment) bool {
 	}
 	for _, s := range r.connected() {
 		for i, c := range s.Commands {
-			if c != fmt.Sprint("rehearsed", i) {
-				r.trouble = "a wrong command was applied"
+			if c != fmt.Sprint("rehearsed", i) || s.isSpoiled {
+				r.trouble = "applyCh delivered a wrong command or index"
 				return false
 			}
 		}

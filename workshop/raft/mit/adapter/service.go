@@ -22,7 +22,8 @@ type service struct {
 	made              chan struct{}
 	snapshotNow       chan struct{}
 	snapshotAfterNext bool
-	lastSnapshot      int    // the index of the last that it has taken or restored. The tester never takes one twice.
+	lastSnapshot      int // the index of the last that it has taken or restored. The tester never takes one twice.
+	isSpoiled         bool
 	serviceIsIn       string // the Raft's method that it is calling
 }
 
@@ -65,14 +66,14 @@ func (s *server) apply(index int, value any) {
 	if index <= s.Index && serviceIgnoresOldCommands {
 		return
 	}
-	if index != s.Index+1 {
-		s.fail("error", fmt.Sprintf("applyCh delivers CommandIndex %d, but the service expects %d", index, s.Index+1), "")
-		return
-	}
-	s.Index = index
+	isInOrder := index == s.Index+1
 	if c, ok := value.(command); ok {
-		s.Commands, s.applied = append(s.Commands, string(c)), append(s.applied, c)
+		s.Commands, s.applied = append(s.Commands, string(c)), append(s.applied, reply{"index": index, "command": c})
+	} else if !isInOrder { // the workshop checks only the commands that it has proposed
+		s.fail("error", fmt.Sprintf("applyCh delivers %v with CommandIndex %d, but the service expects %d", value, index, s.Index+1), "")
 	}
+	// After a wrong index, a snapshot would be wrong too, and might be blamed instead.
+	s.Index, s.isSpoiled = index, s.isSpoiled || !isInOrder
 	if s.snapshotAfterNext {
 		s.snapshotAfterNext = false
 		s.note("Its service calls Snapshot(%d).", index)
@@ -82,7 +83,7 @@ func (s *server) apply(index int, value any) {
 
 func (s *server) takeSnapshot() {
 	<-s.made
-	if raft, ok := s.raft.(interface{ Snapshot(int, []byte) }); ok && s.Index > s.lastSnapshot {
+	if raft, ok := s.raft.(interface{ Snapshot(int, []byte) }); ok && s.Index > s.lastSnapshot && !s.isSpoiled {
 		s.lastSnapshot = s.Index
 		s.serviceIsIn = "Snapshot"
 		raft.Snapshot(s.Index, encode(s.Index, s.Commands)) // the tester's snapshots also begin with the index
