@@ -17,19 +17,19 @@ export interface Effort {
   readonly most: number
   /** Whether to stop although there are tries left. */
   isOver(): boolean
-  /** Call this when a rule is broken. */
+  /** Call this when a program has broken a rule. */
   windDown(): void
 }
 
 /** A number of tries that was asked for is always made. Otherwise, a slow Raft gets as many as fit in a minute. */
-export function effortFor({ bug, subject, program }: Choice, asked: number | undefined, usual: number): Effort {
+export function effortFor({ bug, subject }: Choice, asked: number | undefined, usual: number): Effort {
   const isOurs = bug !== undefined || subject === "solutions" // examples must have the same result on a busy machine
   let end = performance.now() + usualTime
   return {
     most: asked ?? usual,
     isOver: () => asked === undefined && !isOurs && performance.now() > end,
     windDown: () => {
-      if (program !== undefined) end = Math.min(end, performance.now() + timeForHarm)
+      end = Math.min(end, performance.now() + timeForHarm)
     },
   }
 }

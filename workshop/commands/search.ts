@@ -61,7 +61,7 @@ export async function search(options: RandomOptions): Promise<boolean> {
       },
       (violation) => {
         line.clear()
-        effort.windDown()
+        if (chosen.program) effort.windDown()
         printBrokenLaw(violation, (lawSeed = current), chosen.program)
         print(`  ${dim("The search goes on, to see whether that does harm…")}`)
       },

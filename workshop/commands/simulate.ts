@@ -53,7 +53,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
       },
       (violation) => {
         line.clear()
-        effort.windDown()
+        if (program) effort.windDown()
         printBrokenLaw(violation, (lawSeed = current), program)
       },
     )

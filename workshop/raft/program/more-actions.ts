@@ -36,29 +36,27 @@ export function moreActions(seed: number): (world: World) => Action | null {
 function leavingBehind(next: Random): (world: World) => Action {
   let away: ServerId | null = null
   let commands = 0
-  const isSlow = (message: Pick<Message, "from"> & { readonly type: string }): boolean =>
-    message.type === "InstallSnapshot" && next() < 0.7
+  const isCut = ({ from, to }: Message): boolean => from === away || to === away
+  const isSlow = ({ type }: { readonly type: string }): boolean => type === "InstallSnapshot" && next() < 0.7
   return ({ nodes, inFlight }) => {
     const leaders = nodes.filter(({ role }) => role === "leader")
-    if (next() < 0.03) away = away === null ? pick([...nodes, ...leaders, ...leaders], next).id : null
-    const present = nodes.filter(({ id }) => id !== away)
-    const ready = inFlight.filter((message) => ![message.from, message.to].includes(away ?? "") && !isSlow(message))
+    if (next() < 0.03)
+      away = away === null && nodes.length > 2 ? pick([...nodes, ...leaders, ...leaders], next).id : null
     const luck = next()
     if (luck < 0.01) return { type: "crash", server: pick(nodes, next).id }
     if (luck < 0.15 && leaders.length > 0)
       return { type: "propose", server: pick(leaders, next).id, command: `s${++commands}` }
-    const lost = inFlight.find(
-      (message) => [message.from, message.to].includes(away ?? "") && message.type.startsWith("AppendEntries"),
-    )
+    // Its other messages wait until it is back.
+    const lost = inFlight.find((message) => isCut(message) && message.type === "AppendEntries")
     if (lost) return { type: "drop", message: lost }
+    const ready = inFlight.filter((message) => !isCut(message) && !isSlow(message))
     if (ready.length > 0) {
       const message = pick(ready, next)
       return { type: isSlow(message) ? "duplicate" : "deliver", message }
     }
+    const present = nodes.filter(({ id }) => id !== away)
     const leader = present.find(({ role }) => role === "leader")
-    return leader
-      ? { type: "heartbeat", server: leader.id }
-      : { type: "timeout", server: pick(present.length > 0 ? present : nodes, next).id }
+    return leader ? { type: "heartbeat", server: leader.id } : { type: "timeout", server: pick(present, next).id }
   }
 }
 

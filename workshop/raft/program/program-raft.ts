@@ -147,7 +147,7 @@ const violationOf = ({ id }: RaftNode, failure: Failure): Violation => ({
 })
 
 const describeBase = ({ base }: Reply): string =>
-  base && base.index > 0 ? `keeps only a snapshot up to entry ${base.index}` : "no longer has a snapshot"
+  base && base.index > 0 ? `has a snapshot in place of the entries up to ${base.index}` : "no longer has a snapshot"
 
 function startCall(id: ServerId, servers: readonly ServerId[], disk: Disk): Call {
   return { call: "start", id, servers, disk, maxEntries: maxEntries[servers.indexOf(id) % maxEntries.length] ?? 1 }

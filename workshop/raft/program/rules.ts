@@ -34,8 +34,8 @@ export const rules: Laws = {
   laws: [
     reported(votesStay),
     law("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
-    law("A snapshot replaces a log that conflicts with it (Figure 13)", ({ before, after }) =>
-      keptConflict(before, after),
+    law("Entries after a snapshot stay unless they conflict with it (Figure 13)", ({ before, after }) =>
+      wrongRest(before, after),
     ),
   ],
   watchedSteps: Infinity,
@@ -78,13 +78,22 @@ export function hasLost(before: RaftNode, after: RaftNode): boolean {
   return before.role === "candidate" || (before.role === "follower" && after.leader !== null)
 }
 
-/** Such entries make the log end in the wrong term, and elections compare that term. */
-function keptConflict(before: RaftNode, after: RaftNode): string | null {
-  const index = isProgramNode(after) ? after.snapshotIndex : 0
-  const [was, is] = [before, after].map(({ log }) => log.entries[index - 1]?.term)
-  const next = before.log.entries[index]
-  if (was === is || !next || after.log.entries[index]?.term !== next.term) return null
-  return `${after.id} has a snapshot that ends with entry ${index} of term ${is}. Its own entry ${index} was from term ${was}, but it keeps the entries after that one`
+/**
+ * Conflicting entries make the log end in the wrong term, and elections compare that term. Entries that do not conflict
+ * may have been counted by the leader, which is certain to have sent them if they are from the current term.
+ */
+function wrongRest(before: RaftNode, after: RaftNode): string | null {
+  if (!isProgramNode(before) || !isProgramNode(after) || after.report.call === "start") return null
+  const { id, snapshotIndex: index, log, currentTerm } = after
+  const old = before.log.entries
+  if (index <= before.snapshotIndex || old.length <= index) return null
+  const [was, is] = [old[index - 1]?.term, log.entries[index - 1]?.term]
+  const has = `${id} has a snapshot that ends with entry ${index} of term ${is}`
+  if (was !== is && log.entries[index]?.term === old[index]?.term)
+    return `${has}. Its own entry ${index} was from term ${was}, but it keeps the entries after that one`
+  if (was === is && log.entries.length === index && old.at(-1)?.term === currentTerm)
+    return `${has}. It had that entry too, but it deletes the entries after it, which the leader may count on`
+  return null
 }
 
 /** A restart, which sets `lastApplied` to 0, may lose entries that a majority has without this server. */
