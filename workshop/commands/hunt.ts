@@ -51,9 +51,11 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
   if (!name) throw new UsageError(`unknown ticket "${text}": expected A, B or C`)
   requireSuites()
   const contest = { ...(await loadTicket(name)), nemesis: await loadNemesis(name) }
-  const { subject, bug, program, mit, fields, on, ordered, restarts } = options
+  const { subject, bug, program, mit, fields, on, ordered, duplicates, restarts } = options
   const isOther =
-    [subject, bug, program, mit, fields, on, ordered].some((each) => each !== undefined) || restarts === false
+    [subject, bug, program, mit, fields, on, ordered].some((each) => each !== undefined) ||
+    duplicates === false ||
+    restarts === false
   const chosen = isOther ? await chooseRaft({ ...options, servers: 3 }) : undefined
   try {
     print(

@@ -27,7 +27,7 @@ var (
 	termRole   = role{"term", "the term in an entry of the log", []string{`\[\]\.term$`, `term`}, ""}
 	commitRole = role{"commit", "the commit index", []string{`(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`}, ""}
 	voteRole   = role{"vote", "the vote, a server's number", []string{`(^|\.)voted?_?(for|to)$`, `vot`}, "votes"}
-	firstRole  = role{"first", "where the log begins after a snapshot", []string{`\[\]\.(log)?index$|lastincluded?index$`, `\[\]`, `base|offset|start|first`, `include|snap`}, "snapshots"}
+	firstRole  = role{"first", "where the log begins after a snapshot", []string{`\[\]\.(log)?index$|lastincluded?index$`, `include|snap`}, "snapshots"}
 )
 
 type recognizer struct {
@@ -37,11 +37,11 @@ type recognizer struct {
 }
 
 // recognize returns an error for the Raft's author. named is the value of --fields.
-func recognize(rehearsed *rehearsal, named string) (*fields, error) {
-	if len(rehearsed.samples) == 0 {
-		return nil, fmt.Errorf("a new server does not start: %s", rehearsed.trouble)
+func recognize(done *rehearsal, named string) (*fields, error) {
+	if len(done.samples) == 0 {
+		return nil, fmt.Errorf("a new server does not start: %s", done.trouble)
 	}
-	r := &recognizer{rehearsal: rehearsed, named: map[string]string{}}
+	r := &recognizer{rehearsal: done, named: map[string]string{}}
 	for pair := range strings.SplitSeq(named, ",") {
 		key, name, _ := strings.Cut(pair, "=")
 		r.named[key] = strings.TrimPrefix(name, "rf.")
@@ -49,7 +49,9 @@ func recognize(rehearsed *rehearsal, named string) (*fields, error) {
 	f := &fields{}
 	if f.commands = r.log(); r.errs == nil {
 		f.firstOfNewLog = 1 - len(r.samples[0].values[f.commands.name])
-		f.terms, f.commit, f.vote, f.first = r.terms(f.commands.name), r.commit(), r.vote(), r.first(f)
+		f.hidesEntries = r.countInLog(f)
+		f.terms, f.vote, f.first = r.term(f.commands.name), r.vote(), r.first(f)
+		f.commit, f.commitIsPosition = r.commit(f)
 	}
 	return f, errors.Join(r.errs...)
 }
@@ -118,147 +120,4 @@ func (r *recognizer) explain(role role, tied, usual []string) error {
 		advice += fmt.Sprintf(", or test without %s: --fields %s=none", role.without, role.key)
 	}
 	return fmt.Errorf("cannot recognize %s: %s. %s", role.what, why, advice)
-}
-
-// firstIn returns the index of a slice's first element, going by the commands in it. It is false if they disagree.
-func (r *recognizer) firstIn(s sample, log string) (first int, ok bool) {
-	first = s.applied + 1 - len(s.values[log])
-	seen := false
-	for i, c := range s.values[log] {
-		if position, isKnown := r.entries[c.command]; isKnown {
-			if seen && first != position.index-i {
-				return 0, false
-			}
-			first, seen = position.index-i, true
-		}
-	}
-	return first, true
-}
-
-func (r *recognizer) log() field {
-	hasCommand := func(c cell) bool { return c.command != "" }
-	fits := func(name string) bool {
-		first := 1 - len(r.samples[0].values[name])
-		return isInSlice(name) && every(r.at(settled), func(s sample) bool {
-			index, ok := r.firstIn(s, name)
-			mayBeCompacted := r.firstSnapshot > 0 && s.applied >= r.firstSnapshot
-			return mayBeCompacted || ok && index == first && slices.ContainsFunc(s.values[name], hasCommand)
-		})
-	}
-	// A list of the applied commands lacks the one that was just proposed.
-	isProved := func(name string) bool {
-		return slices.ContainsFunc(r.at(proposed), func(s sample) bool {
-			return slices.ContainsFunc(s.values[name], func(c cell) bool { return r.entries[c.command].index > s.applied })
-		})
-	}
-	return r.choose(logRole, fits, isProved, isProved)
-}
-
-func (r *recognizer) terms(log string) field {
-	fits := func(name string) bool {
-		return isInSlice(name) && name != log && every(r.at(started, proposed, settled), func(s sample) bool {
-			for i, c := range s.values[log] {
-				if len(s.values[name]) != len(s.values[log]) || c.command != "" && s.values[name][i].number != r.entries[c.command].term {
-					return false
-				}
-			}
-			return true
-		})
-	}
-	isInLog := func(name string) bool { return sliceOf(name) == sliceOf(log) }
-	return r.choose(termRole, fits, func(string) bool { return len(r.at(settled)) > 0 }, isInLog)
-}
-
-// offsetOf returns what must be added to a field to get the wanted number in the first sample, and whether that works in all.
-func offsetOf(name string, samples []sample, wanted func(sample) int) (offset int, isConstant bool) {
-	seen := false
-	isConstant = every(samples, func(s sample) bool {
-		values := s.values[name]
-		if len(values) == 0 {
-			return isInSlice(name)
-		}
-		if !seen {
-			offset, seen = wanted(s)-values[0].number, true
-		}
-		return values[0].isNumber && values[0].number+offset == wanted(s)
-	})
-	return offset, isConstant
-}
-
-func (r *recognizer) commit() field {
-	applied := func(s sample) int { return s.applied }
-	samples := r.at(settled)
-	if len(samples) == 0 {
-		samples = r.at(started)
-	}
-	fits := func(name string) bool {
-		_, ok := offsetOf(name, samples, applied)
-		return ok && !isInSlice(name)
-	}
-	// The last index of the log differs while an entry is not committed. lastApplied never does, so its name must tell.
-	isProved := func(name string) bool {
-		_, ok := offsetOf(name, r.at(settled, proposed), applied)
-		return ok && samples[0].applied != samples[len(samples)-1].applied && !matches("appl")(name[strings.LastIndex(name, ".")+1:])
-	}
-	f := r.choose(commitRole, fits, isProved)
-	f.offset, _ = offsetOf(f.name, samples, applied)
-	return f
-}
-
-func (r *recognizer) vote() *field {
-	if r.named["vote"] == "none" {
-		return nil
-	}
-	fits := func(name string) bool { return !isInSlice(name) }
-	// The id of the leader is not known yet when a server is asked for its vote.
-	isProved := func(name string) bool {
-		votes := map[int]bool{}
-		for _, s := range r.at(asked) {
-			if serverIn(s.values[name], len(three)) == s.asker {
-				votes[s.asker] = true
-			}
-		}
-		return len(votes) > 1
-	}
-	f := r.choose(voteRole, fits, isProved)
-	return &f
-}
-
-func (r *recognizer) first(f *fields) *first {
-	log := f.commands.name
-	firstIn := func(s sample) int {
-		first, _ := r.firstIn(s, log)
-		return first
-	}
-	isWhole := func(s sample) bool { return firstIn(s) == f.firstOfNewLog }
-	compacted, whole := slices.DeleteFunc(r.at(settled), isWhole), slices.DeleteFunc(r.at(settled), func(s sample) bool { return !isWhole(s) })
-	hasFailedAtOnce := len(compacted) == 0 && r.firstSnapshot > 0 && r.trouble != "" && every(whole, func(s sample) bool { return s.applied <= r.firstSnapshot })
-	if r.named["first"] == "none" || len(compacted) == 0 && !hasFailedAtOnce {
-		return nil
-	}
-	evidence := compacted
-	if hasFailedAtOnce { // the search will show how
-		evidence = whole
-	}
-	fits := func(name string) bool {
-		_, ok := offsetOf(name, evidence, firstIn)
-		_, isConstant := offsetOf(name, whole, firstIn)
-		return ok && isConstant && (!isInSlice(name) || sliceOf(name) == sliceOf(log))
-	}
-	isProved := func(name string) bool {
-		return len(compacted) > 0 && firstIn(compacted[0]) != firstIn(compacted[len(compacted)-1])
-	}
-	survivesRecovery := func(name string) bool {
-		_, ok := offsetOf(name, append(slices.Clone(evidence), r.at(recovered)...), firstIn)
-		return ok
-	}
-	found := &first{field: r.choose(firstRole, fits, isProved, survivesRecovery), hasPlaceholder: f.firstOfNewLog == 0}
-	found.offset, _ = offsetOf(found.name, evidence, firstIn)
-	if i := slices.IndexFunc(whole, func(s sample) bool { return len(s.values[found.name]) > 0 }); i >= 0 {
-		found.initial = whole[i].values[found.name][0]
-	}
-	if len(compacted) > 0 {
-		found.hasPlaceholder = firstIn(compacted[0]) <= r.firstSnapshot
-	}
-	return found
 }

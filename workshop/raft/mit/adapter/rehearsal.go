@@ -15,10 +15,12 @@ import (
 
 // A sample has the values of all of one server's fields at one moment.
 type sample struct {
-	values  map[string][]cell
-	moment  moment
-	applied int // the service's last index
-	asker   int // for the moment "asked"
+	values   map[string][]cell
+	moment   moment
+	applied  int // the service's last index
+	commands int // how many the service has
+	server   int
+	asker    int // for the moment "asked"
 }
 
 type moment int
@@ -37,17 +39,18 @@ type rehearsal struct {
 	cutOff        int
 	sources       map[string]source
 	samples       []sample
-	entries       map[command]position // as Start returned them
-	firstSnapshot int                  // its index, or 0
-	trouble       string               // why it ended early
+	terms         map[command]int // of the commands, as Start returned them
+	firstSnapshot int             // its index, or 0
+	trouble       string          // why it ended early
 }
-
-type position struct{ index, term int }
 
 var three = []string{"n1", "n2", "n3"}
 
+// rehearsed returns the commands that are proposed, from number 0 on.
+func rehearsed(number int) command { return command(fmt.Sprint("rehearsed", number)) }
+
 func rehearse(t *testing.T) *rehearsal {
-	r := &rehearsal{t: t, cutOff: nobody, sources: map[string]source{}, entries: map[command]position{}}
+	r := &rehearsal{t: t, cutOff: nobody, sources: map[string]source{}, terms: map[command]int{}}
 	for _, id := range three {
 		r.servers = append(r.servers, newServer(t, id, three, disk{}))
 	}
@@ -104,26 +107,25 @@ func (r *rehearsal) propose() bool {
 	if !r.runUntil("no leader was elected", func() bool { return r.leader() != nil }) {
 		return false
 	}
-	s, c := r.leader(), command(fmt.Sprint("rehearsed", len(r.entries)))
+	s, c := r.leader(), rehearsed(len(r.terms))
 	s.do(func() {
 		s.mustReturn("Start", func() {
-			index, term, _ := s.raft.Start(c)
-			r.entries[c] = position{index, term}
+			_, r.terms[c], _ = s.raft.Start(c)
 		})
 	})
 	r.sample(s, proposed)
 	return !r.hasFailed()
 }
 
-// settle runs until the servers have applied every command, in the place that Start gave for it.
+// settle runs until the servers have applied every command.
 func (r *rehearsal) settle(m moment) bool {
-	isBehind := func(s *server) bool { return len(s.Commands) < len(r.entries) }
+	isBehind := func(s *server) bool { return len(s.Commands) < len(r.terms) }
 	if !r.runUntil("a command was not applied", func() bool { return r.leader() != nil && !slices.ContainsFunc(r.connected(), isBehind) }) {
 		return false
 	}
 	for _, s := range r.connected() {
 		for i, c := range s.Commands {
-			if c != fmt.Sprint("rehearsed", i) || s.isSpoiled {
+			if command(c) != rehearsed(i) || s.isSpoiled {
 				r.trouble = "applyCh delivered a wrong command or index"
 				return false
 			}
@@ -203,7 +205,7 @@ func (r *rehearsal) sample(s *server, m moment) {
 		values[name] = source.read(s.raft)
 	}
 	maps.Copy(r.sources, sources)
-	r.samples = append(r.samples, sample{values: values, moment: m, applied: s.Index})
+	r.samples = append(r.samples, sample{values: values, moment: m, server: s.me, applied: s.Index, commands: len(s.Commands)})
 }
 
 // at returns the samples from moments of these kinds.

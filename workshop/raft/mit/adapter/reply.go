@@ -3,6 +3,7 @@ package main
 // The protocol: how a server is described after a call.
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
 )
@@ -14,7 +15,7 @@ func (s *session) describe(c call, isVisible bool) reply {
 	if isVisible {
 		now = s.fields.view(s.server)
 		now.role, now.vote = s.role(c, now.vote), s.vote(now.vote)
-		r["apply"], s.applied = s.applied, nil
+		r["apply"], s.applied = s.describeApplied(), nil
 	} else {
 		s.note("It keeps its lock while it waits for replies, so its state is not shown yet.")
 	}
@@ -41,6 +42,25 @@ func (s *session) describe(c call, isVisible bool) reply {
 	}
 	s.told = now
 	return r
+}
+
+// describeApplied leaves the indexes to the workshop, if they are the log's and belong to its commands.
+func (s *session) describeApplied() (items []any) {
+	for _, d := range s.applied {
+		switch isChecked := !s.fields.hidesEntries; {
+		case d.restored != nil && isChecked:
+			items = append(items, reply{"index": d.index, "commands": d.restored.Commands})
+		case d.restored != nil:
+			items = append(items, reply{"commands": d.restored.Commands})
+		case d.command != "" && isChecked:
+			items = append(items, reply{"index": d.index, "command": d.command})
+		case d.index != d.expected:
+			s.fail("error", fmt.Sprintf("applyCh delivers CommandIndex %d, but the service expects %d", d.index, d.expected), "")
+		case d.command != "":
+			items = append(items, d.command)
+		}
+	}
+	return items
 }
 
 func (s *session) asksForVotes() bool {

@@ -6,7 +6,6 @@ package main
 import (
 	"bytes"
 	"encoding/gob"
-	"fmt"
 	"reflect"
 	"slices"
 )
@@ -18,7 +17,7 @@ func init() { gob.RegisterName("command", command("")) }
 
 type service struct {
 	state
-	applied           []any // since the last reply: commands, and states that were restored
+	applied           []delivery // since the last reply
 	made              chan struct{}
 	snapshotNow       chan struct{}
 	snapshotAfterNext bool
@@ -28,8 +27,19 @@ type service struct {
 }
 
 type state struct {
-	Index    int      `json:"index"`
-	Commands []string `json:"commands"`
+	Index    int
+	Commands []string
+}
+
+// A delivery is a command, a blank entry or a snapshot.
+type delivery struct {
+	index, expected int
+	command         command
+	restored        *state
+}
+
+func (s state) endsWith(c command) bool {
+	return len(s.Commands) > 0 && s.Commands[len(s.Commands)-1] == string(c)
 }
 
 // startService returns applyCh.
@@ -66,14 +76,13 @@ func (s *server) apply(index int, value any) {
 	if index <= s.Index && serviceIgnoresOldCommands {
 		return
 	}
-	isInOrder := index == s.Index+1
-	if c, ok := value.(command); ok {
-		s.Commands, s.applied = append(s.Commands, string(c)), append(s.applied, reply{"index": index, "command": c})
-	} else if !isInOrder { // the workshop checks only the commands that it has proposed
-		s.fail("error", fmt.Sprintf("applyCh delivers %v with CommandIndex %d, but the service expects %d", value, index, s.Index+1), "")
+	c, _ := value.(command)
+	s.applied = append(s.applied, delivery{index: index, expected: s.Index + 1, command: c})
+	if c != "" {
+		s.Commands = append(s.Commands, string(c))
 	}
 	// After a wrong index, a snapshot would be wrong too, and might be blamed instead.
-	s.Index, s.isSpoiled = index, s.isSpoiled || !isInOrder
+	s.Index, s.isSpoiled = index, s.isSpoiled || index != s.Index+1
 	if s.snapshotAfterNext {
 		s.snapshotAfterNext = false
 		s.note("Its service calls Snapshot(%d).", index)
@@ -104,7 +113,7 @@ func (s *server) install(term, index int, snapshot []byte) {
 
 func (s *server) restore(to state) {
 	s.lastSnapshot = to.Index
-	s.state, s.applied = state{to.Index, slices.Clone(to.Commands)}, append(s.applied, to)
+	s.state, s.applied = state{to.Index, slices.Clone(to.Commands)}, append(s.applied, delivery{index: to.Index, restored: &to})
 }
 
 // readSnapshot returns an empty state for anything that is not a snapshot.

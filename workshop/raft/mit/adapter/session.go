@@ -47,7 +47,8 @@ func (s *session) answer(c call) (r reply) {
 		}
 		if isVisible := s.getState(mayLeaveAlone); s.failure == nil {
 			r = s.describe(c, isVisible)
-		} else {
+		}
+		if s.failure != nil {
 			r = reply{s.failure.kind: s.failure.what, "where": s.failure.where}
 		}
 	})
@@ -65,7 +66,7 @@ func (s *session) handle(c call) {
 		sent := len(s.outbox)
 		s.waitUntil(longestTimer, func() bool {
 			if len(s.ids) == 1 { // it has nobody to send to
-				return s.getState(true) && s.isLeader && s.Index >= s.told.last()
+				return s.getState(true) && s.isLeader && s.fields.view(s.server).commit >= s.told.last()
 			}
 			return len(s.outbox) > sent || isNewlyHeld()
 		})
@@ -96,8 +97,9 @@ func (s *session) propose(c command) {
 
 // letApply gives the Raft time to apply what it has just committed, and the service time to finish.
 func (s *session) letApply() {
-	if commit := s.fields.commitIndex(s.server); commit > s.told.commit {
-		s.waitUntil(longPoll, func() bool { return s.Index >= commit || s.held != nil })
+	if now := s.fields.view(s.server); now.commit > s.told.commit {
+		last := now.lastCommittedCommand()
+		s.waitUntil(longPoll, func() bool { return last == "" || s.endsWith(last) || s.held != nil })
 	}
 	if !s.waitUntil(patience, func() bool { return s.serviceIsIn == "" || s.held != nil }) {
 		s.hang(s.serviceIsIn)

@@ -3,6 +3,7 @@ package main
 // A server's log, commit index and vote, read from the fields that recognize.go has found.
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 )
@@ -12,6 +13,8 @@ type fields struct {
 	vote                    *field // nil if votes are not checked
 	first                   *first // nil if snapshots are not tested
 	firstOfNewLog           int    // the index of the first element: 0 for a placeholder, or else 1
+	commitIsPosition        bool   // whether it counts from that element
+	hidesEntries            bool   // whether the service's indexes leave out blank entries
 }
 
 type field struct {
@@ -58,12 +61,8 @@ func (f *fields) String() string {
 	return text
 }
 
-func (f *fields) commitIndex(s *server) int {
-	return max(0, f.commit.read(s.raft)[0].number+f.commit.offset)
-}
-
 func (f *fields) view(s *server) view {
-	v := view{term: s.term, commit: f.commitIndex(s), vote: nobody, log: []entry{}}
+	v := view{term: s.term, commit: f.commit.read(s.raft)[0].number + f.commit.offset, vote: nobody, log: []entry{}}
 	if f.vote != nil {
 		v.vote = serverIn(f.vote.read(s.raft), len(s.ids))
 	}
@@ -74,6 +73,10 @@ func (f *fields) view(s *server) view {
 			first, v.base = index, f.first.baseFor(index)
 		}
 	}
+	if f.commitIsPosition {
+		v.commit += first
+	}
+	v.commit = max(0, v.commit)
 	commands, terms := f.commands.read(s.raft), f.terms.read(s.raft)
 	for i := v.base + 1 - first; i < min(len(commands), len(terms)); i++ {
 		v.log = append(v.log, entry{terms[i].number, commands[i].command})
@@ -109,6 +112,14 @@ func serverIn(values []cell, servers int) int {
 }
 
 func (v view) last() int { return v.base + len(v.log) }
+
+// lastCommittedCommand returns "" if the log has none.
+func (v view) lastCommittedCommand() (last command) {
+	for _, e := range v.log[:max(0, min(v.commit-v.base, len(v.log)))] {
+		last = cmp.Or(e.command, last)
+	}
+	return last
+}
 
 // inCommonWith counts the entries at the beginning of v.log that the earlier view also has.
 func (v view) inCommonWith(earlier view) (count int) {
