@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/gob"
 	"fmt"
+	"hash/fnv"
 	"reflect"
 	"regexp"
 	"slices"
@@ -15,7 +16,7 @@ import (
 
 type network struct {
 	outbox  []message
-	calls   int
+	calls   map[uint32]int // for each digest, how many were made
 	waiting []*pendingCall
 }
 
@@ -29,16 +30,23 @@ type message struct {
 }
 
 type body struct {
-	Life, Call int // the caller's
-	Term       int // the caller's, when it was last asked
-	Method     string
-	Type       string
-	IsReply    bool
-	Data       []byte
+	Call    callID
+	Term    int // the caller's, when it was last asked
+	Method  string
+	Type    string
+	IsReply bool
+	Data    []byte
+}
+
+// A callID is not simply a counter, so that a message stays the same when a story is shortened by the ones before it.
+type callID struct {
+	Life   int
+	Digest uint32
+	Count  int
 }
 
 type pendingCall struct {
-	number      int
+	id          callID
 	isUnderLock bool
 	reply       chan []byte // nil for a failure
 }
@@ -47,15 +55,19 @@ type pendingCall struct {
 const callTimeout = time.Second
 
 func (s *server) call(to int, method string, args, reply any) bool {
-	s.calls++
-	pending := &pendingCall{s.calls, len(s.locks) > 0, make(chan []byte, 1)}
-	s.waiting = append(s.waiting, pending)
 	method = method[strings.LastIndex(method, ".")+1:]
-	if !reflect.ValueOf(s.raft).MethodByName(method).IsValid() {
+	if s.raft != nil && !reflect.ValueOf(s.raft).MethodByName(method).IsValid() {
 		panic(fmt.Sprintf("labrpc: unknown method %s", method))
 	}
-	s.send(to, body{Life: s.life, Call: s.calls, Term: s.term, Method: method, Type: typeOf(method, args)}, args)
-	timer := time.AfterFunc(callTimeout, func() { s.finishCall(pending.number, nil) })
+	request := body{Term: s.term, Method: method, Type: typeOf(method, args), Data: encode(args)}
+	digest := fnv.New32a()
+	fmt.Fprintf(digest, "%d %s %s", to, method, request.Data)
+	s.calls[digest.Sum32()]++
+	request.Call = callID{s.life, digest.Sum32(), s.calls[digest.Sum32()]}
+	pending := &pendingCall{request.Call, len(s.locks) > 0, make(chan []byte, 1)}
+	s.waiting = append(s.waiting, pending)
+	s.send(to, request, args)
+	timer := time.AfterFunc(callTimeout, func() { s.finishCall(pending.id, nil) })
 	data := <-pending.reply
 	timer.Stop()
 	if data != nil {
@@ -65,8 +77,8 @@ func (s *server) call(to int, method string, args, reply any) bool {
 }
 
 // finishCall reports whether the Call was still waiting.
-func (s *server) finishCall(number int, reply []byte) bool {
-	i := slices.IndexFunc(s.waiting, func(pending *pendingCall) bool { return pending.number == number })
+func (s *server) finishCall(id callID, reply []byte) bool {
+	i := slices.IndexFunc(s.waiting, func(pending *pendingCall) bool { return pending.id == id })
 	if i >= 0 {
 		s.waiting[i].reply <- reply
 		s.waiting = slices.Delete(s.waiting, i, i+1)
@@ -76,12 +88,11 @@ func (s *server) finishCall(number int, reply []byte) bool {
 
 func (s *server) failCalls() {
 	for len(s.waiting) > 0 {
-		s.finishCall(s.waiting[0].number, nil)
+		s.finishCall(s.waiting[0].id, nil)
 	}
 }
 
 func (s *server) send(to int, b body, value any) {
-	b.Data = encode(value)
 	text := strings.TrimSuffix(strings.TrimPrefix(describe(reflect.ValueOf(value)), "{"), "}")
 	m := message{s.ids[to], b.Type, b.Method, text, b, strings.Contains(text, ": true")}
 	if b.IsReply {
@@ -103,10 +114,10 @@ func (s *server) receive(from int, b body) (hasReturned func() bool) {
 			args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
 			decode(b.Data, args.Interface())
 			handler.Call([]reflect.Value{args.Elem(), reply})
-			b.IsReply, isDone = true, true
+			b.IsReply, b.Data, isDone = true, encode(reply.Interface()), true
 			s.send(from, b, reply.Interface())
 		}()
-	} else if b.Life != s.life || !s.finishCall(b.Call, b.Data) {
+	} else if !s.finishCall(b.Call, b.Data) {
 		s.note("No Call is waiting for this reply any more.")
 	}
 	return func() bool { return isDone }

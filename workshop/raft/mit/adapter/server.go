@@ -59,6 +59,7 @@ const (
 
 func newServer(t *testing.T, id string, ids []string, saved disk) *server {
 	s := &server{ids: ids, me: slices.Index(ids, id), life: saved.Lives + 1, work: make(chan func()), done: make(chan struct{})}
+	s.calls = map[uint32]int{}
 	s.goroutines = newGoroutines(uint64(s.life*len(ids) + s.me))
 	go synctest.Test(t, func(*testing.T) {
 		for f := range s.work { // the clock stands still here, because this channel is from outside the bubble
