@@ -58,13 +58,28 @@ export function buildMitAdapter(folder: string, fields: string): MitAdapter {
 
   use("use ./adapter\nuse ./lab")
   const adapter = cachedBuild(go, work, "adapter", (complaints) => refusal(describeComplaints(complaints)))
-  const described = spawnSync(adapter, ["describe", work, fields], { encoding: "utf8", timeout: 60_000 })
-  if (described.status === refused) throw refusal(described.stderr)
-  if (described.status !== 0) {
-    const how = /^(fatal error|panic): .*/m.exec(described.stderr)?.[0] ?? described.stderr
-    throw refusal(`a short run without faults ${described.error ? "did not end" : `crashed: ${clip(how, 300)}`}`)
-  }
-  return { command: [adapter, "serve", work, fields], what: `${folder} (${described.stdout.trim()})`, gaps }
+  const { steps, found } = rehearse(adapter, work, fields, refusal)
+  return { command: [adapter, "serve", work, fields, steps], what: `${folder} (${found})`, gaps }
+}
+
+/**
+ * Has the adapter recognize the fields. If the Raft brings the program down on the way, the rehearsal stops before that step
+ * from then on, so that the search can tell the story.
+ */
+function rehearse(
+  adapter: string,
+  work: string,
+  fields: string,
+  refusal: (problem: string) => UsageError,
+  steps = "all",
+): { readonly steps: string; readonly found: string } {
+  const options = { encoding: "utf8", timeout: 15_000, killSignal: "SIGKILL" } as const
+  const { status, stdout, stderr } = spawnSync(adapter, ["describe", work, fields, steps], options)
+  const lastLine = stdout.trim().split("\n").at(-1) ?? ""
+  if (status === 0) return { steps, found: lastLine }
+  if (status === refused) throw refusal(stderr)
+  if (/^\d+$/.test(lastLine) && lastLine !== steps) return rehearse(adapter, work, fields, refusal, lastLine)
+  throw refusal(`a new server does not start: ${status === null ? "it gets stuck" : clip(stderr, 300)}`)
 }
 
 function requireWellFormed(fields: string): void {

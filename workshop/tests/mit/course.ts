@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { filesIn, writeFiles } from "../../lib/files.ts"
+import { filesIn, readFiles, writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/stages.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { makeFolder } from "../fixtures.ts"
@@ -88,4 +88,13 @@ export function makeCourse(year: Year, ...edits: readonly Edit[]): string {
     [...files].map(([path, text]) => [path, inYear(text)]),
   )
   return folder
+}
+
+/** Replaces whole words in all of a Raft's files. */
+export function rename(folder: string, names: Readonly<Record<string, string>>): void {
+  const renamed = (text: Buffer): string => String(text).replace(/\w+/g, (word) => names[word] ?? word)
+  writeFiles(
+    folder,
+    [...readFiles(filesIn(".", folder), folder)].map(([path, text]) => [path, renamed(text)]),
+  )
 }

@@ -1,9 +1,10 @@
 // Command adapter runs a Raft from MIT's course behind the protocol of docs/own-raft.md. See ../README.md.
 //
-//	adapter serve|describe WORK FIELDS
+//	adapter serve|describe WORK FIELDS STEPS
 //
-// WORK is where ../prepare has put the copy, and FIELDS is the value of --fields. "describe" prints which fields were
-// recognized. If one was not, the adapter prints a line for the Raft's author, and exits with code 3.
+// WORK is where ../prepare has put the copy, and FIELDS is the value of --fields. STEPS limits the
+// rehearsal. "describe" prints the number of each step as it begins, and then which fields were recognized. If one was not,
+// the adapter prints a line for the Raft's author, and exits with code 3.
 
 //go:debug asynctimerchan=0
 package main
@@ -24,11 +25,17 @@ func main() {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(-1)
 	debug.SetMaxStack(16 << 20) // ends an endless recursion sooner
-	mode, named := os.Args[1], os.Args[3]
+	mode, named, steps := os.Args[1], os.Args[3], os.Args[4]
+	mayBegin := func(step int) bool {
+		if mode == "describe" {
+			fmt.Fprintln(hooks.Stdout, step)
+		}
+		return fmt.Sprint(step) != steps
+	}
 	installHooks()
 	// Only a test can use synctest.
 	testing.Main(nil, []testing.InternalTest{{Name: "adapter", F: func(t *testing.T) {
-		fields, err := recognize(rehearse(t), named)
+		fields, err := recognize(rehearse(t, mayBegin), named)
 		if err != nil {
 			fmt.Fprintln(hooks.Stderr, err)
 			os.Exit(3)

@@ -46,7 +46,7 @@ func recognize(done *rehearsal, named string) (*fields, error) {
 		key, name, _ := strings.Cut(pair, "=")
 		r.named[key] = strings.TrimPrefix(name, "rf.")
 	}
-	f := &fields{}
+	f := &fields{trouble: r.trouble}
 	if f.commands = r.log(); r.errs == nil {
 		f.firstOfNewLog = 1 - len(r.samples[0].values[f.commands.name])
 		f.hidesEntries = r.countInLog(f)

@@ -5,7 +5,6 @@ package main
 // no verdict: if the Raft fails, it just ends early.
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -37,6 +36,7 @@ type rehearsal struct {
 	t             *testing.T
 	servers       []*server
 	cutOff        int
+	delivered     int
 	sources       map[string]source
 	samples       []sample
 	terms         map[command]int // of the commands, as Start returned them
@@ -49,7 +49,8 @@ var three = []string{"n1", "n2", "n3"}
 // rehearsed returns the commands that are proposed, from number 0 on.
 func rehearsed(number int) command { return command(fmt.Sprint("rehearsed", number)) }
 
-func rehearse(t *testing.T) *rehearsal {
+// rehearse calls mayBegin before each of its steps, with the number of those before it.
+func rehearse(t *testing.T, mayBegin func(step int) bool) *rehearsal {
 	r := &rehearsal{t: t, cutOff: nobody, sources: map[string]source{}, terms: map[command]int{}}
 	for _, id := range three {
 		r.servers = append(r.servers, newServer(t, id, three, disk{}))
@@ -58,13 +59,16 @@ func rehearse(t *testing.T) *rehearsal {
 		return r
 	}
 	r.sample(r.servers[0], started)
-	for _, step := range []func() bool{
+	for i, step := range []func() bool{
 		r.commit, r.commit, r.commit,
 		r.changeLeader, r.changeLeader,
-		r.snapshot, r.commit, r.commit, r.snapshot, r.commit,
+		r.planSnapshots, r.snapshot, r.commit, r.commit, r.snapshot, r.commit,
 		r.installSnapshot, r.restart,
 	} {
-		if !step() {
+		if !mayBegin(i) {
+			r.trouble = "the program crashed or got stuck"
+		}
+		if r.trouble != "" || !step() {
 			break
 		}
 	}
@@ -82,8 +86,13 @@ func (r *rehearsal) changeLeader() bool {
 	return isDone && r.commit()
 }
 
+// planSnapshots is a step of its own, so that it is taken even if the first snapshot brings the program down.
+func (r *rehearsal) planSnapshots() bool {
+	r.firstSnapshot = r.leader().Index
+	return true
+}
+
 func (r *rehearsal) snapshot() bool {
-	r.firstSnapshot = cmp.Or(r.firstSnapshot, r.leader().Index)
 	for _, s := range r.connected() {
 		s.do(func() { s.mustReturn("Snapshot", s.takeSnapshot) })
 	}
@@ -154,7 +163,7 @@ func (r *rehearsal) leader() (leader *server) {
 
 // runUntil moves the clocks together, and delivers messages at once. The clock of a server that is cut off stands still.
 func (r *rehearsal) runUntil(otherwise string, condition func() bool) bool {
-	const step = 2 * tick
+	const step, mostMessages = 2 * tick, 10_000
 	for range 20 * time.Second / step {
 		for _, s := range r.connected() {
 			s.do(func() { s.wait(step); s.getState(true) })
@@ -162,6 +171,9 @@ func (r *rehearsal) runUntil(otherwise string, condition func() bool) bool {
 		}
 		if r.hasFailed() || condition() {
 			return r.trouble == ""
+		}
+		if r.delivered > mostMessages {
+			break
 		}
 	}
 	r.trouble = otherwise
@@ -177,6 +189,7 @@ func (r *rehearsal) deliver() {
 			for _, m := range messages {
 				to := r.servers[slices.Index(three, m.To)]
 				if to.me != r.cutOff && !r.hasFailed() {
+					r.delivered++
 					to.do(func() { to.receive(from.me, m.Body); to.getState(true) })
 					if m.Type == "RequestVote" {
 						r.sample(to, asked)

@@ -15,6 +15,7 @@ type fields struct {
 	firstOfNewLog           int    // the index of the first element: 0 for a placeholder, or else 1
 	commitIsPosition        bool   // whether it counts from that element
 	hidesEntries            bool   // whether the service's indexes leave out blank entries
+	trouble                 string // see rehearsal
 }
 
 type field struct {
@@ -57,6 +58,9 @@ func (f *fields) String() string {
 	}
 	if f.first != nil {
 		text += ", first=" + f.first.name
+	}
+	if f.trouble != "" {
+		text += "; a short run without faults went wrong: " + f.trouble
 	}
 	return text
 }

@@ -88,8 +88,8 @@ func directive(folder, name string) string {
 // requirements only if they are needed: the course's own are for its tests, and may never have been downloaded.
 func (m *module) writeGoMod() {
 	language := directive(m.folder, "go")
-	if language == "" {
-		language = "1.16" // what Go assumes
+	if version.Compare("go"+language, "go1.21") < 0 {
+		language = "1.21" // the last with the old meaning
 	}
 	if version.Compare("go"+language, runtime.Version()) > 0 {
 		refuse("its go.mod asks for Go %s, but this is %s; install that version", language, runtime.Version())
