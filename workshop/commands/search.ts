@@ -119,19 +119,21 @@ function keepGoing(options: RandomOptions, chosen: Chosen, testing: TestingWithL
     print("")
   }
   chosen.program?.verify()
-  const again = formatCommand(options, chosen, `--seed ${seed} --schedules ${schedules} --keep-going`)
-  if (findings.size > 0) return printFindings([...findings.values()], summary(), again)
-  const isTested = printNoViolation(`${summary()}: no violation.`, never, chosen.advice)
-  if (isTested) printCoverage(chosen.program)
-  return isTested
+  const command = (first: number, many: number): string =>
+    formatCommand(options, chosen, `--seed ${first} --schedules ${many} --keep-going`)
+  const isFine = findings.size === 0 && printNoViolation(`${summary()}: no violation.`, never, chosen.advice)
+  if (isFine) printCoverage(chosen.program)
+  if (findings.size > 0) printFindings([...findings.values()], summary(), command(seed, schedules), chosen)
+  if (schedules < effort.most) printStoppedEarly(command(seed + schedules, effort.most - schedules))
+  return isFine
 }
 
-function printFindings(findings: readonly Violation[], summary: string, again: string): false {
+function printFindings(findings: readonly Violation[], summary: string, again: string, { program }: Chosen): void {
   print(wrapForTerminal(`${bold(red(count(findings.length, "finding")))} in ${summary}:`))
   findings.forEach(({ property, what }, i) => print(`${i + 1}. ${wrap(`${property}: ${what}`, 3)}`))
   if (findings.length > 1) print(dim("One bug can cause several findings. Start with the first."))
+  program?.coverage().warnings.forEach(printWarning)
   print(`${dim("To reproduce:")} ${cyan(again)}`)
-  return false
 }
 
 /** Searches in portions of about 200 ms, since a search cannot be told to stop. The result does not depend on their sizes. */

@@ -35,6 +35,7 @@ export function printStory(
   }
   const smallest = inLabNotation(testing, raft, testing.shrink({ ...raft, initialNode }, schedule)).schedule
   line.clear()
+  program?.verify()
   const took = ((performance.now() - started) / 1000).toFixed(2)
   print(`Shrunk from ${count(schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
   const story = testing.explain(raft, smallest)

@@ -22,21 +22,29 @@ const longestKept = 4_000
 /** A search never goes back, so it would not notice randomness. Some lives of servers are therefore repeated, up to this many calls. */
 const longestRepeated = 1_000
 
-/** A call that brought the program down. */
-interface Downfall {
-  readonly before: Past | null
-  readonly call: string
-  readonly failure: Failure
+/** In characters of replies. It is enough to shrink a schedule. */
+const mostRemembered = 5_000_000
+
+const whyNotDeterministic =
+  "Does it use a clock, random numbers, threads, or a variable that `start` does not reset or that servers share?"
+
+interface Answer {
+  readonly reply: Reply | Failure
+  readonly past: Past
 }
 
 export class Adapter {
   readonly #process: AdapterProcess
   /** Where each of the program's servers is now. A server is missing after a failure, which leaves it in an unknown state. */
   readonly #current = new Map<ServerId, Past>()
-  /** By their call. It takes long to wait for a hang and to start again, so each is tried only once. */
-  readonly #downfalls = new Map<string, readonly Downfall[]>()
-  /** The latest of them, until `verify` has tried it a second time. */
-  #unconfirmed: Downfall | undefined
+  /**
+   * The answers to recent calls, by the calls before them. Shrinking asks mostly what it has asked before, and it takes long
+   * to wait for a hang.
+   */
+  readonly #answers = new Map<Past | null, Map<string, Answer>>()
+  #remembered = 0
+  /** The latest call that failed, until `verify` has tried it a second time. */
+  #unconfirmed: { readonly failure: Failure; readonly past: Past } | undefined
   #lives = 0
   #fault: AdapterError | undefined
 
@@ -52,41 +60,33 @@ export class Adapter {
   call<T>(before: Past | null, request: Call, read: (reply: Reply | Failure, past: Past) => T): T {
     return this.#guarded(() => {
       const call = JSON.stringify(request)
-      const unanswered = { call, reply: null, before, length: (before?.length ?? 0) + 1 }
-      const known = this.#downfalls.get(call)?.find((each) => hasSameCalls(each.before, before))
-      if (known) return read(known.failure, unanswered)
       const now = this.#current.get(request.id)
-      this.#current.delete(request.id)
-      if (before && before !== now) this.#repeat(before)
-      if (!before && now && (this.#lives++ < 30 || this.#lives % 50 === 0)) this.#repeat(beginningOf(now))
-      const { reply, line } = this.#ask(call)
-      if ("kind" in reply) {
-        if (reply.kind !== "exception") this.#remember({ before, call, failure: reply })
-        return read(reply, unanswered)
+      if (!before && now && (this.#lives++ < 30 || this.#lives % 50 === 0)) {
+        this.#current.delete(request.id)
+        this.#repeat(beginningOf(now))
       }
-      const past = { ...unanswered, reply: line.length > longestKept ? null : line }
-      if (!reply.retire) this.#current.set(request.id, past)
+      const { reply, past } = this.#answers.get(before)?.get(call) ?? this.#ask(request.id, before, call)
       return read(reply, past)
     })
   }
 
   /**
-   * Repeats each server's latest life, and the latest hang or exit.
+   * Repeats each server's latest life, and the latest call that failed.
    * @throws AdapterError if that goes differently, or if there has been a fault before
    */
   verify(): void {
     this.#guarded(() => {
-      const [lives, downfall] = [[...this.#current.values()], this.#unconfirmed]
+      const [lives, failed] = [[...this.#current.values()], this.#unconfirmed]
       this.#current.clear()
       this.#unconfirmed = undefined
       for (const life of lives) this.#repeat(beginningOf(life))
-      if (!downfall) return
-      const { before, call, failure } = downfall
-      if (before) this.#repeat(before)
-      const { reply } = this.#ask(call)
+      if (!failed) return
+      const { failure, past } = failed
+      if (past.before) this.#repeat(past.before)
+      const { reply } = this.#send(past.call)
       if ("kind" in reply && reply.kind === failure.kind) return
       const what = `is not deterministic. Once, but not after the same calls again, a server ${describeFailure(failure)}`
-      throw new AdapterError(call, what, "Does it run out of memory, or keep something when a server is started again?")
+      throw new AdapterError(past.call, what, whyNotDeterministic)
     })
   }
 
@@ -104,7 +104,23 @@ export class Adapter {
     }
   }
 
-  #ask(call: string): { readonly reply: Reply | Failure; readonly line: string } {
+  #ask(id: ServerId, before: Past | null, call: string): Answer {
+    if (before && before !== this.#current.get(id)) this.#repeat(before)
+    this.#current.delete(id)
+    const { reply, line } = this.#send(call)
+    const past = { call, reply: line.length > longestKept ? null : line, before, length: (before?.length ?? 0) + 1 }
+    if ("kind" in reply) this.#unconfirmed = { failure: reply, past }
+    else if (!reply.retire) this.#current.set(id, past)
+    if ((this.#remembered += call.length + line.length) > mostRemembered) {
+      this.#answers.clear()
+      this.#remembered = 0
+    }
+    const answers = this.#answers.get(before) ?? new Map<string, Answer>()
+    this.#answers.set(before, answers.set(call, { reply, past }))
+    return { reply, past }
+  }
+
+  #send(call: string): { readonly reply: Reply | Failure; readonly line: string } {
     const answer = this.#process.ask(call)
     const [reply, line] = typeof answer === "string" ? [parseReply(call, answer), answer] : [answer, ""]
     if ("kind" in reply ? reply.kind !== "exception" : reply.retire) {
@@ -112,11 +128,6 @@ export class Adapter {
       this.#current.clear()
     }
     return { reply, line }
-  }
-
-  #remember(downfall: Downfall): void {
-    this.#downfalls.set(downfall.call, [...(this.#downfalls.get(downfall.call) ?? []), downfall])
-    this.#unconfirmed = downfall
   }
 
   #repeat(last: Past): void {
@@ -128,11 +139,6 @@ export class Adapter {
       if (reply !== null && reply !== line) requireSame(call, i, outcomeOf(call, reply), outcomeOf(call, line))
     }
   }
-}
-
-function hasSameCalls(a: Past | null, b: Past | null): boolean {
-  while (a && b && a.call === b.call) [a, b] = [a.before, b.before]
-  return a === null && b === null
 }
 
 function beginningOf(past: Past): Past {
@@ -153,6 +159,6 @@ function requireSame(call: string, earlier: number, first: Outcome, second: Outc
   throw new AdapterError(
     call,
     `is not deterministic. ${when} replied in two ways:${both.join("")}`,
-    "Does it use a clock, random numbers, threads, or a variable that `start` does not reset or that servers share?",
+    whyNotDeterministic,
   )
 }

@@ -77,7 +77,7 @@ export class Coverage {
       givenUpVote === undefined
         ? []
         : [
-            `A candidate gives up its own vote after it has lost: ${givenUpVote}. No harm came of it, but Figure 2 keeps a vote until the term ends.`,
+            `A candidate gives up its own vote after it has lost: ${givenUpVote}. That alone does no harm, but Figure 2 keeps a vote until the term ends.`,
           ]
     return { tested: tested.join(", "), untested, warnings }
   }

@@ -15,8 +15,8 @@ const advice: Readonly<Record<Fault["kind"], string>> = {
   unasked: "Write one line for each call, and print everything else to standard error.",
 }
 
-/** In seconds. Once a program has hung, it will do so many times while its story is shrunk. */
-const limitAfterHang = 0.4
+/** In seconds. Once a program has hung, it will do so many times while its story is shrunk, so it gets little more than it needs. */
+const limitAfterHang = 0.2
 
 export class AdapterProcess {
   readonly #links = new Links(join(root, "workshop/languages/pipe"))
@@ -25,6 +25,8 @@ export class AdapterProcess {
   #pipe: Pipe | null
   /** The first call that the program answered, which starts a new server. */
   #greeting: string | undefined
+  /** In seconds: the longest that an answer has taken. */
+  #slowest = 0
   /** A program's last words are shown once. Shrinking would repeat them dozens of times. */
   #stderr: Stderr = "inherit"
 
@@ -44,13 +46,17 @@ export class AdapterProcess {
   /** @returns the reply, or how the program came to its end, and then all its servers are gone  @throws AdapterError */
   ask(call: string): string | Failure {
     if (this.#greeting === undefined) return this.#greet(call)
-    const { lines, fault } = this.#open().ask([call], this.#limits)
-    if (!fault) return lines[0] ?? ""
+    const [pipe, began] = [this.#open(), performance.now()]
+    const { lines, fault } = pipe.ask([call], this.#limits)
+    if (!fault) {
+      this.#slowest = Math.max(this.#slowest, (performance.now() - began) / 1000)
+      return lines[0] ?? ""
+    }
     if (fault.kind === "missing" || fault.kind === "unasked") throw faultOf([call], lines, fault)
     this.#pipe = null
     this.#stderr = "ignore"
     if (fault.kind === "exited") return { kind: "exit", what: `it exits ${fault.how}` }
-    this.#limits = { ...this.#limits, reply: Math.min(this.#limits.reply, limitAfterHang) }
+    this.#limits = { ...this.#limits, reply: Math.min(this.#limits.reply, limitAfterHang + 3 * this.#slowest) }
     return { kind: "hang", what: "the program gives no reply" }
   }
 

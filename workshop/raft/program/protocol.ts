@@ -32,7 +32,7 @@ const message = z.strictObject({
   text: z.string().nullish(),
 })
 
-const restore = z.strictObject({ index: natural, commands: z.array(z.string().nullable()).nullable() })
+const restore = z.strictObject({ index: natural.nullish(), commands: z.array(z.string().nullable()).nullable() })
 
 const applied = z.union(
   [z.string(), z.null(), z.strictObject({ index: z.int(), command: z.string() }), restore],

@@ -46,7 +46,7 @@ export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Rep
   const did = done.map((each) =>
     Array.isArray(each)
       ? `applies ${formatCommands(each)}`
-      : `restores its state machine from a snapshot up to entry ${each.index}, which holds ${formatCommands(commandsIn(each))}`,
+      : `restores its state machine from ${describeSnapshot(each)}, which holds ${formatCommands(commandsIn(each))}`,
   )
   return { machine, did, broken }
 }
@@ -80,22 +80,36 @@ function restore(
   snapshot: Restore,
   cluster: Cluster,
 ): StateMachine | Violation {
-  const { index } = snapshot
   const { committed, commands } = cluster
   const textsOf = (entries: readonly Entry[]): readonly string[] =>
     entries.flatMap(({ command }) => (command === null ? [] : [commands.textOf(command)]))
-  const restored = `${id} restored its state machine from a snapshot up to entry ${index}`
+  const restored = `${id} restored its state machine from ${describeSnapshot(snapshot)}`
+  const held = commandsIn(snapshot)
+  const index = snapshot.index ?? indexOfCommand(committed, held.length)
   if (index > committed.length)
     return { property: snapshotsAreCommitted, what: `${restored}, but no server has committed that entry` }
-  const [held, due] = [commandsIn(snapshot), textsOf(committed.slice(0, index))]
+  const due = textsOf(committed.slice(0, index))
   if (held.length !== due.length || held.some((text, i) => text !== due[i])) {
-    const what = `${restored}. It holds ${formatCommands(held)}, but the entries up to there have ${formatCommands(due)}`
+    const what = `${restored}. It holds ${formatCommands(held)}, but the committed entries up to ${index} have ${formatCommands(due)}`
     return { property: snapshotsAreCommitted, what }
   }
   if (textsOf(committed.slice(index, machine.index)).length > 0)
-    return { property: neverBack, what: `${restored}, but had already applied entry ${machine.index}` }
+    return {
+      property: neverBack,
+      what: `${restored}, but had already applied entry ${machine.index}, which is not in it`,
+    }
   return { index, hasNews: false }
 }
+
+/** The index of the entry with the nth command, or of the last entry if there are fewer. */
+function indexOfCommand(entries: readonly Entry[], n: number): number {
+  let index = 0
+  for (let seen = 0; seen < n && index < entries.length; index++) if (entries[index]?.command !== null) seen++
+  return index
+}
+
+const describeSnapshot = ({ index }: Restore): string =>
+  typeof index === "number" ? `a snapshot up to entry ${index}` : "a snapshot"
 
 const commandsIn = ({ commands }: Restore): readonly string[] => (commands ?? []).filter((text) => text !== null)
 
