@@ -1,51 +1,21 @@
-import { execFileSync, spawn } from "node:child_process"
+import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs"
-import { delimiter, join } from "node:path"
-import { describe, expect, onTestFinished, test, vi, type TestContext } from "vitest"
-import { commandIn } from "../languages/pipe/command.ts"
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { Links } from "../languages/pipe/link.ts"
 import { Pipe } from "../languages/pipe/pipe.ts"
-import { memoize } from "../lib/memoize.ts"
 import { root } from "../lib/stages.ts"
-import { makeTree } from "../lib/trees.ts"
-import { loadProgram } from "../raft/lab/load-raft.ts"
-import { findScene } from "../raft/lab/saved-scenes.ts"
 import { openProgram } from "../raft/program/index.ts"
-import { applyEdits } from "../suite/mutants.ts"
 import { patience, prints, runHere, toEnd } from "./clone.ts"
-import { isInstalled, isRunning, makeFolder } from "./fixtures.ts"
+import { isRunning, makeFolder } from "./fixtures.ts"
+import { etcd, expectSameInLab, inAdapter, inRaft, python, withProgram, type Edit } from "./own-raft/adapters.ts"
 
 /** `--program`, with the adapters in docs/adapters. Each planted bug has a seed that finds it at once. */
-
-type Edit = readonly [file: string, find: string, replace: string]
-
-function copyWith(from: string, to: string, edits: readonly Edit[]): void {
-  cpSync(from, to, { recursive: true, dereference: true })
-  for (const [file, find, replace] of edits)
-    writeFileSync(join(to, file), applyEdits(readFileSync(join(to, file), "utf8"), [{ find, replace }], file))
-}
-
-/** Like `prints`, with a program. */
-const withProgram = (program: string, words: string, code: number, output: string | RegExp): Promise<string> =>
-  prints(words, code, output, (...args) => runHere(...args, "--program", program))
 
 /** In a process of its own, since the program shares its standard error. */
 const start = (...args: readonly string[]) => spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), ...args])
 
-const [pythonName = ""] = commandIn(join(root, "workshop/languages/python"))
-const hasPython = isInstalled(pythonName, "--version")
-
-/** The command for the Python adapter, with edits. */
-function python({ skip }: TestContext, ...edits: readonly Edit[]): string {
-  skip(!hasPython, "needs Python")
-  const folder = makeFolder()
-  copyWith(join(root, "docs/adapters/python"), folder, edits)
-  return `${pythonName} "${join(folder, "adapter.py")}"`
-}
-
-const inRaft = (find: string, replace: string): Edit => ["raft.py", find, replace]
-const inAdapter = (find: string, replace: string): Edit => ["adapter.py", find, replace]
 const countsTwice = [
   inRaft("self.backers = {name}", "self.backers = [name]"),
   inRaft("backers.add(sender)", "backers.append(sender)"),
@@ -59,7 +29,7 @@ const pythonBugs: readonly (readonly [what: string, options: string, story: RegE
     /Seed 13 breaks a rule.*Election Safety: broken.* receives Ballot from/,
     inRaft("self.backed in (None, sender) and ", ""),
   ],
-  ["counts a vote twice", "--servers 5 --seed 80", /Leader Completeness: broken.*add --ordered/, ...countsTwice],
+  ["counts a vote twice", "--servers 5 --seed 80", /Leader Completeness: broken.*add --no-duplicates/, ...countsTwice],
   [
     "saves nothing",
     "--seed 2",
@@ -82,7 +52,7 @@ const pythonBugs: readonly (readonly [what: string, options: string, story: RegE
   [
     "applies a command twice",
     "--schedules 3",
-    /applied in order, each once .*: broken.* applied "/,
+    /applied in order, each once .*: broken.* applied x=1, but the next command is x=2.* applies x=1/,
     inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])"),
   ],
   [
@@ -97,7 +67,7 @@ const pythonBugs: readonly (readonly [what: string, options: string, story: RegE
   [
     "throws",
     "--schedules 3",
-    /AssertionError\(\) \(at .*raft\.py:\d+\)/,
+    /never throws an exception: broken.* AssertionError\(\) \(at .*raft\.py:\d+\)/,
     inRaft("        if synced.ok:\n", "        assert synced.ok\n        if True:\n"),
   ],
 ]
@@ -105,7 +75,12 @@ const pythonBugs: readonly (readonly [what: string, options: string, story: RegE
 describe("the Python adapter", () => {
   test("raises no alarm, and the verdict says what was tested", async (context) => {
     const program = python(context)
-    await withProgram(program, "search --schedules 10", 0, /Tested: .*forgotten votes.*Not tested: - your own timers/)
+    await withProgram(
+      program,
+      "search --schedules 10",
+      0,
+      /Tested: .*forgotten votes.*Not tested: - snapshots.* - your own timers/,
+    )
     await withProgram(
       program,
       "simulate --servers 3 --seconds 2",
@@ -131,12 +106,7 @@ describe("the Python adapter", () => {
         1,
         story,
       )
-      const scene = findScene(/workshop lab (\S+) --program/.exec(out)?.[1] ?? "")
-      expect(JSON.stringify(scene)).not.toContain("adapter.py")
-      const opened = openProgram({ program })
-      onTestFinished(() => opened?.close())
-      const last = (await loadProgram(opened)).replay({ ...scene, seed: 1 }).frames.at(-1)
-      expect((last?.broken ?? last?.brokenLaw)?.property).toBe(scene.title)
+      await expectSameInLab(program, out)
     },
   )
 
@@ -144,6 +114,22 @@ describe("the Python adapter", () => {
     const program = python(context, ...countsTwice, savesNothing)
     const words = "search --schedules 1 --seed 80 --servers 5 --ordered --no-restarts"
     await withProgram(program, words, 0, /Not tested: .*\(--no-restarts\) - .*\(--ordered\)/)
+  })
+
+  test("--no-duplicates grants only that", async (context) => {
+    const words = "search --schedules 1 --seed 80 --servers 5 --no-duplicates"
+    await withProgram(
+      python(context, ...countsTwice),
+      words,
+      0,
+      /Not tested: .*duplicated messages \(--no-duplicates\)/,
+    )
+    const inOrder = inRaft(
+      "        if message.epoch > self.epoch:\n",
+      "        assert message.epoch >= vars(self).get(sender, 0)\n        vars(self)[sender] = message.epoch\n        if message.epoch > self.epoch:\n",
+    )
+    await withProgram(python(context, inOrder), "search --schedules 3 --no-duplicates", 1, "AssertionError")
+    await withProgram(python(context, inOrder), "search --schedules 3 --ordered", 0, "no violation")
   })
 
   test("a Raft is spared the events that its design may rule out", async (context) => {
@@ -154,41 +140,14 @@ describe("the Python adapter", () => {
   })
 })
 
-const debian = "/usr/share/gocode"
-const etcdRaft = "src/go.etcd.io/etcd/raft"
-
-/** Builds the Go adapter once. The variable `PLANTED` turns on a bug. */
-const buildEtcd = memoize((): string => {
-  const gopath = makeTree("etcd")
-  copyWith(join(debian, etcdRaft), join(gopath, etcdRaft), [
-    [
-      "log.go",
-      "&& l.zeroTermOnErrCompacted(l.term(maxIndex)) == term {",
-      '&& (l.zeroTermOnErrCompacted(l.term(maxIndex)) == term || bug == "old-term") {',
-    ],
-    ["log.go", "\treturn term > l.lastTerm() ||", '\treturn bug == "any-log" || term > l.lastTerm() ||'],
-    ["raft.go", "\tr.Vote = state.Vote\n", '\tif bug != "unread-vote" {\n\t\tr.Vote = state.Vote\n\t}\n'],
-  ])
-  writeFileSync(join(gopath, etcdRaft, "bug.go"), 'package raft\n\nimport "os"\n\nvar bug = os.Getenv("PLANTED")\n')
-  const program = join(gopath, "adapter")
-  const env = {
-    GOCACHE: process.env.HOME ? "" : makeTree("go"),
-    ...process.env,
-    GO111MODULE: "off",
-    GOPATH: gopath + delimiter + debian,
-  }
-  execFileSync("go", ["build", "-o", program, "./docs/adapters/go"], { cwd: root, env })
-  return program
-})
-
-function etcd({ skip }: TestContext, bug: string): string {
-  skip(!existsSync(join(debian, etcdRaft)) || !isInstalled("go", "version"), "needs Go and golang-etcd-server-dev")
-  return `PLANTED=${bug} "${buildEtcd(undefined)}"`
-}
-
 describe("the Go adapter", () => {
   test("raises no alarm, although the log starts with a snapshot and the commit index is saved lazily", async (context) => {
-    await withProgram(etcd(context, "none"), "search --schedules 15", 0, /Not tested: - when the election timer/)
+    await withProgram(
+      etcd(context, "none"),
+      "search --schedules 15",
+      0,
+      /Tested: .* snapshots\. .*Not tested: - when the election timer/,
+    )
     await withProgram(etcd(context, "none"), "simulate --servers 3 --seconds 2", 0, "Safe and linearizable")
   })
 
@@ -211,7 +170,12 @@ describe("the adapter is blamed, and the call named, if it", () => {
   const onHeartbeat = (line: string): Edit => inAdapter("self.peer.on_pulse()", line)
 
   test.for<readonly [string, RegExp, Edit]>([
-    ["exits", /exited with code 3 .*"heartbeat"/, onHeartbeat("sys.exit(3)")],
+    ["exits at once", /exited with code 3 .*"start"/, inAdapter("servers = {}", "sys.exit(3)")],
+    [
+      "exits only once",
+      /is not deterministic. Once, but not after the same calls again, .* exits with code 3 .*"heartbeat"/,
+      onHeartbeat('os.path.exists(__file__ + "!") or (open(__file__ + "!", "w"), sys.exit(3))'),
+    ],
     [
       "prints something else",
       /not a JSON object: "hello\S*" .*"heartbeat"/,
@@ -278,7 +242,7 @@ describe("the pipe", () => {
     expect(open("no-such-program").ask(["x"], limits).fault?.kind).toBe("missing")
   })
 
-  test("an adapter that hangs is blamed", () => {
+  test("an adapter that hangs before it has started any server is blamed", () => {
     const program = openProgram({ program: `"${process.execPath}" "${echo()}"` }, { start: 60, reply: 0.1 })
     onTestFinished(() => program?.close())
     expect(() => program?.raft.initialNode("n1", ["n1"])).toThrow(

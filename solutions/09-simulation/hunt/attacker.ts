@@ -61,8 +61,12 @@ export class Attacker {
     this.#active.set(key, active)
     const fault = faultOf(attack.kind, attack.server, clock.now, until)
     trace.write({ at: clock.now, type: "fault", begins: true, fault })
-    const undo = this.#cluster.begin(fault)
-    this.#report("begins", attack)
+    let undo: () => void
+    try {
+      undo = this.#cluster.begin(fault)
+    } finally {
+      this.#report("begins", attack) // if a crash itself breaks a property, the story needs it
+    }
     const end = (): void => {
       if (active.until > clock.now) {
         clock.at(active.until, end)

@@ -3,6 +3,7 @@ import type { Millis } from "../../../projects/09-simulation/contract.ts"
 import { attackTime, type Attack, type Seen } from "../../../projects/09-simulation/given/attack.ts"
 import type { Happening, Hunted } from "../../../projects/09-simulation/given/hunt.ts"
 import { cyan, red, yellow } from "../../lib/text/style.ts"
+import { isSnapshotCall } from "../program/program-node.ts"
 import { isAboutProgress } from "../simulation/runs.ts"
 import { formatTable, roleLetters, type Row } from "../simulation/table.ts"
 import type { Run } from "./trial.ts"
@@ -110,6 +111,7 @@ function describeLoss({ before, after }: Seen): string | undefined {
 
 function describeRoutine({ event, before, after }: Seen): string {
   const { id, log } = after
+  if (isSnapshotCall({ before, after })) return `${id} is asked to take a snapshot`
   if (before.log.entries.length !== log.entries.length)
     return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${log.base.index + log.entries.length}`
   if (after.commitIndex > before.commitIndex) return `${id} commits up to ${after.commitIndex}`

@@ -4,7 +4,7 @@ import type { Message, RaftEvent, ServerId } from "../../../projects/03-planning
 import type { Action, Project as Testing, Raft, Schedule } from "../../../projects/08-testing/contract.ts"
 import type { Happening } from "../../../projects/09-simulation/given/hunt.ts"
 import { isSame } from "../lab/scene.ts"
-import { isProgramNode, snapshotCommand } from "../program/program-node.ts"
+import { isSnapshotCall, snapshotCommand } from "../program/program-node.ts"
 
 /**
  * Repeats the hunt's steps without its clock. The clients' commands get the short names that the lab uses, so the messages differ
@@ -19,7 +19,8 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
   const commands = new Map<string, string>()
 
   const actionOf = (happening: Happening, server: ServerId, event: RaftEvent): Action => {
-    if (isSnapshot(happening)) return { type: "propose", server, command: snapshotCommand }
+    if (happening.type === "step" && isSnapshotCall(happening.seen))
+      return { type: "propose", server, command: snapshotCommand }
     if (event.type === "electionTimeout") return { type: "timeout", server }
     if (event.type === "heartbeatTimeout") return { type: "heartbeat", server }
     if (event.type !== "propose") {
@@ -48,13 +49,6 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
     seen?.sent.forEach((message, i) => counterparts.set(message, sent[i] ?? message))
   }
   return { servers, actions }
-}
-
-/** A program is asked for a snapshot in place of a timer's event: see `withRegularSnapshots`. */
-function isSnapshot(happening: Happening): boolean {
-  if (happening.type !== "step") return false
-  const { before, after } = happening.seen
-  return after !== before && isProgramNode(after) && after.report.call === "snapshot"
 }
 
 /** Keeps the crashes, the steps that change something, and those that send a message to one that does. Most heartbeats go. */

@@ -27,6 +27,10 @@ export const noReport: Report = { call: null, did: [], note: null, broken: null 
 
 export const isProgramNode = (node: RaftNode): node is ProgramNode => "report" in node
 
+/** Whether a step was the call `snapshot`. In a simulation, its event does not say so: see `withRegularSnapshots`. */
+export const isSnapshotCall = ({ before, after }: { readonly before: RaftNode; readonly after: RaftNode }): boolean =>
+  after !== before && isProgramNode(after) && after.report.call === "snapshot"
+
 /** Project 8 has no actions for snapshots and choices, so they travel as commands, like an operator's requests in the lab. */
 export const snapshotCommand = "compact"
 export const choiceCommand = (choice: string): string => `choose ${choice}`

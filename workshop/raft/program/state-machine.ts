@@ -66,11 +66,11 @@ function applyOne(
   if (isNext) return { index: index + 1, hasNews: true }
   const where = index < snapshotIndex ? ", which only its snapshot has" : ""
   const due = next
-    ? `the next command is ${commands.textOf(next.command)}, in entry ${index + 1}${where}`
+    ? `the next command is ${formatCommand(commands.textOf(next.command))}, in entry ${index + 1}${where}`
     : `it has no committed command left to apply: its commit index is ${commitIndex}`
   return {
     property: appliedInOrder,
-    what: `${id} applied ${text}${claimed === undefined ? "" : ` as entry ${claimed}`}, but ${due}`,
+    what: `${id} applied ${formatCommand(text)}${claimed === undefined ? "" : ` as entry ${claimed}`}, but ${due}`,
   }
 }
 
@@ -113,9 +113,12 @@ const describeSnapshot = ({ index }: Restore): string =>
 
 const commandsIn = ({ commands }: Restore): readonly string[] => (commands ?? []).filter((text) => text !== null)
 
+/** As the story has it where it is proposed: see `Commands.encode`. */
+const formatCommand = (text: string): string => clip(text.replace(/^=/, ""), 60)
+
 /** A long list shows its end, where two lists most often differ. */
 function formatCommands(texts: readonly string[]): string {
-  const last = texts.slice(-8).map((text) => clip(text, 60))
+  const last = texts.slice(-8).map(formatCommand)
   if (texts.length > last.length) return `${texts.length} commands, ending with ${last.join(", ")}`
   return texts.length === 0 ? "no commands" : last.join(", ")
 }
