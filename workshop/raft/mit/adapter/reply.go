@@ -30,9 +30,12 @@ func (s *session) describe(c call, isVisible bool) reply {
 	if s.fields.first != nil {
 		r["base"] = reply{"index": now.base}
 	}
-	if c.Call != "start" { // the protocol wants them with the next reply
-		r["send"], s.outbox = s.outbox, nil
+	if c.Call != "start" {
+		r["send"] = s.outbox
+	} else if len(s.outbox) > 0 { // the protocol has no place for them, and a story would be confusing if they came later
+		s.note("The messages that it sends at once are lost.")
 	}
+	s.outbox = nil
 	disk := s.disk()
 	if disk.VoteTerm = s.voteTerm; !reflect.DeepEqual(disk, s.toldDisk) {
 		r["save"], s.toldDisk = disk, disk

@@ -63,12 +63,11 @@ func (s *session) handle(c call) {
 	isNewlyHeld := func() bool { return s.held != nil && s.held != wasHeld }
 	switch c.Call {
 	case "timeout", "heartbeat":
-		sent := len(s.outbox)
 		s.waitUntil(longestTimer, func() bool {
 			if len(s.ids) == 1 { // it has nobody to send to
 				return s.getState(true) && s.isLeader && s.fields.view(s.server).commit >= s.told.last()
 			}
-			return len(s.outbox) > sent || isNewlyHeld()
+			return len(s.outbox) > 0 || isNewlyHeld()
 		})
 	case "propose":
 		s.propose(command(c.Command))
