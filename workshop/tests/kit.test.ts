@@ -16,6 +16,7 @@ import { labFiles } from "../raft/lab/page-files.ts"
 import { newScene } from "../raft/lab/scene.ts"
 import { Clone, Repository, Terminal } from "./clone.ts"
 import { linkProblems } from "./documents/links.ts"
+import { hasCurrentGo, makeCourse } from "./mit/course.ts"
 import { documents } from "../../docs/.vitepress/pages.ts"
 import { tickets } from "../../tests/09-simulation/tickets.ts"
 import { git } from "../lib/git.ts"
@@ -114,6 +115,11 @@ describe("in a kit", () => {
         expect([path, name, there]).toEqual([path, name, true])
       }
     }
+  })
+
+  test.runIf(hasCurrentGo())("--mit works", async () => {
+    const { code, out } = await student.workshop("search", "--schedules", "1", "--mit", makeCourse(2026))
+    expect([code, out]).toEqual([0, expect.stringContaining("no violation")])
   })
 
   test("every program that its documents run through npx exists", () => {

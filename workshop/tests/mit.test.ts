@@ -1,30 +1,17 @@
 import { chmodSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest"
+import { afterEach, describe, expect, test, vi } from "vitest"
 import { filesIn, hashFiles, readFiles } from "../lib/files.ts"
-import { messageOf } from "../lib/text/style.ts"
-import { loadProgram } from "../raft/lab/load-raft.ts"
-import { findScene } from "../raft/lab/saved-scenes.ts"
-import { findGo } from "../raft/mit/go.ts"
-import { openProgram } from "../raft/program/index.ts"
 import { prints, runHere } from "./clone.ts"
 import { makeFolder } from "./fixtures.ts"
-import { makeCourse, rename, type Edit } from "./mit/course.ts"
+import { hasCurrentGo, makeCourse, rename } from "./mit/course.ts"
+import { expectSameInLab, type Edit } from "./own-raft/adapters.ts"
 
 /** `--mit`, with threads around our own Go solution. Each planted bug has a seed that finds it at once. */
 
 /** Like `prints`, with a Raft's folder. */
 const withMit = (folder: string, words: string, code: number, output: string | RegExp): Promise<string> =>
   prints(words, code, output, (...args) => runHere(...args, "--mit", folder))
-
-const hasCurrentGo = ((): boolean => {
-  try {
-    return findGo().version !== ""
-  } catch (error) {
-    console.warn(`skipped: ${messageOf(error)}`)
-    return false
-  }
-})()
 
 const inShell = (find: string, replace: string): Edit => ["raft.go", find, replace]
 
@@ -40,6 +27,20 @@ const awkward = [
     "_ = sort.Ints",
   ],
 ] as const
+
+/** A second log, whose slice is overwritten in place and never shortened. */
+const withRemains = [
+  inShell("type Raft struct {", "type Raft struct {\nrows []Entry\nbase, end int"),
+  inShell("\tgo rf.ticker()", "rf.persist()\ngo rf.ticker()"),
+  inShell(
+    "\tvar state bytes.Buffer",
+    `now := rf.node.Log
+    if rf.base != now.Base.Index { rf.rows = nil }
+    rf.rows = append(rf.rows, now.Entries[copy(rf.rows, now.Entries):]...)
+    rf.base, rf.end = now.Base.Index, lastIndex(now)
+    var state bytes.Buffer`,
+  ),
+]
 
 const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Edit[]])[] = [
   [
@@ -63,7 +64,7 @@ const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Ed
   [
     "overflows its stack when it gets a snapshot",
     2,
-    /went wrong: the program crashed.*broken.*receives InstallSnapshot .* ends the program/,
+    /went wrong: the program crashed.*broken.*receives InstallSnapshot .* brings the program down/,
     inShell("\tindex, own :=", "var forever func()\nforever = func() { forever() }\nforever()\nindex, own :="),
   ],
   [
@@ -96,7 +97,7 @@ describe.runIf(process.platform !== "win32")("what --mit cannot work with", () =
   })
 })
 
-describe.runIf(hasCurrentGo)("--mit", () => {
+describe.runIf(hasCurrentGo())("--mit", () => {
   test("a correct Raft of 2021 passes, with snapshots, and its folder is not changed", async () => {
     const folder = makeCourse(2021)
     const contents = (): string => hashFiles(readFiles(filesIn(".", dirname(folder)), dirname(folder)))
@@ -111,14 +112,15 @@ describe.runIf(hasCurrentGo)("--mit", () => {
     await withMit(makeCourse(2026, ...awkward), "search --schedules 2", 0, "no violation")
   })
 
+  test("entries beyond the end of a log are not taken for a part of it", async () => {
+    const words = "search --schedules 1 --seed 79 --fields log=rows,first=base"
+    await withMit(makeCourse(2023, ...withRemains), words, 0, "no violation")
+  })
+
   test.for(bugs)("a Raft that %s gets a story, which the lab can show", async ([, seed, story, ...edits]) => {
     const mit = makeCourse(2023, ...edits)
     const out = await withMit(mit, `search --schedules 1 --seed ${seed}`, 1, story)
-    const scene = findScene(/workshop lab (\S+) --mit "/.exec(out)?.[1] ?? "")
-    const opened = openProgram({ mit })
-    onTestFinished(() => opened?.close())
-    const last = (await loadProgram(opened)).replay({ ...scene, seed: 1 }).frames.at(-1)
-    expect((last?.broken ?? last?.brokenLaw)?.property).toBe(scene.title)
+    await expectSameInLab({ mit }, out)
   })
 
   test("fields are recognized by their values, and have to be named if these do not decide", async () => {
@@ -136,6 +138,6 @@ describe.runIf(hasCurrentGo)("--mit", () => {
   test("a folder without a Raft, and a Raft that does not compile, get one line each", async () => {
     const folder = makeCourse(2023, inShell("\trf.resetTimer()\n\tgo", "\trf.resetTime()\n\tgo"))
     await withMit(dirname(folder), "search", 2, /func Make.*try its subfolder raft $/)
-    await withMit(folder, "search", 2, /does not compile: raft\/raft\.go:49: rf\.resetTime undefined[^#]*$/)
+    await withMit(folder, "search", 2, /does not compile: raft\/raft\.go:48: rf\.resetTime undefined[^#]*$/)
   })
 })

@@ -59,7 +59,7 @@ const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Ed
 
 test.for(bugs)("finds a Raft that %s, and the lab shows the same", async ([, seed, story, ...edits], context) => {
   const program = python(context, ...withSnapshots, ...edits)
-  await expectSameInLab(program, await withProgram(program, `search --schedules 1 --seed ${seed}`, 1, story))
+  await expectSameInLab({ program }, await withProgram(program, `search --schedules 1 --seed ${seed}`, 1, story))
 })
 
 test("a correct Raft raises no alarm, even alone, or if it gives no term and no index", async (context) => {

@@ -37,7 +37,7 @@ describe("a Raft gets its story if it", () => {
     ],
   ])("%s", async ([, story, edit], context) => {
     const program = python(context, edit)
-    await expectSameInLab(program, await withProgram(program, "search --schedules 20", 1, story))
+    await expectSameInLab({ program }, await withProgram(program, "search --schedules 20", 1, story))
   })
 
   test("loops for ever", async (context) => {
@@ -78,7 +78,7 @@ test("a story has the choices that it needs, and their notes", async (context) =
     /after 4 actions.* On n\d, the guard falls asleep \(50%\)\. It snores\./,
   )
   expect(out).not.toContain("a cat")
-  await expectSameInLab(program, out)
+  await expectSameInLab({ program }, out)
 })
 
 test("a program is started again when it asks for that, and its servers go on", async (context) => {
@@ -121,7 +121,7 @@ describe("--keep-going", () => {
     const list = /3 findings in 1 schedule .* 1\. Committed commands .* 2\. .*AssertionError.* 3\. .*ZeroDivisionError/
     const out = await withProgram(program, "search --keep-going --schedules 1", 1, list)
     expect(new Set(out.match(/workshop lab \S+/g)).size).toBe(3)
-    await expectSameInLab(program, out)
+    await expectSameInLab({ program }, out)
   })
 
   test("works for the course's Rafts too", async () => {
@@ -136,5 +136,5 @@ test("a story and its scene keep their commands if the bug depends on them", asy
     context,
     inRaft("    def submit(self, command):\n", '    def submit(self, command):\n        assert command != "=5"\n'),
   )
-  await expectSameInLab(program, await withProgram(program, "search --schedules 5", 1, "A client proposes 5 to"))
+  await expectSameInLab({ program }, await withProgram(program, "search --schedules 5", 1, "A client proposes 5 to"))
 })

@@ -106,7 +106,7 @@ describe("the Python adapter", () => {
         1,
         story,
       )
-      await expectSameInLab(program, out)
+      await expectSameInLab({ program }, out)
     },
   )
 

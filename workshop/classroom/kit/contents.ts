@@ -36,6 +36,7 @@ const copied = [
   "docs/student.md",
   "docs/languages.md",
   "docs/own-raft.md",
+  "docs/mit.md",
   "docs/adapters/python/adapter.py", // but not the Raft beside it
   "docs/adapters/go/",
   "docs/paper.md",

@@ -49,6 +49,12 @@ export const patches: readonly Patch[] = [
   // A panic or an exit ends one server, and not the process.
   { file: "runtime/panic.go", find: "\tpreprintpanics(&p)\n", replace: "\tWorkshopPanic(e); preprintpanics(&p)\n" },
   first("os/proc.go", "func Exit(code int)", "runtime.WorkshopExit(code)"),
+  // This does end it. Go would print the stacks of all servers that were ever started.
+  {
+    file: "runtime/stack.go",
+    find: 'throw("stack overflow")',
+    replace: 'print("stack overflow in ", funcname(findfunc(gp.sched.pc)), "\\n"); exit(2)',
+  },
 ]
 
 /** A new file of the runtime. The adapter sets these variables. */

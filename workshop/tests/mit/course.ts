@@ -4,11 +4,24 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { filesIn, readFiles, writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/stages.ts"
+import { messageOf } from "../../lib/text/style.ts"
+import { findGo } from "../../raft/mit/go.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { makeFolder } from "../fixtures.ts"
+import type { Edit } from "../own-raft/adapters.ts"
 
-export type Edit = readonly [file: string, find: string, replace: string]
 export type Year = 2021 | 2023 | 2026
+
+/** If there is none, warns that the tests are skipped. */
+export function hasCurrentGo(): boolean {
+  try {
+    findGo()
+    return true
+  } catch (error) {
+    console.warn(`skipped: ${messageOf(error)}`)
+    return false
+  }
+}
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 

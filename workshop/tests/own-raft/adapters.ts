@@ -10,7 +10,7 @@ import { root } from "../../lib/stages.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { loadProgram } from "../../raft/lab/load-raft.ts"
 import { findScene } from "../../raft/lab/saved-scenes.ts"
-import { openProgram } from "../../raft/program/index.ts"
+import { openProgram, type ProgramChoice } from "../../raft/program/index.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { prints, runHere } from "../clone.ts"
 import { isInstalled, makeFolder } from "../fixtures.ts"
@@ -74,10 +74,10 @@ export function etcd({ skip }: TestContext, bug: string): string {
 }
 
 /** Opens the last scene that a command's output names, and checks that it ends with the same violation as the story. */
-export async function expectSameInLab(program: string, out: string): Promise<void> {
-  const scene = findScene([...out.matchAll(/workshop lab (\S+) --program/g)].at(-1)?.[1] ?? "")
+export async function expectSameInLab(choice: ProgramChoice, out: string): Promise<void> {
+  const scene = findScene([...out.matchAll(/workshop lab (\S+) --/g)].at(-1)?.[1] ?? "")
   expect(JSON.stringify(scene)).not.toContain("adapter.py")
-  const opened = openProgram({ program })
+  const opened = openProgram(choice)
   onTestFinished(() => opened?.close())
   const last = (await loadProgram(opened)).replay({ ...scene, seed: 1 }).frames.at(-1)
   const violation = last?.broken ?? last?.brokenLaw

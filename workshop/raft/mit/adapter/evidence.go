@@ -2,7 +2,10 @@ package main
 
 // For each role, the values that a field must have had in the rehearsal.
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // firstIn returns the index of the first element of the log's slice, in a sample in which all of the log is applied.
 func firstIn(s sample, log string) int {
@@ -94,13 +97,7 @@ func (r *recognizer) commit(f *fields) (found field, isPosition bool) {
 	fits := func(name string) bool { return isConstant(name, index) || isConstant(name, position) }
 	// The last index of the log grows when a command is proposed. lastApplied does not, so only its name can tell.
 	isProved := func(name string) bool {
-		for i, s := range r.samples {
-			isLater := func(later sample) bool { return later.moment == settled && later.server == s.server }
-			if j := slices.IndexFunc(r.samples[i:], isLater); s.moment == proposed && j >= 0 && slices.Equal(s.values[name], r.samples[i+j].values[name]) {
-				return false
-			}
-		}
-		return len(r.at(settled)) > 0 && !matches(`appl[^.]*$`)(name)
+		return len(r.at(settled)) > 0 && !r.growsWhenProposed(name) && !matches(`appl[^.]*$`)(name)
 	}
 	found = r.choose(commitRole, fits, isProved)
 	if isPosition = !isConstant(found.name, index) && isConstant(found.name, position); isPosition {
@@ -170,4 +167,32 @@ func (r *recognizer) first(f *fields) *first {
 		found.hasPlaceholder = firstIn(compacted[0]) <= r.firstSnapshot
 	}
 	return found
+}
+
+// last is for a Raft that does not shorten its slice when it deletes entries, but has a field that says where they end.
+// Without such a field, what remains in the slice is a part of the log, and a bug.
+func (r *recognizer) last(log string) *field {
+	hasRemains := func(s sample) bool { return slices.Contains(s.values[log], cell{command: doomed}) }
+	if !slices.ContainsFunc(r.at(overwritten), hasRemains) {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.sources)) {
+		offset, ok := offsetOf(name, r.at(settled), func(s sample) int { return s.applied })
+		_, isTheSame := offsetOf(name, r.at(overwritten), func(sample) int { return 0 }) // on all servers
+		if ok && !isInSlice(name) && r.growsWhenProposed(name) && isTheSame {
+			return &field{name, r.sources[name], offset}
+		}
+	}
+	return nil
+}
+
+// growsWhenProposed reports whether a field ever has its next settled value as soon as a command is proposed.
+func (r *recognizer) growsWhenProposed(name string) (grows bool) {
+	for i, s := range r.samples {
+		isLater := func(later sample) bool { return later.moment == settled && later.server == s.server }
+		if j := slices.IndexFunc(r.samples[i:], isLater); s.moment == proposed && j >= 0 {
+			grows = grows || slices.Equal(s.values[name], r.samples[i+j].values[name])
+		}
+	}
+	return grows
 }

@@ -3,12 +3,12 @@ package main
 // What the hooks do: they hold goroutines back, slow down loops that never block, and catch panics.
 
 import (
+	"cmp"
 	"fmt"
 	"log"
 	"math/rand/v2"
 	"path"
 	"reflect"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -53,10 +53,14 @@ func installHooks() {
 		}
 	}
 	initialCounters = copyOf(counters)
+	running = &server{goroutines: newGoroutines(0)} // for goroutines that the Raft's package has started by itself
 	hooks.Reach = func(place string) { running.reach(place) }
 	hooks.Loop = func(place string) { running.loop(place) }
 	runtime.WorkshopRandom = func() uint64 { return running.random.Uint64() }
-	runtime.WorkshopPanic = func(value any) { failHere(fmt.Sprint("panic: ", value)) }
+	runtime.WorkshopPanic = func(value any) {
+		failHere(fmt.Sprint("panic: ", value))
+		fmt.Fprintln(hooks.Stdout, "a bug in the workshop:", value) // this breaks the protocol, so the Raft is not blamed
+	}
 	runtime.WorkshopExit = func(code int) {
 		failHere(strings.TrimSpace(fmt.Sprintf("exit with code %d. %s", code, running.lastLine)))
 	}
@@ -86,9 +90,7 @@ func copyOf(variables []reflect.Value) (values []reflect.Value) {
 
 func switchTo(s *server) {
 	for i, counter := range counters {
-		if running != nil {
-			running.counters[i].Set(counter)
-		}
+		running.counters[i].Set(counter)
 		counter.Set(s.counters[i])
 	}
 	running, sync.Taken, s.turns = s, &s.locks, 0
@@ -111,7 +113,10 @@ func (s *server) release() {
 
 // loop makes a goroutine that polls without sleeping take time, as it does on a real machine. Nothing else could run otherwise.
 func (s *server) loop(place string) {
-	const turnsInATick = 1000
+	turnsInATick := 1000
+	if place == s.spinning && time.Since(s.spunAt) <= tick {
+		turnsInATick = 50 // now that it is known to poll
+	}
 	if s.turns++; s.turns > turnsInATick {
 		s.turns, s.spinning, s.spunAt = 0, place, time.Now()
 		time.Sleep(tick)
@@ -141,13 +146,13 @@ func failHere(what string) {
 func (s *server) hang(method string) {
 	what, where := fmt.Sprintf("%s has not returned after %v", method, patience), ""
 	for _, lock := range s.locks {
-		takenAt, waitingAt := sync.Stacks(lock)
+		takenAt, waitingAt := sync.Sites(lock)
 		var waiting []string
-		for _, stack := range waitingAt {
-			waiting = append(waiting, placeIn(stack[:]))
+		for _, site := range waitingAt {
+			waiting = append(waiting, cmp.Or(site.Place, placeIn(site.Stack[:])))
 		}
 		if slices.Sort(waiting); len(waiting) > 0 {
-			where = placeIn(takenAt[:])
+			where = cmp.Or(takenAt.Place, placeIn(takenAt.Stack[:]))
 			what += fmt.Sprintf(". The lock taken at %s is not released, and goroutines wait for it at %s", where, strings.Join(slices.Compact(waiting), ", "))
 		}
 	}
@@ -160,15 +165,12 @@ func (s *server) hang(method string) {
 	s.fail("hang", what, where)
 }
 
-var wrapsLock = regexp.MustCompile(`(?i)\.r?lock$`)
-
 // placeIn returns the innermost line of the Raft's own code in a stack, or "".
 func placeIn(stack []uintptr) string {
 	for frames, more := runtime.CallersFrames(stack), true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		isWrapper := path.Base(frame.File) == "labgob.go" || wrapsLock.MatchString(frame.Function)
-		if strings.HasPrefix(frame.File, hooks.RaftModule+"/") && !isWrapper {
+		if strings.HasPrefix(frame.File, hooks.RaftModule+"/") && path.Base(frame.File) != "labgob.go" {
 			return fmt.Sprintf("%s:%d", strings.TrimPrefix(frame.File, hooks.RaftPackage+"/"), frame.Line)
 		}
 	}

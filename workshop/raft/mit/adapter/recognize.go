@@ -51,6 +51,7 @@ func recognize(done *rehearsal, named string) (*fields, error) {
 		f.firstOfNewLog = 1 - len(r.samples[0].values[f.commands.name])
 		f.hidesEntries = r.countInLog(f)
 		f.terms, f.vote, f.first = r.term(f.commands.name), r.vote(), r.first(f)
+		f.last = r.last(f.commands.name)
 		f.commit, f.commitIsPosition = r.commit(f)
 	}
 	return f, errors.Join(r.errs...)
@@ -83,7 +84,10 @@ func (r *recognizer) choose(role role, fits, isProved func(name string) bool, pr
 	if named := r.named[role.key]; named != "" {
 		// The author knows best, even if the values are wrong: they may be the bug.
 		left = where(all, func(name string) bool {
-			return name == named || role.key == "log" && sliceOf(name) == named && fits(name)
+			if role.key == "log" {
+				return (name == named || sliceOf(name) == named) && fits(name)
+			}
+			return name == named && (role.key == "first" || isInSlice(name) == (role.key == "term"))
 		})
 		if preferences = append(preferences, isProved); len(left) == 0 {
 			r.errs = append(r.errs, fmt.Errorf("--fields %s=%s: the Raft has no such field that could be %s", role.key, named, role.what))

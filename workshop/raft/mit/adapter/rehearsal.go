@@ -25,11 +25,12 @@ type sample struct {
 type moment int
 
 const (
-	started   moment = iota
-	asked            // it has just handled a request for its vote
-	proposed         // it is the leader, and has an entry that is not committed
-	settled          // it has applied all of its log
-	recovered        // the same, after it has installed a snapshot or restarted. Many Rafts have bugs there.
+	started     moment = iota
+	asked              // it has just handled a request for its vote
+	proposed           // it is the leader, and has an entry that is not committed
+	settled            // it has applied all of its log
+	recovered          // the same, after it has installed a snapshot or restarted. Many Rafts have bugs there.
+	overwritten        // the same, after a new leader has replaced several of its entries by fewer
 )
 
 type rehearsal struct {
@@ -63,7 +64,7 @@ func rehearse(t *testing.T, mayBegin func(step int) bool) *rehearsal {
 		r.commit, r.commit, r.commit,
 		r.changeLeader, r.changeLeader,
 		r.planSnapshots, r.snapshot, r.commit, r.commit, r.snapshot, r.commit,
-		r.installSnapshot, r.restart,
+		r.installSnapshot, r.restart, r.overwrite,
 	} {
 		if !mayBegin(i) {
 			r.trouble = "the program crashed or got stuck"
@@ -110,6 +111,22 @@ func (r *rehearsal) restart() bool {
 	old := r.servers[(r.leader().me+1)%len(three)]
 	r.servers[old.me] = newServer(r.t, three[old.me], three, old.disk())
 	return r.propose() && r.settle(recovered)
+}
+
+const doomed = command("doomed")
+
+func (r *rehearsal) overwrite() bool {
+	old := r.leader()
+	old.do(func() {
+		for range 5 {
+			old.mustReturn("Start", func() { old.raft.Start(doomed) })
+		}
+		old.wait(shortPoll)
+	})
+	r.cutOff = old.me
+	isDone := r.propose() && r.settle(recovered)
+	r.cutOff = nobody
+	return isDone && r.settle(overwritten)
 }
 
 func (r *rehearsal) propose() bool {
@@ -188,7 +205,7 @@ func (r *rehearsal) deliver() {
 			from.outbox = nil
 			for _, m := range messages {
 				to := r.servers[slices.Index(three, m.To)]
-				if to.me != r.cutOff && !r.hasFailed() {
+				if from.me != r.cutOff && to.me != r.cutOff && !r.hasFailed() {
 					r.delivered++
 					to.do(func() { to.receive(from.me, m.Body); to.getState(true) })
 					if m.Type == "RequestVote" {

@@ -12,6 +12,7 @@ type fields struct {
 	commands, terms, commit field
 	vote                    *field // nil if votes are not checked
 	first                   *first // nil if snapshots are not tested
+	last                    *field // nil if the log ends where its slice does
 	firstOfNewLog           int    // the index of the first element: 0 for a placeholder, or else 1
 	commitIsPosition        bool   // whether it counts from that element
 	hidesEntries            bool   // whether the service's indexes leave out blank entries
@@ -84,6 +85,9 @@ func (f *fields) view(s *server) view {
 	commands, terms := f.commands.read(s.raft), f.terms.read(s.raft)
 	for i := v.base + 1 - first; i < min(len(commands), len(terms)); i++ {
 		v.log = append(v.log, entry{terms[i].number, commands[i].command})
+	}
+	if f.last != nil {
+		v.log = v.log[:max(0, min(len(v.log), f.last.read(s.raft)[0].number+f.last.offset-v.base))]
 	}
 	return v
 }

@@ -7,7 +7,6 @@ import (
 	"go/ast"
 	"go/token"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -27,14 +26,16 @@ func addHooks(f *file, name string) (holdPoints []string) {
 	place := func(node ast.Node) string { return fmt.Sprintf("%s:%d", name, positions.Position(node.Pos()).Line) }
 	beforeEach := func(statements []ast.Stmt) {
 		for _, statement := range statements {
-			if locksOrSends(statement) {
-				f.insert(statement.Pos(), fmt.Sprintf("_workshop.Reach(%q); ", place(statement)))
+			if hook := hookBefore(statement); hook != "" {
+				f.insert(statement.Pos(), fmt.Sprintf("_workshop.%s(%q); ", hook, place(statement)))
 				holdPoints = append(holdPoints, place(statement))
 			}
 		}
 	}
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
+		case *ast.FuncDecl:
+			return !isLock(node.Name) // for a method that wraps a lock, the line of its call says more
 		case *ast.BlockStmt:
 			beforeEach(node.List)
 		case *ast.CaseClause:
@@ -53,19 +54,29 @@ func addHooks(f *file, name string) (holdPoints []string) {
 	return holdPoints
 }
 
-func locksOrSends(statement ast.Stmt) bool {
+func isLock(method *ast.Ident) bool {
+	return strings.EqualFold(method.Name, "Lock") || strings.EqualFold(method.Name, "RLock")
+}
+
+// hookBefore returns the name of the hook for a statement that takes a lock or may send on a channel, or "".
+func hookBefore(statement ast.Stmt) string {
 	switch statement := statement.(type) {
 	case *ast.SendStmt:
-		return true
+		return "Reach"
 	case *ast.SelectStmt:
-		return slices.ContainsFunc(statement.Body.List, func(c ast.Stmt) bool { return locksOrSends(c.(*ast.CommClause).Comm) })
+		for _, clause := range statement.Body.List {
+			if _, isSend := clause.(*ast.CommClause).Comm.(*ast.SendStmt); isSend {
+				return "Reach"
+			}
+		}
 	case *ast.ExprStmt:
 		if call, ok := statement.X.(*ast.CallExpr); ok {
-			method, ok := call.Fun.(*ast.SelectorExpr)
-			return ok && (strings.EqualFold(method.Sel.Name, "Lock") || strings.EqualFold(method.Sel.Name, "RLock"))
+			if method, ok := call.Fun.(*ast.SelectorExpr); ok && isLock(method.Sel) {
+				return "ReachLock"
+			}
 		}
 	}
-	return false
+	return ""
 }
 
 // variables lists the addresses of a file's package-level variables, as Go source.

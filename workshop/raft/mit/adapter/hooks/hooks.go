@@ -11,11 +11,20 @@ import (
 
 // The adapter sets these. Until then, the Raft's packages are being initialized.
 var (
-	// Reach is called before a statement that takes a lock or sends on a channel.
+	// Reach is called before a statement that sends on a channel.
 	Reach = func(place string) {}
 	// Loop is called at each turn of a loop that has no counter.
 	Loop = func(place string) {}
 )
+
+// LockPlace is where the running goroutine is about to take a lock, or "".
+var LockPlace string
+
+// ReachLock is called before a statement that takes a lock.
+func ReachLock(place string) {
+	Reach(place)
+	LockPlace = place
+}
 
 // Variables has a pointer to each of the Raft's package-level variables.
 var Variables []any

@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+
+	"workshop.local/adapter/hooks"
 )
 
 type (
@@ -36,23 +38,26 @@ func (m *Mutex) Unlock()       { m.lock.Unlock() }
 type RWMutex struct {
 	holders   int
 	isWriting bool
-	takenAt   Stack
+	takenAt   Site
 	waiters   []waiter
 }
 
-// A Stack is the beginning of what runtime.Callers returns.
-type Stack [5]uintptr
+// A Site is a place in the Raft. Taking a stack is slow, so that is done only where no hook has named the place, as in Cond.Wait.
+type Site struct {
+	Place string
+	Stack [6]uintptr
+}
 
 type waiter struct {
 	writes bool
-	at     Stack
+	at     Site
 	turn   chan struct{}
 }
 
 func (m *RWMutex) Lock()           { m.lock(true) }
 func (m *RWMutex) RLock()          { m.lock(false) }
-func (m *RWMutex) TryLock() bool   { return m.try(true, callers()) }
-func (m *RWMutex) TryRLock() bool  { return m.try(false, callers()) }
+func (m *RWMutex) TryLock() bool   { return m.try(true, here()) }
+func (m *RWMutex) TryRLock() bool  { return m.try(false, here()) }
 func (m *RWMutex) Unlock()         { m.unlock(true) }
 func (m *RWMutex) RUnlock()        { m.unlock(false) }
 func (m *RWMutex) RLocker() Locker { return (*reader)(m) }
@@ -62,33 +67,37 @@ type reader RWMutex
 func (r *reader) Lock()   { (*RWMutex)(r).RLock() }
 func (r *reader) Unlock() { (*RWMutex)(r).RUnlock() }
 
-// Stacks returns where a lock was taken, and where goroutines wait for it. As a method, it could clash with one of a Raft
+// Sites returns where a lock was taken, and where goroutines wait for it. As a method, it could clash with one of a Raft
 // that embeds its lock.
-func Stacks(m *RWMutex) (takenAt Stack, waitingAt []Stack) {
+func Sites(m *RWMutex) (takenAt Site, waitingAt []Site) {
 	for _, w := range m.waiters {
 		waitingAt = append(waitingAt, w.at)
 	}
 	return m.takenAt, waitingAt
 }
 
-func callers() (stack Stack) {
-	runtime.Callers(3, stack[:])
-	return stack
+func here() (site Site) {
+	if site.Place, hooks.LockPlace = hooks.LockPlace, ""; site.Place == "" {
+		var stack [6]uintptr
+		runtime.Callers(3, stack[:])
+		site.Stack = stack
+	}
+	return site
 }
 
 func (m *RWMutex) lock(writes bool) {
-	if at := callers(); !m.try(writes, at) {
+	if at := here(); !m.try(writes, at) {
 		turn := make(chan struct{})
 		m.waiters = append(m.waiters, waiter{writes, at, turn})
 		<-turn
 	}
 }
 
-func (m *RWMutex) try(writes bool, at Stack) bool {
+func (m *RWMutex) try(writes bool, at Site) bool {
 	return len(m.waiters) == 0 && m.take(writes, at)
 }
 
-func (m *RWMutex) take(writes bool, at Stack) bool {
+func (m *RWMutex) take(writes bool, at Site) bool {
 	if m.holders > 0 && (writes || m.isWriting) {
 		return false
 	}
