@@ -17,7 +17,7 @@ const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Ed
   [
     "keeps a log that conflicts with a snapshot",
     17,
-    /keeps the entries after that one.* \(1\)/,
+    /keeps the entries after that one.* \| \(2\) 1 follower/,
     edit(conflicts, "if False:"),
   ],
   ["deletes a log that agrees with a snapshot", 59, /deletes the entries after it/, edit(conflicts, "if True:")],

@@ -109,7 +109,9 @@ describe("the Python adapter", () => {
       await expectSameInLab(program, out)
     },
   )
+})
 
+describe("the design of a Raft", () => {
   test("what a Raft relies on can be granted, and is then listed as not tested", async (context) => {
     const program = python(context, ...countsTwice, savesNothing)
     const words = "search --schedules 1 --seed 80 --servers 5 --ordered --no-restarts"

@@ -1,9 +1,9 @@
 /** What the runs of a program have tested, and what they have not. */
 
 import type { Entry, RaftEvent } from "../../../projects/03-planning/contract.ts"
+import type { Assumptions } from "./assumptions.ts"
 import { isFromLeader, type Observed } from "./observe.ts"
 import { choiceIn, type ProgramNode } from "./program-node.ts"
-import type { Assumptions } from "./program-raft.ts"
 import type { Reply } from "./protocol.ts"
 
 /** A check that depends on one of these has not been made until it has occurred. */

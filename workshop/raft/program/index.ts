@@ -5,9 +5,10 @@ import type { Limits } from "../../languages/pipe/pipe.ts"
 import { UsageError } from "../../lib/stages.ts"
 import type { Laws } from "../link/laws.ts"
 import { Adapter } from "./adapter.ts"
+import type { Assumptions } from "./assumptions.ts"
 import type { Coverage, Summary } from "./coverage.ts"
 import { moreActions } from "./more-actions.ts"
-import { ProgramRaft, type Assumptions } from "./program-raft.ts"
+import { ProgramRaft } from "./program-raft.ts"
 import { failureRules, majorityFirst, rules, snapshotsAreCommitted, votesStay } from "./rules.ts"
 
 /** The `--program`, `--ordered`, `--no-duplicates` and `--no-restarts` options. */

@@ -2,15 +2,8 @@
 
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import { clip } from "../../lib/text/style.ts"
+import type { Assumptions } from "./assumptions.ts"
 import type { MessageType, Reply } from "./protocol.ts"
-
-/** Messages may always be lost or late. */
-export interface Network {
-  /** Messages between two servers never overtake each other or arrive twice. */
-  readonly ordered: boolean
-  /** Whether a message may arrive twice, if the network is not `ordered`. */
-  readonly duplicates: boolean
-}
 
 /** A program's message. It has a type, a sender, a receiver and a term like ours, but none of the other fields. */
 interface OpaqueMessage extends Pick<Message, "from" | "to" | "term"> {
@@ -32,7 +25,7 @@ export interface Traffic {
 
 export const noTraffic: Traffic = { sent: {}, heard: {} }
 
-export function isDiscarded(event: RaftEvent, { heard }: Traffic, { ordered }: Network): boolean {
+export function isDiscarded(event: RaftEvent, { heard }: Traffic, { ordered }: Assumptions): boolean {
   if (!("from" in event && "serial" in event)) return false
   const thisAndLater = (heard[event.from] ?? 0n) >> BigInt(Number(event.serial))
   return ordered ? thisAndLater !== 0n : (thisAndLater & 1n) === 1n
@@ -44,7 +37,7 @@ export function trafficAfter(
   event: RaftEvent | null,
   { id: from, currentTerm: term }: RaftNode,
   { send }: Reply,
-  { ordered, duplicates }: Network,
+  { ordered, duplicates }: Assumptions,
 ): { readonly traffic: Traffic; readonly sends: readonly Effect[] } {
   const [sent, heard] = [{ ...traffic.sent }, { ...traffic.heard }]
   if (event && "from" in event && "serial" in event)

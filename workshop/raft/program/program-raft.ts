@@ -3,21 +3,16 @@
 import type { Effect, Json, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft, Violation } from "../../../projects/08-testing/contract.ts"
 import type { Adapter, Past } from "./adapter.ts"
+import type { Assumptions } from "./assumptions.ts"
 import { Commands } from "./commands.ts"
 import { Coverage } from "./coverage.ts"
-import { isDiscarded, noTraffic, trafficAfter, type Network, type Traffic } from "./network.ts"
+import { isDiscarded, noTraffic, trafficAfter, type Traffic } from "./network.ts"
 import { blankNode, effectsOnLog, isFromLeader, observe, type Observed } from "./observe.ts"
 import { choiceIn, isProgramNode, noReport, snapshotCommand, type ProgramNode } from "./program-node.ts"
 import { AdapterError, describeFailure, type Call, type Disk, type Failure, type Reply } from "./protocol.ts"
 import { failureRules, forgottenVote, hasLost, snapshotsAreCommitted, votesStay } from "./rules.ts"
 import { applyAll, emptyStateMachine, type StateMachine } from "./state-machine.ts"
 import { wholeLog, type Cluster } from "./whole-log.ts"
-
-/** What a Raft may rely on. */
-export interface Assumptions extends Network {
-  /** If not, a server that "crashes" keeps its memory. */
-  readonly restarts: boolean
-}
 
 /** What we know about a server besides its `ProgramNode`. */
 interface Life {
