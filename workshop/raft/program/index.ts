@@ -7,10 +7,11 @@ import { UsageError } from "../../lib/stages.ts"
 import type { Laws } from "../link/laws.ts"
 import { buildMitAdapter } from "../mit/index.ts"
 import { Adapter } from "./adapter.ts"
+import type { Assumptions } from "./assumptions.ts"
 import type { Coverage, Gaps, Summary } from "./coverage.ts"
 import { moreActions } from "./more-actions.ts"
 import { parseCommand } from "./process.ts"
-import { ProgramRaft, type Assumptions } from "./program-raft.ts"
+import { ProgramRaft } from "./program-raft.ts"
 import { failureRules, majorityFirst, rules, snapshotsAreCommitted, votesStay } from "./rules.ts"
 
 /** The `--program`, `--mit`, `--fields`, `--ordered`, `--no-duplicates` and `--no-restarts` options. */

@@ -97,6 +97,9 @@ func (s *server) send(to int, b body, value any) {
 	m := message{s.ids[to], b.Type, b.Method, text, b, strings.Contains(text, ": true")}
 	if b.IsReply {
 		m.Type, m.Name = m.Type+"Response", reflect.TypeOf(value).Elem().Name()
+		if !aboutReplies.MatchString(m.Name) {
+			m.Name = b.Method + "Reply"
+		}
 	}
 	if to == s.me {
 		s.receive(to, b)
@@ -123,7 +126,11 @@ func (s *server) receive(from int, b body) (hasReturned func() bool) {
 	return func() bool { return isDone }
 }
 
-var aboutVotes, aboutSnapshots = regexp.MustCompile(`(?i)vote|elect|ballot`), regexp.MustCompile(`(?i)snap`)
+var (
+	aboutVotes     = regexp.MustCompile(`(?i)vote|elect|ballot`)
+	aboutSnapshots = regexp.MustCompile(`(?i)snap`)
+	aboutReplies   = regexp.MustCompile(`Rep|Res`)
+)
 
 // typeOf returns the nearest of the paper's three calls. No verdict depends on it.
 func typeOf(method string, args any) string {
