@@ -2,7 +2,7 @@
 
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
-import { join } from "node:path"
+import { join, resolve } from "node:path"
 import { writeFiles } from "../../lib/files.ts"
 import { UsageError } from "../../lib/stages.ts"
 import { hooksInRuntime, patches, supportedVersions } from "./patches.ts"
@@ -33,7 +33,8 @@ const needsGo = (problem: string): UsageError =>
 export function findGo(): Go {
   if (process.platform === "win32")
     throw new UsageError("--mit does not run on Windows itself; use WSL, as the course does")
-  const command = process.env.WORKSHOP_GO ?? "go"
+  const named = process.env.WORKSHOP_GO ?? ""
+  const command = named === "" ? "go" : named.includes("/") ? resolve(named) : named // builds run in another folder
   const { status, stdout } = run(command, ["env", "GOVERSION", "GOROOT"])
   if (status !== 0) throw needsGo(`the command "${command}" ${status === null ? "was not found" : "fails"}`)
   const [version = "", root = ""] = stdout.split("\n")
