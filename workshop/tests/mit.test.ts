@@ -130,7 +130,7 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     const tie =
       /cannot recognize the commit index: it could be node\.Done or node\.Safe\. Name it with --fields commit=/
     await withMit(folder, "search", 2, tie)
-    await withMit(folder, "search --fields commit=safe", 2, "has no such field")
+    await withMit(folder, "search --fields commit=node.CurrentTerm", 2, "its values did not fit the commit index")
     const found = "(log=node.Log.Rows, commit=node.Safe, vote=backs, first=node.Log.Base.Index)"
     await withMit(folder, "search --schedules 1 --fields commit=node.Safe", 0, found)
   })

@@ -32,7 +32,7 @@ func (r *recognizer) log() field {
 			return slices.Contains(s.values[name], cell{command: rehearsed(s.commands)})
 		})
 	}
-	return r.choose(logRole, fits, isProved, isProved)
+	return r.choose(logRole, fits, isProved, isProved /* even over a usual name */)
 }
 
 // countInLog changes the service's indexes in the samples to the log's. They differ if the Raft appends blank entries and
@@ -131,8 +131,10 @@ func (r *recognizer) first(f *fields) *first {
 	log := f.commands.name
 	firstIn := func(s sample) int { return firstIn(s, log) }
 	isWhole := func(s sample) bool { return firstIn(s) == f.firstOfNewLog }
-	compacted, whole := slices.DeleteFunc(r.at(settled), isWhole), slices.DeleteFunc(r.at(settled), func(s sample) bool { return !isWhole(s) })
-	hasFailedAtOnce := len(compacted) == 0 && r.firstSnapshot > 0 && r.trouble != "" && every(whole, func(s sample) bool { return s.applied <= r.firstSnapshot })
+	compacted := slices.DeleteFunc(r.at(settled, recovered), isWhole)
+	whole := slices.DeleteFunc(r.at(settled), func(s sample) bool { return !isWhole(s) })
+	hasFailedAtOnce := len(compacted) == 0 && r.firstSnapshot > 0 && r.trouble != "" &&
+		every(whole, func(s sample) bool { return s.applied <= r.firstSnapshot })
 	if r.named["first"] == "none" || len(compacted) == 0 && !hasFailedAtOnce {
 		return nil
 	}
@@ -152,13 +154,9 @@ func (r *recognizer) first(f *fields) *first {
 	isProved := func(name string) bool {
 		return len(compacted) > 0 && firstIn(compacted[0]) != firstIn(compacted[len(compacted)-1])
 	}
-	survivesRecovery := func(name string) bool {
-		_, ok := offsetOf(name, append(slices.Clone(evidence), r.at(recovered)...), firstIn)
-		return ok
-	}
 	// A Raft with a field for the log and another for the snapshot has them because they can differ.
 	isOffset := matches(`(base|offset|start|first)[^.]*$`)
-	found := &first{field: r.choose(firstRole, fits, isProved, survivesRecovery, isInSlice, isOffset), hasPlaceholder: f.firstOfNewLog == 0}
+	found := &first{field: r.choose(firstRole, fits, isProved, isInSlice, isOffset), hasPlaceholder: f.firstOfNewLog == 0}
 	found.offset, _ = offsetOf(found.name, evidence, firstIn)
 	if i := slices.IndexFunc(whole, func(s sample) bool { return len(s.values[found.name]) > 0 }); i >= 0 {
 		found.initial = whole[i].values[found.name][0]

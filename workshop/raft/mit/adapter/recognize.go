@@ -82,15 +82,11 @@ func (r *recognizer) choose(role role, fits, isProved func(name string) bool, pr
 	all, isUsual := slices.Sorted(maps.Keys(r.sources)), matches(role.names[0])
 	left := where(all, func(name string) bool { return fits(name) && (isUsual(name) || isProved(name)) })
 	if named := r.named[role.key]; named != "" {
-		// The author knows best, even if the values are wrong: they may be the bug.
 		left = where(all, func(name string) bool {
-			if role.key == "log" {
-				return (name == named || sliceOf(name) == named) && fits(name)
-			}
-			return name == named && (role.key == "first" || isInSlice(name) == (role.key == "term"))
+			return (name == named || role.key == "log" && sliceOf(name) == named) && fits(name)
 		})
 		if preferences = append(preferences, isProved); len(left) == 0 {
-			r.errs = append(r.errs, fmt.Errorf("--fields %s=%s: the Raft has no such field that could be %s", role.key, named, role.what))
+			r.errs = append(r.errs, fmt.Errorf("--fields %s=%s: the Raft has no such field, or in a short run its values did not fit %s", role.key, named, role.what))
 			return field{}
 		}
 	}

@@ -29,7 +29,7 @@ const (
 	asked              // it has just handled a request for its vote
 	proposed           // it is the leader, and has an entry that is not committed
 	settled            // it has applied all of its log
-	recovered          // the same, after it has installed a snapshot or restarted. Many Rafts have bugs there.
+	recovered          // the same, after it has installed a snapshot or restarted. Its commit index may lag.
 	overwritten        // the same, after a new leader has replaced several of its entries by fewer
 )
 
@@ -124,7 +124,7 @@ func (r *rehearsal) overwrite() bool {
 		old.wait(shortPoll)
 	})
 	r.cutOff = old.me
-	isDone := r.propose() && r.settle(recovered)
+	isDone := r.propose() && r.settle(overwritten)
 	r.cutOff = nobody
 	return isDone && r.settle(overwritten)
 }

@@ -14,7 +14,8 @@ func (s *session) describe(c call, isVisible bool) reply {
 	r := reply{}
 	if isVisible {
 		now = s.fields.view(s.server)
-		now.role, now.vote = s.role(c, now.vote), s.vote(now.vote)
+		now.vote = s.vote(now.vote)
+		now.role = s.role(c, now.vote)
 		r["apply"], s.applied = s.describeApplied(), nil
 	} else {
 		s.note("It keeps its lock while it waits for replies, so its state is not shown yet.")
@@ -71,9 +72,9 @@ func (s *session) asksForVotes() bool {
 }
 
 // role tells a candidate from a follower by what it does, since GetState does not: it has raised its term by itself.
-func (s *session) role(c call, voteField int) string {
+func (s *session) role(c call, vote int) string {
 	isFromLeader := c.Call == "receive" && !c.Body.IsReply && c.Body.Type != "RequestVote" && c.Body.Term >= s.term
-	hasGivenUp := s.told.vote == s.me && voteField != s.me
+	hasGivenUp := s.told.vote == s.me && vote != s.me
 	isNewTerm := s.term != s.told.term && c.Call != "start"
 	switch {
 	case s.isLeader:

@@ -78,7 +78,7 @@ func (s *session) handle(c call) {
 			s.waitUntil(shortPoll, func() bool { return !s.getState(true) || s.isLeader || s.term != s.told.term || s.held != nil })
 		}
 	case "snapshot":
-		if s.serviceIsIn == "" {
+		if len(s.snapshotNow) == 0 {
 			s.snapshotNow <- struct{}{}
 		}
 	case "choose":
