@@ -4,6 +4,7 @@ import type { Message, RaftEvent, ServerId } from "../../../projects/03-planning
 import type { Action, Project as Testing, Raft, Schedule } from "../../../projects/08-testing/contract.ts"
 import type { Happening } from "../../../projects/09-simulation/given/hunt.ts"
 import { isSame } from "../lab/scene.ts"
+import { isSnapshotCall, snapshotCommand } from "../program/program-node.ts"
 
 /**
  * Repeats the hunt's steps without its clock. The clients' commands get the short names that the lab uses, so the messages differ
@@ -18,6 +19,8 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
   const commands = new Map<string, string>()
 
   const actionOf = (happening: Happening, server: ServerId, event: RaftEvent): Action => {
+    if (happening.type === "step" && isSnapshotCall(happening.seen))
+      return { type: "propose", server, command: snapshotCommand }
     if (event.type === "electionTimeout") return { type: "timeout", server }
     if (event.type === "heartbeatTimeout") return { type: "heartbeat", server }
     if (event.type !== "propose") {

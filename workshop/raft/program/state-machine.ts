@@ -1,0 +1,124 @@
+/** Follows what a Raft gives to its state machine, and compares that with the committed commands. */
+
+import type { Entry } from "../../../projects/03-planning/contract.ts"
+import type { Violation } from "../../../projects/08-testing/contract.ts"
+import { clip } from "../../lib/text/style.ts"
+import type { ProgramNode } from "./program-node.ts"
+import type { Reply, Restore } from "./protocol.ts"
+import { appliedInOrder, neverBack, snapshotsAreCommitted } from "./rules.ts"
+import type { Cluster } from "./whole-log.ts"
+
+export interface StateMachine {
+  /** The index of the last command that was applied, or of the last snapshot that it was restored from. */
+  readonly index: number
+  /** Whether a command was applied since the last snapshot was asked for or restored. */
+  readonly hasNews: boolean
+  /** After one fault, all that follows would be wrong too, and is not judged. */
+  readonly isSpoiled?: true
+}
+
+export const emptyStateMachine: StateMachine = { index: 0, hasNews: false }
+
+export interface Applied {
+  readonly machine: StateMachine
+  /** For the story. */
+  readonly did: readonly string[]
+  readonly broken: Violation | null
+}
+
+/** Goes through a reply's `apply`. @param node  the state after the call */
+export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Reply, cluster: Cluster): Applied {
+  let machine = before
+  let broken: Violation | null = null
+  const done: (string[] | Restore)[] = []
+  for (const written of apply ?? []) {
+    if (written === null) continue
+    const item = typeof written === "string" ? { command: written } : written
+    const last = done.at(-1)
+    if ("commands" in item) done.push(item)
+    else if (Array.isArray(last)) last.push(item.command)
+    else done.push([item.command])
+    if (machine.isSpoiled) continue
+    const next = "commands" in item ? restore(machine, node, item, cluster) : applyOne(machine, node, item, cluster)
+    if ("property" in next) [broken, machine] = [next, { ...machine, hasNews: true, isSpoiled: true }]
+    else machine = next
+  }
+  const did = done.map((each) =>
+    Array.isArray(each)
+      ? `applies ${formatCommands(each)}`
+      : `restores its state machine from ${describeSnapshot(each)}, which holds ${formatCommands(commandsIn(each))}`,
+  )
+  return { machine, did, broken }
+}
+
+function applyOne(
+  machine: StateMachine,
+  node: ProgramNode,
+  { command: text, index: claimed }: { readonly command: string; readonly index?: number },
+  { commands }: Cluster,
+): StateMachine | Violation {
+  const { id, log, commitIndex, lastApplied, snapshotIndex } = node
+  let { index } = machine
+  while (log.entries[index]?.command === null) index++
+  // A thread may still be applying entries after the commit index has fallen.
+  const next = index < Math.max(commitIndex, lastApplied) ? log.entries[index] : undefined
+  const isNext = next !== undefined && next.command === commands.decode(text) && (claimed ?? index + 1) === index + 1
+  if (isNext) return { index: index + 1, hasNews: true }
+  const where = index < snapshotIndex ? ", which only its snapshot has" : ""
+  const due = next
+    ? `the next command is ${formatCommand(commands.textOf(next.command))}, in entry ${index + 1}${where}`
+    : `it has no committed command left to apply: its commit index is ${commitIndex}`
+  return {
+    property: appliedInOrder,
+    what: `${id} applied ${formatCommand(text)}${claimed === undefined ? "" : ` as entry ${claimed}`}, but ${due}`,
+  }
+}
+
+function restore(
+  machine: StateMachine,
+  { id }: ProgramNode,
+  snapshot: Restore,
+  cluster: Cluster,
+): StateMachine | Violation {
+  const { committed, commands } = cluster
+  const textsOf = (entries: readonly Entry[]): readonly string[] =>
+    entries.flatMap(({ command }) => (command === null ? [] : [commands.textOf(command)]))
+  const restored = `${id} restored its state machine from ${describeSnapshot(snapshot)}`
+  const held = commandsIn(snapshot)
+  const index = snapshot.index ?? indexOfCommand(committed, held.length)
+  if (index > committed.length)
+    return { property: snapshotsAreCommitted, what: `${restored}, but no server has committed that entry` }
+  const due = textsOf(committed.slice(0, index))
+  if (held.length !== due.length || held.some((text, i) => text !== due[i])) {
+    const what = `${restored}. It holds ${formatCommands(held)}, but the committed entries up to ${index} have ${formatCommands(due)}`
+    return { property: snapshotsAreCommitted, what }
+  }
+  if (textsOf(committed.slice(index, machine.index)).length > 0)
+    return {
+      property: neverBack,
+      what: `${restored}, but had already applied entry ${machine.index}, which is not in it`,
+    }
+  return { index, hasNews: false }
+}
+
+/** The index of the entry with the nth command, or of the last entry if there are fewer. */
+function indexOfCommand(entries: readonly Entry[], n: number): number {
+  let index = 0
+  for (let seen = 0; seen < n && index < entries.length; index++) if (entries[index]?.command !== null) seen++
+  return index
+}
+
+const describeSnapshot = ({ index }: Restore): string =>
+  typeof index === "number" ? `a snapshot up to entry ${index}` : "a snapshot"
+
+const commandsIn = ({ commands }: Restore): readonly string[] => (commands ?? []).filter((text) => text !== null)
+
+/** As the story has it where it is proposed: see `Commands.encode`. */
+const formatCommand = (text: string): string => clip(text.replace(/^=/, ""), 60)
+
+/** A long list shows its end, where two lists most often differ. */
+function formatCommands(texts: readonly string[]): string {
+  const last = texts.slice(-8).map(formatCommand)
+  if (texts.length > last.length) return `${texts.length} commands, ending with ${last.join(", ")}`
+  return texts.length === 0 ? "no commands" : last.join(", ")
+}
