@@ -22,13 +22,17 @@ export async function cachedBundle(root, folder, entry, build) {
     }
     return stamps.get(path)
   }
-  try {
-    const { made, first, sources } = JSON.parse(readFileSync(join(folder, "origin.json"), "utf8"))
-    const isFresh = made === entry && Object.entries(sources).every(([path, stamp]) => stampOf(path) === stamp)
-    if (isFresh) return readFileSync(join(folder, first), "utf8")
-  } catch {
-    // not cached, or a source file is gone
+  const readCached = () => {
+    try {
+      const { made, first, sources } = JSON.parse(readFileSync(join(folder, "origin.json"), "utf8"))
+      const isFresh = made === entry && Object.entries(sources).every(([path, stamp]) => stampOf(path) === stamp)
+      return isFresh ? readFileSync(join(folder, first), "utf8") : undefined
+    } catch {
+      return undefined // not cached, or a source file is gone
+    }
   }
+  const cached = readCached()
+  if (cached !== undefined) return cached
   const { outputFiles, metafile } = await build()
   const files = Object.keys(metafile.inputs).filter((path) => /^(?!.*node_modules\/).*\.\w+$/.test(path))
   const sources = [...files, "package.json", "package-lock.json"].map((path) => [path, stampOf(path)])
@@ -39,8 +43,11 @@ export async function cachedBundle(root, folder, entry, build) {
     for (const needed of [fresh, dirname(folder)]) mkdirSync(needed, { recursive: true })
     for (const [i, { contents }] of outputFiles.entries()) writeFileSync(join(fresh, names[i] ?? ""), contents)
     writeFileSync(join(fresh, "origin.json"), origin)
-    if (existsSync(folder)) renameSync(folder, `${fresh}-old`) // another command may be reading it, so swap it quickly
-    renameSync(fresh, folder)
+    // A command that has written the same bundle in the meantime is now loading it, and would miss its files during a swap.
+    if (readCached() === undefined) {
+      if (existsSync(folder)) renameSync(folder, `${fresh}-old`)
+      renameSync(fresh, folder)
+    }
   } catch {
     // the folder is read-only, or another command wrote it first
   }
