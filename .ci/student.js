@@ -138,6 +138,7 @@ const steps = [
   ["search", () => run("search --bug commit-old-term", 1, /Leader Completeness/)],
   ["simulate", () => run("simulate --subject solutions --seconds 5", 0, /linearizable/)],
   ["a hunt", () => run("simulate --until-failure --bug commit-old-term", 1, /Shrunk from/)],
+  ...(process.platform === "win32" ? [["--mit", () => run("search --mit docs", 2, /use WSL/)]] : []),
   ["a ticket", () => run("hunt A", 2, /nemesisA` is not written yet/)],
   ["lab", () => page("lab figure-8", /<script/)],
   ["the game", game],

@@ -35,6 +35,10 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      - uses: actions/setup-go@v6 # for the tests of --mit
+        with:
+          go-version: "1.26"
+          cache: false
       - run: npm ci --no-fund --no-audit
       - run: ${{ matrix.run }}
 

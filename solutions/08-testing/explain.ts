@@ -27,7 +27,7 @@ function story(raft: Raft, { servers, actions }: Schedule, properties: readonly 
     const { moment, violation } = attempted
     world = attempted.world
     const reaction = moment ? formatReaction(moment) : (violation?.what ?? "It is lost.")
-    lines.push(`${String(i + 1).padStart(width)}. ${formatAction(action)}. ${reaction}`)
+    lines.push(`${String(i + 1).padStart(width)}. ${formatAction(action)}. ${reaction}`.trimEnd())
     const elected = moment?.after.role === "leader" && moment.before.role !== "leader"
     if (!elected && i < actions.length - 1) continue
     lines.push("", ...table(world, tables++).map((row) => " ".repeat(width + 2) + row), "")

@@ -79,8 +79,8 @@ export function hasLost(before: RaftNode, after: RaftNode): boolean {
 }
 
 /**
- * Conflicting entries make the log end in the wrong term, and elections compare that term. Entries that do not conflict
- * may have been counted by the leader, which is certain to have sent them if they are from the current term.
+ * Conflicting entries that stay behind a snapshot contradict it, so the log is one that no leader ever had. Entries that do
+ * not conflict may have been counted by the leader, which is certain to have sent them if they are from the current term.
  */
 function wrongRest(before: RaftNode, after: RaftNode): string | null {
   if (!isProgramNode(before) || !isProgramNode(after) || after.report.call === "start") return null

@@ -116,6 +116,9 @@ func (r *recognizer) explain(role role, tied, usual []string) error {
 		why = fmt.Sprintf("%s does not have the values that were expected in a short run", usual[0])
 	}
 	advice := fmt.Sprintf("Name it with --fields %s=NAME", role.key)
+	if len(tied) == 0 && r.trouble != "" { // it may be unfinished, and not have the field yet
+		advice = fmt.Sprintf("If the Raft already has such a field, name it with --fields %s=NAME", role.key)
+	}
 	if role.without != "" {
 		advice += fmt.Sprintf(", or test without %s: --fields %s=none", role.without, role.key)
 	}
