@@ -83,7 +83,7 @@ export function propertiesView(states: readonly ClusterState[], at: number): Mar
       ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`}
       ${kept.map(([name, meaning]) => html`<li>✔ ${name} <span class="soft">· ${meaning}</span></li>`)}
     </ul>
-    <p class="soft">${legend(watched.has(freshReads.name))}</p>`
+    <p class="soft">${legend(states, watched.has(freshReads.name))}</p>`
 }
 
 export function branchesView({ branches, current }: ActionTree): Markup {

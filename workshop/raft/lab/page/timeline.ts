@@ -105,17 +105,18 @@ const symbols = {
   read: "R",
 } as const
 
-export const legend = (isFull: boolean): string =>
-  [
+/** Explains the diagram's marks. A Raft in another program adds marks of its own, which are explained once they appear. */
+export function legend(states: readonly ClusterState[], isFull: boolean): string {
+  const shows = (type: Action["type"]) => states.some(({ action }) => action?.type === type)
+  return [
     "filled box: committed, as far as that server knows · the number in a narrow box: its term",
     "T: an election timer fires · ♥: a heartbeat · +: a client's command",
-    ...(isFull
-      ? [
-          "R: a read · M: a membership change · S: a snapshot is taken · both, new, ±: a configuration · –: a blank entry",
-        ]
-      : []),
+    ...(isFull ? ["R: a read · M: a membership change · both, new, ±: a configuration · –: a blank entry"] : []),
+    ...(isFull || shows("compact") ? ["S: a snapshot is taken"] : []),
+    ...(shows("choose") ? ["?: a choice that the program offers, such as holding back a thread"] : []),
     "↯: a crash and restart · ✕: a lost message · thick line: a leader · colour: a term",
   ].join(" · ")
+}
 
 /** Draws a message. The label is placed past the arrowhead so that it does not cover a line. */
 function arrowView(
