@@ -107,7 +107,7 @@ const symbols = {
 
 /** Explains the diagram's marks. A Raft in another program adds marks of its own, which are explained once they appear. */
 export function legend(states: readonly ClusterState[], isFull: boolean): string {
-  const shows = (type: Action["type"]) => states.some(({ action }) => action?.type === type)
+  const shows = (request: "compact" | "choose") => states.some(({ action }) => action && requestOf(action) === request)
   return [
     "filled box: committed, as far as that server knows · the number in a narrow box: its term",
     "T: an election timer fires · ♥: a heartbeat · +: a client's command",
