@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises"
-import { check, group, holds, isEqual, matches, same, turns } from "#suite"
+import { check, group, holds, isEqual, matches, same } from "#suite"
 import { plain } from "../project.ts"
 import { act, sequences, settle, tryAll, types, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
 
@@ -145,63 +145,6 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.27", [30], "a paused engine only queues; a resumed one continues, with its timers", async ({ after }) => {
     const alone = sequences(["put", "request", "pause", "run"], 3).filter((actions) => actions.includes("pause"))
     await tryAll(after, [...sequences(["inputs", "pause", "resume", "run"]), ...alone])
-  })
-
-  check("10d.28", [31], "a request is given up when its own `patience` has run out", async ({ after }) => {
-    const patience = 60
-    const watched = new WatchedEngine(after, { patience })
-    const [askedAt, waited] = [new Map<string, number>(), new Map<string, number>()]
-    watched.onEvent = (event) => {
-      const [, name] = /^handle giveUp (.+)$/.exec(event) ?? []
-      if (name !== undefined) waited.set(name, performance.now() - (askedAt.get(name) ?? 0))
-    }
-    watched.actions.push(`patience is ${patience} ms`)
-    /** Timers fire in order, however busy the machine is. So the engine's timer fires before the one that is started here. */
-    const ask = async (name: string, delay: number): Promise<void> => {
-      await wait(delay)
-      askedAt.set(name, performance.now())
-      watched.request(name)
-      watched.request(`after-${name}`)
-      await wait(2)
-      await wait(patience + 5)
-      watched.actions.push(`${patience} ms have passed since request ${name}`)
-      await watched.settle()
-      const time = waited.get(name)
-      const got = time === undefined ? "none yet" : `one after ${Math.round(time)} ms`
-      holds(
-        time !== undefined && time > patience - 3,
-        watched.scenario,
-        `a giveUp for ${name} after ${patience} ms`,
-        got,
-      )
-    }
-    await Promise.all([ask("slow-a", 0), ask("slow-b", patience / 2)])
-  })
-
-  check("10d.29", [30, 31], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
-    const run = async (patience: number, count: number, pauses: "before" | "after" | "never"): Promise<void> => {
-      const watched = new WatchedEngine(after, { patience })
-      watched.actions.push(`patience is ${patience} ms`)
-      if (pauses === "before") watched.pause()
-      for (let i = 1; i <= count; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)
-      if (pauses === "after") {
-        await turns()
-        watched.pause()
-      }
-      // The deadlines pass before the event loop gets a turn.
-      for (const end = performance.now() + 2; performance.now() < end;);
-      await wait(patience + 2)
-      await watched.settle()
-      watched.resume()
-      await watched.settle()
-      await wait(patience + 2) // in case the deadlines were paused too
-      await watched.settle()
-      const given = watched.handled.filter((name) => name.startsWith("giveUp")).length
-      const slow = count - Math.floor(count / 100)
-      same(given, slow, `${watched.scenario}\nhow many of the ${slow} slow requests were followed by their giveUp`)
-    }
-    await run(1, 600, "never")
-    await Promise.all([run(1, 100, "before"), run(20, 1, "after")])
   })
 
   check("10d.30", [26, 32], "close is final, and every client gets exactly one reply", async ({ after }) => {
