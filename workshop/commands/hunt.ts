@@ -23,6 +23,7 @@ import { chooseRaft, type Choice, type Chosen } from "../raft/link/choose.ts"
 import { linkHunting, linkNemeses, linkTesting } from "../raft/link/link.ts"
 import { refuseUnwritten } from "../raft/link/with-raft.ts"
 import { withPlaces } from "../raft/link/wrap-raft.ts"
+import { formatProgramChoice } from "../raft/program/index.ts"
 import { isAboutProgress } from "../raft/simulation/runs.ts"
 import { reference, type CodeSource } from "../run/code-source.ts"
 import { checkTypes } from "../run/type-check.ts"
@@ -51,11 +52,7 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
   if (!name) throw new UsageError(`unknown ticket "${text}": expected A, B or C`)
   requireSuites()
   const contest = { ...(await loadTicket(name)), nemesis: await loadNemesis(name) }
-  const { subject, bug, program, mit, fields, on, ordered, duplicates, restarts } = options
-  const isOther =
-    [subject, bug, program, mit, fields, on, ordered].some((each) => each !== undefined) ||
-    duplicates === false ||
-    restarts === false
+  const isOther = (options.subject ?? options.bug ?? options.on) !== undefined || formatProgramChoice(options) !== ""
   const chosen = isOther ? await chooseRaft({ ...options, servers: 3 }) : undefined
   try {
     print(
