@@ -115,9 +115,10 @@ const olderFirstLine = /^(?<number>\d+)\. (?<start>.*)$/
 
 /** The rule that begins in this line, if one does. The indented lines below belong to it. */
 function itemAt(lines: readonly string[], index: number): Pick<Rule, "number" | "text" | "finePrint"> | undefined {
-  const [first = "", ...below] = lines.slice(index)
+  const first = lines[index] ?? ""
   const { number, start } = (firstLine.exec(first) ?? olderFirstLine.exec(first))?.groups ?? {}
   if (number === undefined || start === undefined) return undefined
+  const below = lines.slice(index + 1)
   const end = below.findIndex((line) => /^\S/.test(line))
   const whole = [start, ...below.slice(0, end === -1 ? undefined : end)].join("\n")
   const [text = "", finePrint = ""] = whole.split(/<details>.*<\/summary>|<\/details>/).map(plain)
