@@ -1,9 +1,9 @@
-/** SPOILERS. Nemeses that are written differently from those of the solution, and must win too: see `workshop/tests/hunt.test.ts`. */
+/** SPOILERS. Nemeses that are written differently from those of the solution, and must win too: see `workshop/tests/raft/simulation/hunt.e2e.test.ts`. */
 
 import type { Message, ServerId } from "../../projects/03-planning/contract.ts"
 import type { CreateNemesis } from "../../projects/09-simulation/contract.ts"
 import type { Attack } from "../../projects/09-simulation/given/attack.ts"
-import type { TicketName } from "../../workshop/raft/hunt/ticket.ts"
+import type { TicketName } from "../../workshop/raft/link/ticket.ts"
 
 /** Loses messages instead of delaying them: a candidate reaches only n3, and only the votes that it grants get through. */
 const onlyTheThird: CreateNemesis =

@@ -3,7 +3,7 @@
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Seen } from "../../projects/09-simulation/given/attack.ts"
 import type { Happening } from "../../projects/09-simulation/given/hunt.ts"
-import type { Lead, Ticket, TicketName } from "../../workshop/raft/hunt/ticket.ts"
+import type { Lead, Ticket, TicketName } from "../../workshop/raft/link/ticket.ts"
 
 type Step = Extract<Happening, { readonly type: "step" }>
 

@@ -1,7 +1,7 @@
 import { fail } from "#suite"
 import type { AppendEntriesResponse, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Violation } from "../../projects/08-testing/contract.ts"
-import { meanings } from "../../workshop/raft/meanings.ts"
+import { meanings } from "../../workshop/raft/link/meanings.ts"
 import { brokenLaw, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**

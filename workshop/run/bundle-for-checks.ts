@@ -4,10 +4,10 @@
  * beginning something else cannot turn them red: see ADR 34.
  */
 import { join } from "node:path"
-import { isFurther } from "../lib/core.ts"
+import { isFurther } from "../course/core.ts"
 import { languageOf } from "../lib/files.ts"
-import { readSpec } from "../lib/spec.ts"
-import { folder, type Stage } from "../lib/stages.ts"
+import { readSpec } from "../course/spec.ts"
+import { folder, type Stage } from "../course/stages.ts"
 import type { Build, Builds, CheckInfo, Failure, MixedBuild } from "../suite/protocol.ts"
 import { bundleProject, toLoadFailure, type BundleOptions } from "./bundle.ts"
 import type { CodeSource } from "./code-source.ts"

@@ -1,8 +1,8 @@
 import { cpSync, readFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { filesIn, languageOf } from "../lib/files.ts"
-import { readSkeletons, type Skeletons } from "../lib/skeletons.ts"
-import { folder, root, stages, UsageError, type Stage } from "../lib/stages.ts"
+import { readSkeletons, type Skeletons } from "../course/skeletons.ts"
+import { folder, root, stages, UsageError, type Stage } from "../course/stages.ts"
 import { isStarted } from "./progress.ts"
 
 /** Contains `bridge.ts`, the pipe that it uses, and a folder of skeletons for each language. */

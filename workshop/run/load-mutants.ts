@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { filesIn } from "../lib/files.ts"
-import { kit, sealedPath } from "../lib/sealed/kit-info.ts"
-import { unseal, type Texts } from "../lib/sealed/seal.ts"
-import { folder, parseStage, root, stages, UsageError, type Stage } from "../lib/stages.ts"
+import { kit, sealedPath } from "../course/sealed/kit-info.ts"
+import { unseal, type Texts } from "../course/sealed/seal.ts"
+import { folder, parseStage, root, stages, UsageError, type Stage } from "../course/stages.ts"
 import { isNamed, parseMutants, type Bug, type Variant } from "../suite/mutants.ts"
 import { editsIn, reference, type Edits, type CodeSource } from "./code-source.ts"
 

@@ -1,7 +1,7 @@
-import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../lib/core.ts"
-import { inPageOrder, waitsFor } from "../lib/page-order.ts"
-import { readSpec, rulesIn } from "../lib/spec.ts"
-import type { Stage } from "../lib/stages.ts"
+import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../course/core.ts"
+import { inPageOrder, waitsFor } from "../course/page-order.ts"
+import { readSpec, rulesIn } from "../course/spec.ts"
+import type { Stage } from "../course/stages.ts"
 import type { CheckInfo, Failure } from "../suite/protocol.ts"
 
 export interface CheckOutcome extends CheckInfo {

@@ -1,10 +1,10 @@
 import { passingWork, savedResult } from "./saved-results.ts"
-import { isComplete, splitCore } from "../lib/core.ts"
+import { isComplete, splitCore } from "../course/core.ts"
 import { modifiedAt, ownFiles } from "../lib/files.ts"
-import { stagesOnRoute } from "../lib/routes.ts"
-import { readSpec } from "../lib/spec.ts"
-import { changedFiles } from "../lib/skeletons.ts"
-import { parseStage, stages, UsageError, type Stage } from "../lib/stages.ts"
+import { stagesOnRoute } from "../course/routes.ts"
+import { readSpec } from "../course/spec.ts"
+import { changedFiles } from "../course/skeletons.ts"
+import { parseStage, stages, UsageError, type Stage } from "../course/stages.ts"
 import { formatList } from "../lib/text/style.ts"
 
 /** Whether the core has passed with the project's files as they are. Work on other projects and optional parts does not change that. */

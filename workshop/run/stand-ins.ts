@@ -3,10 +3,10 @@
  * an optional part of an earlier one. So our code stands in for such work until it passes its own checks: see ADR 34.
  */
 import { importedStages, languageOf } from "../lib/files.ts"
-import { stagesOnRoute } from "../lib/routes.ts"
-import { hasReference } from "../lib/sealed/kit-info.ts"
-import { changedFiles } from "../lib/skeletons.ts"
-import { folder, root, type Stage } from "../lib/stages.ts"
+import { stagesOnRoute } from "../course/routes.ts"
+import { hasReference } from "../course/sealed/kit-info.ts"
+import { changedFiles } from "../course/skeletons.ts"
+import { folder, root, type Stage } from "../course/stages.ts"
 import type { CodeSource } from "./code-source.ts"
 import { partsOf } from "./compile/parts.ts"
 import { passingWork } from "./saved-results.ts"

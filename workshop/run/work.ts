@@ -1,7 +1,7 @@
 /** Divides a project into the pieces of work that a learner can finish one by one. */
-import { groupOf, isFurther } from "../lib/core.ts"
-import { readSpec } from "../lib/spec.ts"
-import { folder, type Stage } from "../lib/stages.ts"
+import { groupOf, isFurther } from "../course/core.ts"
+import { readSpec } from "../course/spec.ts"
+import { folder, type Stage } from "../course/stages.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { partsOf, type Part } from "./compile/parts.ts"
 

@@ -3,7 +3,7 @@ import { findSourceMap } from "node:module"
 import { dirname, join, sep } from "node:path"
 import { fileURLToPath } from "node:url"
 import type { Debugger, Session } from "node:inspector"
-import { stages } from "../lib/stages.ts"
+import { stages } from "../course/stages.ts"
 import { settings } from "./settings.ts"
 
 /** The port on which debuggers look for Node. */

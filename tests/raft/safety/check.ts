@@ -1,6 +1,6 @@
 import type * as z from "zod"
 import { anything, check, CheckFailure, fail, returns, settings, subject, type Shapes } from "#suite"
-import { safetyChecks, type SafetyId } from "../../../workshop/lib/safety.ts"
+import { safetyChecks, type SafetyId } from "../../../workshop/course/safety.ts"
 import { exported } from "../../../workshop/suite/load-project.ts"
 import { runWithin } from "../../../workshop/suite/time-limit.ts"
 import { intercept } from "../intercept.ts"
@@ -32,7 +32,7 @@ export const anyOf =
   (seen) =>
     dangers.reduce<string | null>((found, danger) => found ?? danger(seen), null)
 
-/** Defines the check that `workshop/lib/safety.ts` describes. */
+/** Defines the check that `workshop/course/safety.ts` describes. */
 export function safetyCheck<T extends Seen>(
   id: SafetyId,
   trials: () => readonly Trial<T>[],

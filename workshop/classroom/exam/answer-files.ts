@@ -1,10 +1,10 @@
 /** The files in which answers arrive: a table with a row for each student, or a text file for each. */
 import { existsSync, readdirSync, statSync } from "node:fs"
 import { extname, join, parse } from "node:path"
-import { UsageError } from "../../lib/stages.ts"
+import { UsageError } from "../../course/stages.ts"
 import { formatList, oneLine } from "../../lib/text/style.ts"
-import { rightAnswers } from "../../raft/exam/marking.ts"
-import { fieldsOf, pointsField, type Answers, type Question } from "../../raft/exam/questions.ts"
+import { rightAnswers } from "../../exam/marking.ts"
+import { fieldsOf, pointsField, type Answers, type Question } from "../../exam/questions.ts"
 import { formatCsv, parseCsv, readText } from "../csv.ts"
 import { formatPerson } from "../grade/person.ts"
 import { headings } from "./class-list.ts"

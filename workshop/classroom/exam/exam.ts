@@ -2,11 +2,11 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { UsageError } from "../../lib/stages.ts"
+import { UsageError } from "../../course/stages.ts"
 import { messageOf } from "../../lib/text/style.ts"
-import { paperMaker, planExam, randomFor, type Choice } from "../../raft/exam/paper.ts"
-import { question, type Question } from "../../raft/exam/questions.ts"
-import type { ExamRafts } from "../../raft/exam/rafts.ts"
+import { paperMaker, planExam, randomFor, type Choice } from "../../exam/paper.ts"
+import { question, type Question } from "../../exam/questions.ts"
+import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatPerson, person, type Person } from "../grade/person.ts"
 
 /** `code` is printed on each page, and says which paper some answers are for. */

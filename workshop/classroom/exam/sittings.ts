@@ -1,6 +1,6 @@
 /** Works out whose answers are whose. Marks must never go to the wrong student, so a doubtful row is reported instead. */
 import { formatList, oneLine } from "../../lib/text/style.ts"
-import type { Answers } from "../../raft/exam/questions.ts"
+import type { Answers } from "../../exam/questions.ts"
 import { findPeople, fold, formatPerson } from "../grade/person.ts"
 import type { Entry } from "./answer-files.ts"
 import type { Exam, Paper } from "./exam.ts"

@@ -2,8 +2,8 @@
  * The `result.json` of Classroom 50: https://github.com/foundation50/classroom50/wiki/Advanced-Autograding#the-resultjson-contract
  * Its scores are whole numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a test of its own.
  */
-import { isComplete } from "../../lib/core.ts"
-import { UsageError } from "../../lib/stages.ts"
+import { isComplete } from "../../course/core.ts"
+import { UsageError } from "../../course/stages.ts"
 import { headingOf, partsOf } from "./feedback.ts"
 import type { Scheme } from "./marks.ts"
 import type { StageRecord } from "./record.ts"

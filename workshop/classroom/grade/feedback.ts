@@ -1,6 +1,6 @@
-import { splitCore, formatProgress, type CoreAndFurther } from "../../lib/core.ts"
-import { specOf } from "../../lib/spec.ts"
-import { parseStage } from "../../lib/stages.ts"
+import { splitCore, formatProgress, type CoreAndFurther } from "../../course/core.ts"
+import { specOf } from "../../course/spec.ts"
+import { parseStage } from "../../course/stages.ts"
 import {
   commonFailureOf,
   isGraded,

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer"
 import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, symlinkSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
-import { folder as folderOf, stages, UsageError } from "../../lib/stages.ts"
+import { folder as folderOf, stages, UsageError } from "../../course/stages.ts"
 import { formatList, oneLine, messageOf } from "../../lib/text/style.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { autograderMetadata, exportMetadata, findInAutograder, findInExport } from "./gradescope.ts"

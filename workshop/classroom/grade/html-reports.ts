@@ -1,4 +1,4 @@
-import { isComplete, formatProgress } from "../../lib/core.ts"
+import { isComplete, formatProgress } from "../../course/core.ts"
 import { formatFeedback, formatTotal, partsOf, headingOf } from "./feedback.ts"
 import { formatPerson } from "./person.ts"
 import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "./record.ts"

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { pointsOf, splitCore } from "../../lib/core.ts"
-import { specOf } from "../../lib/spec.ts"
-import { stages, UsageError, type Stage } from "../../lib/stages.ts"
+import { pointsOf, splitCore } from "../../course/core.ts"
+import { specOf } from "../../course/spec.ts"
+import { stages, UsageError, type Stage } from "../../course/stages.ts"
 import type { CheckRecord, Marks } from "./record.ts"
 import { limitPoints } from "./safety.ts"
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs"
 import { join } from "node:path"
 import { hashFiles, readFiles } from "../../lib/files.ts"
-import { parseStage, root, stages, UsageError, type Stage } from "../../lib/stages.ts"
+import { parseStage, root, stages, UsageError, type Stage } from "../../course/stages.ts"
 import { loadMutants, codeSourceOf, privateBugs, raftStages } from "../../run/load-mutants.ts"
 import { applyEdits, isNamed } from "../../suite/mutants.ts"
 import { messageOf } from "../../lib/text/style.ts"

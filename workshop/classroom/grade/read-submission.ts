@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
-import { root, stages, type Stage } from "../../lib/stages.ts"
+import { root, stages, type Stage } from "../../course/stages.ts"
 import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
 import { hasCode, hashFiles } from "../../lib/files.ts"

@@ -1,5 +1,5 @@
 /** The limit on the mark of a Raft that is unsafe, and the words for it. `lib/safety.ts` has the checks that decide. See ADR 38. */
-import { isSafetyId, safetyChecks } from "../../lib/safety.ts"
+import { isSafetyId, safetyChecks } from "../../course/safety.ts"
 import { formatList } from "../../lib/text/style.ts"
 import type { CheckRecord, Marks, StageRecord, StageResult } from "./record.ts"
 

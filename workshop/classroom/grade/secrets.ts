@@ -2,7 +2,7 @@
  * Keeps the instructor's checks and seeds from students. A submission sees the arguments of every check, and can repeat them in the
  * failure of any other. So no text from a run with secrets is for students: theirs comes from a second run without any. See ADR 39.
  */
-import type { Stage } from "../../lib/stages.ts"
+import type { Stage } from "../../course/stages.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import type { FailureKind } from "../../suite/protocol.ts"
 import type { ProjectFiles } from "./read-submission.ts"

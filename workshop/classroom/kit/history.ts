@@ -4,7 +4,7 @@
  */
 import { git, reasonOf } from "../../lib/git.ts"
 import type { Files } from "../../lib/files.ts"
-import { commitTree, treeFrom } from "../../lib/update/update.ts"
+import { commitTree, treeFrom } from "../../course/update/update.ts"
 
 const messages = { first: "Initial workshop files", later: "Updated workshop files" }
 

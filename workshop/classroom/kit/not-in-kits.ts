@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import type { Command } from "commander"
-import { root, UsageError } from "../../lib/stages.ts"
+import { root, UsageError } from "../../course/stages.ts"
 import { print } from "../../lib/text/output.ts"
 
-/** Replaces `workshop/commands/instructor-commands.ts` in kits, and rejects the instructor-only commands. */
+/** Replaces `workshop/commands/teach/index.ts` in kits, and rejects the instructor-only commands. */
 export function addInstructorCommands(program: Command, exam: Command): void {
   for (const name of ["verify", "kit", "grade", "gradescope", "together", "present"]) refuse(program, name)
   for (const name of ["make", "mark"]) refuse(exam, name)

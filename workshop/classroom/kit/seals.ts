@@ -3,14 +3,14 @@ import { join } from "node:path"
 import { transform } from "esbuild"
 import { minified } from "../../run/bundle.ts"
 import { bundleDefaults } from "../../run/compile/compile.ts"
-import { solutionFile } from "../../lib/sealed/solutions.ts"
+import { solutionFile } from "../../course/sealed/solutions.ts"
 import { bundleSuite, suiteName } from "../../run/bundle-suite.ts"
 import { allEntries, entryFor, linkedText, type Entry } from "../../raft/link/link.ts"
 import { mixtures, codeSourceOf, fullStage, loadMutants, nameOf, raftMutants } from "../../run/load-mutants.ts"
-import { sealedPath } from "../../lib/sealed/kit-info.ts"
-import { seal, type Texts } from "../../lib/sealed/seal.ts"
+import { sealedPath } from "../../course/sealed/kit-info.ts"
+import { seal, type Texts } from "../../course/sealed/seal.ts"
 import { sourcesIn, type Files } from "../../lib/files.ts"
-import { folder, root, stages, type Stage } from "../../lib/stages.ts"
+import { folder, root, stages, type Stage } from "../../course/stages.ts"
 
 export async function sealSuites(): Promise<Files> {
   const files: Files = new Map()

@@ -1,7 +1,7 @@
 /** A kit takes `projects/` from the recorded skeletons, since an instructor's own work may be in that folder: see ADR 39. */
 import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
-import { readSkeletons, stubsIn, unrecorded } from "../../lib/skeletons.ts"
-import { folder, root, stages, UsageError } from "../../lib/stages.ts"
+import { readSkeletons, stubsIn, unrecorded } from "../../course/skeletons.ts"
+import { folder, root, stages, UsageError } from "../../course/stages.ts"
 import { formatList } from "../../lib/text/style.ts"
 import { commandFiles, plainFiles } from "./contents.ts"
 

@@ -1,6 +1,6 @@
 /** The list of all checks, group by group. */
-import { groupOf, isFurther } from "../../lib/core.ts"
-import { readSpec } from "../../lib/spec.ts"
+import { groupOf, isFurther } from "../../course/core.ts"
+import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, isDue, isWrong, type CheckOutcome } from "../../run/outcome.ts"
 import type { CheckInfo, Failure } from "../../suite/protocol.ts"

@@ -1,11 +1,11 @@
 /** What a run comes down to, for one screen: what has changed, the first failure, what it printed, progress and the next step. */
-import { passedOf } from "../../lib/core.ts"
-import { folder, type Stage } from "../../lib/stages.ts"
+import { passedOf } from "../../course/core.ts"
+import { folder, type Stage } from "../../course/stages.ts"
 import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
 import { bold, clip, columns, count, cyan, dim, formatSome, green, mark, red, yellow } from "../../lib/text/style.ts"
 import { doesNotLoad, isWrong, splitOutcome, type CheckOutcome } from "../../run/outcome.ts"
 import type { TypeProblem } from "../../run/type-check.ts"
-import { formatShare, formatSummary } from "../report.ts"
+import { formatShare, formatSummary } from "./report.ts"
 import { failureBlocks } from "./failure.ts"
 import type { Printed, RunRecord } from "./run-record.ts"
 

@@ -1,8 +1,8 @@
 /** Draws one step of a replayed scene as an SVG file. */
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { escape, group, rect, text } from "../../raft/lab/drawing.ts"
-import { lastIndexOf, type ClusterState } from "../../raft/lab/replay.ts"
-import { isYes } from "../../raft/lab/scene.ts"
+import { escape, group, rect, text } from "../../web/drawing.ts"
+import { lastIndexOf, type ClusterState } from "../../raft/scenes/replay.ts"
+import { isYes } from "../../raft/scenes/scene.ts"
 import { arrow, beliefsRow, centre, heightOf, logX, messageRow, serverRow, shows, widePitch } from "./rows.ts"
 import type { Layout, Remark } from "./rows.ts"
 import type { Picture, Series } from "./series.ts"

@@ -1,9 +1,9 @@
 /** Draws the rows of a picture: a server with its log, a message, and what a leader believes about a follower. */
 import type { Entry, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { box, drawEntry, entrySize, group, labelOf, lines, rect, termColour, text } from "../../raft/lab/drawing.ts"
-import type { Place } from "../../raft/lab/drawing.ts"
-import { entryAt } from "../../raft/lab/replay.ts"
-import type { AnyMessage } from "../../raft/lab/scene.ts"
+import { box, drawEntry, entrySize, group, labelOf, lines, rect, termColour, text } from "../../web/drawing.ts"
+import type { Place } from "../../web/drawing.ts"
+import { entryAt } from "../../raft/scenes/replay.ts"
+import type { AnyMessage } from "../../raft/scenes/scene.ts"
 import type { Series } from "./series.ts"
 import { path } from "./svg.ts"
 

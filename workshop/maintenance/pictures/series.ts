@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { root } from "../../lib/stages.ts"
-import { course } from "../../raft/lab/course.ts"
+import { root } from "../../course/stages.ts"
+import { course } from "../../raft/scenes/course.ts"
 
 const picture = z.strictObject({
   /** The number of actions played. */

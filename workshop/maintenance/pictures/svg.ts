@@ -1,8 +1,8 @@
 /** What all pictures share, besides the shapes in the lab's `drawing.ts`. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { root } from "../../lib/stages.ts"
-import { styles } from "../../raft/lab/drawing.ts"
+import { root } from "../../course/stages.ts"
+import { styles } from "../../web/drawing.ts"
 
 export const path = (outline: string, style: string): string => `<path d="${outline}" class="${style}"/>`
 
@@ -15,7 +15,7 @@ const greys = [
 
 /** The lab's colours, light and dark. A picture has its own background, so it stays legible if a viewer picks the wrong theme. */
 export function styleSheet(): string {
-  const lab = readFileSync(join(root, "workshop/raft/lab/page/colours.css"), "utf8")
+  const lab = readFileSync(join(root, "workshop/web/page/colours.css"), "utf8")
   const found = [...lab.matchAll(/--(\w+): light-dark\((#\w+), (#\w+)\)/g)].map((match) => match.slice(1))
   const theme = (i: number): string => [...found, ...greys].map((each) => `--${each[0]}:${each[i]}`).join(";")
   return `<style>svg{${theme(1)}}

@@ -2,12 +2,12 @@
 import { Command } from "commander"
 import { renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { scratch } from "../../lib/stages.ts"
+import { scratch } from "../../course/stages.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, dim, green, red } from "../../lib/text/style.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { planFaults, runSoak, serversOf } from "./run-soak.ts"
-import { integer } from "../../lib/command-line.ts"
+import { integer } from "../../commands/options.ts"
 
 const help = `
 Servers are killed, paused and isolated, their disks fail, their files are lost, members are removed and added, and more. Clients send

@@ -1,5 +1,5 @@
 import { importedStages } from "../../lib/files.ts"
-import { type Stage, parseStage } from "../../lib/stages.ts"
+import { type Stage, parseStage } from "../../course/stages.ts"
 import {
   findSubject,
   codeSourceForTool,

@@ -5,7 +5,7 @@ import type { Property, Raft } from "../../../projects/08-testing/contract.ts"
 import type { Project as Simulation, Simulated, TraceEvent } from "../../../projects/09-simulation/contract.ts"
 import type { Hunted, Hunting } from "../../../projects/09-simulation/given/hunt.ts"
 import { checkLinearizable } from "../linearizability/index.ts"
-import { refuseUnwritten } from "../link/with-raft.ts"
+import { refuseUnwritten } from "../choose/with-raft.ts"
 import { faultRates, faultsOf, maxElections, whyNotLive, type RunPlan } from "./plan.ts"
 
 export interface Setting {

@@ -1,7 +1,7 @@
 import { readdirSync, rmSync, symlinkSync, mkdtempSync, realpathSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { root, UsageError } from "../../lib/stages.ts"
+import { root, UsageError } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { After } from "../../lib/clean-up.ts"
 

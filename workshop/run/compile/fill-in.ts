@@ -1,8 +1,8 @@
 /** Decides which of a student's exports are replaced with ours. `docs/student.md` has the rule, and ADR 27 has the reasons. */
 import { languageOf } from "../../lib/files.ts"
-import { skippedProjects } from "../../lib/routes.ts"
-import { solutionFile } from "../../lib/sealed/solutions.ts"
-import { folder, type Stage } from "../../lib/stages.ts"
+import { skippedProjects } from "../../course/routes.ts"
+import { solutionFile } from "../../course/sealed/solutions.ts"
+import { folder, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { Promised } from "./promises.ts"
 import type { Attempt } from "./student-files.ts"

@@ -1,6 +1,6 @@
 import { memoize } from "../../lib/memoize.ts"
-import { readSpec } from "../../lib/spec.ts"
-import type { Stage } from "../../lib/stages.ts"
+import { readSpec } from "../../course/spec.ts"
+import type { Stage } from "../../course/stages.ts"
 import { optionalRules, promisedBy, rulesOf } from "./promises.ts"
 
 /** The optional exports of one file. */

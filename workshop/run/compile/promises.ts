@@ -1,8 +1,8 @@
 /** Reads from the skeletons what each project must export, and which rules each export implements. */
 import { memoize } from "../../lib/memoize.ts"
-import { skeletonFiles, skeletonOf } from "../../lib/skeletons.ts"
-import { readSpec, rulesIn } from "../../lib/spec.ts"
-import { folder, type Stage } from "../../lib/stages.ts"
+import { skeletonFiles, skeletonOf } from "../../course/skeletons.ts"
+import { readSpec, rulesIn } from "../../course/spec.ts"
+import { folder, type Stage } from "../../course/stages.ts"
 import { outlineOf } from "./outline-cache.ts"
 import type { Outline, Stub } from "./outline.ts"
 

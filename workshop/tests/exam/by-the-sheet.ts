@@ -3,8 +3,8 @@
  * the replay always agrees with this, a right answer does not depend on those.
  */
 import type { Entry } from "../../../projects/03-planning/contract.ts"
-import type { Move } from "../../raft/game/moves.ts"
-import { writeName, type Position } from "../../raft/game/position.ts"
+import type { Move } from "../../game/moves.ts"
+import { writeName, type Position } from "../../game/position.ts"
 
 interface Server {
   readonly id: string

@@ -1,10 +1,10 @@
 /** The facts against which a sentence of the game is checked. Nothing here uses the code that words the sentences. */
 import { expect } from "vitest"
 import type { Entry, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Move } from "../../raft/game/moves.ts"
-import type { Step } from "../../raft/game/play.ts"
-import type { Input, Position, Result } from "../../raft/game/position.ts"
-import type { AnyMessage } from "../../raft/lab/scene.ts"
+import type { Move } from "../../game/moves.ts"
+import type { Step } from "../../game/play.ts"
+import type { Input, Position, Result } from "../../game/position.ts"
+import type { AnyMessage } from "../../raft/scenes/scene.ts"
 
 /** One step or, for the sentences at the end of a move, the whole move. */
 export interface Moment {

@@ -1,6 +1,6 @@
 /** The sentences on what a server does, without their full stop. They may also follow "In real Raft,". */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import { hasProject11 } from "../../raft/lab/reads.ts"
+import { hasProject11 } from "../../raft/scenes/reads.ts"
 import { isSame } from "./games.ts"
 import { answers, believedHolders, filled, got, hasEffect, isWrite, lastTerm, leads, listed } from "./moment.ts"
 import { messageOf, namesIn, now, replyIn, was, wasSaved, type Moment, type Row } from "./moment.ts"

@@ -7,9 +7,9 @@ import { join } from "node:path"
 import { chromium, type Browser, type BrowserContext, type Locator, type Page, type Route } from "playwright-core"
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest"
 import { filesIn } from "../../lib/files.ts"
-import { scratch } from "../../lib/stages.ts"
-import { browserPath } from "../../raft/lab/browser-path.ts"
-import { patience } from "../clone.ts"
+import { scratch } from "../../course/stages.ts"
+import { browserPath } from "../../web/browser-path.ts"
+import { patience } from "../helpers/clone.ts"
 
 const site = join(scratch, "site")
 if (!existsSync(site)) throw new Error("the site has not been built: run npm run docs")

@@ -1,0 +1,44 @@
+import type { Project as Testing, Raft } from "../../../projects/08-testing/contract.ts"
+import { stagesOf, type Stage } from "../../course/stages.ts"
+import { choosesProgram } from "../../raft/program/index.ts"
+import { isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
+import { chooseRaft, type Choice } from "../../raft/choose/choose.ts"
+import { linkTesting } from "../../raft/link/link.ts"
+import { reference, type EarlierProjects } from "../../run/code-source.ts"
+import { nextToFix, type Outcome } from "../../run/outcome.ts"
+import { isDone, isStarted } from "../../run/progress.ts"
+import { laterProjects } from "../../run/stand-ins.ts"
+import { runWithin } from "../../suite/time-limit.ts"
+
+/** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
+const timeLimit = 2_000
+
+/** The checks whose failures a search can reproduce. */
+const reproducible = /^[5-7]/
+
+/** After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the shortest one. */
+export async function counterexample(outcome: Outcome, on: EarlierProjects): Promise<readonly string[]> {
+  const next = nextToFix(outcome)
+  if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind))
+    return []
+  // The search runs all of the student's Raft, so it would find the faults of a project that these checks did not use.
+  const isUsed = (stage: Stage): boolean =>
+    stage === outcome.stage || (stage.n < outcome.stage.n && !laterProjects(outcome.stage).includes(stage))
+  if (stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !isDone(stage) && !isUsed(stage))) return []
+  console.log = () => undefined // the student's code now runs thousands of times in this process
+  const choice = { subject: undefined, on: on === "reference" ? on : undefined, bug: undefined, servers: 3 }
+  const [{ raft }, testing] = [await chooseRaft(choice), await linkTesting(reference)]
+  return searchForScene(testing, raft, choice)
+}
+
+/** Searches for a Figure 3 violation and saves the shortest one as a scene. @returns instructions for viewing the scene, if any */
+export function searchForScene(testing: Testing, raft: Raft, choice: Choice): readonly string[] {
+  const search = (schedules: number): readonly string[] => {
+    const { found } = testing.search({ raft, servers: choice.servers, seed: 1, schedules })
+    if (!found || found.violation.what.includes("is not written yet")) return []
+    if (!isDeterministic(testing, raft, found.schedule)) return []
+    return saveSchedule(testing, raft, testing.shrink(raft, found.schedule), choice)
+  }
+  if (choosesProgram(choice)) return search(50) // a program must not be interrupted in the middle of a call
+  return runWithin(() => search(2_000), timeLimit)?.value ?? []
+}

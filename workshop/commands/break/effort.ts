@@ -1,0 +1,59 @@
+import type { Violation } from "../../../projects/08-testing/contract.ts"
+import { print } from "../../lib/text/output.ts"
+import { cyan, dim, wrap, yellow } from "../../lib/text/style.ts"
+import type { Choice } from "../../raft/choose/choose.ts"
+import type { Program } from "../../raft/program/index.ts"
+
+/** What `search` and `simulate` have in common: how long they try, and what they say besides their verdict. */
+
+/** In milliseconds. */
+const usualTime = 60_000
+
+/** In milliseconds: how long a program is searched for the harm that a broken rule does. The rule has a story of its own. */
+const timeForHarm = 10_000
+
+export interface Effort {
+  /** The most tries. */
+  readonly most: number
+  /** Whether to stop although there are tries left. */
+  isOver(): boolean
+  /** Call this when a program has broken a rule. */
+  windDown(): void
+}
+
+/** A number of tries that was asked for is always made. Otherwise, a slow Raft gets as many as fit in a minute. */
+export function effortFor({ bug, subject }: Choice, asked: number | undefined, usual: number): Effort {
+  const isOurs = bug !== undefined || subject === "solutions" // examples must have the same result on a busy machine
+  let end = performance.now() + usualTime
+  return {
+    most: asked ?? usual,
+    isOver: () => asked === undefined && !isOurs && performance.now() > end,
+    windDown: () => {
+      end = Math.min(end, performance.now() + timeForHarm)
+    },
+  }
+}
+
+export function printWarning(text: string): void {
+  print(`${yellow("!")} ${wrap(text, 2)}`)
+}
+
+export function printStoppedEarly(command: string): void {
+  print(`${dim("Stopped after a minute. To go on:")} ${cyan(command)}`)
+}
+
+/** Reports a broken law while the search for its consequences goes on. */
+export function printBrokenLaw({ property, what }: Violation, seed: number, program: Program | undefined): void {
+  printWarning(`Seed ${seed} breaks a rule. ${property}: ${what}.`)
+  program?.adviceFor(property, []).forEach(printWarning)
+}
+
+/** For a program in which nothing was found: says what that does and does not mean. */
+export function printCoverage(program: Program | undefined): void {
+  if (!program) return
+  const { tested, untested, warnings } = program.coverage()
+  print(`  ${wrap(`Tested: ${tested}.`, 2)}`)
+  printWarning("Not tested:")
+  for (const each of untested) print(`  - ${wrap(each, 4)}`)
+  warnings.forEach(printWarning)
+}

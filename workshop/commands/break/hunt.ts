@@ -1,0 +1,195 @@
+import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
+import { hasReference, requireSuites } from "../../course/sealed/kit-info.ts"
+import { parseStage, root, stages, UsageError } from "../../course/stages.ts"
+import { print, progressLine } from "../../lib/text/output.ts"
+import { bold, cyan, dim, green, mark, red, wrap, wrapForTerminal } from "../../lib/text/style.ts"
+import { Foul } from "../../raft/simulation/hunt/fair-play.ts"
+import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
+import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
+import { ticketNames, type TicketName } from "../../raft/link/ticket.ts"
+import {
+  formatCounts,
+  isWon,
+  judgeTicket,
+  runOnce,
+  runsPerTrial,
+  runsToWin,
+  runTrial,
+  type Contest,
+  type Run,
+  type Trial,
+} from "../../raft/simulation/hunt/trial.ts"
+import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
+import { linkHunting, linkNemeses, linkTesting } from "../../raft/link/link.ts"
+import { refuseUnwritten } from "../../raft/choose/with-raft.ts"
+import { withPlaces } from "../../raft/link/wrap-raft.ts"
+import { formatProgramChoice } from "../../raft/program/index.ts"
+import { isAboutProgress } from "../../raft/simulation/runs.ts"
+import { reference, type CodeSource } from "../../run/code-source.ts"
+import { checkTypes } from "../../run/type-check.ts"
+import { runWithin } from "../../suite/time-limit.ts"
+import { printWarning } from "./effort.ts"
+import { formatTypeProblems } from "../results/summary.ts"
+import { tellHunt } from "./story.ts"
+
+export interface HuntOptions extends Omit<Choice, "servers"> {
+  readonly seed: number | undefined
+  readonly hint?: boolean
+}
+
+const stage = parseStage("9")
+
+/** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
+const learnersCode: CodeSource = {
+  tree: root,
+  reference: stages.filter((each) => each.n < stage.n && hasReference(each)).map(({ n }) => n),
+  fillIn: stage.n,
+}
+
+/** `workshop hunt`. True if the ticket is won; or, with another Raft than the ticket's, if that Raft holds. */
+export async function hunt(text: string, options: HuntOptions): Promise<boolean> {
+  const name = ticketNames.find((each) => each === text.toUpperCase())
+  if (!name) throw new UsageError(`unknown ticket "${text}": expected A, B or C`)
+  requireSuites()
+  const contest = { ...(await loadTicket(name)), nemesis: await loadNemesis(name) }
+  const isOther = (options.subject ?? options.bug ?? options.on) !== undefined || formatProgramChoice(options) !== ""
+  const chosen = isOther ? await chooseRaft({ ...options, servers: 3 }) : undefined
+  try {
+    print(
+      `${bold(`Hunt · ticket ${name}`)}\n${dim(wrap(`Raft: ${chosen?.what ?? "the one that the ticket is about"}`, 2))}\n`,
+    )
+    if (!chosen) return await onTicket(name, contest, options)
+    const other = { ...contest, raft: chosen.raft, hunting: await linkHunting(chosen.raft) }
+    return await onOtherRaft(name, other, chosen, options)
+  } catch (error) {
+    if (!(error instanceof Foul)) throw error
+    print(`${mark.fail} ${wrap(`${red(`nemesis${name}:`)} ${error.message}`, 2)}`)
+    return false
+  } finally {
+    chosen?.program?.close()
+  }
+}
+
+/** Loads the learner's nemesis. Whatever it throws becomes a `Foul` that says where. */
+async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
+  const create = (await linkNemeses(learnersCode))[`nemesis${name}`]
+  if (typeof create !== "function")
+    throw new UsageError(
+      `projects/09-simulation/index.ts does not export \`nemesis${name}\`: add it to the exports, from nemesis.ts`,
+    )
+  return (random) => {
+    const nemesis = asLearners(create)(random)
+    return typeof nemesis === "function" ? asLearners(nemesis) : nemesis
+  }
+}
+
+function asLearners<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Result {
+  const placed = withPlaces(call)
+  return (arg) => {
+    try {
+      return placed(arg)
+    } catch (error) {
+      if (error instanceof Error && error.name === "NotImplemented")
+        throw new UsageError(`${error.message}. It is in projects/09-simulation/nemesis.ts`)
+      const isFrozen = error instanceof Error && /read only|not extensible/.test(error.message)
+      throw new Foul(
+        `it threw ${String(error)}${isFrozen ? ". A nemesis cannot change what it sees: make a copy" : ""}`,
+      )
+    }
+  }
+}
+
+/** Makes a run. @param other  a Raft that is not the ticket's */
+function runnerFor(contest: Contest, other?: Chosen): (seed: number) => Run {
+  const line = progressLine()
+  // In milliseconds of processor time. A run takes a fiftieth of the shorter limit, but much longer in Python.
+  const [timeLimit, suspects] = other ? [10_000, ", in it or in the Raft"] : [2_000, ""]
+  return (seed) => {
+    line.show(() => `… seed ${seed}`)
+    const run = (): Run => runOnce(contest, seed)
+    const done = other?.program ? { value: run() } : runWithin(run, timeLimit) // a program has limits of its own
+    line.clear()
+    if (!done) throw new Foul(`the run with seed ${seed} did not end. Is there an infinite loop${suspects}?`)
+    if (done.value.violation) refuseUnwritten(done.value.violation)
+    return done.value
+  }
+}
+
+async function onTicket(name: TicketName, contest: Contest, options: HuntOptions): Promise<boolean> {
+  const { ticket, raft } = contest
+  const run = runnerFor(contest)
+  if (options.seed !== undefined) {
+    const only = run(options.seed)
+    printRun(only, Infinity)
+    const next = ticket.leads[only.reached.length]
+    if (options.hint && next && !only.violation) printHint(next.hint)
+    return only.violation !== null
+  }
+  const trial = judgeTicket(ticket, run, "all runs")
+  printTrial(trial, isWon(trial) ? trial.hit : trial.nearMiss, `npx workshop hunt ${name}`)
+  if (!isWon(trial) || !trial.hit) {
+    // A misspelled field or message type makes a nemesis miss its moment without a word.
+    const typeProblems = await checkTypes(stage, learnersCode)
+    if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems, stage).join("\n")}`)
+    print(`\n${mark.fail} ${red(`Ticket ${name} is still open:`)} the Raft must break in ${runsToWin} runs.`)
+    if (options.hint) printHint(hintFor(trial))
+    else print(`${dim("For a hint:")} ${cyan(`npx workshop hunt ${name} --hint`)}`)
+    return false
+  }
+  const testing = await linkTesting(reference, { laws: [ticket.rule], watchedSteps: 0 })
+  tellHunt(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
+  print(`\n${mark.pass} ${wrap(`${green(`Ticket ${name} is won.`)} ${ticket.cause}`, 2)}`)
+  print(`${dim("Does your Raft survive?")} ${cyan(`npx workshop hunt ${name} --subject projects`)}`)
+  return true
+}
+
+function hintFor({ counts }: Trial): string {
+  const missing = counts.find(({ isRare }) => isRare)
+  const last =
+    "Everything happens that has to, but the harm seldom follows. Read the timeline from the last ▶ on: which step puts things right again? Prevent that step."
+  return missing?.lead.hint ?? last
+}
+
+function printHint(hint: string): void {
+  print(`${bold("Hint:")} ${wrap(hint, 6)}`)
+}
+
+async function onOtherRaft(name: TicketName, contest: Contest, chosen: Chosen, options: HuntOptions): Promise<boolean> {
+  const { raft, program, again } = chosen
+  const run = runnerFor(contest, chosen)
+  const trial = options.seed === undefined ? runTrial(contest.ticket, run) : undefined
+  const best = trial?.hit ?? trial?.nearMiss ?? run(options.seed ?? 1)
+  program?.verify()
+  if (trial) printTrial(trial, best, `npx workshop hunt ${name}${again}`)
+  else printRun(best, Infinity)
+  if (!best.violation) {
+    print(`\n${mark.pass} ${green(`This Raft survives your nemesis${trial ? `, in all ${runsPerTrial} runs` : ""}.`)}`)
+    return true
+  }
+  if (program && isAboutProgress(best.violation))
+    printWarning("That may be a bug, or the simulator's timers may not suit this Raft.")
+  tellHunt(await linkTesting(reference, program?.laws), { raft, ...(program && { program }) }, best, {
+    ...options,
+    servers: 3,
+  })
+  return false
+}
+
+function printTrial(trial: Trial, shown: Run | undefined, command: string): void {
+  if (shown) {
+    const which = shown.violation ? "broke the Raft soonest" : "came furthest without breaking the Raft"
+    print(`The run with seed ${shown.seed} ${which}.`)
+    printRun(shown, 30)
+    print(`${dim("For all of this run:")} ${cyan(`${command} --seed ${shown.seed}`)}`)
+    if (!shown.violation && trial.broken.length > 0) print(dim(`Seeds that broke it: ${trial.broken.join(", ")}`))
+  }
+  print(wrapForTerminal(`\n${formatCounts(trial).join("\n")}`))
+}
+
+function printRun(run: Run, rows: number): void {
+  print(dim(wrap(`${huntLegend} ▶: the story has come this far.`, 0)))
+  print(`${wrapForTerminal(formatHunt(run, rows))}\n`)
+  const { violation, lacksMajority } = run
+  if (violation) print(wrap(`${bold(`${violation.property}:`)} ${violation.what}.`, 2))
+  else print(lacksMajority ? "Most servers stayed down, so no progress was expected." : "The cluster recovered.")
+}

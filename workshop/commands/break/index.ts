@@ -1,0 +1,124 @@
+/** The commands that look for bugs in a Raft, and the options that choose one. */
+
+import { Option, type Command } from "commander"
+import { call, integer, whose } from "../options.ts"
+
+export const subjectHelp = "projects (yours), solutions (the reference), or a folder that contains projects/"
+
+/** The `--on` option for tools. Unwritten functions are filled in by default, but not with `--on mine`. */
+export const onOption = (help: string) => whose("on", `${help} (default: yours; our code fills in unwritten parts)`)
+
+/** @param usual  the Raft that is used by default */
+const raftOptions = (command: Command, usual = "projects"): Command =>
+  command
+    .option(
+      "--subject <what>",
+      `the Raft implementation to use: projects (yours), solutions (the reference), a folder, or n1=projects,n2=solutions (default: ${usual})`,
+    )
+    .addOption(onOption("which version of the earlier projects to use with your project 7 and tools"))
+    .option(
+      "--bug <id>",
+      "use the reference with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
+    )
+
+/** @param servers  the default number of servers, or what the help says about it */
+const toolOptions = (command: Command, servers: number | string): Command => {
+  const option = new Option("--servers <n>", `the number of servers${typeof servers === "string" ? servers : ""}`)
+  return raftOptions(
+    command.addOption(option.argParser(integer(1, 9)).default(typeof servers === "string" ? undefined : servers)),
+  ).addOption(whose("tools", "whose project 8 (or 9) tools to use (default: yours, once they pass their checks)"))
+}
+
+/** The options for a Raft of any design. @param others  the options that choose a Raft or its tools in another way */
+export const programOptions = (command: Command, ...others: readonly string[]): Command =>
+  command
+    .addOption(
+      new Option(
+        "--program <command>",
+        "use a Raft of any design, through the adapter that this command starts: see docs/own-raft.md",
+      ).conflicts(["subject", "on", "bug", ...others]),
+    )
+    .addOption(
+      new Option(
+        "--mit <folder>",
+        "use the Raft in this folder, written in Go for MIT's course 6.5840 or 6.824: see docs/mit.md",
+      ).conflicts(["program", "subject", "on", "bug", ...others]),
+    )
+    .option("--fields <names>", "with --mit: the fields that are not recognized, as in log=entries,commit=state.done")
+    .option("--ordered", "with --program or --mit: messages never overtake each other or arrive twice, as on TCP")
+    .option("--no-duplicates", "with --program: messages may overtake each other, but never arrive twice")
+    .option("--no-restarts", "with --program or --mit: servers never lose their memory")
+
+export function addTestingCommands(program: Command): void {
+  addSearches(program)
+  addSimulations(program)
+}
+
+function addSearches(program: Command): void {
+  programOptions(toolOptions(program.command("search"), 3), "tools")
+    .description("try random orders of events (schedules) on a Raft, and tell the shortest one that makes it unsafe")
+    .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
+    .option(
+      "--schedules <n>",
+      "the number of schedules to try (default: 20000, or as many as fit in a minute)",
+      integer(1),
+    )
+    .option("--keep-going", "do not stop at the first violation: tell a story for each different one, and list them")
+    .action(call(async () => (await import("./search.ts")).search))
+
+  toolOptions(program.command("exhaust"), 3)
+    .description("search a Raft implementation for violations using every possible schedule within the given bounds")
+    .option("--terms <n>", "the highest term", integer(0, 100), 2)
+    .option("--entries <n>", "the maximum number of entries in a log", integer(0, 100), 1)
+    .option("--messages <n>", "the maximum number of distinct messages in flight", integer(0, 100), 3)
+    .option("--crashes <n>", "the maximum number of crashes", integer(0, 100), 0)
+    .option("--rounds", "treat a whole election or replication round as one step: less exact, but faster")
+    .action(call(async () => (await import("./search.ts")).exhaust))
+}
+
+function addSimulations(program: Command): void {
+  programOptions(
+    toolOptions(program.command("simulate"), " (default: 5; with --until-failure, hunts have 3 to 7)"),
+    "tools",
+  )
+    .description(
+      "simulate a cluster and its clients under faults, show a timeline, and check safety, liveness and linearizability",
+    )
+    .option("--seed <seed>", "the seed for all random choices", integer(0), 1)
+    .option(
+      "--seconds <n>",
+      "how long a run with faults at random lasts, in simulated time (default: 30)",
+      integer(1, 86_400),
+    )
+    .addOption(
+      new Option(
+        "--faults <which>",
+        "how many faults to inject at random, or a hunt, in which our nemesis picks the moments (default: some; with --until-failure, mostly nemesis)",
+      ).choices(["none", "some", "many", "nemesis"]),
+    )
+    .option("--trace <file>", "write every event as a line of JSON")
+    .option("--until-failure", "try one seed after another until a run fails")
+    .option(
+      "--seeds <n>",
+      "with --until-failure: the number of seeds to try (default: 1000, or as many as fit in a minute)",
+      integer(1),
+    )
+    .action(call(async () => (await import("./simulate.ts")).simulate))
+
+  programOptions(raftOptions(program.command("hunt"), "the ticket's"))
+    .description(
+      "run your nemesis for one of project 9's tickets, and show what happens; with --subject, turn it on another Raft",
+    )
+    .argument("<ticket>", "A, B or C")
+    .option("--seed <seed>", "make only the run with this seed, and show all of its timeline", integer(0))
+    .addOption(
+      new Option("--hint", "also give a hint for the first thing that does not happen yet").conflicts([
+        "subject",
+        "on",
+        "bug",
+        "program",
+        "mit",
+      ]),
+    )
+    .action(call(async () => (await import("./hunt.ts")).hunt))
+}

@@ -1,0 +1,33 @@
+import { kit } from "../../course/sealed/kit-info.ts"
+import { UsageError } from "../../course/stages.ts"
+import { bold } from "../../lib/text/style.ts"
+import { guide } from "../../game/guide.ts"
+import { findLevel, levels, numberOf } from "../../game/levels/index.ts"
+import { gamePage } from "../../game/server.ts"
+import type { Place } from "../../web/http-server.ts"
+import { serveLab } from "../../lab/lab-server.ts"
+import { newScene } from "../../raft/scenes/scene.ts"
+import { servePage } from "../see/lab.ts"
+
+export interface PlayOptions extends Place {
+  readonly open: boolean
+}
+
+/** `workshop play`: serves the game, and the lab in which a game can be opened. Runs until Ctrl-C. */
+export async function play(name: string | undefined, options: PlayOptions): Promise<void> {
+  const level = name === undefined ? undefined : name === guide.id ? guide : findLevel(name)
+  if (name !== undefined && !level)
+    throw new UsageError(`${name}: no such level. Expected a number or a name:\n${formatLevels()}`)
+  const page = level ? `${gamePage}#${level.id}` : gamePage
+  if (kit?.suites === false)
+    throw new UsageError(
+      `the game needs Rafts with planted bugs, and this kit has none: they are part of the suites, which your instructor keeps. Play it on your course's website for students, at lab/${page}. Your instructor has the site's address`,
+    )
+  await servePage(options.open, async (after) => ({
+    address: (await serveLab(after, newScene(3), options, undefined)) + page,
+    heading: `${bold("Break Raft")}${level ? ` · ${level.title}` : ""}`,
+  }))
+}
+
+const formatLevels = (): string =>
+  [`      ${guide.id}`, ...levels.map((level) => `  ${String(numberOf(level)).padStart(2)}  ${level.id}`)].join("\n")

@@ -1,0 +1,75 @@
+/** Shrinks a failing schedule and tells it, for `search`, `exhaust`, `simulate` and `hunt`. */
+
+import type { Project as Testing, Raft, Schedule, Violation } from "../../../projects/08-testing/contract.ts"
+import type { Hunted } from "../../../projects/09-simulation/given/hunt.ts"
+import { print, progressLine } from "../../lib/text/output.ts"
+import { count, dim, wrap, wrapForTerminal } from "../../lib/text/style.ts"
+import { scheduleOf } from "../../raft/simulation/hunt/schedule.ts"
+import { inLabNotation, isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
+import type { Choice, Chosen } from "../../raft/choose/choose.ts"
+import { meanings } from "../../raft/link/meanings.ts"
+import { printWarning } from "./effort.ts"
+
+type Subject = Pick<Chosen, "program"> & { readonly raft: Raft }
+
+/**
+ * Prints the story and the command that opens it in the lab.
+ * @param schedule   one that always breaks a property
+ * @param namesakes  how many stories about that property this command has told already. Their scenes are not replaced
+ * @returns the violation as the story has it
+ */
+export function printStory(
+  testing: Testing,
+  { raft, program }: Subject,
+  schedule: Schedule,
+  choice: Choice,
+  namesakes = 0,
+): Violation | null {
+  const started = performance.now()
+  const line = progressLine()
+  let replays = 0
+  const initialNode: Raft["initialNode"] = (id, voters) => {
+    if (id === voters[0]) replays++
+    line.show(() => `… shrinking: ${count(replays, "shorter schedule")} tried`)
+    return raft.initialNode(id, voters)
+  }
+  const smallest = inLabNotation(testing, raft, testing.shrink({ ...raft, initialNode }, schedule)).schedule
+  line.clear()
+  program?.verify()
+  const took = ((performance.now() - started) / 1000).toFixed(2)
+  print(`Shrunk from ${count(schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
+  const story = testing.explain(raft, smallest)
+  const { violation } = testing.replay(raft, smallest)
+  const property = violation?.property ?? ""
+  print(wrapForTerminal(story))
+  print(`${dim(wrap(describeStory(property, story), 0))}\n`)
+  program?.adviceFor(property, smallest.actions).forEach(printWarning)
+  saveSchedule(testing, raft, smallest, choice, namesakes).forEach(print)
+  return violation
+}
+
+/** Only an exchange of messages that never ends has more, and shrinking all of it would take minutes. */
+const maxHappenings = 10_000
+
+/** Tells a hunt without its clock. @returns false if nothing is then broken, as with most failures to make progress */
+export function tellHunt(testing: Testing, subject: Subject, { happenings }: Hunted, choice: Choice): boolean {
+  const schedule = scheduleOf(testing, subject.raft, happenings.slice(0, maxHappenings))
+  if (!isDeterministic(testing, subject.raft, schedule)) return false
+  print("")
+  printStory(testing, subject, schedule, choice)
+  return true
+}
+
+/** What a reader needs who has not written project 8. */
+function describeStory(property: string, story: string): string {
+  const meaning = meanings.get(property)
+  return [
+    meaning !== undefined && `${property} is one of Raft's five safety properties: ${meaning.toLowerCase()}.`,
+    "An action is one event of the story; those that were not needed have been left out.",
+    "The tables show each log by the terms of its entries.",
+    /\[\d+\]/.test(story) && "Brackets mean that the server has committed the entry.",
+    /\|.*\(\d+\)/.test(story) && "Parentheses mean that a snapshot has replaced the entry.",
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(" ")
+}

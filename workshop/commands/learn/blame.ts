@@ -1,0 +1,106 @@
+import { withCleanUp } from "../../lib/clean-up.ts"
+import { importedStages, languageOf } from "../../lib/files.ts"
+import { requireReference, requireSuites } from "../../course/sealed/kit-info.ts"
+import { folder, parseStage, stages, type Stage, titleOf } from "../../course/stages.ts"
+import { print, progressLine } from "../../lib/text/output.ts"
+import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../../lib/text/style.ts"
+import type { EarlierProjects } from "../../run/code-source.ts"
+import { doesNotLoad, failuresOf, nextToFix, type CheckOutcome, type Outcome, isWrong } from "../../run/outcome.ts"
+import { projectsInUse } from "../../run/stand-ins.ts"
+import { Session } from "../../run/test-session.ts"
+import { formatSummary } from "../results/report.ts"
+import { formatFirstFailure } from "../results/failure.ts"
+
+/** `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with ours. True if the suite passes. */
+export async function blame(stageText: string): Promise<boolean> {
+  const stage = parseStage(stageText)
+  const language = languageOf(stage)
+  requireSuites()
+  requireReference(importedStages(stage))
+  const earlier = projectsInUse(stage)
+  print(`${bold(titleOf(stage))} ${dim("(whose fault?)")}\n`)
+  const own = await run(stage, "mine", earlier.length === 0 ? "itself" : "with your earlier projects")
+  const failed = failuresOf(own)
+  if (failed.length === 0) {
+    print(green(`\nNo bug found: project ${stage.n} passes with your own earlier projects.`))
+    return true
+  }
+  if (language !== undefined) {
+    // A project in another language is a single program that contains the earlier projects, so we cannot swap in ours.
+    const before = stages.filter((each) => each.n < stage.n && languageOf(each) === language)
+    print((await findEarlierMistake(stage, before, "")) ?? describeOwnMistake(stage, own))
+    return false
+  }
+  const onOurs =
+    failed.some(isWrong) && earlier.length > 0 ? await run(stage, "reference", "with our earlier projects") : own
+  const still = failuresOf(onOurs)
+  const fixed = failed.filter(({ id }) => !still.some((check) => check.id === id))
+  if (fixed.length === 0) print(describeOwnMistake(stage, onOurs))
+  else {
+    const helps = describeFixedChecks(fixed)
+    print((await findEarlierMistake(stage, earlier, helps)) ?? describeSuiteGap(stage, earlier, helps))
+  }
+  return false
+}
+
+async function run(stage: Stage, on: EarlierProjects, what: string): Promise<Outcome> {
+  const progress = progressLine()
+  let done = 0
+  const onCheck = (): void => {
+    progress.show(() => `  … ${count(++done, "check")} so far`)
+  }
+  const outcome = await withCleanUp((after) =>
+    new Session(after, stage, "projects", on).run({ onCheck }, { seed: null, only: [], isTrial: on === "reference" }),
+  )
+  progress.clear()
+  const sign = failuresOf(outcome).length === 0 ? mark.pass : mark.fail
+  print(`  ${sign} ${`project ${stage.n} ${what}`.padEnd(42)} ${formatSummary(outcome)}`)
+  return outcome
+}
+
+function describeOwnMistake(stage: Stage, outcome: Outcome): string {
+  const what = doesNotLoad(outcome) ? "Its files do not load:" : "The first failing check:"
+  const { n } = stage
+  const whose = failuresOf(outcome).some(isWrong)
+    ? `The bug is in project ${n} itself.`
+    : `Project ${n} is not finished.`
+  const verdict = bold(`\n${whose} ${what}`)
+  return [verdict, formatFirstFailure(outcome), formatNextStep(stage)].join("\n\n")
+}
+
+function describeFixedChecks(fixed: readonly CheckOutcome[]): string {
+  return `With our earlier projects, ${formatSome(fixed.map(({ id }) => id))} ${fixed.length === 1 ? "passes" : "pass"}.`
+}
+
+/** Runs the suites of the earlier projects until one fails. `helps` describes which checks pass with our earlier projects, if known. */
+async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps: string): Promise<string | undefined> {
+  for (const each of earlier) {
+    const outcome = await run(each, "mine", "itself")
+    const wrong = { ...outcome, checks: failuresOf(outcome).filter(isWrong) } // unwritten functions were filled in with ours
+    const first = nextToFix(wrong)
+    if (!first) continue
+    const rules = `${first.rules.length === 1 ? "rule" : "rules"} ${first.rules.join(", ")}`
+    const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own check ${first.id} also fails`
+    const verdict = `\n${bold(`The bug is in your project ${each.n}.`)} ${helps}`
+    return [
+      wrap(verdict, 0),
+      bold(`Look at project ${each.n}${where}.`),
+      formatFirstFailure(wrong),
+      formatNextStep(each, helps === "" ? undefined : stage),
+    ].join("\n\n")
+  }
+  return undefined
+}
+
+function describeSuiteGap(stage: Stage, earlier: readonly Stage[], helps: string): string {
+  const folders = [...earlier, stage].map((each) => folder("projects", each)).join(", ")
+  const hole = `\n${helps} However, your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${stage.n} relies on something that the spec leaves open. Please report this and include your ${folders}.`
+  return [wrap(hole, 0), formatNextStep(stage, stage)].join("\n\n")
+}
+
+/** @param failing  the project whose suite failed. It can be tested with our earlier projects for now */
+function formatNextStep(stage: Stage, failing?: Stage): string {
+  const test = (each: Stage, on = ""): string => cyan(`npx workshop test ${each.n}${on}`)
+  const onOurs = failing ? `, or continue with ours:\n      ${test(failing, " --on reference")}` : ""
+  return `Next: ${test(stage)}${onOurs}`
+}

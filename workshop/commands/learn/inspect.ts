@@ -1,0 +1,32 @@
+/** `workshop test --inspect`: which check to debug, and how to attach. The suite's side is `suite/debugger.ts`. */
+import { languageOf } from "../../lib/files.ts"
+import { UsageError } from "../../course/stages.ts"
+import { bold, cyan } from "../../lib/text/style.ts"
+import { savedResult } from "../../run/saved-results.ts"
+import type { Session } from "../../run/test-session.ts"
+
+/** The one check that was asked for. By default, and within a group, it is the first one that failed in the last run. */
+export async function checkToInspect(session: Session, only: readonly string[]): Promise<string> {
+  const { stage, subject } = session
+  const language = subject.kind === "projects" ? languageOf(stage, subject.tree) : undefined
+  if (language !== undefined)
+    throw new UsageError(`--inspect debugs TypeScript, but this project is in ${language}: print, and run one check`)
+  const asked = await session.checksIn(only)
+  const next = savedResult(stage)?.next?.id
+  const check = asked.find(({ id }) => id === next) ?? asked.find(({ id }) => !session.passed?.has(id)) ?? asked[0]
+  if (!check) throw new UsageError(`project ${stage.n} has no checks`)
+  if (check.startsPrograms)
+    throw new UsageError(`--inspect: check ${check.id} runs your code in other processes; choose another with --check`)
+  return check.id
+}
+
+export function describeInspector(url: string): string {
+  const { host, port } = new URL(url)
+  const other = port === "9229" ? "" : `, add ${cyan(host)} under "Configure"`
+  return [
+    bold("Waiting for a debugger. It will stop at the first line of your code that runs."),
+    `  In Chrome or Edge: open ${cyan("chrome://inspect")}${other}, and click "inspect".`,
+    `  In VS Code: stop this with Ctrl-C, and press ${cyan("F5")} instead.`,
+    `  Any other debugger: ${url}`,
+  ].join("\n")
+}

@@ -1,0 +1,51 @@
+import type { Check, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
+import { chooseTools } from "../../raft/choose/choose.ts"
+import { filledInFor, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
+import { findBug } from "../../run/load-mutants.ts"
+import { reference, type EarlierProjects } from "../../run/code-source.ts"
+import { parseStage, UsageError } from "../../course/stages.ts"
+import { print } from "../../lib/text/output.ts"
+import { bold, count, dim, green, mark, red, wrap, messageOf } from "../../lib/text/style.ts"
+import { runWithin } from "../../suite/time-limit.ts"
+import { deepFreeze } from "../../suite/freeze.ts"
+
+/** The CPU time limit for each run of a check, in milliseconds. */
+const timeLimit = 5_000
+
+/** `workshop test 8 --bug ID`: shows which of the student's own checks detect a planted bug. True if one does. */
+export async function tryChecks(stageText: string | undefined, id: string, on: EarlierProjects): Promise<boolean> {
+  const eight = parseStage("8")
+  if (stageText === undefined || parseStage(stageText) !== eight)
+    throw new UsageError("--bug is for project 8's checks: npx workshop test 8 --bug ID")
+  const { stage, bug } = findBug(id)
+  const testing = await linkTesting(chooseTools(eight, "mine", on === "reference" ? on : undefined).source)
+  if (filledInFor(testing).some(({ name }) => name === "checks"))
+    throw new UsageError("`checks` in project 8 is not written yet")
+  const [ours, wrong] = [await linkRaft(reference), await linkMutant(stage, bug)].map(deepFreeze)
+  if (!ours || !wrong) throw new Error("a Raft is missing")
+  print(`${bold("Your checks")} on our Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
+  let caught = 0
+  for (const check of testing.checks) {
+    const alarm = errorOf(check, wrong)
+    const isFalse = alarm !== null && errorOf(check, ours) !== null
+    if (alarm !== null && !isFalse) caught++
+    const note = isFalse ? "also throws on a correct Raft implementation, so it does not count. " : ""
+    const sign = alarm === null ? dim("·") : isFalse ? mark.fail : mark.pass
+    print(`  ${sign} ${wrap(`${check.name}${alarm === null ? "" : `: ${note}${alarm}`}`, 4)}`)
+  }
+  const all = count(testing.checks.length, "check")
+  print(caught > 0 ? green(`\n${caught} of ${all} detected it.`) : red(`\nNone of ${all} detected it.`))
+  return caught > 0
+}
+
+/** Runs a check on a Raft. Returns the error message, or null if it passes. */
+function errorOf(check: Check, raft: RaftUnderTest): string | null {
+  try {
+    const end = runWithin(() => {
+      check.run(raft)
+    }, timeLimit)
+    return end ? null : `it did not finish within ${timeLimit / 1000} s`
+  } catch (error) {
+    return messageOf(error)
+  }
+}

@@ -1,0 +1,37 @@
+import { memoize } from "../../lib/memoize.ts"
+import { kit } from "../../course/sealed/kit-info.ts"
+import { UsageError } from "../../course/stages.ts"
+import { bold } from "../../lib/text/style.ts"
+import { parseTopics } from "../../exam/paper.ts"
+import { formatPractice, practicePaper } from "../../exam/practice.ts"
+import { loadExamRafts } from "../../exam/rafts.ts"
+import { serve } from "../../web/http-server.ts"
+import { servePage } from "../see/lab.ts"
+import type { PlayOptions } from "../break/play.ts"
+
+interface PracticeOptions extends PlayOptions {
+  readonly seed: number
+  readonly topics: string
+  readonly questions: number
+}
+
+/** `workshop exam practice`: serves papers with public seeds, and marks the answers at once. Runs until Ctrl-C. */
+export async function practice(options: PracticeOptions): Promise<void> {
+  if (kit?.suites === false)
+    throw new UsageError(
+      "practice needs Rafts with planted bugs, and this kit has none: they are part of the suites, which your instructor keeps. Ask your instructor for a practice paper",
+    )
+  const choice = { topics: parseTopics(options.topics), questions: options.questions }
+  const rafts = await loadExamRafts()
+  const paperFor = memoize((seed: number) => practicePaper(seed, choice, rafts))
+  paperFor(options.seed) // reports a choice that is not possible before the page opens
+  const render = (query: URLSearchParams): string => {
+    const seed = query.get("seed") ?? String(options.seed)
+    if (!/^\d{1,10}$/.test(seed)) throw new Error(`There is no practice paper “${seed}”. Expected a number.`)
+    return formatPractice(Number(seed), paperFor(Number(seed)), Object.fromEntries(query), rafts)
+  }
+  await servePage(options.open, async (after) => ({
+    address: `${(await serve(after, { place: options, files: new Map(), render })).address}?seed=${options.seed}`,
+    heading: bold(`Practice paper ${options.seed}`),
+  }))
+}

@@ -1,0 +1,63 @@
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { join, relative } from "node:path"
+import { writeFiles, filesIn, languageOf, ownFileOf, readFiles, type Files } from "../../lib/files.ts"
+import { removeResult } from "../../run/saved-results.ts"
+import type { Skeletons } from "../../course/skeletons.ts"
+import { folder, parseStage, root, scratch, UsageError, type Stage } from "../../course/stages.ts"
+import { print } from "../../lib/text/output.ts"
+import { cyan, formatList } from "../../lib/text/style.ts"
+import { confirm, type Consent } from "../../lib/text/ask.ts"
+import { skeletonIn } from "../../run/language.ts"
+
+/** Has a folder for each time that a project was replaced. Paths below that folder are the same as in the repository. */
+const copiesOf = (stage: Stage): string => join(scratch, "kept", stage.name)
+
+/** `workshop reset`: restores a project's skeleton, or a copy that an earlier reset made of the student's files. */
+export async function reset(n: string, { yes, restore }: Consent & { readonly restore?: string }): Promise<boolean> {
+  const stage = parseStage(n)
+  const place = ownFileOf(stage) ?? folder("projects", stage)
+  if (restore !== undefined) {
+    replaceProject(stage, readCopy(stage, restore))
+    print(`Project ${stage.n} is as it was at ${restore}.`)
+    return true
+  }
+  const question = `Restore the project ${n} skeleton? A copy of your ${place} will be kept.`
+  if (!(await confirm(question, yes))) return false
+  putSkeleton(stage, skeletonIn(languageOf(stage), stage))
+  print(`${place} has been reset to the skeleton.`)
+  return true
+}
+
+/** Replaces a project with a skeleton and prints where the student's files were backed up. */
+export function putSkeleton(stage: Stage, skeletons: Skeletons): void {
+  replaceProject(stage, new Map(Object.entries(skeletons)))
+}
+
+function replaceProject(stage: Stage, files: Files): void {
+  const shipped = skeletonIn(languageOf(stage), stage)
+  const overwritten = [...files.keys()].filter((file) => existsSync(join(root, file)))
+  const old = [...new Set([...filesIn(folder("projects", stage)), ...overwritten])]
+  if (old.some((file) => readFileSync(join(root, file), "utf8") !== shipped[file])) keep(stage, old)
+  // The folder itself stays: Windows cannot remove one in which a terminal is open.
+  for (const file of old) rmSync(join(root, file))
+  writeFiles(root, files)
+  removeResult(stage)
+}
+
+function keep(stage: Stage, files: readonly string[]): void {
+  const time = new Date().toISOString().replace("T", "_").replace(/[:.]/g, "-").slice(0, -1)
+  const copy = join(copiesOf(stage), time)
+  writeFiles(copy, readFiles(files))
+  print(`Your work is saved in ${cyan(relative(process.cwd(), copy))}`)
+  print(`To get it back: ${cyan(`npx workshop reset ${stage.n} --restore ${time}`)}`)
+}
+
+function readCopy(stage: Stage, time: string): Files {
+  const times = existsSync(copiesOf(stage)) ? readdirSync(copiesOf(stage)) : []
+  if (!times.includes(time)) {
+    const known = times.length === 0 ? "it has never been reset" : `there are copies from ${formatList(times)}`
+    throw new UsageError(`--restore ${time}: no such copy of project ${stage.n}; ${known}`)
+  }
+  const copy = join(copiesOf(stage), time)
+  return readFiles(filesIn(".", copy), copy)
+}

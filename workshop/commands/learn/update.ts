@@ -1,0 +1,65 @@
+import { existsSync, rmSync } from "node:fs"
+import { join, resolve } from "node:path"
+import { git, reasonOf, tryGit } from "../../lib/git.ts"
+import { kit, readKit } from "../../course/sealed/kit-info.ts"
+import { root, scratch, stagesOf, UsageError } from "../../course/stages.ts"
+import { print } from "../../lib/text/output.ts"
+import { count, cyan, formatList, mark, yellow } from "../../lib/text/style.ts"
+import { CannotUpdate, requireReadyToCommit, takeUpdate } from "../../course/update/update.ts"
+
+/** Where git remembers an address that was typed. */
+const setting = "workshop.course"
+
+/** `workshop update`: brings released solutions and corrections from the course's `main` into the current branch. */
+export function update(typed: string | undefined): void {
+  requireReadyToCommit(root)
+  const known = typed === undefined ? (tryGit(root, ["config", setting]) ?? kit?.address) : absolute(typed)
+  const address = addressToFetch(known)
+  const course = fetchMain(address)
+  if (typed !== undefined) git(root, ["config", "--", setting, absolute(typed)])
+  const { changes, kept } = takeUpdate(root, course)
+  rmSync(join(scratch, "reference"), { recursive: true, force: true }) // earlier kits unpacked unreleased solutions here
+  if (changes.size > 0)
+    print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Your own work is unchanged.`)
+  else print(`Nothing new in ${address}.`)
+  if (changes.size === 0 && known === undefined)
+    print(`If that is your own copy, give the course's address once: ${cyan("npx workshop update ADDRESS")}`)
+  const released = stagesOf(readKit(root)?.released ?? []).filter(({ n }) => kit?.released.includes(n) !== true)
+  if (released.length > 0) print(`Newly released: our solution to ${formatList(released)}, in solutions/.`)
+  printKept(kept, course)
+  if (changes.has("package-lock.json")) print(`The packages have changed. Now run: ${cyan("npm ci")}`)
+}
+
+/** Lists the files that were not updated, and says how to replace them after all. */
+export function printKept(kept: readonly string[], course: string): void {
+  if (kept.length === 0) return
+  print(yellow("These files have a newer version, but you have changed them, so yours were kept:"))
+  for (const path of kept) print(`  ${path}`)
+  print(`To replace one, and lose your changes to it: ${cyan(`git checkout ${course.slice(0, 12)} -- FILE`)}`)
+}
+
+const absolute = (address: string): string => (existsSync(address) ? resolve(address) : address)
+
+/** Prefers `origin` if it is the course, since the student may log in to it in another way, such as SSH instead of HTTPS. */
+function addressToFetch(course: string | undefined): string {
+  const origin = tryGit(root, ["remote", "get-url", "origin"])
+  const placeOf = (address: string): string =>
+    address.replace(/^(\w+:\/\/)?([^/]*@)?|(\.git)?\/?$/g, "").replace(":", "/")
+  const address =
+    course === undefined || (origin !== undefined && placeOf(origin) === placeOf(course)) ? origin : course
+  if (address !== undefined) return address
+  throw new UsageError("this repository does not know where the course is. Run: npx workshop update ADDRESS")
+}
+
+function fetchMain(address: string): string {
+  print(`Fetching ${address} …`)
+  try {
+    git(root, ["fetch", "--quiet", "--no-tags", "--", address, "refs/heads/main"])
+  } catch (error) {
+    throw new CannotUpdate(`cannot fetch the branch main of ${address}: ${reasonOf(error)}. Nothing was changed`)
+  }
+  const has = (path: string): boolean => tryGit(root, ["cat-file", "-e", `FETCH_HEAD:${path}`]) !== undefined
+  if (!has("workshop/bin/workshop.js") || has("kit.json") !== (kit !== undefined))
+    throw new UsageError(`${address} is not the course that this repository comes from. Nothing was changed`)
+  return git(root, ["rev-parse", "FETCH_HEAD"])
+}

@@ -1,0 +1,38 @@
+/** The levels of the game that end a project or a chapter, as the board and a finished suite show them. */
+import { groupOf } from "../../course/core.ts"
+import { kit } from "../../course/sealed/kit-info.ts"
+import type { Stage } from "../../course/stages.ts"
+import { cyan, yellow } from "../../lib/text/style.ts"
+import type { Level } from "../../game/level.ts"
+import { levels } from "../../game/levels/index.ts"
+import type { Outcome } from "../../run/outcome.ts"
+import { passingWork, wonLevels } from "../../run/saved-results.ts"
+
+const challengesOf = ({ n }: Stage): readonly Level[] => levels.filter(({ challenge }) => challenge?.project === n)
+
+const isWon = ({ id }: Level): boolean => wonLevels().includes(id)
+
+/** For a project's row on the board. Empty if none is won. */
+export function formatChallengesWon(stage: Stage): string {
+  const won = challengesOf(stage).filter(isWon).length
+  return won === 0 ? "" : yellow(won === 1 ? "★ challenge won" : `★ ${won} challenges won`)
+}
+
+/**
+ * After a run that leaves nothing to fix: a line for each challenge that is due and not won yet.
+ * @param isWhole  whether the whole suite ran. A chapter's challenge is also due after a run of its group
+ */
+export function formatOpenChallenges({ stage, checks }: Outcome, isWhole: boolean): readonly string[] {
+  if (kit?.suites === false) return [] // such a kit has no game
+  const isDue = ({ challenge }: Level): boolean => {
+    if (challenge?.chapter === undefined) return isWhole
+    const group = `${stage.n}${"abcdefgh".charAt(challenge.chapter - 1)}`
+    return checks.some((check) => groupOf(check) === group) && passingWork(stage).some(({ name }) => name === group)
+  }
+  return challengesOf(stage)
+    .filter((level) => !isWon(level) && isDue(level))
+    .map(({ id, challenge }) => {
+      const which = challenge?.chapter === undefined ? "" : ` for chapter ${challenge.chapter}`
+      return `Optional challenge${which}: ${cyan(`npx workshop play ${id}`)}`
+    })
+}

@@ -1,0 +1,121 @@
+import { existsSync } from "node:fs"
+import { join } from "node:path"
+import { createInterface } from "node:readline"
+import { setTimeout as wait } from "node:timers/promises"
+import { withCleanUp } from "../../lib/clean-up.ts"
+import { filesIn, hashFiles, projectFiles, readFiles } from "../../lib/files.ts"
+import { isFree } from "../../lib/ports.ts"
+import { UsageError, parseStage, scratch, type Stage } from "../../course/stages.ts"
+import { print } from "../../lib/text/output.ts"
+import { bold, dim, green } from "../../lib/text/style.ts"
+import { DataOrigin, withoutOperatorAdvice } from "../../raft/cluster/learner-data.ts"
+import { LocalCluster, type Ports, type ServerState } from "../../raft/cluster/local-cluster.ts"
+import { findCode } from "../../raft/link/find-code.ts"
+import { bundleServer } from "../../run/bundle.ts"
+import { describeFilledIn } from "../../run/compile/fill-in.ts"
+import { makeTree } from "../../lib/trees.ts"
+import type { CodeSource, EarlierProjects } from "../../run/code-source.ts"
+
+export interface ClusterOptions {
+  readonly servers: number
+  readonly port: number
+  readonly project: string
+  readonly subject: string
+  readonly on: EarlierProjects | undefined
+  readonly fresh: boolean
+}
+
+const help = "kill <server|leader>   pause <server|leader>   start <server>   heal   help   quit"
+
+/** In milliseconds. */
+const pollInterval = 250
+
+/** `workshop cluster`: runs project 10 or 11 servers as processes on this machine, until `quit`. */
+export async function cluster(options: ClusterOptions): Promise<void> {
+  const { project, subject, on } = options
+  const stage = parseStage(project)
+  const source = findCode(subject, stage, on)
+  await withCleanUp(async (after) => {
+    const ports = await choosePorts(options)
+    const folder = join(scratch, `cluster-${project}-${options.port}`) // so that no two clusters share it
+    const bundle = makeTree("program")
+    const { server, filledIn } = await bundleServer(stage, source, bundle)
+    const origin = new DataOrigin(folder)
+    const code = `${ports.length} servers of ${hashCode(server, bundle, stage, source)}`
+    const isForeign = !options.fresh && existsSync(folder) && origin.read() !== code
+    const fresh = options.fresh || isForeign
+    if (fresh || !existsSync(folder)) origin.forget()
+    const onLine = (id: string, line: string): void => {
+      print(dim(`${id} ${withoutOperatorAdvice(line)}`))
+    }
+    const local = new LocalCluster({ ports, server, folder, fresh, onLine })
+    after(() => local.close())
+    print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeFilledIn(filledIn)}`))
+    print(dim(`connect with: npx workshop cli -p ${options.port}\n${help}`))
+    if (isForeign) print("starting without data: the last cluster had other code or servers, or did not start")
+    local.heal()
+    after(() => process.stdin.destroy()) // an open stdin would keep the process alive
+    await Promise.race([watch(local, () => origin.write(code)), runCommands(local)])
+  })
+}
+
+/** Hashes the code that a server runs: the bundle or, for a program in another language, the project's files. */
+function hashCode(server: readonly string[], bundle: string, stage: Stage, { tree }: CodeSource): string {
+  const isBundled = server[0] === process.execPath
+  return hashFiles(isBundled ? readFiles(filesIn(".", bundle), bundle) : readFiles(projectFiles(stage, tree), tree))
+}
+
+/** Client ports start at `--port`. Server-to-server ports are 1,000 lower. */
+async function choosePorts({ servers, port }: ClusterOptions): Promise<readonly Ports[]> {
+  const ports = Array.from({ length: servers }, (_, i) => ({ client: port + i, raft: port + i - 1000 }))
+  for (const taken of ports.flatMap(({ client, raft }) => [client, raft]))
+    if (!(await isFree(taken))) throw new UsageError(`port ${taken} is in use: choose another one with --port`)
+  return ports
+}
+
+/**
+ * Prints a server's state whenever it changes, until the cluster is closed.
+ * @param onStarted  called once, when every server has responded. Before that, the data may be incomplete
+ */
+async function watch(local: LocalCluster, onStarted: () => void): Promise<void> {
+  const last = new Map<string, string>()
+  const starting = new Set(local.ids)
+  for (;;) {
+    for (const seen of await local.inspect()) {
+      if (seen.status && starting.delete(seen.id) && starting.size === 0) onStarted()
+      const state = describeState(seen)
+      if (state !== (last.get(seen.id) ?? silent)) print(`${seen.id}  port ${seen.port}  ${state}`)
+      last.set(seen.id, state)
+    }
+    await wait(pollInterval)
+  }
+}
+
+/** The initial state of each server. */
+const silent = "not responding"
+
+function describeState({ id, health, status }: ServerState): string {
+  if (health === "stopped") return "stopped. To run changed code, quit and start again (--fresh: without data)"
+  if (health !== "running") return health
+  if (!status) return silent
+  const { role, currentTerm, leader } = status
+  const state = `${role} in term ${currentTerm}`
+  if (role === "leader") return green(state)
+  return leader === null || leader === id ? state : `${state}, led by ${leader}`
+}
+
+/** Reads commands, one per line, until `quit`. */
+async function runCommands(local: LocalCluster): Promise<void> {
+  for await (const line of createInterface({ input: process.stdin })) {
+    const [name = "", whom = ""] = line.trim().split(/\s+/)
+    if (name === "quit") return
+    if (name === "heal") local.heal()
+    else if (name === "kill" || name === "pause" || name === "start") {
+      const id = whom === "leader" ? await local.currentLeader() : whom
+      if (id === undefined) print("there is currently no leader")
+      else if (!local.ids.includes(id)) print(`${line.trim()}: unknown server; available: ${local.ids.join(", ")}`)
+      else if (name !== "start" && !["running", "paused"].includes(local.healthOf(id))) print(`${id} is not running`)
+      else local[name](id)
+    } else print(name === "" || name === "help" ? help : `unknown command ${name}; available: ${help}`)
+  }
+}

@@ -1,0 +1,211 @@
+import { rmSync } from "node:fs"
+import { availableParallelism } from "node:os"
+import { join, resolve, sep } from "node:path"
+import { setTimeout as wait } from "node:timers/promises"
+import { readIdentity, toClassroom50 } from "../../classroom/grade/classroom50.ts"
+import { formatTotal, partsOf, totalOf } from "../../classroom/grade/feedback.ts"
+import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
+import { grade as run, type GradeProgress } from "../../classroom/grade/grading.ts"
+import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
+import { checkExtensions } from "../../classroom/grade/lateness.ts"
+import { readScheme } from "../../classroom/grade/marks.ts"
+import { findPeople, formatPerson } from "../../classroom/grade/person.ts"
+import { withPlaces } from "../../classroom/grade/places.ts"
+import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
+import type { Class, Submission } from "../../classroom/grade/read-submission.ts"
+import { allRecords, isGraded, notGradedIn, type StudentRecord } from "../../classroom/grade/record.ts"
+import { writeReports } from "../../classroom/grade/reports.ts"
+import { describeLimits } from "../../classroom/grade/safety.ts"
+import { formatProgress } from "../../course/core.ts"
+import { writeAtomically } from "../../lib/files.ts"
+import { UsageError, parseStages } from "../../course/stages.ts"
+import { print, progressLine } from "../../lib/text/output.ts"
+import { bold, count, dim, formatJson, formatSome, mark, messageOf, wrap, yellow } from "../../lib/text/style.ts"
+import { requireCage } from "../../run/cage/cage.ts"
+import type { EarlierProjects } from "../../run/code-source.ts"
+import {
+  namesOf,
+  printPrivate,
+  warn,
+  warnAbout,
+  warnAboutDeadlines,
+  warnAboutExamOnly,
+  warnAboutFiles,
+  warnAboutOthers,
+  warnIfStale,
+} from "./grade-warnings.ts"
+
+interface GradeOptions {
+  readonly stages: string
+  readonly on: EarlierProjects
+  readonly out: string
+  readonly jobs?: number
+  readonly private?: string
+  readonly seconds: number
+  readonly memory: number
+  /** Everybody, or these students. */
+  readonly trust?: true | readonly string[]
+  readonly watch?: boolean
+  readonly classroom50?: string
+}
+
+const pollInterval = 10_000
+
+/**
+ * `workshop grade`: runs the suites on a class's submissions and writes grades and feedback. With `--watch`, it runs until Ctrl-C.
+ * @returns whether everything was graded
+ */
+export async function grade(path: string, options: GradeOptions): Promise<boolean> {
+  requireCage("grade")
+  let found = findSubmissions(path)
+  if (options.classroom50 !== undefined) return await gradeForClassroom50(path, options, found, options.classroom50)
+  if (options.watch !== true) return isAllGraded(await gradeAll(path, options, found))
+  for (let graded = ""; ; found = refetch(path) ?? found) {
+    if (found.submissions.some(({ commit }) => commit === undefined))
+      throw new UsageError(`--watch: ${path} is not a clone of a repository with a branch for each student`)
+    const commits = found.submissions.map(({ student, commit = "" }) => `${student} ${commit}`).join("\n")
+    if (commits !== graded) await gradeAll(path, options, found)
+    else warnIfStale(found)
+    graded = commits
+    await wait(pollInterval)
+  }
+}
+
+const isAllGraded = (students: readonly StudentRecord[]): boolean =>
+  students.every(({ stages }) => stages.every(isGraded))
+
+/** Returns `undefined` after an error, since `--watch` should keep running. */
+function refetch(path: string): Class | undefined {
+  try {
+    return findSubmissions(path)
+  } catch (error) {
+    process.stderr.write(`${messageOf(error)}\n`)
+    return undefined
+  }
+}
+
+/** Writes `file` only if there is a mark. Classroom 50 shows a failed run as an error, not as 0 points. */
+async function gradeForClassroom50(path: string, options: GradeOptions, found: Class, file: string): Promise<boolean> {
+  const identity = readIdentity(process.env)
+  if (found.submissions.length !== 1)
+    throw new UsageError(`--classroom50: expected one submission, but ${path} has ${found.submissions.length}`)
+  rmSync(file, { force: true })
+  const students = await gradeAll(path, options, found)
+  if (!isAllGraded(students)) return false
+  const records = students.flatMap(({ stages }) => stages.filter(isGraded))
+  writeAtomically(file, formatJson(toClassroom50(identity, records, readScheme(options.private), new Date())))
+  return true
+}
+
+async function gradeAll(path: string, options: GradeOptions, found: Class): Promise<readonly StudentRecord[]> {
+  const { on, out, jobs = availableParallelism(), seconds, memory, watch = false } = options
+  const stages = parseStages(options.stages)
+  requireOutFolder(out, path)
+  const own = options.private === undefined ? nothingPrivate : openPrivate(options.private)
+  const scheme = readScheme(options.private)
+  const submissions = withPlaces(out, found.submissions)
+  const isInClass = ({ place }: StudentRecord): boolean => submissions.some((each) => each.place === place)
+  const trusted = trustedAmong(submissions, options)
+  warnAbout(found.left, "skipped because they contain no submission")
+  for (const warning of [...(found.warnings ?? []), ...checkExtensions(found, scheme)]) warn(warning)
+  const before = allRecords(out)
+  const line = progressLine()
+  const started = Date.now()
+  const results: GradeProgress[] = []
+  const report = () => {
+    const students = allRecords(out).filter(isInClass)
+    return { students, examOnly: writeReports(out, students, watch) }
+  }
+  const needTrust = await run(
+    { submissions, stages, on, out, jobs, scheme, seconds, memory, trusted, private: own },
+    (result) => {
+      results.push(result)
+      if (watch && result.known) return
+      printResult(line, `${results.length}/${submissions.length * stages.length}`, result)
+      if (watch) report() // for anyone watching the page
+    },
+  )
+  const { students, examOnly } = report()
+  line.clear()
+  printTotals(students)
+  const what = "these checks start the students' programs, so they are run and counted only with --trust"
+  if (trusted.length < submissions.length)
+    warnAbout(
+      needTrust.map(({ id }) => id),
+      what,
+    )
+  printPrivate(students, stages, own)
+  warnAboutFiles(students)
+  warnAboutDeadlines(students, before, scheme)
+  warnAboutOthers(
+    before.filter((record) => !isInClass(record)),
+    students,
+    path,
+  )
+  warnAboutExamOnly(examOnly)
+  warnIfStale(found)
+  printNotGraded(students)
+  const unchanged = results.filter(({ known }) => known).length
+  const again = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
+  print(`\n${count(results.length, "result")} in ${((Date.now() - started) / 1000).toFixed(1)} s${again}`)
+  print(`${bold(join(out, "report.html"))}${watch ? ", wall.html (for the class)" : ""}, grades.csv, students/`)
+  return students
+}
+
+/** Trust is for the code, so it includes a student's partners. */
+function trustedAmong(all: readonly Submission[], { trust = [] }: GradeOptions): readonly Submission[] {
+  if (trust === true) return all
+  const named = trust.flatMap((text) => {
+    const found = findPeople(all, text)
+    if (found.length === 1) return found
+    const problem =
+      found.length === 0
+        ? `no such student; expected names, ids or emails separated by spaces: ${formatSome(namesOf(all))}`
+        : `this could be ${formatSome(namesOf(found))}; use the id or the email`
+    throw new UsageError(`--trust ${text}: ${problem}`)
+  })
+  return all.filter(({ folder }) => named.some((each) => each.folder === folder))
+}
+
+/** Throws if the folder contains other files or is inside the submissions folder. */
+function requireOutFolder(out: string, submissions: string): void {
+  if (resolve(out) === resolve(submissions) || resolve(out).startsWith(resolve(submissions) + sep))
+    throw new UsageError(`--out ${out}: this folder is inside ${submissions}, so it would be graded next time`)
+  requireGradesFolder("--out", out)
+}
+
+/** Prints a single progress line on a terminal, and one line per result otherwise. */
+function printResult(
+  line: ReturnType<typeof progressLine>,
+  count: string,
+  { person, result, known }: GradeProgress,
+): void {
+  const what = isGraded(result) ? formatProgress(partsOf(result)) : "not graded"
+  const text = `${count} ${formatPerson(person)}, project ${result.stage}: ${what}${known ? " (unchanged)" : ""}`
+  if (process.stdout.isTTY) line.show(() => text)
+  else print(text)
+}
+
+function printTotals(students: readonly StudentRecord[]): void {
+  for (const student of students) {
+    const { mark: got, worth } = totalOf(student)
+    if (got === null) print(yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`))
+    else {
+      const sign = got >= worth ? mark.pass : got === 0 ? mark.fail : mark.todo
+      print(`  ${sign} ${formatPerson(student)} ${dim(formatTotal(student))}`)
+    }
+    for (const line of describeLimits(student.stages)) print(`      ${wrap(line, 6)}`)
+  }
+}
+
+function printNotGraded(students: readonly StudentRecord[]): void {
+  const all = students.flatMap((record) =>
+    notGradedIn(record).map((result) => ({ student: formatPerson(record), ...result })),
+  )
+  if (all.length === 0) return
+  print(bold(yellow(`\nNot graded: ${count(all.length, "project")}. The next run that includes them tries again.`)))
+  for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
+  const names = new Set(all.filter(({ needsTrust }) => needsTrust).map(({ student }) => student))
+  const words = [...names].map((name) => (/^[\w.-]+$/.test(name) ? name : `"${name}"`)).join(" ")
+  if (names.size > 0) print(`Python and Go cannot run in the cage. Read docs/grading.md, then add: --trust ${words}`)
+}

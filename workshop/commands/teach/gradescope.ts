@@ -1,0 +1,55 @@
+import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import AdmZip from "adm-zip"
+import { readScheme } from "../../classroom/grade/marks.ts"
+import { pathFrom } from "../../classroom/grade/private-files.ts"
+import { openPrivate } from "../../classroom/grade/private.ts"
+import { requireWritable } from "../../lib/files.ts"
+import { git, reasonOf } from "../../lib/git.ts"
+import { root, UsageError } from "../../course/stages.ts"
+import { print } from "../../lib/text/output.ts"
+import { bold, formatList, formatSome, mark } from "../../lib/text/style.ts"
+import { warn } from "./grade-warnings.ts"
+
+const scripts = "workshop/classroom/grade/ready/gradescope"
+
+/** `workshop gradescope`: packs the last commit, the two scripts and the private folder, which git ignores, as an autograder. */
+export function gradescope(file: string, options: { readonly private?: string }): void {
+  const usual = join(root, "private")
+  const folder = options.private ?? (existsSync(usual) ? usual : undefined)
+  const own = folder === undefined ? new Map<string, Buffer>() : readPrivate(folder)
+  const zip = archiveHead(file)
+  for (const { entryName } of zip.getEntries().filter((each) => each.entryName.startsWith("private/")))
+    zip.deleteFile(entryName)
+  for (const name of ["setup.sh", "run_autograder"])
+    zip.addFile(name, readFileSync(join(root, scripts, name)), "", 0o755)
+  for (const [path, content] of own) zip.addFile(`private/${path}`, content)
+  zip.writeZip(file)
+  const what = own.size === 0 ? "no private folder, so no deadlines" : `private/ with ${formatList([...own.keys()])}`
+  print(`${mark.pass} ${bold(file)}: your last commit, the two scripts, and ${what}`)
+  const changed = git(root, ["diff", "--name-only", "HEAD", "--", ".", `:!${scripts}`, ":!private"])
+  if (changed !== "") warn(`these changes are not committed, so they are left out: ${formatSome(changed.split("\n"))}`)
+}
+
+function archiveHead(file: string): AdmZip {
+  requireWritable("gradescope", file)
+  try {
+    const output = realpathSync(file)
+    git(root, ["archive", "--format=zip", `--output=${output}`, "HEAD"])
+    return new AdmZip(readFileSync(output))
+  } catch (error) {
+    throw new UsageError(`gradescope: expected a clone with a commit: ${reasonOf(error)}`)
+  } finally {
+    rmSync(file) // without the private folder, it must not be uploaded
+  }
+}
+
+/** The files that grading uses, by their paths in the folder. */
+function readPrivate(path: string): ReadonlyMap<string, Buffer> {
+  const { folder, files } = openPrivate(path)
+  readScheme(path)
+  const outside = files.find((file) => pathFrom(folder, file).startsWith("../"))
+  if (outside !== undefined)
+    throw new UsageError(`--private ${path}: a check needs ${outside}; move that file into the folder`)
+  return new Map(files.map((file) => [pathFrom(folder, file), readFileSync(file)]))
+}

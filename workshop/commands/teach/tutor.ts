@@ -1,0 +1,34 @@
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { tutorFiles } from "../../classroom/kit/contents.ts"
+import { writeFiles } from "../../lib/files.ts"
+import { root } from "../../course/stages.ts"
+import { print } from "../../lib/text/output.ts"
+import { cyan, formatList, mark } from "../../lib/text/style.ts"
+
+/** `workshop tutor`: adds the kit's instructions for coding assistants to a full clone. @returns whether they are all there now */
+export const tutor = (): boolean => addTutorFiles(root)
+
+export function addTutorFiles(tree: string): boolean {
+  const files = [...tutorFiles()]
+  const missing = files.filter(([path]) => !existsSync(join(tree, path)))
+  const present = files.filter((file) => !missing.includes(file))
+  // A learner's own file is fine if it has our text too.
+  const different = present.filter(
+    ([path, text]) => !readFileSync(join(tree, path), "utf8").replaceAll("\r\n", "\n").includes(text.trim()),
+  )
+  for (const [path, text] of different) {
+    const line = text.trim().includes("\n") ? "" : `, or add this line to it: ${cyan(text.trim())}`
+    print(`${mark.fail} ${path} exists and has other text. Rename it${line}`)
+  }
+  if (different.length > 0) {
+    print(`Nothing was changed. Afterwards, run ${cyan("npx workshop tutor")} again.`)
+    return false
+  }
+  writeFiles(tree, missing)
+  const names = (some: typeof files): string => formatList(some.map(([path]) => path))
+  print(`${mark.pass} ${missing.length === 0 ? "The instructions are already there" : `Wrote ${names(missing)}`}.`)
+  print("They ask a coding assistant to act as a tutor. Start a new session with it, so that it reads them.")
+  print(`To undo this, delete our text from ${names(files)}, or delete these files.`)
+  return true
+}

@@ -1,0 +1,48 @@
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { languageOf, writeAtomically } from "../lib/files.ts"
+import { scratch, stages, stagesOf, type Stage } from "./stages.ts"
+
+/**
+ * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own code elects a
+ * leader early. Our code stands in for what comes later: see `run/stand-ins.ts`.
+ */
+const orders = {
+  whole: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11],
+  "raft-first": [4, 7, 5, 6, 8, 9, 10, 11, 1, 2, 3],
+} as const
+
+export type Route = keyof typeof orders
+
+export const routes: readonly Route[] = ["whole", "raft-first"]
+
+const file = join(scratch, "route.txt")
+
+/** The route that the learner has chosen, if any. */
+export function chosenRoute(): Route | undefined {
+  const saved = existsSync(file) ? readFileSync(file, "utf8").trim() : ""
+  return routes.find((route) => route === saved)
+}
+
+export function chooseRoute(route: Route): void {
+  writeAtomically(file, route)
+}
+
+/** All projects, in the order of a route. Default: the learner's. */
+export function stagesOnRoute(route = chosenRoute() ?? "whole"): readonly Stage[] {
+  // In another language, project 7 is one program with 5 and 6, so ours cannot stand in for them.
+  const isForeign = route === "raft-first" && stagesOf([4, 5, 6, 7]).some((stage) => languageOf(stage) !== undefined)
+  return (isForeign ? [4, 5, 6, 7, ...orders[route].slice(4)] : orders[route]).flatMap((n) => stagesOf([n]))
+}
+
+/** The projects that the learner's route leaves until after the last one. No one is expected to have written them. */
+export function skippedProjects(): readonly number[] {
+  const order: readonly number[] = orders[chosenRoute() ?? "whole"]
+  return order.slice(order.indexOf(stages.length) + 1)
+}
+
+/** A page to read before a project, if the learner's route has skipped something that the project's spec assumes. */
+export function preparationFor(stage: Stage): { readonly path: string; readonly why: string } | undefined {
+  if (chosenRoute() !== "raft-first" || stage.n !== 7 || languageOf(stage) !== undefined) return undefined
+  return { path: "docs/raft-first.md", why: "it shows, by one example, how this project is written" }
+}

@@ -1,0 +1,57 @@
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import * as z from "zod"
+import { kitFile, root, UsageError, type Stage } from "../stages.ts"
+import { formatList } from "../../lib/text/style.ts"
+
+const schema = z.object({
+  about: z.string(),
+  /** The workshop's version, and the commit that the kit was made from, if known. */
+  version: z.string(),
+  from: z.string().nullable(),
+  /** Where `workshop update` finds the course. */
+  address: z.string().optional(),
+  edition: z.string(),
+  /** A hash of the files that the kit was made from, to tell whether it is out of date. */
+  sources: z.string().optional(),
+  suites: z.boolean(),
+  /** The projects with a sealed reference solution, and those with a readable one in `solutions/`. */
+  sealed: z.array(z.number()).readonly(),
+  released: z.array(z.number()).readonly(),
+})
+
+export type Kit = Readonly<z.infer<typeof schema>>
+
+/** @returns `undefined` if the folder is not a kit */
+export function readKit(folder: string): Kit | undefined {
+  const file = join(folder, kitFile)
+  if (!existsSync(file)) return undefined
+  const read = schema.safeParse(JSON.parse(readFileSync(file, "utf8")))
+  if (!read.success) throw new UsageError(`${file} is corrupt: ${read.error.issues[0]?.message ?? ""}`)
+  return read.data
+}
+
+/** The kit that contains this command; `undefined` in the full repository. */
+export const kit: Kit | undefined = readKit(root)
+
+export const sealedPath = {
+  suite: ({ name }: Stage): string => `sealed/suites/${name}.br`,
+  reference: ({ name }: Stage): string => `sealed/references/${name}.br`,
+  rafts: "sealed/rafts.br",
+}
+
+export function hasReference({ n }: Stage): boolean {
+  return kit === undefined || kit.sealed.includes(n) || kit.released.includes(n)
+}
+
+export function requireReference(needed: readonly Stage[]): void {
+  const missing = needed.filter((stage) => !hasReference(stage))
+  if (missing.length === 0) return
+  throw new UsageError(
+    `not in this kit: our solution to ${missing.length === 1 ? "project" : "projects"} ${formatList(missing)}; your instructor can release it`,
+  )
+}
+
+export function requireSuites(): void {
+  if (kit?.suites === false) throw new UsageError("this kit has no suites: your instructor runs them on your work")
+}

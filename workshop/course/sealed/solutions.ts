@@ -1,0 +1,19 @@
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { memoize } from "../../lib/memoize.ts"
+import { folder, root, type Stage } from "../stages.ts"
+import { kit, sealedPath } from "./kit-info.ts"
+import { unseal } from "./seal.ts"
+
+const unsealed = memoize((stage: Stage) => unseal(readFileSync(join(root, sealedPath.reference(stage)))))
+
+/**
+ * The text of one of our solution's files. In a kit, an unreleased solution is unsealed in memory and never written to disk.
+ * @param file  relative to `solutions/NN-name/`, with forward slashes
+ * @returns `undefined` if there is no such file, or if this kit does not have the solution
+ */
+export function solutionFile(stage: Stage, file: string): string | undefined {
+  if (kit && !kit.released.includes(stage.n)) return kit.sealed.includes(stage.n) ? unsealed(stage)[file] : undefined
+  const path = join(root, folder("solutions", stage), file)
+  return existsSync(path) ? readFileSync(path, "utf8") : undefined
+}

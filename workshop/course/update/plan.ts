@@ -1,0 +1,117 @@
+/**
+ * Decides which files an update replaces. A file that is identical to any version in the course's history has not been changed by the
+ * person who has it, so nothing is lost by replacing it. Every other file stays: see ADR 30.
+ */
+import { existsSync, statSync } from "node:fs"
+import { join, parse } from "node:path"
+import { git } from "../../lib/git.ts"
+import { stages } from "../stages.ts"
+
+/** A file's contents, as git records them. */
+export interface Version {
+  readonly mode: string
+  readonly hash: string
+}
+
+/** The hashes of all versions of each file, by path. */
+type History = ReadonlyMap<string, ReadonlySet<string>>
+
+export interface Plan {
+  /** By path. `undefined` means that the file is removed. */
+  readonly changes: ReadonlyMap<string, Version | undefined>
+  /** Files that both the course and this repository have changed. */
+  readonly kept: readonly string[]
+}
+
+/**
+ * @param course  the course's latest commit
+ * @param isGenerated  selects the files that are replaced even if they were changed
+ */
+export function planUpdate(repository: string, course: string, isGenerated: (path: string) => boolean): Plan {
+  const latest = withLanguages(repository, treeOf(repository, course))
+  const history = versionsIn(repository, course)
+  const committed = treeOf(repository, "HEAD")
+  const copies = [committed, stagedIn(repository), onDisk(repository, [...history.keys()])]
+  const once = historyOf(repository, ["--first-parent", "HEAD", "--"])
+  const changes = new Map<string, Version | undefined>()
+  const kept: string[] = []
+  for (const [path, known] of history) {
+    const wanted = latest.get(path)
+    const own = copies.map((copy) => copy.get(path)?.hash)
+    if (own.every((hash) => hash === wanted?.hash)) continue
+    const isChanged = own.some((hash) => hash !== undefined && hash !== wanted?.hash && !known.has(hash))
+    const isDeleted = own.at(-1) === undefined && once.has(path) && !isNeeded(path)
+    if (isGenerated(path) || !(isChanged || isDeleted)) changes.set(path, wanted)
+    else if (wanted && known.size > 1 && !isSkeleton(path) && once.get(path)?.has(wanted.hash) !== true) kept.push(path)
+  }
+  return { changes, kept }
+}
+
+/** Whether students write in this file. In another language, a project is one file with its name, such as `the_log.py`. */
+function isSkeleton(path: string): boolean {
+  if (/^projects\/\d\d-/.test(path)) return path.endsWith(".ts") && !isNeeded(path)
+  return stages.some(
+    ({ name }) => path.startsWith("projects/") && parse(path).name === name.slice(3).replaceAll("-", "_"),
+  )
+}
+
+/** Whether the suites or the command cannot do without this file. */
+const isNeeded = (path: string): boolean =>
+  /^(workshop|sealed|solutions|tests)\/|^projects\/[^/]+\/(given\/|contract\.ts$)/.test(path)
+
+/**
+ * All versions of the course's files. For skeletons, only commits that record new skeletons count: a student may have pushed their work
+ * to the course by mistake, and it must not be taken for an old skeleton.
+ */
+function versionsIn(repository: string, course: string): History {
+  const all = historyOf(repository, [course, "--"])
+  const shipped = historyOf(repository, ["--full-diff", "--full-history", course, "--", "workshop/lib/skeletons.txt"])
+  const known = [...all].map(
+    ([path, hashes]) => [path, isSkeleton(path) ? (shipped.get(path) ?? new Set<string>()) : hashes] as const,
+  )
+  return withLanguages(repository, new Map(known))
+}
+
+/** `start --language` copies files from `workshop/languages/` to a folder in `projects/`. This adds the paths of those copies. */
+function withLanguages<T>(repository: string, files: ReadonlyMap<string, T>): ReadonlyMap<string, T> {
+  const languages = ["python", "go"]
+  const used = languages.filter((language) => existsSync(join(repository, "projects", language)))
+  const copies = [...files].flatMap(([path, value]) => {
+    const [workshop, folder, ...rest] = path.split("/")
+    if (workshop !== "workshop" || folder !== "languages") return []
+    const isShared = !languages.includes(rest[0] ?? "")
+    return used.flatMap((language) => {
+      if (isShared) return [[["projects", language, ...rest].join("/"), value] as const]
+      return rest[0] === language ? [[["projects", ...rest].join("/"), value] as const] : []
+    })
+  })
+  return new Map([...files, ...copies])
+}
+
+function treeOf(repository: string, commit: string): ReadonlyMap<string, Version> {
+  const entries = git(repository, ["ls-tree", "-r", "-z", commit]).matchAll(/(\d+) blob (\w+)\t([^\0]+)/g)
+  return new Map([...entries].map(([, mode = "", hash = "", path = ""]) => [path, { mode, hash }]))
+}
+
+function stagedIn(repository: string): ReadonlyMap<string, Pick<Version, "hash">> {
+  const entries = git(repository, ["ls-files", "--stage", "-z"]).matchAll(/\d+ (\w+) \d\t([^\0]+)/g)
+  return new Map([...entries].map(([, hash = "", path = ""]) => [path, { hash }]))
+}
+
+/** Git converts line endings before it computes a hash. A folder in place of a file counts as a version of its own. */
+function onDisk(repository: string, paths: readonly string[]): ReadonlyMap<string, Pick<Version, "hash">> {
+  const there = paths.filter((path) => existsSync(join(repository, path)))
+  const files = there.filter((path) => statSync(join(repository, path)).isFile())
+  const hashes = git(repository, ["hash-object", "--stdin-paths"], { input: files.join("\n") }).split("\n")
+  const byPath = new Map(files.map((path, i) => [path, hashes[i]]))
+  return new Map(there.map((path) => [path, { hash: byPath.get(path) ?? "a folder" }]))
+}
+
+/** @param selection  arguments for `git log` that select commits */
+function historyOf(repository: string, selection: readonly string[]): History {
+  const format = ["--format=", "--raw", "-z", "--no-abbrev", "--no-renames", "--root", "-m"]
+  const history = new Map<string, Set<string>>()
+  const entries = git(repository, ["log", ...format, ...selection]).matchAll(/:\d+ 100\d+ \w+ (\w+) \w\0([^\0]+)/g)
+  for (const [, hash = "", path = ""] of entries) history.set(path, (history.get(path) ?? new Set<string>()).add(hash))
+  return history
+}

@@ -1,0 +1,82 @@
+/** Brings a repository up to date with the course, in one commit, whatever branch it is on and whatever its history. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { git, reasonOf, tryGit } from "../../lib/git.ts"
+import { UsageError } from "../stages.ts"
+import { planUpdate, type Plan } from "./plan.ts"
+
+/** The commands were right, but git cannot do its part. */
+export class CannotUpdate extends UsageError {
+  override readonly exitCode = 1
+}
+
+/** Throws unless the folder is the top of a repository that can take a new commit. */
+export function requireReadyToCommit(repository: string): void {
+  if (tryGit(repository, ["rev-parse", "--show-prefix", "--verify", "--quiet", "HEAD"])?.includes("/") !== false)
+    throw new CannotUpdate(`${repository} is not a git repository with a commit. Updates need one, made by git clone`)
+  const isBusy = ["MERGE_HEAD", "CHERRY_PICK_HEAD"].some((name) =>
+    tryGit(repository, ["rev-parse", "--verify", "--quiet", name]),
+  )
+  if (isBusy || git(repository, ["ls-files", "--unmerged"]) !== "")
+    throw new CannotUpdate("git is in the middle of a merge. Finish it first: git status says how")
+}
+
+/**
+ * Replaces the files that have not been changed here, and commits only those. Other changes stay as they are, committed or not.
+ * @param course  the course's latest commit. It becomes a parent of the new commit, so that every clone has the original skeletons
+ * @param isGenerated  selects the files that are replaced even if they were changed
+ */
+export function takeUpdate(
+  repository: string,
+  course: string,
+  isGenerated: (path: string) => boolean = () => false,
+): Plan {
+  const plan = planUpdate(repository, course, isGenerated)
+  if (plan.changes.size === 0) return plan
+  const input = [...plan.changes]
+    .map(([path, version]) => `${version?.mode ?? "0"} ${version?.hash ?? "0".repeat(course.length)}\t${path}\0`)
+    .join("")
+  const stage = (options: { readonly index?: string }): void =>
+    void git(repository, ["update-index", "-z", "--index-info"], { ...options, input })
+  const tree = treeFrom(repository, (index) => {
+    git(repository, ["read-tree", "HEAD"], { index })
+    stage({ index })
+  })
+  const commit = commitFor(repository, tree, course)
+  // If this is interrupted, every file is still a version from the course, so the next update finishes the job.
+  stage({})
+  const written = [...plan.changes].flatMap(([path, version]) => (version ? [`${path}\0`] : []))
+  for (const [path, version] of plan.changes) if (!version) rmSync(join(repository, path), { force: true })
+  git(repository, ["checkout-index", "--force", "--index", "-z", "--stdin"], { input: written.join("") })
+  git(repository, ["update-ref", "-m", "workshop update", "HEAD", commit])
+  return plan
+}
+
+/** Returns the tree that `fill` puts into an empty index. */
+export function treeFrom(repository: string, fill: (index: string) => void): string {
+  const folder = mkdtempSync(join(tmpdir(), "workshop-index-"))
+  try {
+    const index = join(folder, "index")
+    fill(index)
+    return git(repository, ["write-tree"], { index })
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+/** Someone without commits of their own simply moves forward to the course's. */
+function commitFor(repository: string, tree: string, course: string): string {
+  const isAncestor = (a: string, b: string) => tryGit(repository, ["merge-base", "--is-ancestor", a, b]) !== undefined
+  if (isAncestor("HEAD", course) && tree === git(repository, ["rev-parse", `${course}^{tree}`])) return course
+  const parents = isAncestor(course, "HEAD") ? ["HEAD"] : ["HEAD", course]
+  return commitTree(repository, tree, parents, "Update from the course")
+}
+
+export function commitTree(repository: string, tree: string, parents: readonly string[], message: string): string {
+  try {
+    return git(repository, ["commit-tree", tree, ...parents.flatMap((parent) => ["-p", parent]), "-m", message])
+  } catch (error) {
+    throw new CannotUpdate(`git cannot commit (${reasonOf(error)}). Check git config user.name and user.email`)
+  }
+}

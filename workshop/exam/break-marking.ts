@@ -1,0 +1,81 @@
+/** Marks an answer to "break this Raft" by replaying it. Any answer that reaches the goal is right. */
+import { count } from "../lib/text/style.ts"
+import { remarksOnFlaw } from "../game/game.ts"
+import { harmIn } from "../game/harm.ts"
+import { formatMove, parseMoves, serversIn, type Move } from "../game/moves.ts"
+import { newNearMisses } from "../game/near-misses.ts"
+import type { Played } from "../game/play.ts"
+import { nodeIn, type Position } from "../game/position.ts"
+import { entryNames } from "../game/reasons.ts"
+import { solve, type Puzzle } from "../game/solve.ts"
+import { sentencesIn, tell } from "../game/story.ts"
+import { flaws, type Flaw } from "./bank/flaws.ts"
+import { findItem } from "./bank/topics.ts"
+import { playUntilDecided, positionOn, puzzleOf, wins } from "./break-question.ts"
+import { serverIds } from "./history.ts"
+import { pointsFor, type BreakQuestion, type Marked } from "./questions.ts"
+import type { ExamRafts } from "./rafts.ts"
+import { readMoves } from "./written-answers.ts"
+
+/** An answer that does not win earns a point for each move by which it has come nearer, up to its first move that cannot be made. */
+export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Marked {
+  const flaw = findItem(flaws, question.flaw)
+  const [puzzle, start] = [puzzleOf(flaw, rafts), positionOn(question, rafts)]
+  if (!wins(puzzle, start, parseMoves(question.solution)))
+    throw new Error("the key's own answer does not win: the papers were made by another version of the workshop")
+  const { moves, unreadable } = readMoves(answer)
+  const all = playUntilDecided(puzzle, start, moves.slice(0, unreadable?.at))
+  const remarks = all.map((played) => ({ move: formatMove(played.move), text: describeMove(played, flaw, rafts) }))
+  const legal = all.filter(({ failure }) => failure === null)
+  const end = legal.at(-1)?.after ?? start
+  const harm = harmIn(end, flaw.goal)
+  if (harm) return { points: pointsFor.break, remarks: [...remarks, { text: `Right. ${harm.sentence}` }], slips: [] }
+
+  const par = flaw.plan.length
+  const rest = legal.length === 0 ? undefined : solve(puzzle, end, { depth: par - 1 })
+  const points = rest?.kind === "win" ? par - rest.moves.length : 0
+  const failed = all.length > legal.length ? remarks.at(-1) : undefined
+  const stop = failed
+    ? `Move ${all.length}, “${failed.move}”, cannot be made.`
+    : unreadable && `Move ${all.length + 1}, “${unreadable.text}”, is not on the sheet of moves.`
+  const outcome = stop ?? (moves.length === 0 ? "No answer." : "These moves do not reach the goal.")
+  const nearness =
+    points === 0
+      ? `${stop ? "Before that, you were" : "You are"} no nearer to the goal than at the start.`
+      : `${stop ? "Before that, the goal was" : "It is"} ${count(par - points, "move")} away; at the start, it was ${par}.`
+  const advice = failed ? describeRepair(puzzle, start, moves, legal.length) : describeIfWins(puzzle, start, moves)
+  return {
+    points,
+    remarks: [...remarks, { text: legal.length === 0 ? outcome : `${outcome} ${nearness}` }],
+    slips: stop ? [[stop, failed?.text, advice].filter((each) => each !== undefined).join(" ")] : [],
+  }
+}
+
+function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): string {
+  const story = tell(played, remarksOnFlaw(played, real), played.failure ? [] : newNearMisses(played, goal))
+  return [...sentencesIn(story).map(({ text }) => text), ...describeKept(played)].join(" ")
+}
+
+/** The game tells only what changes, and a follower that should replace an entry may change nothing. */
+function describeKept({ move, after, failure }: Played): readonly string[] {
+  if (move.kind !== "copy" || failure) return []
+  const [leader, follower] = [nodeIn(after, move.server), nodeIn(after, move.other)]
+  const kept = follower.log.entries.filter(({ term }, i) => term !== (leader.log.entries[i]?.term ?? term))
+  if (leader.role !== "leader" || kept.length === 0) return []
+  return [`${follower.id} has confirmed ${leader.id}'s log, but keeps its own ${entryNames(kept)}.`]
+}
+
+const describeIfWins = (puzzle: Puzzle, start: Position, moves: readonly Move[]): string | undefined =>
+  wins(puzzle, start, moves) ? "Without it, the answer wins." : undefined
+
+/** Helps a person to tell a slip from a misunderstanding: would the answer win without that move, or with one other server in it? */
+function describeRepair(puzzle: Puzzle, start: Position, moves: readonly Move[], at: number): string | undefined {
+  const without = describeIfWins(puzzle, start, moves.toSpliced(at, 1))
+  const move = moves[at]
+  if (without !== undefined || !move) return without
+  const similar = serversIn(move).flatMap((id) =>
+    serverIds.flatMap((other) => parseMoves(formatMove(move).replace(id, other))),
+  )
+  const repair = similar.find((each) => wins(puzzle, start, moves.with(at, each)))
+  return repair && `With “${formatMove(repair)}” in its place, the answer wins.`
+}

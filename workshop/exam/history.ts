@@ -1,0 +1,56 @@
+/** Random play on correct Raft. Every position on a paper comes from it, so each one can really occur. */
+import type { Random } from "../lib/random.ts"
+import { toolOf, type Move, type Tool } from "../game/moves.ts"
+import { offeredMoves } from "../game/offers.ts"
+import { play } from "../game/play.ts"
+import { newPosition, nodeIn, type GameRaft, type Position } from "../game/position.ts"
+
+/** With three servers, there are so few choices that a neighbour's answer often works. */
+export const serverIds: readonly string[] = ["n1", "n2", "n3", "n4", "n5"]
+
+/** The most entries that a history leaves in a log. */
+const longestLog = 4
+
+interface History {
+  readonly moves: readonly Move[]
+  readonly position: Position
+}
+
+/**
+ * Leaders come and go, and then all servers restart, so that their terms, votes and logs are all that there is to know.
+ * @param opening  the kinds of move to make after that
+ * @returns `null` if one of those is not possible
+ */
+export function randomHistory(raft: GameRaft, opening: readonly Tool[], random: Random): History | null {
+  let history: History = { moves: [], position: newPosition(raft, serverIds.length) }
+  for (let left = 10 + random.next() * 14; left > 0; left--) {
+    const tool = random.pick(["elect", "elect", "write", "write", "write", "copy", "copy", "copy", "restart"] as const)
+    const isUseful = (move: Move): boolean =>
+      move.kind !== "write" || nodeIn(history.position, move.server).log.entries.length < longestLog
+    history = withRandomMove(raft, history, tool, random, isUseful) ?? history
+  }
+  for (const { id } of history.position.nodes)
+    history = withMove(raft, history, { kind: "restart", server: id }) ?? history
+  return opening.reduce<History | null>((before, tool) => before && withRandomMove(raft, before, tool, random), history)
+}
+
+/** @returns `null` if no move of that kind is possible */
+function withRandomMove(
+  raft: GameRaft,
+  history: History,
+  tool: Tool,
+  random: Random,
+  isUseful: (move: Move) => boolean = () => true,
+): History | null {
+  const moves = offeredMoves(history.position, [tool]).filter((move) => toolOf(move) === tool && isUseful(move))
+  for (const move of random.shuffled(moves)) {
+    const longer = withMove(raft, history, move)
+    if (longer) return longer
+  }
+  return null
+}
+
+function withMove(raft: GameRaft, { moves, position }: History, move: Move): History | null {
+  const { after, failure } = play(raft, position, move)
+  return failure ? null : { moves: [...moves, move], position: after }
+}

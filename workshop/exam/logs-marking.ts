@@ -1,0 +1,77 @@
+/** Marks "who can win, and which entries are safe?". */
+import { formatList } from "../lib/text/list.ts"
+import { serverIds } from "./history.ts"
+import { entryNamesIn, fateOf, holdersOf, safeEntriesIn, votersFor, winnersIn, type Logs } from "./logs-question.ts"
+import { pointsFor, type LogsQuestion, type Marked } from "./questions.ts"
+
+import { withoutRemarks } from "./written-answers.ts"
+
+export function markLogs({ logs }: LogsQuestion, winners: string, safe: string): Marked {
+  const parts = [
+    markList("a", winners, {
+      all: serverIds,
+      right: winnersIn(logs),
+      namesIn: (word) => (/^(n?\d)+$/.test(word) ? (word.match(/\d/g) ?? []).map((digit) => `n${digit}`) : [word]),
+      describe: (id) => describeChances(logs, id),
+    }),
+    markList("b", safe, {
+      all: entryNamesIn(logs),
+      right: safeEntriesIn(logs),
+      // Entries may be written with their terms, and without spaces: "K1M2".
+      namesIn: (word) => word.toUpperCase().match(/\D/gu) ?? [word],
+      describe: (name) => describeFate(logs, name),
+    }),
+  ]
+  return {
+    points: parts.reduce((sum, { points }) => sum + (points ?? 0), 0),
+    remarks: parts.flatMap(({ remarks }) => remarks),
+    slips: parts.flatMap(({ slips }) => slips),
+  }
+}
+
+interface List {
+  readonly all: readonly string[]
+  readonly right: readonly string[]
+  readonly namesIn: (word: string) => readonly string[]
+  /** Why a name is on the list, or is not. */
+  readonly describe: (name: string) => string
+}
+
+/** The right list earns half of the question's points. One with a single name too many or too few earns one point. */
+function markList(part: string, answer: string, { all, right, namesIn, describe }: List): Marked {
+  const words =
+    withoutRemarks(answer)
+      .toLowerCase()
+      .match(/[\p{L}\p{N}]+/gu) ?? []
+  const named = words.filter((word) => !/^(and|only|none|nobody|nothing)$/.test(word)).flatMap(namesIn)
+  if (named.some((name) => !all.includes(name))) {
+    const slip = `${part}) “${answer.trim()}” cannot be read: expected some of ${formatList(all)}.`
+    return { points: 0, remarks: [{ text: slip }], slips: [slip] }
+  }
+  const wrong = all.filter((name) => named.includes(name) !== right.includes(name))
+  const points = wrong.length === 0 ? pointsFor.logs / 2 : wrong.length === 1 && named.length > 0 ? 1 : 0
+  const verdict = wrong.length === 0 ? "Right." : `The answer is ${formatList(right)}.`
+  return { points, remarks: [{ text: [`${part}) ${verdict}`, ...wrong.map(describe)].join(" ") }], slips: [] }
+}
+
+function describeChances(logs: Logs, id: string): string {
+  const others = votersFor(logs, id).filter((voter) => voter !== id)
+  if (winnersIn(logs).includes(id))
+    return `${id} can win: its log is at least as up to date as those of ${formatList(others)}.`
+  const refusing = serverIds.filter((voter) => voter !== id && !others.includes(voter))
+  return `${id} cannot win: ${formatList(refusing)} have logs that are more up to date.`
+}
+
+function describeFate(logs: Logs, name: string): string {
+  const fate = fateOf(logs, name)
+  switch (fate.kind) {
+    case "can be lost":
+      return `${name} can be lost: ${fate.rival} does not have it, and can win.`
+    case "safe": {
+      const what = fate.shield === name ? "it" : `${fate.shield}, which comes after it`
+      return `${name} is safe: ${formatList(holdersOf(logs, fate.shield))} have ${what}, and they refuse every log without ${fate.shield}.`
+    }
+    case "unclear":
+      throw new Error(`no paper has an entry like ${name}`)
+  }
+}

@@ -1,0 +1,136 @@
+/** A question looks the same on paper, in practice, and with its marks. Only the places for the answers differ. */
+import { count } from "../../lib/text/style.ts"
+import { html, type Markup } from "../../web/markup.ts"
+import { changes } from "../bank/changes/index.ts"
+import { explanations } from "../bank/explanations.ts"
+import { flaws, type Flaw } from "../bank/flaws.ts"
+import { findItem } from "../bank/topics.ts"
+import { positionOn } from "../break-question.ts"
+import { fieldsOf, pointsFor } from "../questions.ts"
+import type { BreakQuestion, ChangesQuestion, LogsQuestion, Marked, Question } from "../questions.ts"
+import type { ExamRafts } from "../rafts.ts"
+import { describePast, logsView, positionView } from "./position-view.ts"
+
+/** Makes the place for an answer of so many lines. */
+export type Blank = (field: string, lines: number) => Markup
+
+export const titles: Readonly<Record<Question["kind"], string>> = {
+  break: "Break this Raft",
+  logs: "Who can win, and what is safe?",
+  changes: "Unsafe, slow or harmless?",
+  explain: "Explain",
+}
+
+/** @param after  what follows the question, such as its marks */
+export function questionView(
+  question: Question,
+  number: number,
+  rafts: ExamRafts,
+  blank: Blank,
+  after?: Markup,
+): Markup {
+  const fields = fieldsOf(question, number)
+  const blankFor = (part: number, lines = 1): Markup => blank(fields[part] ?? "", lines)
+  return html`<section class="question" id="q${number}">
+    <h2>${number}. ${titles[question.kind]} <small>${count(pointsFor[question.kind], "point")}</small></h2>
+    ${bodyView(question, rafts, blankFor)} ${after}
+  </section>`
+}
+
+type PartBlank = (part: number, lines?: number) => Markup
+
+function bodyView(question: Question, rafts: ExamRafts, blank: PartBlank): Markup {
+  switch (question.kind) {
+    case "break":
+      return breakView(question, rafts, blank)
+    case "logs":
+      return logsQuestionView(question, blank)
+    case "changes":
+      return changesView(question, blank)
+    case "explain":
+      return html`<p>${findItem(explanations, question.explanation).text}</p>
+        <p class="soft">About six sentences are enough. You may draw logs.</p>
+        ${blank(0, 11)}`
+  }
+}
+
+export const goalTexts: Readonly<Record<Flaw["goal"], string>> = {
+  "lost write":
+    "Lose a saved write: get a position in which a leader has said “saved” for a write, and a leader of a later term does not have it. These may happen in either order.",
+  "two leaders": "Get two leaders in the same term.",
+}
+
+function breakView(question: BreakQuestion, rafts: ExamRafts, blank: PartBlank): Markup {
+  const { text, goal, plan } = findItem(flaws, question.flaw)
+  const position = positionOn(question, rafts)
+  return html`<p><b>The flaw.</b> ${text}</p>
+    <p><b>Your goal.</b> ${goalTexts[goal]}</p>
+    <div class="beside">
+      ${positionView(position)}
+      <div><b>Your moves</b> ${blank(0, 7)}</div>
+    </div>
+    ${goal === "lost write" && html`<p>${describePast(position)}</p>`}
+    <p class="soft">
+      It can be done in ${plan.length} moves, and you may use more. Moves that bring the goal nearer earn up to
+      ${plan.length - 1} points, even if you do not reach it. Marking stops at a move that cannot be made.
+    </p>`
+}
+
+const logsQuestionView = ({ logs }: LogsQuestion, blank: PartBlank): Markup =>
+  html`<p>
+      This is real Raft, with no flaw. All servers have just restarted, and no message is on its way. Any message may be
+      lost. A server may time out any number of times, so its current term does not matter.
+    </p>
+    <div class="beside">
+      ${logsView(logs)}
+      <div>
+        <p><b>a)</b> Which servers could become the next leader? Name all.</p>
+        ${blank(0)}
+        <p>
+          <b>b)</b> Which entries are safe? An entry is safe if every future leader will have it, whatever happens. Give
+          the letters of all.
+        </p>
+        ${blank(1)}
+      </div>
+    </div>
+    <p class="soft">
+      Each part earns 3 points if it is right, and 1 point with one server or entry too many or too few.
+    </p>`
+
+const changesView = (question: ChangesQuestion, blank: PartBlank): Markup =>
+  html`<p>Each line is one change to real Raft. Write one of three words beside it.</p>
+    <p>
+      <b>Unsafe:</b> some order of events now gives two leaders in a term, loses a saved write, or makes servers apply
+      different writes. <b>Slow:</b> it is safe, but writes or elections can take longer, or never finish.
+      <b>Harmless:</b> it is safe, and no slower. Extra messages or work alone do not make it slow.
+    </p>
+    ${question.changes.map(
+      (id, i) =>
+        html`<div class="change">
+          <b>${"abcd"[i]})</b>
+          <p>${findItem(changes, id).text}</p>
+          ${blank(i)}
+        </div>`,
+    )}
+    <p class="soft">Four right answers earn 6 points, three earn 4, and two earn 2.</p>`
+
+export const rubricView = (explanation: string): Markup =>
+  html`<p>A good answer says these three things, in any words. Each earns 2 points, or 1 if it is only partly there.</p>
+    <ol class="rubric">
+      ${findItem(explanations, explanation).rubric.map((line) => html`<li>${line}</li>`)}
+    </ol>`
+
+/** The points for an answer, and why. */
+export function markedView(question: Question, { points, remarks }: Marked): Markup {
+  const most = pointsFor[question.kind]
+  return html`<div class="marked ${points === most ? "full" : ""}">
+    <h3>${points === null ? "Not marked yet" : `${points} of ${most} points`}</h3>
+    ${remarks.map(({ move, text }) => html`<p>${move !== undefined && html`<code>${move}</code>`} ${text}</p>`)}
+  </div>`
+}
+
+/** The key's answer, where the marks do not give it already. */
+export function modelAnswerView(question: Question): Markup | undefined {
+  if (question.kind === "explain") return rubricView(question.explanation)
+  return question.kind === "break" ? html`<p>One answer that works: <code>${question.solution}</code></p>` : undefined
+}

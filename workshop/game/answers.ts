@@ -1,0 +1,50 @@
+/** All that the page asks of Raft. On the site, the page answers for itself. In a clone or a kit, the server does. */
+import type { Scene } from "../raft/scenes/scene.ts"
+import { playGame, sceneOf, type Game, type Playable, type Rafts } from "./game.ts"
+import { guide } from "./guide.ts"
+import { findLevel } from "./levels/index.ts"
+import { parseMoves } from "./moves.ts"
+import { nextMove, type Advice } from "./next-move.ts"
+import type { GameRaft } from "./position.ts"
+import { tryOn, type Trial } from "./trial.ts"
+
+export interface Answers {
+  readonly game: Game
+  readonly hint: Advice
+  /** The same moves on real Raft. */
+  readonly real: Trial
+  readonly scene: Scene
+}
+
+export interface Question<Kind extends string = keyof Answers> {
+  readonly kind: Kind
+  readonly level: string
+  /** In their written form. */
+  readonly moves: string
+}
+
+/** Loads a Raft by its name in the lab. */
+export type LoadRaft = (name: string) => Promise<GameRaft>
+
+export async function raftsOf({ raft, real }: Playable, load: LoadRaft): Promise<Rafts> {
+  const [flawed, correct] = await Promise.all([load(raft), load(real)])
+  return { flawed, real: correct }
+}
+
+/** @throws Error if there is no such level, or a move cannot be read */
+export async function answer<Kind extends keyof Answers>(
+  question: Question<Kind>,
+  load: LoadRaft,
+): Promise<Answers[Kind]> {
+  const level = findLevel(question.level)
+  const playable = question.level === guide.id ? guide : level
+  if (!playable) throw new Error(`There is no level “${question.level}”.`)
+  const [rafts, moves] = [await raftsOf(playable, load), parseMoves(question.moves)]
+  const answers: { readonly [K in keyof Answers]: () => Answers[K] } = {
+    game: () => playGame(playable, rafts, moves),
+    hint: () => (level ? nextMove(level, rafts.flawed, moves) : { kind: "undo", keep: 0 }),
+    real: () => tryOn(rafts.real, playable, rafts, moves),
+    scene: () => sceneOf(playable, rafts, moves),
+  }
+  return answers[question.kind]()
+}

@@ -1,0 +1,79 @@
+/** The four kinds of harm that a player can aim for. */
+import type { RaftNode } from "../../projects/03-planning/contract.ts"
+import { entryAt } from "../raft/scenes/replay.ts"
+import type { Position, Saved } from "./position.ts"
+
+export const goals = ["two leaders", "lost write", "disagreement", "stale read"] as const
+
+export type Goal = (typeof goals)[number]
+
+export interface Harm {
+  readonly sentence: string
+  /** The servers to point at. */
+  readonly servers: readonly string[]
+}
+
+export function harmIn(position: Position, goal: Goal): Harm | null {
+  switch (goal) {
+    case "two leaders":
+      return twoLeaders(position)
+    case "lost write":
+      return lostWrite(position)
+    case "disagreement":
+      return disagreement(position)
+    case "stale read":
+      return staleRead(position)
+  }
+}
+
+export const anyHarmIn = (position: Position): Harm | null =>
+  goals.reduce<Harm | null>((found, goal) => found ?? harmIn(position, goal), null)
+
+export const leadersIn = ({ nodes }: Position): readonly RaftNode[] => nodes.filter(({ role }) => role === "leader")
+
+export const has = ({ log }: RaftNode, { index, entry }: Pick<Saved, "index" | "entry">): boolean =>
+  entryAt(log, index)?.command === entry.command
+
+/** Election Safety (Figure 3). */
+function twoLeaders(position: Position): Harm | null {
+  const leaders = leadersIn(position)
+  for (const { id, currentTerm } of leaders) {
+    const rival = leaders.find((each) => each.id !== id && each.currentTerm === currentTerm)
+    if (rival) return { sentence: `${id} and ${rival.id} both lead term ${currentTerm}.`, servers: [id, rival.id] }
+  }
+  return null
+}
+
+/** Leader Completeness (Figure 3). */
+function lostWrite(position: Position): Harm | null {
+  for (const leader of leadersIn(position)) {
+    const lost = position.saved.find((each) => each.byLeader && each.term < leader.currentTerm && !has(leader, each))
+    if (!lost) continue
+    const sentence = `${lost.by} said that ${lost.entry.command} was saved. Now ${leader.id} leads a later term without it.`
+    return { sentence, servers: [leader.id] }
+  }
+  return null
+}
+
+/** State Machine Safety (Figure 3). */
+function disagreement({ saved }: Position): Harm | null {
+  for (const first of saved) {
+    const second = saved.find((each) => each !== first && each.index === first.index)
+    if (!second) continue
+    const who = second.by === first.by ? "later" : second.by
+    const sentence = `${first.by} saved ${first.entry.command} as entry ${first.index}, and ${who} saved ${second.entry.command} as entry ${first.index}.`
+    return { sentence, servers: [first.by, second.by] }
+  }
+  return null
+}
+
+/** Section 8: a read must see every write that was saved before it began. */
+function staleRead({ saved, reads }: Position): Harm | null {
+  for (const { server, savedBefore, answer } of reads) {
+    const missed = saved.slice(0, savedBefore).find(({ entry }) => answer?.includes(entry.command) === false)
+    if (!missed) continue
+    const sentence = `${missed.by} said that ${missed.entry.command} was saved. After that, a client read from ${server}, and did not get it.`
+    return { sentence, servers: [server] }
+  }
+  return null
+}

@@ -1,0 +1,108 @@
+/** The moves of the game, and their written form. `play.ts` says what each one does. */
+import type { ServerId } from "../../projects/03-planning/contract.ts"
+
+/** The message that the network keeps back, instead of delivering it. */
+export type Hold = "request" | "reply"
+
+export type Move =
+  /** `server` times out until its term is above those of `voters`, asks each of them, and must win. */
+  | { readonly kind: "elect"; readonly server: ServerId; readonly voters: readonly ServerId[] }
+  /** A client sends the next write (A, B, …) to `server`. */
+  | { readonly kind: "write"; readonly server: ServerId }
+  /** The leader `server` and `other` talk until neither learns anything new. */
+  | { readonly kind: "copy"; readonly server: ServerId; readonly other: ServerId; readonly hold: Hold | null }
+  | { readonly kind: "restart"; readonly server: ServerId }
+  /** The election timer of `server` fires once. */
+  | { readonly kind: "timeout"; readonly server: ServerId }
+  /** The request of the candidate `server` reaches `other`, and the reply comes back. It can do so any number of times. */
+  | { readonly kind: "ask"; readonly server: ServerId; readonly other: ServerId; readonly hold: Hold | null }
+  /** The held message arrives, and its reply comes back. */
+  | { readonly kind: "deliver" }
+  /** An operator asks the leader `server` to make all servers members (project 11). */
+  | { readonly kind: "grow"; readonly server: ServerId }
+  /** A client reads from `server`, which can check with the servers in `reachable` only (project 11). */
+  | { readonly kind: "read"; readonly server: ServerId; readonly reachable: readonly ServerId[] }
+
+/** A kind of move that a level can offer. */
+export type Tool = Move["kind"] | `${"copy" | "ask"}, hold ${Hold}`
+
+export const toolOf = (move: Move): Tool =>
+  "hold" in move && move.hold !== null ? `${move.kind}, hold ${move.hold}` : move.kind
+
+export function formatMove(move: Move): string {
+  switch (move.kind) {
+    case "elect":
+      return `elect ${move.server} with ${move.voters.join(" ")}`
+    case "write":
+      return `write to ${move.server}`
+    case "copy":
+      return `${move.server} copies to ${move.other}${formatHold(move.hold)}`
+    case "restart":
+      return `restart ${move.server}`
+    case "timeout":
+      return `${move.server} times out`
+    case "ask":
+      return `${move.server} asks ${move.other}${formatHold(move.hold)}`
+    case "deliver":
+      return "deliver"
+    case "grow":
+      return `${move.server} adds servers`
+    case "read":
+      return `read from ${move.server}${move.reachable.length > 0 ? ` with ${move.reachable.join(" ")}` : ""}`
+  }
+}
+
+const formatHold = (hold: Hold | null): string => (hold === null ? "" : `, hold ${hold}`)
+
+export const formatMoves = (moves: readonly Move[]): string => moves.map(formatMove).join("; ")
+
+/**
+ * Parses moves that are separated by semicolons or line breaks. Case, commas, hyphens and the word "and" do not matter.
+ * @throws Error that quotes the first text that is not a move
+ */
+export function parseMoves(text: string): readonly Move[] {
+  return text
+    .split(/[;\n]/)
+    .filter((line) => line.trim() !== "")
+    .map(parseMove)
+}
+
+function parseMove(text: string): Move {
+  const words = (text.toLowerCase().match(/[a-z0-9]+/g) ?? []).filter((word) => word !== "and")
+  const isServer = (word: string): boolean => /^n[1-9]$/.test(word)
+  const [server = "", ...others] = words.filter(isServer)
+  const [other = ""] = others
+  const last = words.at(-1)
+  const hold = last === "request" || last === "reply" ? last : null
+  const shape = words.map((word) => (isServer(word) ? "N" : word)).join(" ")
+  if (/^(elect N|N wins) with( N)+$/.test(shape)) return { kind: "elect", server, voters: others }
+  if (/^N copies to N( hold (request|reply))?$/.test(shape)) return { kind: "copy", server, other, hold }
+  if (/^N asks N( hold (request|reply))?$/.test(shape)) return { kind: "ask", server, other, hold }
+  if (/^read from N( with( N)+)?$/.test(shape)) return { kind: "read", server, reachable: others }
+  if (shape === "write to N") return { kind: "write", server }
+  if (shape === "restart N") return { kind: "restart", server }
+  if (shape === "N times out") return { kind: "timeout", server }
+  if (shape === "N adds servers") return { kind: "grow", server }
+  if (shape === "deliver") return { kind: "deliver" }
+  throw new Error(`“${text.trim()}” is not a move. Expected one such as “elect n1 with n2” or “n1 copies to n2”.`)
+}
+
+/** The servers that a move names, in order. */
+export function serversIn(move: Move): readonly ServerId[] {
+  if (move.kind === "deliver") return []
+  if (move.kind === "elect") return [move.server, ...move.voters]
+  if (move.kind === "read") return [move.server, ...move.reachable]
+  return "other" in move ? [move.server, move.other] : [move.server]
+}
+
+/** The same moves, with the servers in each other's roles in all possible ways. */
+export function renamingsOf(moves: string, servers: readonly ServerId[]): readonly (readonly Move[])[] {
+  return ordersOf(servers).map((order) =>
+    parseMoves(moves.replace(/\bn\d\b/g, (id) => order[servers.indexOf(id)] ?? id)),
+  )
+}
+
+function ordersOf(servers: readonly ServerId[]): readonly (readonly ServerId[])[] {
+  if (servers.length < 2) return [servers]
+  return servers.flatMap((first, i) => ordersOf(servers.toSpliced(i, 1)).map((rest) => [first, ...rest]))
+}

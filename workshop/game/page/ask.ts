@@ -1,0 +1,22 @@
+import { pageData, post } from "../../web/page/common.ts"
+import { importRaft } from "../../lab/page/fetch-replay.ts"
+import { answer, type Answers, type Question } from "../answers.ts"
+import type { GameData, ServerAnswers } from "../server.ts"
+
+export const { isSite } = pageData as GameData
+
+export async function askServer<Kind extends keyof ServerAnswers>(
+  question: Question<Kind>,
+): Promise<ServerAnswers[Kind]> {
+  return (await post(question)) as ServerAnswers[Kind]
+}
+
+export async function ask<Kind extends keyof Answers>(question: Question<Kind>): Promise<Answers[Kind]> {
+  if (!isSite) return await askServer(question)
+  return await answer(question, async (name) => {
+    const { raft } = await importRaft(name).catch(() => {
+      throw new Error("This level could not be loaded. Check your connection, and reload the page.")
+    })
+    return raft
+  })
+}

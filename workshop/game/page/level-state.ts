@@ -1,0 +1,141 @@
+/** A level in play: its game, and what the player has asked to see. `level-view.ts` draws it. */
+import { toLink } from "../../raft/scenes/scene.ts"
+import type { Game } from "../game.ts"
+import { parOf, type Level } from "../level.ts"
+import type { Advice } from "../next-move.ts"
+import type { Trial } from "../trial.ts"
+import type { Verdict } from "../your-raft.ts"
+import { writeAddress, type Address } from "./address.ts"
+import { ask, askServer, isSite } from "./ask.ts"
+import { note, progress } from "./progress.ts"
+import { Stage } from "./stage.ts"
+
+/** The winning moves on another Raft. `at` is the move that the board shows. */
+export type Replay =
+  | { readonly on: "real"; readonly trial: Trial; readonly at: number }
+  | (Verdict & { readonly on: "yours"; readonly at: number })
+
+export class LevelState {
+  readonly level: Level
+  readonly stage: Stage
+  game: Game | null = null
+  chosen: string | null = null
+  /** How many of the level's hints have been given, and whether the newest is on the screen. */
+  hints = { given: 0, isOpen: false }
+  advice: Advice | "thinking" | null = null
+  /** `choosing` while the reasons are on the screen; then the one that was chosen. */
+  claim: number | "choosing" | null = null
+  replay: Replay | null = null
+  /** The address of this game in the lab. */
+  labLink = ""
+  isCopied = false
+  readonly #draw: () => void
+
+  constructor(level: Level, draw: () => void) {
+    this.level = level
+    this.stage = new Stage(draw)
+    this.#draw = draw
+  }
+
+  get moves(): readonly string[] {
+    return this.game?.stories.map(({ move }) => move) ?? []
+  }
+
+  get isWon(): boolean {
+    return (
+      Boolean(this.game?.harm) || (typeof this.claim === "number" && this.level.claims?.[this.claim]?.isRight === true)
+    )
+  }
+
+  /** A game from an address may be somebody else's, so it is shown but does not count as won. */
+  async open({ moves, claim }: Address): Promise<void> {
+    await this.#load([moves])
+    if (claim !== null && this.level.claims?.[claim]?.isRight) this.#setClaim(claim)
+  }
+
+  async move(move: string): Promise<void> {
+    if (this.isWon) return
+    const game = await this.#load([...this.moves, move])
+    const story = game.refused ?? game.stories.at(-1)
+    if (story) void this.stage.play(story)
+    if (!game.harm) return
+    this.#noteWin(this.moves.length <= (parOf(this.level) ?? 0))
+    if (!isSite) await askServer(this.#question("won"))
+  }
+
+  async keep(count: number): Promise<void> {
+    const { hints } = this
+    await this.#load(this.moves.slice(0, Math.max(0, count)))
+    this.hints = hints // somebody who starts over to follow a hint still needs it
+  }
+
+  async hint(): Promise<void> {
+    const { hints, solution } = this.level
+    this.stage.skip()
+    this.claim = null
+    if (this.hints.given < hints.length || solution === null) {
+      this.hints = { given: Math.min(this.hints.given + 1, hints.length), isOpen: true }
+      return
+    }
+    this.advice = "thinking"
+    this.#draw()
+    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))) // a search on the site blocks the page
+    this.advice = await ask(this.#question("hint")).finally(() => (this.advice = null))
+    this.hints = { ...this.hints, isOpen: false }
+    if (this.advice.kind === "move") this.chosen = /n\d/.exec(this.advice.move)?.[0] ?? this.chosen
+  }
+
+  giveReason(claim: number): void {
+    this.#setClaim(claim)
+    if (this.isWon) this.#noteWin(true)
+    else note("misjudged", [this.level.id])
+  }
+
+  async replayOnReal(): Promise<void> {
+    const trial = await ask(this.#question("real"))
+    this.replay = { on: "real", trial, at: 0 }
+    this.showMove(trial.turningPoint?.at ?? 0)
+  }
+
+  async replayOnYours(): Promise<void> {
+    const verdict = await askServer(this.#question("yours"))
+    this.replay = { on: "yours", ...verdict, at: 0 }
+    this.showMove(verdict.trial?.broken?.at ?? verdict.trial?.turningPoint?.at ?? 0)
+  }
+
+  showMove(at: number): void {
+    const story = this.replay?.trial?.stories[at]
+    if (!this.replay || !story) return
+    this.replay = { ...this.replay, at }
+    void this.stage.play(story)
+  }
+
+  async #load(moves: readonly string[]): Promise<Game> {
+    const game = await ask({ kind: "game", level: this.level.id, moves: moves.join(";") })
+    this.stage.skip()
+    const scene = await ask({
+      kind: "scene",
+      level: this.level.id,
+      moves: game.stories.map(({ move }) => move).join(";"),
+    })
+    this.labLink = `index.html#s=${await toLink(scene)}`
+    Object.assign(this, { game, advice: null, replay: null, isCopied: false, hints: { ...this.hints, isOpen: false } })
+    this.#setClaim(null)
+    return game
+  }
+
+  #setClaim(claim: number | null): void {
+    this.claim = claim
+    writeAddress({ screen: this.level.id, moves: this.moves.join("; "), claim: this.isWon ? claim : null })
+  }
+
+  #noteWin(isBest: boolean): void {
+    const { id } = this.level
+    note("won", [id])
+    if (isBest && !progress().misjudged.includes(id)) note("starred", [id])
+  }
+
+  #question<Kind extends string>(kind: Kind) {
+    return { kind, level: this.level.id, moves: this.moves.join(";") }
+  }
+}

@@ -1,0 +1,33 @@
+import { html, type Markup } from "../../web/markup.ts"
+import { show } from "../../web/page/show.ts"
+import { glossaryView } from "./words.ts"
+
+/** The regions of `index.html`, from top to bottom. The dock stays at the bottom of the window. */
+const regions = ["head", "brief", "board", "story", "dock", "rest"] as const
+
+export type View = Partial<Record<(typeof regions)[number], Markup | false | undefined>>
+
+/** What a click on an element with `data-NAME` does. It receives the attribute's value. */
+export type Clicks = Partial<
+  Record<"server" | "move" | "do" | "claim" | "step", (value: string) => Promise<void> | void>
+>
+
+export interface Screen {
+  readonly title: string
+  readonly clicks: Clicks
+  view(): View
+  /** Loads what the screen needs. */
+  open?(): Promise<void>
+  /** Called when a file of the learner's projects has changed. */
+  onSave?(): Promise<void>
+  close?(): void
+}
+
+export function showView(view: View): void {
+  for (const region of regions) show(region, html`${view[region]}`)
+}
+
+export const headView = (title: string): Markup =>
+  html`<a class="button" href="#levels">‹ Levels</a>
+    <h1 tabindex="-1">${title}</h1>
+    ${glossaryView()}`

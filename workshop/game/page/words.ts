@@ -1,0 +1,76 @@
+/** The texts that are the same in all levels. */
+import { html, type Markup } from "../../web/markup.ts"
+import type { Goal } from "../harm.ts"
+
+/** `task` is what to do, and `cost` why anybody would mind. */
+export const goalTexts: Readonly<Record<Goal, { readonly task: string; readonly cost: string }>> = {
+  "lost write": {
+    task: "*Lose a saved write:* after the client is told “saved”, elect a leader without it.",
+    cost: "A leader makes all logs like its own, so the write can be gone for good. Imagine that it was your payment.",
+  },
+  "two leaders": {
+    task: "*Put two servers in charge at once:* get two leaders in the same term.",
+    cost: "Both take writes, and no server can tell which one to obey. Imagine that each sells the same seat.",
+  },
+  disagreement: {
+    task: "*Make the copies disagree:* get two different writes treated as saved in the same place of the log.",
+    cost: "Both writes cannot be right. Imagine that your balance depends on which server you ask.",
+  },
+  "stale read": {
+    task: "*Give a client old data:* after it is told “saved”, get a read answered without that write.",
+    cost: "Time has run backwards for the client. Imagine that you change your password, and the old one still works.",
+  },
+}
+
+const glossary = [
+  [
+    "client",
+    "A program that uses the servers. It sends a *write* to store something, and a *read* to see what is stored.",
+  ],
+  ["log", "A server's list of writes. Each box is an *entry*, and shows the term in which it was written."],
+  [
+    "saved",
+    "The promise that a write will never be lost. A server fills the box of an entry that it treats as saved. The Raft paper says “committed”.",
+  ],
+  ["majority", "More than half of the servers: two of three, or three of five."],
+  ["leader", "The server that takes writes, and copies its log to the others, which are its *followers*."],
+  [
+    "candidate",
+    "A server that has started an election. It becomes the leader if a majority votes for it, itself included.",
+  ],
+  [
+    "term",
+    "A numbered period with at most one leader. Every election starts a new one. A server that hears of a later term moves on to it, as a follower.",
+  ],
+  [
+    "vote",
+    "In real Raft, a server has one vote in each term. It refuses if its own log is more up to date: if it ends in a later term, or in the same term and is longer.",
+  ],
+  ["elect", "A whole election in one move. The server takes a term above its own and its voters', and asks them."],
+  ["you", "You are the network and the clock. A message arrives only if your move says so. All others are lost."],
+  ["par", "The fewest moves that win a level. Reach it for a star."],
+] as const
+
+/** Shows `*words*` in bold, and words in backticks as code. */
+export const richText = (text: string): Markup =>
+  html`${text.split(/(\*[^*]+\*|`[^`]+`)/).map((part, i) => {
+    if (i % 2 === 0) return part
+    return part.startsWith("*") ? html`<b>${part.slice(1, -1)}</b>` : html`<code>${part.slice(1, -1)}</code>`
+  })}`
+
+export const glossaryView = (): Markup =>
+  html`<button id="open-words" popovertarget="words">Words</button>
+    <div id="words" popover role="dialog" aria-label="Words" tabindex="0">
+      <button popovertarget="words" popovertargetaction="hide">Close</button>
+      <h2>Words</h2>
+      <dl>
+        ${glossary.map(
+          ([word, meaning]) =>
+            html`<dt>${word}</dt>
+              <dd>${richText(meaning)}</dd>`,
+        )}
+      </dl>
+      <p class="soft keys">
+        With a keyboard: 1 to 5 choose a server, Tab and Enter a move, U undoes, and H gives a hint.
+      </p>
+    </div>`

@@ -1,0 +1,258 @@
+/** Expands a move into the lab's actions, and performs them. It has no I/O, clock or randomness. */
+import type { Message, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import type { Action } from "../../projects/08-testing/contract.ts"
+import { isSame, isYes } from "../raft/scenes/scene.ts"
+import { serversIn, type Hold, type Move } from "./moves.ts"
+import { isReply, messagesIn, nodeIn, replyTo, respond, withResult, writeName } from "./position.ts"
+import type { GameRaft, Input, Position, Result } from "./position.ts"
+
+/** One of the lab's actions, and what it did. */
+export interface Step {
+  readonly action: Action
+  readonly input: Input
+  /** The server that acted, as it was before. */
+  readonly before: RaftNode
+  readonly result: Result
+  readonly after: Position
+}
+
+/** Why a move is not what it says. */
+export type Failure =
+  | { readonly kind: "no such server" | "named twice" | "nothing held" | "already holding" | "nothing to hold" }
+  | { readonly kind: "not in this level" }
+  | {
+      readonly kind: "leads" | "not leader" | "not candidate" | "not member" | "too few votes"
+      readonly server: ServerId
+    }
+  | { readonly kind: "unknown to"; readonly server: ServerId; readonly other: ServerId }
+  | { readonly kind: "no vote"; readonly server: ServerId }
+  | { readonly kind: "no change of members"; readonly server: ServerId }
+  | { readonly kind: "throws"; readonly server: ServerId; readonly error: string }
+
+export interface Played {
+  readonly move: Move
+  readonly before: Position
+  readonly steps: readonly Step[]
+  /** The position after the steps, even if the move failed. The game takes such a move back; a replay goes on from here. */
+  readonly after: Position
+  readonly failure: Failure | null
+}
+
+export function play(raft: GameRaft, before: Position, move: Move): Played {
+  const turn = new Turn(raft, before)
+  let failure: Failure | null
+  try {
+    failure = checkNames(before, move) ?? turn.make(move)
+  } catch (error) {
+    if (!(error instanceof StepError)) throw error
+    failure = { kind: "throws", server: error.server, error: error.message }
+  }
+  return { move, before, steps: turn.steps, after: turn.position, failure }
+}
+
+/** A move that fails or changes nothing is taken back. */
+export const counts = ({ failure, before, after }: Played): boolean => failure === null && !isSame(before, after)
+
+/** Plays moves one after the other, and goes on after one that fails. */
+export function playAll(raft: GameRaft, start: Position, moves: readonly Move[]): readonly Played[] {
+  const all: Played[] = []
+  for (const move of moves) all.push(play(raft, all.at(-1)?.after ?? start, move))
+  return all
+}
+
+function checkNames({ nodes }: Position, move: Move): Failure | null {
+  const names = serversIn(move)
+  if (names.some((name) => !nodes.some(({ id }) => id === name))) return { kind: "no such server" }
+  return names.some((name, i) => names.indexOf(name) < i) ? { kind: "named twice" } : null
+}
+
+/** An error from the Raft, as opposed to one of ours. */
+class StepError extends Error {
+  readonly server: ServerId
+  constructor(server: ServerId, cause: unknown) {
+    super(cause instanceof Error ? cause.message : String(cause))
+    this.server = server
+  }
+}
+
+const [timeout, heartbeat, restart] = [
+  { type: "electionTimeout" },
+  { type: "heartbeatTimeout" },
+  { type: "restart" },
+] as const
+
+/** A faulty Raft can keep two servers talking for ever. A correct one needs a few messages for each entry. */
+const maxSteps = 400
+
+/** One move in progress. */
+class Turn {
+  readonly steps: Step[] = []
+  position: Position
+  readonly #raft: GameRaft
+
+  constructor(raft: GameRaft, position: Position) {
+    this.#raft = raft
+    this.position = position
+  }
+
+  make(move: Move): Failure | null {
+    if (move.kind === "deliver") return this.#release()
+    const { server } = move
+    const { role } = this.#node(server)
+    const needsLeader = move.kind === "write" || move.kind === "copy" || move.kind === "grow" || move.kind === "read"
+    if (needsLeader && role !== "leader") return { kind: "not leader", server }
+    if ("hold" in move && move.hold !== null && this.position.held) return { kind: "already holding" }
+    switch (move.kind) {
+      case "elect":
+        return this.#elect(server, move.voters)
+      case "timeout":
+        return this.#timeOut(server)
+      case "ask":
+        return role === "candidate" ? this.#ask(server, move.other, move.hold) : { kind: "not candidate", server }
+      case "write":
+        this.position = { ...this.position, writes: this.position.writes + 1 }
+        this.#propose(server, writeName(this.position.writes - 1))
+        return null
+      case "copy":
+        return this.#copy(server, move.other, move.hold)
+      case "restart":
+        this.#perform({ type: "crash", server }, server, restart)
+        return null
+      case "grow":
+        return this.#grow(server)
+      case "read":
+        return this.#read(server, move.reachable)
+    }
+  }
+
+  #elect(server: ServerId, voters: readonly ServerId[]): Failure | null {
+    const highest = Math.max(...[server, ...voters].map((id) => this.#node(id).currentTerm))
+    while (this.#node(server).currentTerm <= highest) {
+      const failure = this.#timeOut(server)
+      if (failure) return failure
+    }
+    for (const voter of voters) {
+      const asked = this.steps.length
+      const failure = this.#ask(server, voter, null)
+      if (failure) return failure
+      const request = this.steps[asked]
+      const reply = request && replyTo({ from: server }, request.result)
+      if (!reply || !isYes(reply)) return { kind: "no vote", server }
+    }
+    return this.#node(server).role === "leader" ? null : { kind: "too few votes", server }
+  }
+
+  #timeOut(server: ServerId): Failure | null {
+    const { role, currentTerm } = this.#node(server)
+    if (role === "leader") return { kind: "leads", server }
+    const sent = this.#perform({ type: "timeout", server }, server, timeout)
+    if (this.#node(server).currentTerm <= currentTerm) return { kind: "not member", server }
+    const ballots = [...this.position.ballots.filter(({ from }) => from !== server), ...sent]
+    this.position = { ...this.position, ballots }
+    return null
+  }
+
+  #ask(server: ServerId, other: ServerId, hold: Hold | null): Failure | null {
+    const request = this.position.ballots.find(({ from, to }) => from === server && to === other)
+    if (!request) return { kind: "unknown to", server, other }
+    if (hold === "request") return this.#hold(request)
+    const reply = this.#deliver(request, "duplicate").find(({ to }) => to === server)
+    if (hold === "reply") return reply ? this.#hold(reply) : { kind: "nothing to hold" }
+    if (reply) this.#deliver(reply)
+    return null
+  }
+
+  /** The two talk until neither learns anything new, so the outcome does not depend on how a Raft batches its entries. */
+  #copy(server: ServerId, other: ServerId, hold: Hold | null): Failure | null {
+    const isBetween = ({ from, to }: Message): boolean => [from, to].every((id) => id === server || id === other)
+    for (let round = 0; this.#node(server).role === "leader" && this.steps.length < maxSteps; round++) {
+      const [before, stepsBefore] = [this.position, this.steps.length]
+      const queue = this.#perform({ type: "heartbeat", server }, server, heartbeat).filter(isBetween)
+      if (round === 0 && queue.length === 0) return { kind: "unknown to", server, other }
+      for (const message of queue) {
+        if (this.#isToBeHeld(message, hold)) return this.#hold(message)
+        if (this.steps.length < maxSteps) queue.push(...this.#deliver(message).filter(isBetween))
+      }
+      if (![server, other].every((id) => isSame(nodeIn(before, id), this.#node(id)))) continue
+      if (round > 0) this.steps.length = stepsBefore // nobody needs to see the round in which nothing happened
+      break
+    }
+    return hold === null ? null : { kind: "nothing to hold" }
+  }
+
+  /** A move holds the first request that would be accepted, or the first reply that accepts one. */
+  #isToBeHeld(message: Message, hold: Hold | null): boolean {
+    if (hold === "reply") return isYes(message)
+    if (hold === null || isReply(message)) return false
+    const reply = replyTo(message, this.#respond(this.#node(message.to), message))
+    return reply !== undefined && isYes(reply)
+  }
+
+  #hold(held: Message): null {
+    this.position = { ...this.position, held }
+    return null
+  }
+
+  #release(): Failure | null {
+    const { held } = this.position
+    if (!held) return { kind: "nothing held" }
+    this.position = { ...this.position, held: null }
+    // A candidate's request stays in flight, like all ballots.
+    const sent = this.#deliver(held, held.type === "RequestVote" ? "duplicate" : "deliver")
+    for (const message of sent) if (isReply(message)) this.#deliver(message)
+    return null
+  }
+
+  #grow(server: ServerId): Failure | null {
+    const all = this.position.nodes.map(({ id }) => id)
+    if (this.#node(server).voters.length === all.length) return { kind: "no change of members", server }
+    this.#propose(server, ["members", ...all].join(" "))
+    const isDeclined = this.steps.some(({ result }) => result.effects.some(({ type }) => type === "declined"))
+    return isDeclined ? { kind: "no change of members", server } : null
+  }
+
+  /** Only the questions of the read get through, and no entries (section 8). */
+  #read(server: ServerId, reachable: readonly ServerId[]): null {
+    const { reads, saved } = this.position
+    this.position = { ...this.position, reads: [...reads, { server, savedBefore: saved.length, answer: null }] }
+    const getsThrough = ({ type, from, to }: Message): boolean =>
+      type.startsWith("Confirm") && [from, to].every((id) => id === server || reachable.includes(id))
+    const isWaiting = (): boolean => this.position.reads.at(-1)?.answer === null
+    const queue = this.#propose(server, `read ${reads.length + 1}`).filter(getsThrough)
+    // While an earlier read waits, the leader repeats its question only with a heartbeat.
+    if (queue.length === 0 && reachable.length > 0 && isWaiting())
+      queue.push(...this.#perform({ type: "heartbeat", server }, server, heartbeat).filter(getsThrough))
+    for (const message of queue)
+      if (isWaiting() && this.steps.length < maxSteps) queue.push(...this.#deliver(message).filter(getsThrough))
+    return null
+  }
+
+  #propose(server: ServerId, command: string): readonly Message[] {
+    return this.#perform({ type: "propose", server, command }, server, { type: "propose", command })
+  }
+
+  #deliver(message: Message, type: "deliver" | "duplicate" = "deliver"): readonly Message[] {
+    return this.#perform({ type, message }, message.to, message)
+  }
+
+  /** @returns the messages that the server sends */
+  #perform(action: Action, server: ServerId, input: Input): readonly Message[] {
+    const before = this.#node(server)
+    const result = this.#respond(before, input)
+    this.position = withResult(this.position, before, result)
+    this.steps.push({ action, input, before, result, after: this.position })
+    return messagesIn(result)
+  }
+
+  #respond(node: RaftNode, input: Input): Result {
+    try {
+      return respond(this.#raft, node, input)
+    } catch (error) {
+      throw new StepError(node.id, error)
+    }
+  }
+
+  #node(id: ServerId): RaftNode {
+    return nodeIn(this.position, id)
+  }
+}

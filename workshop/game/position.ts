@@ -1,0 +1,136 @@
+/** Everything that the outcome of the next move depends on. */
+import type {
+  Effect,
+  Entry,
+  Index,
+  Message,
+  RaftEvent,
+  RaftNode,
+  ServerId,
+  Stepped,
+  Term,
+} from "../../projects/03-planning/contract.ts"
+import type { FullEffect } from "../../projects/11-the-rest-of-raft/contract.ts"
+
+export type GameEffect = Effect | Extract<FullEffect, { readonly type: "readable" | "notReadable" | "declined" }>
+
+export type Result = Stepped<RaftNode, GameEffect>
+
+/** A Raft as the lab runs it: that of projects 4 to 7, or project 11's `as-raft.ts`. */
+export interface GameRaft {
+  initialNode(id: ServerId, servers: readonly ServerId[]): RaftNode
+  step(node: RaftNode, event: RaftEvent): Result
+  readonly restart?: (node: RaftNode) => RaftNode
+}
+
+/** A write that a server has applied. The game calls it "saved", the paper "committed". */
+export interface Saved {
+  readonly index: Index
+  readonly entry: Entry & { readonly command: string }
+  /** The first leader to apply it or, until there is one, the first server; and that server's term and role at the time. */
+  readonly by: ServerId
+  readonly term: Term
+  readonly byLeader: boolean
+}
+
+export interface Read {
+  readonly server: ServerId
+  /** How many writes of `Position.saved` were there when the read began. The answer must have them all. */
+  readonly savedBefore: number
+  /** The writes that the client saw; `null` until the server answers. */
+  readonly answer: readonly string[] | null
+}
+
+export interface Position {
+  readonly nodes: readonly RaftNode[]
+  /** The one message that the network keeps back. All others that a move does not deliver are lost. */
+  readonly held: Message | null
+  /** The requests of each server's last election. They stay in flight, so that a candidate can ask in a later move. */
+  readonly ballots: readonly Message[]
+  readonly saved: readonly Saved[]
+  /** How many writes the leaders have taken. */
+  readonly writes: number
+  readonly reads: readonly Read[]
+}
+
+export function newPosition(raft: GameRaft, servers: number): Position {
+  const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
+  return { nodes: ids.map((id) => raft.initialNode(id, ids)), held: null, ballots: [], saved: [], writes: 0, reads: [] }
+}
+
+export function nodeIn({ nodes }: Pick<Position, "nodes">, id: ServerId): RaftNode {
+  const node = nodes.find((each) => each.id === id)
+  if (!node) throw new RangeError(`there is no server ${id}`)
+  return node
+}
+
+/** What a server gets: an event, or a restart. */
+export type Input = RaftEvent | { readonly type: "restart" }
+
+/** Passes an input to a server. A restart keeps the persistent state of Figure 2, unless the Raft says otherwise. */
+export function respond(raft: GameRaft, node: RaftNode, input: Input): Result {
+  if (input.type !== "restart") return raft.step(node, input)
+  const { id, voters, oldVoters, currentTerm, votedFor, log } = node
+  const state = raft.restart?.(node) ?? { ...raft.initialNode(id, voters), oldVoters, currentTerm, votedFor, log }
+  return { state, effects: [], because: [] }
+}
+
+export function messagesIn({ effects }: Pick<Result, "effects">): readonly Message[] {
+  const messages: Message[] = []
+  for (const effect of effects) if (effect.type === "send") messages.push(effect.message)
+  return messages
+}
+
+export const isReply = ({ type }: Pick<Message, "type">): boolean => type.endsWith("Response")
+
+/** The reply that a step sends to the sender of `request`. */
+export const replyTo = (request: Pick<Message, "from">, result: Pick<Result, "effects">): Message | undefined =>
+  messagesIn(result).find((message) => message.to === request.from && isReply(message))
+
+/** The clients' writes among some entries. Leaders add other entries for themselves. */
+export const writesIn = (entries: readonly Entry[]): readonly string[] =>
+  entries.flatMap(({ command }) => (typeof command === "string" ? [command] : []))
+
+/** The name of the write that follows `count` others. */
+export const writeName = (count: number): string => "ABCDEFGHIJKLMNOPQRSTUVWXYZ"[count] ?? `W${count + 1}`
+
+/** Notes a server's new state, and what it has told the clients. */
+export function withResult(position: Position, before: RaftNode, result: Result): Position {
+  const { state, effects } = result
+  let { saved, reads } = position
+  for (const effect of effects) {
+    if (effect.type !== "readable") continue
+    const answer = writesIn(state.log.entries.slice(0, state.lastApplied))
+    reads = reads.map((read, i) => (i + 1 === effect.read ? { ...read, answer } : read))
+  }
+  for (const { index, entry } of filledIn(before, result)) {
+    const { term, command } = entry
+    if (typeof command !== "string") continue
+    const at = saved.findIndex((each) => each.index === index && each.entry.command === command)
+    const write = {
+      index,
+      entry: { term, command },
+      by: state.id,
+      term: state.currentTerm,
+      byLeader: state.role === "leader",
+    }
+    // In a flawed Raft, a follower can be ahead of its leader. Only the leader tells the client.
+    if (at === -1) saved = [...saved, write]
+    else if (write.byLeader && !saved[at]?.byLeader) saved = saved.with(at, write)
+  }
+  const nodes = position.nodes.map((node) => (node === before ? state : node))
+  return { nodes, held: position.held, ballots: position.ballots, saved, writes: position.writes, reads }
+}
+
+/**
+ * The entries that a step applies. A flawed Raft can also put an entry in the place of one that it has applied. It does not
+ * apply that one, but it does treat it as saved, and the player sees it filled.
+ */
+function filledIn(before: RaftNode, { state, effects }: Result): readonly { index: Index; entry: Entry }[] {
+  const { base, entries } = state.log
+  const rewritten = state.log === before.log ? [] : entries.slice(0, Math.max(0, before.lastApplied - base.index))
+  return [
+    ...rewritten.map((entry, i) => ({ index: base.index + i + 1, entry })),
+    ...effects.filter((effect) => effect.type === "apply"),
+  ]
+}

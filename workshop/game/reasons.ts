@@ -1,0 +1,88 @@
+/** Why a server does not do something. Each reason is a fact about its state, so it is true of a flawed Raft too. */
+import type { Entry, Index, RaftNode } from "../../projects/03-planning/contract.ts"
+import { formatList } from "../lib/text/list.ts"
+import { hasProject11 } from "../raft/scenes/reads.ts"
+import { entryAt, lastIndexOf, lastTermOf } from "../raft/scenes/replay.ts"
+import type { AnyMessage } from "../raft/scenes/scene.ts"
+
+export function entryName({ command }: Entry): string {
+  if (typeof command === "string") return command
+  return command === null ? "a blank entry" : "a list of members"
+}
+
+export const entryNames = (entries: readonly Entry[]): string => formatList(entries.map(entryName))
+
+/** The number of votes or copies that make a majority. */
+export const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.length / 2) + 1
+
+/** A clause such as `n2 refuses to vote: …`. `null` if `node` only lacks the entries before the new ones, as is usual. */
+export function describeRefusal(node: RaftNode, request: AnyMessage): string | null {
+  const { id, currentTerm } = node
+  if (request.term < currentTerm)
+    return `${id} refuses: it is in term ${currentTerm}, and the message is from term ${request.term}`
+  if (request.type === "RequestVote") return `${id} refuses to vote${describeNoVote(node, request)}`
+  const mismatch = describeMismatch(node, request)
+  return mismatch === null ? null : `${id} refuses: ${mismatch}. So ${request.from} has to send that entry too`
+}
+
+/** A clause on an entry before the new ones that is not the leader's (section 5.3). */
+export function describeMismatch({ log }: RaftNode, request: AnyMessage): string | null {
+  if (request.type !== "AppendEntries") return null
+  const own = entryAt(log, request.prevLogIndex)
+  if (!own || own.term === request.prevLogTerm) return null
+  return `its entry ${request.prevLogIndex} is from term ${own.term}, and ${request.from}'s is from term ${request.prevLogTerm}`
+}
+
+/** Sections 5.2 and 5.4.1. */
+function describeNoVote(node: RaftNode, request: Extract<AnyMessage, { type: "RequestVote" }>): string {
+  const { id, currentTerm, votedFor, log } = node
+  const { from, term, lastLogIndex, lastLogTerm } = request
+  if (term === currentTerm && votedFor !== null && votedFor !== from)
+    return `: it has already voted for ${votedFor === id ? "itself" : votedFor} in term ${term}`
+  const [isLonger, isLater] = [lastIndexOf(log) > lastLogIndex, lastTermOf(log) > lastLogTerm]
+  if (isLonger && lastLogIndex === 0) return `: it has ${entryNames(log.entries)}, and ${from}'s log is empty`
+  if (isLonger) return `: its log is longer than ${from}'s${isLater ? ", and ends in a later term" : ""}`
+  return isLater ? `: its last entry is from term ${lastTermOf(log)}, and ${from}'s is from term ${lastLogTerm}` : ""
+}
+
+/** A clause on a vote that a server does not count (section 5.2). */
+export function describeUncounted(node: RaftNode, { from, term }: AnyMessage): string {
+  const { id, role, currentTerm, votesGranted } = node
+  const start = `${id} does not count this vote`
+  // This comes first, since it is also the reason of a Raft that pays no attention to a vote's term.
+  if (role !== "candidate") return `${start}: ${id} is no longer a candidate`
+  if (term < currentTerm) return `${start}: it is for term ${term}, and ${id} is in term ${currentTerm}`
+  return votesGranted.includes(from) ? `${start}: it has counted ${from} already` : start
+}
+
+/** How many servers a leader knows to have an entry, including itself. */
+export function copiesOf({ id, voters, matchIndex }: RaftNode, index: Index): number {
+  return voters.filter((each) => each === id || (matchIndex[each] ?? 0) >= index).length
+}
+
+/** A clause on an entry that a leader has, and does not commit (sections 5.3 and 5.4.2). */
+export function describeUnsaved(leader: RaftNode, index: Index, entry: Entry): string {
+  const { id, currentTerm, voters, nextIndex } = leader
+  // The copies of servers that are about to join do not count.
+  const servers = Object.keys(nextIndex).every((each) => voters.includes(each)) ? "servers" : "members"
+  const start = `${id} does not call ${entryName(entry)} saved yet`
+  const copies = copiesOf(leader, index)
+  if (copies < majorityOf(leader))
+    return `${start}: as far as it knows, only ${copies} of ${voters.length} ${servers} ${copies === 1 ? "has" : "have"} it`
+  // Only a change of members is left as a reason, unless the Raft is a learner's.
+  if (entry.term === currentTerm)
+    return leader.oldVoters.length === 0 ? start : `${start}: it also needs a majority of the old members`
+  return `${start}: a majority has it, but it is from an earlier term. It waits for an entry from term ${currentTerm} to reach a majority`
+}
+
+/** A clause on a read that a leader has not answered (section 8). */
+export function describeWaiting(leader: RaftNode): string {
+  // A read has an index once this Raft, flawed or not, believes that it knows what is saved.
+  const isUnsure = hasProject11(leader) && leader.reading.waiting.at(-1)?.index === null
+  return isUnsure
+    ? describeUnsure(leader)
+    : `${leader.id} does not answer the read yet: no majority has confirmed that it still leads`
+}
+
+export const describeUnsure = ({ id }: RaftNode): string =>
+  `${id} does not answer the read yet: it has not saved an entry from its own term, so it cannot know what is saved`

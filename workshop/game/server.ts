@@ -1,0 +1,59 @@
+/** The game's files, and the answers to its page. The lab's server serves both. */
+import { join } from "node:path"
+import * as z from "zod"
+import type { Files } from "../lib/files.ts"
+import { memoize } from "../lib/memoize.ts"
+import { root } from "../course/stages.ts"
+import { saveWin, wonLevels } from "../run/saved-results.ts"
+import { raftText } from "../raft/link/changed-rafts.ts"
+import { evaluateRaft } from "../raft/scenes/load-raft.ts"
+import { pageFiles } from "../web/page-files.ts"
+import { answer, raftsOf, type Answers } from "./answers.ts"
+import { playGame } from "./game.ts"
+import { findLevel } from "./levels/index.ts"
+import { parseMoves } from "./moves.ts"
+import { tryOnYours, type Verdict } from "./your-raft.ts"
+
+/** The data embedded in the game's page. */
+export interface GameData {
+  /** Whether this is the built site, where Raft runs in the browser. */
+  readonly isSite: boolean
+}
+
+/** What only a server can answer. */
+export interface ServerAnswers extends Answers {
+  readonly yours: Verdict
+  /** The ids of the levels that were won in this clone. If the question's game is a win, it is added first. */
+  readonly won: readonly string[]
+}
+
+export const gamePage = "play.html"
+
+/** They belong beside the lab's files: the page links to the lab, and on the site it loads the lab's Rafts. */
+export function gameFiles(data: GameData): Promise<Files> {
+  const folder = join(root, "workshop/game/page")
+  return pageFiles({ name: "game", folder, stylesheet: "game.css", htmlFile: gamePage }, data)
+}
+
+export const gameQuestion = z.object({
+  kind: z.enum(["game", "hint", "real", "scene", "yours", "won"]),
+  level: z.string(),
+  moves: z.string(),
+})
+
+/** Only the names in the levels are ever loaded, and the code stays here: a kit's Rafts are sealed. */
+const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
+
+export async function answerOnServer({
+  kind,
+  ...game
+}: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {
+  if (kind !== "yours" && kind !== "won") return await answer({ kind, ...game }, load)
+  const [level, moves] = [findLevel(game.level), parseMoves(game.moves)]
+  if (kind === "won") {
+    if (level && playGame(level, await raftsOf(level, load), moves).harm) saveWin(level.id)
+    return wonLevels()
+  }
+  if (!level) throw new Error(`There is no level “${game.level}”.`)
+  return await tryOnYours(level, await raftsOf(level, load), moves)
+}

@@ -1,0 +1,69 @@
+/** Replays a win on the learner's own Raft, and says what in their code decided. */
+import { loadCode, timeLimit } from "../raft/scenes/load-raft.ts"
+import { raftForLearner } from "../raft/scenes/scene.ts"
+import { runWithin } from "../suite/time-limit.ts"
+import type { Rafts } from "./game.ts"
+import type { Level } from "./level.ts"
+import type { Move } from "./moves.ts"
+import type { GameRaft } from "./position.ts"
+import { tryOn, type Trial } from "./trial.ts"
+
+export interface Verdict {
+  /** `null` if the learner's code did not run to the end. */
+  readonly trial: Trial | null
+  readonly outcome: "holds" | "breaks" | "undecided"
+  /** Names of code are in backticks. */
+  readonly text: string
+}
+
+/** @throws UsageError if the learner's files do not load */
+export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Move[]): Promise<Verdict> {
+  const undecided = (text: string): Verdict => ({ trial: null, outcome: "undecided", text })
+  if (!level.decidedIn) return undecided("This level is not about the code of your `step`.")
+  const { project, name } = level.decidedIn
+  const code = await loadCode(raftForLearner({ raft: level.real }))
+  if (code.isOurs(project, name))
+    return undecided(
+      `You have not written \`${name}\` in project ${project} yet. Come back when you have: this game is in its address.`,
+    )
+  const unwritten: string[] = []
+  const trial = runWithin(() => tryOn(noting(unwritten, code.raft), level, rafts, moves), timeLimit)?.value
+  // A kit without solutions has nothing to put in place of the learner's later projects.
+  if (unwritten[0] !== undefined) return undecided(`These moves need more of your Raft: ${unwritten[0]}`)
+  if (!trial)
+    return {
+      trial: null,
+      outcome: "breaks",
+      text: "Your Raft did not finish within two seconds. Is there an infinite loop?",
+    }
+  return { trial, ...judge(trial, project, name) }
+}
+
+/** Adds to `unwritten` the message of each part of the skeleton that a step runs into. */
+function noting(unwritten: string[], raft: GameRaft): GameRaft {
+  const step: GameRaft["step"] = (node, event) => {
+    try {
+      return raft.step(node, event)
+    } catch (error) {
+      if (error instanceof Error && error.name === "NotImplemented") unwritten.push(error.message)
+      throw error
+    }
+  }
+  return { ...raft, step }
+}
+
+function judge({ broken, turningPoint }: Trial, project: number, name: string): Omit<Verdict, "trial"> {
+  if (broken) {
+    const text = `Yours breaks too, in move ${broken.at + 1}: ${broken.sentence} Look at \`${name}\` in project ${project}, or run \`npx workshop test ${project}\`.`
+    return { outcome: "breaks", text }
+  }
+  if (!turningPoint) {
+    const text = `These moves do your Raft no harm, but they never put the rule to the test: it takes another course. \`npx workshop test ${project}\` does test it.`
+    return { outcome: "undecided", text }
+  }
+  const { at, instead, how, because } = turningPoint
+  // Code that holds back leaves no trace in `because`, and neither do the functions of project 4.
+  const acted = how === "does" ? because.filter((part) => part.startsWith(`${name}.`)) : []
+  const parts = (acted.length > 0 ? acted : [name]).map((part) => `\`${part}\``).join(" and ")
+  return { outcome: "holds", text: `Yours holds, because of your ${parts}. In move ${at + 1}, ${instead}.` }
+}

@@ -1,0 +1,48 @@
+import * as z from "zod/mini"
+import type { Health } from "../raft/cluster/local-cluster.ts"
+
+/** A server's state from `since` until the next period begins. */
+export interface Period {
+  readonly since: number
+  readonly health: Health
+  /** Whether it is isolated from the other servers. Clients can still reach it. */
+  readonly isCut: boolean
+  readonly role: string | null
+  readonly term: number
+}
+
+export interface ServerData {
+  readonly id: string
+  readonly port: number
+  readonly lastIndex: number
+  readonly commitIndex: number
+  readonly periods: readonly Period[]
+  /** The last lines of its output, if it exited without being killed. */
+  readonly lastLines: readonly string[]
+}
+
+/** The data for the live cluster page. All of it is sent several times a second. */
+export interface ClusterData {
+  readonly what: string
+  /** The current time. All times are in milliseconds since the start. */
+  readonly now: number
+  readonly servers: readonly ServerData[]
+  /** For each point in time, how long each client had been waiting. */
+  readonly waits: readonly { readonly at: number; readonly times: readonly number[] }[]
+  readonly answered: number
+  /** The number of operations verified as linearizable. */
+  readonly checked: number
+  /** `working`: clients are running. `checking`: they have stopped. Any other value is the result. */
+  readonly end: "working" | "checking" | "passed" | { readonly violation: string }
+}
+
+/** How long data is kept and shown, in milliseconds. */
+export const historyLength = 60_000
+
+export const clusterCommand = z.object({
+  command: z.enum(["kill", "pause", "start", "cut off", "connect", "heal", "check", "send"]),
+  /** The server's id or, for `send`, the command to send. */
+  what: z.string(),
+})
+
+export type ClusterCommand = z.infer<typeof clusterCommand>

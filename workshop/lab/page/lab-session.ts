@@ -1,0 +1,190 @@
+import { createQueue } from "../../lib/concurrency.ts"
+import type { LabData } from "../../web/page-files.ts"
+import { isNotable } from "../../raft/scenes/replay.ts"
+import { firstDifference, notesBefore, type Difference } from "../story.ts"
+import type { Scene } from "../../raft/scenes/scene.ts"
+import {
+  currentBranch,
+  commonPrefixLength,
+  addAction,
+  createTree,
+  type ActionTree,
+} from "../../raft/scenes/action-tree.ts"
+import type { Guess } from "./reasons.ts"
+import { messageOf } from "../../web/page/common.ts"
+import { fetchReplay, type FetchedReplay } from "./fetch-replay.ts"
+
+/** The time between automatic steps, in milliseconds. */
+const pause = 250
+
+const emptyReplay: FetchedReplay = { what: "", actions: [], states: [], next: "" }
+
+/** The part of a session that survives a reload. */
+export type SavedSession = Pick<Session, "scene" | "raft" | "tree">
+
+/** The state of the page: the scene, the Raft it runs on, and the reader's actions and settings. */
+export class Session {
+  readonly data: LabData
+  scene: Scene
+  tree: ActionTree = createTree([])
+  /** The Raft that is running. `scene.raft` is the Raft that the scene's notes describe. */
+  raft: string
+  /** The last successful replay. */
+  replay = emptyReplay
+  /** Why the latest replay failed, if it did. */
+  problem: string | null = null
+  /** How the replay differs from the Raft that the notes describe or, if there are no notes, from the code before the last save. */
+  difference: Difference | null = null
+  showsFields = false
+  /** Whether the reader is only watching. Applies as long as the scene has notes to show. */
+  isWatching = true
+  /** Whether to ask for a prediction before every reply. */
+  isPredicting = false
+  /** An action waiting for the reader's prediction. */
+  pendingAction: string | null = null
+  guess: Guess | null = null
+  /** Set while steps are taken automatically. */
+  running: { readonly isRandom: boolean } | null = null
+  /** The replay that the current one is compared with. */
+  #baseline = emptyReplay
+  /** The number of pending replays. The session is inconsistent until they have finished. */
+  #pendingReplays = 0
+  #seed = 1
+  readonly #enqueue = createQueue()
+  readonly #draw: () => void
+
+  constructor(data: LabData, draw: () => void) {
+    this.data = data
+    this.scene = data.scene
+    this.raft = data.scene.raft
+    this.#draw = draw
+  }
+
+  /** The current position, which lags behind the tree's position if the replay stopped early. */
+  get at(): number {
+    return Math.min(this.tree.at, this.replay.states.length - 1)
+  }
+
+  /** Opens a scene: at its start if it has notes, otherwise at its end. */
+  async open(scene: Scene, raft = scene.raft): Promise<void> {
+    const at = scene.notes.length > 0 ? 0 : scene.actions.length
+    await this.restore({ scene, raft, tree: createTree(scene.actions, at) })
+  }
+
+  async restore({ scene, raft, tree }: SavedSession): Promise<void> {
+    Object.assign(this, { scene, raft, tree, running: null, replay: emptyReplay, isWatching: true })
+    this.showsFields = scene.notes.some(({ text }) => text.includes("Index"))
+    this.#baseline = emptyReplay
+    await this.refresh()
+  }
+
+  /** Returns the current branch as a scene, without notes that describe another branch or another Raft. */
+  current(): Scene {
+    const { scene, tree, raft } = this
+    const actions = currentBranch(tree)
+    const described = raft === "projects" ? scene.raft : raft
+    const notes = notesBefore(scene.notes, described === scene.raft ? null : this.difference)
+    const shared = commonPrefixLength(actions, scene.actions)
+    return { ...scene, raft: described, actions, notes: notes.filter(({ at }) => at <= shared) }
+  }
+
+  /** Adds or removes a note at the current position. From then on, all notes describe the current Raft. */
+  annotate(text: string): void {
+    const { at } = this
+    const { notes, ...rest } = this.current()
+    const others = notesBefore(notes, this.difference).filter((each) => each.at !== at)
+    this.scene = { ...rest, raft: this.raft, notes: text === "" ? others : [...others, { at, text }] }
+    this.#baseline = this.replay
+    this.difference = null
+  }
+
+  /** Performs an action. If predictions are on, a request is not delivered until the reader has predicted the reply. */
+  async act(action: string): Promise<void> {
+    if (!this.isPredicting || !/^[VA][\d.]+\+?$/.test(action)) await this.change(addAction(this.tree, action))
+    else {
+      this.pendingAction = action
+      this.draw()
+    }
+  }
+
+  /** Records a prediction and performs the action that was waiting for it. */
+  async predict(yes: boolean): Promise<void> {
+    this.guess = { at: this.at, yes }
+    await this.change(addAction(this.tree, this.pendingAction ?? currentBranch(this.tree)[this.tree.at] ?? ""))
+  }
+
+  /** Changes the position or branch and shows the result. */
+  async change(to: Partial<ActionTree>): Promise<void> {
+    this.tree = { ...this.tree, ...to }
+    this.pendingAction = null
+    if (currentBranch(this.tree) === this.replay.actions) this.draw()
+    else await this.refresh()
+  }
+
+  draw(): void {
+    if (this.#pendingReplays === 0) this.#draw()
+  }
+
+  /** Replays what has changed. Calls are handled one at a time. */
+  async refresh(): Promise<void> {
+    this.#pendingReplays++
+    document.body.ariaBusy = "true"
+    await this.#enqueue(() => this.#update())
+    this.#pendingReplays--
+    document.body.ariaBusy = String(this.#pendingReplays > 0)
+    this.draw()
+  }
+
+  async #update(): Promise<void> {
+    const { scene, raft, replay: before } = this
+    const replayOn = (raft: string, actions: readonly string[]): Promise<FetchedReplay> =>
+      fetchReplay(raft, { servers: scene.servers, actions, seed: this.#seed }, this.data)
+    try {
+      this.replay = await replayOn(raft, currentBranch(this.tree))
+      this.problem = null
+    } catch (error) {
+      this.problem = messageOf(error)
+    }
+    if (scene.notes.length === 0 && this.replay.actions !== before.actions) this.#baseline = this.replay
+    else if (this.#baseline === emptyReplay)
+      this.#baseline = await replayOn(scene.raft, scene.actions).catch(() => emptyReplay)
+    this.difference = firstDifference(this.#baseline, this.replay, scene.notes)
+  }
+
+  /** Runs the same actions on another Raft and jumps to the first difference. */
+  async choose(raft: string): Promise<void> {
+    this.raft = raft
+    await this.refresh()
+    await this.change(this.difference ? { at: this.difference.at } : {})
+  }
+
+  /** Moves to a position step by step, or jumps there if called again before arriving. */
+  async walk(to: number): Promise<void> {
+    const skipsAnimation = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
+    this.running = null
+    if (skipsAnimation) await this.change({ at: to })
+    else
+      await this.#run(false, async () => {
+        await this.change({ at: this.tree.at + 1 })
+        return this.tree.at < to
+      })
+  }
+
+  /** Performs random actions until something interesting happens. */
+  async play(): Promise<void> {
+    this.#seed++
+    await this.change({ at: currentBranch(this.tree).length })
+    await this.#run(true, async () => {
+      await this.change(addAction(this.tree, this.replay.next))
+      return this.problem === null && !isNotable(this.replay.states)
+    })
+  }
+
+  /** @param step  performs one step and resolves to `true` if there are more */
+  async #run(isRandom: boolean, step: () => Promise<boolean>): Promise<void> {
+    const run = (this.running = { isRandom })
+    while (this.running === run && (await step())) await new Promise((resolve) => setTimeout(resolve, pause))
+    if (this.running === run) this.running = null
+    this.draw()
+  }
+}

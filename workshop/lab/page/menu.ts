@@ -1,0 +1,72 @@
+import type { ChangedRaft } from "../../raft/link/changed-rafts.ts"
+import { course } from "../../raft/scenes/course.ts"
+import { counterparts, sizes } from "../../raft/scenes/scene.ts"
+import { html, type Markup } from "../../web/markup.ts"
+import type { Session } from "./lab-session.ts"
+
+const option = (value: string, label: string, chosen: string): Markup =>
+  html`<option value="${value}" ${value === chosen && "selected"}>${label}</option>`
+
+function changedOptions(changed: readonly ChangedRaft[], chosen: string): readonly Markup[] {
+  const groupOf = ({ isFull, isSafe }: ChangedRaft): string =>
+    isSafe ? "ours with a harmless change" : `ours with a planted bug${isFull ? " in project 11" : ""}`
+  return [...new Set(changed.map(groupOf))].map((group) => {
+    const options = changed.filter((each) => groupOf(each) === group).map(({ id, what }) => option(id, what, chosen))
+    return html`<optgroup label="${group}">${options}</optgroup>`
+  })
+}
+
+const button = (name: string, label: string, what: string): Markup =>
+  html`<button id="${name}" data-do="${name}">${label}<small>${what}</small></button>`
+
+/** Includes the page's path, since `#…` alone would link to an element of the page. */
+const link = (hash: string, label: string, isCurrent: boolean): Markup =>
+  html`<a href="${location.pathname}#${hash}" ${isCurrent && html`aria-current="true"`}>${label}</a>`
+
+/** The header: the scene's title and the menus. */
+export function menuView(session: Session): Markup {
+  const { changed, scenes, isSite } = session.data
+  const { raft, replay, running, isPredicting, showsFields } = session
+  const { title, servers } = session.scene
+  const { what, filledIn = "" } = replay
+  const known = [...counterparts.flat(), ...changed.map(({ id }) => id)]
+  const counts = Array.from({ length: sizes.max - sizes.min + 1 }, (_, i) => sizes.min + i)
+  const sceneLink = (name: string): Markup =>
+    link(`scene=${name}`, scenes[name]?.title ?? name, scenes[name]?.title === title)
+  const isFaulty = changed.some(({ id, isSafe }) => id === raft && !isSafe)
+  // A page of the site may show the lab in a frame, which these links must leave.
+  return html`${isSite && html`<a href="../" target="_top">Home</a>`}
+    <h1>${title}</h1>
+    <span class="whose ${isFaulty ? "bad" : "soft"}"
+      >${what !== "" && `You see ${servers} simulated servers. They run ${what}${filledIn === "" ? "" : ", and ours where yours is not written yet"}.`}</span
+    >
+    ${running?.isRandom && html`<button data-do="play">Stop</button>`}
+    ${changed.length > 0 && html`<a class="button" href="play.html" target="_top">Play the game</a>`}
+    <button popovertarget="scenes">Scenes</button>
+    <nav id="scenes" class="panel" popover aria-label="Scenes">
+      ${course.map(
+        ([heading, names]) =>
+          html`<h2>${heading}</h2>
+            ${names.map(sceneLink)}`,
+      )}
+    </nav>
+    <button popovertarget="more">More</button>
+    <div id="more" class="panel" popover>
+      <label
+        >Which Raft to run
+        <select id="raft">
+          ${!known.includes(raft) && option(raft, raft, raft)}${option("projects", "yours", raft)}${option("solutions", "ours", raft)}${option("project-11", "yours, with project 11", raft)}${option("solutions-11", "ours, with project 11", raft)}
+          ${changedOptions(changed, raft)}
+        </select></label
+      >
+      ${filledIn !== "" && html`<small>${what}${filledIn}</small>`}
+      <p>Start again with ${counts.map((n) => [link(`servers=${n}`, String(n), n === servers), " "])} servers</p>
+      ${button("play", "Play randomly", "until something interesting happens")}
+      ${button("predict", isPredicting ? "Stop asking me" : "Ask me first", "predict each reply before you see it")}
+      ${button("fields", showsFields ? "Hide fields" : "Show all fields", "nextIndex, matchIndex, votes and so on")}
+      ${button("note", "Write a note", "for readers at this point")}
+      ${button("share", "Share a link", "it contains the whole scene")}
+      ${button("save", "Save to a file", "to open it later")}
+      <label class="button">Open a file<input type="file" accept=".json" id="open" class="visually-hidden" /></label>
+    </div>`
+}

@@ -1,0 +1,97 @@
+import { meanings } from "../../raft/link/meanings.ts"
+import { isProgramNode } from "../../raft/program/program-node.ts"
+import { firstViolation, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
+import { describeRead, freshReads, hasProject11 } from "../../raft/scenes/reads.ts"
+import type { Difference } from "../story.ts"
+import { commonPrefixLength, type ActionTree } from "../../raft/scenes/action-tree.ts"
+import { isSame, programInScenes } from "../../raft/scenes/scene.ts"
+import { legend } from "./timeline.ts"
+import type { Session } from "./lab-session.ts"
+import { html, type Markup } from "../../web/markup.ts"
+import { reasonView } from "./reasons.ts"
+import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
+
+/** Shows the last step and everything it changed. @param isAsking  hides both while the reader is making a prediction */
+export function stepView({ replay: { states, actions }, at, raft }: Session, isAsking: boolean): Markup {
+  const [before, state, last] = [states[at - 1], states[at], actions.length]
+  if (last === 0) return html``
+  const controls = html`<p>
+    <button id="back" data-at="${at - 1}" ${at === 0 && "disabled"}>back</button>
+    <button id="forward" data-at="${at + 1}" ${at >= last && "disabled"}>forward</button> step ${at} of ${last}
+  </p>`
+  if (!before || !state || isAsking) return controls
+  const { action, frame } = state
+  const impossible = html`This step is not possible: no such message is in flight
+  (<code>${actions[at - 1] ?? ""}</code>)`
+  const parts = (frame?.because ?? []).map((part) => html`<code>${part}</code> `)
+  return html`${controls}
+    <p>${action ? describeAction(action) : impossible}.</p>
+    ${reasonView(states, at, null)} ${changesView(before, state)}
+    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`}
+    ${action && raft !== programInScenes && referencesView(action)}`
+}
+
+/** For the server that acted, shows which fields changed and which messages it sent. */
+function changesView(before: ClusterState, { nodes, frame }: ClusterState): Markup {
+  const [old = {}, now = {}] = [before.nodes, nodes].map((some) =>
+    fieldsOf(some.find(({ id }) => id === frame?.after?.id)),
+  )
+  const changed = Object.keys(now).filter((name) => old[name] !== now[name])
+  const row = (name: string, value: Markup | string): Markup =>
+    html`<tr>
+      <th scope="row">${name}</th>
+      <td>${value}</td>
+    </tr>`
+  const sent = (frame?.sent ?? []).map((message) => `“${paraphrase(message)[0]}” to ${message.to}`).join(", ")
+  const after = frame?.after
+  const isNew = !before.nodes.some((node) => isSame(node, after)) // a server may ignore a step, and keep its last report
+  const { did = [], note = null } = after && isNew && isProgramNode(after) ? after.report : {}
+  return html`<table>
+    <tbody>
+      ${changed.map((name) => row(name, html`<s>${old[name]}</s> → ${now[name]}`))} ${sent !== "" && row("sends", sent)}
+      ${did.length > 0 && row("also", did.join("; "))} ${note !== null && row("note", note)}
+      ${frame?.reads.map((result) => row("to the client", describeRead(result)))}
+    </tbody>
+  </table>`
+}
+
+/** Shows where two replays differ. @param position  the current position */
+export function differenceView(
+  { at, detail, before, old, now }: Difference,
+  position: number,
+  names: readonly [old: string, now: string],
+): Markup {
+  const title = html`<b>The result differs at step ${at}${detail !== null && `, in ${detail}`}.</b>`
+  if (position !== at) return html`<p>${title} <button data-at="${at}">go there</button></p>`
+  return html`<div class="panel">
+    ${title}
+    <p>${names[0]}:</p>
+    ${changesView(before, old)}
+    <p>${names[1]}:</p>
+    ${changesView(before, now)}
+  </div>`
+}
+
+export function propertiesView(states: readonly ClusterState[], at: number): Markup {
+  const step = firstViolation(states.slice(0, at + 1))
+  const broken = violationOf(states[step])
+  const watched = new Map(meanings)
+  if (states[0]?.nodes.some(hasProject11)) watched.set(freshReads.name, freshReads.meaning)
+  const kept = [...watched].filter(([name]) => name !== broken?.property)
+  return html`<h2>What must hold</h2>
+    <ul class="holds">
+      ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`}
+      ${kept.map(([name, meaning]) => html`<li>✔ ${name} <span class="soft">· ${meaning}</span></li>`)}
+    </ul>
+    <p class="soft">${legend(states, watched.has(freshReads.name))}</p>`
+}
+
+export function branchesView({ branches, current }: ActionTree): Markup {
+  if (branches.length < 2) return html``
+  const buttons = branches.map((branch, i) => {
+    const from = i === current ? "this one" : `from step ${commonPrefixLength(branch, branches[current] ?? []) + 1} on`
+    return html`<button id="branch-${i}" data-branch="${i}">${i + 1}<small> ${from}</small></button> `
+  })
+  return html`<h2>What you have tried</h2>
+    <p>${buttons}</p>`
+}

@@ -1,0 +1,121 @@
+import type { Bug } from "../../suite/mutants.ts"
+import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
+import { isStarted, wasDone } from "../../run/progress.ts"
+import { type EarlierProjects, type CodeSource, reference } from "../../run/code-source.ts"
+import { skippedProjects } from "../../course/routes.ts"
+import { parseStage, root, UsageError, type Stage } from "../../course/stages.ts"
+import { describeFilledIn, type FilledIn } from "../../run/compile/fill-in.ts"
+import { withFrozenInput, withPlaces, mixRafts } from "../link/wrap-raft.ts"
+import { filledInFor, linkRaft, linkMutant } from "../link/link.ts"
+import { findBug } from "../../run/load-mutants.ts"
+import { formatProgramChoice, openProgram, type Program, type ProgramChoice } from "../program/index.ts"
+import { findCode } from "../link/find-code.ts"
+
+/** The `--subject`, `--on`, `--bug` and `--program` options, and the number of servers. */
+export interface Choice extends ProgramChoice {
+  /** `projects` (the default), `solutions`, a folder, or several: `n1=projects,n2=solutions`. */
+  readonly subject: string | undefined
+  /** Which version of the earlier projects to use with project 7. Default: the subject's own, with ours for anything not written yet. */
+  readonly on: EarlierProjects | undefined
+  readonly bug: string | undefined
+  readonly servers: number
+}
+
+export interface Chosen {
+  /** Includes project 6, because a simulation replies to clients using that project's `serve`. */
+  readonly raft: Raft & Pick<RaftUnderTest, "consensus">
+  readonly what: string
+  /** The command-line options that reproduce this selection. */
+  readonly again: string
+  /** For a planted bug: what to try if no violation is found. */
+  readonly advice?: string
+  /** With `--program`. It must be closed. */
+  readonly program?: Program
+}
+
+export async function chooseRaft(choice: Choice): Promise<Chosen> {
+  const { subject, on, bug, servers } = choice
+  const program = openProgram(choice)
+  if (program) {
+    const { consensus } = await linkRaft(reference)
+    return { raft: { ...program.raft, consensus }, what: program.what, again: formatProgramChoice(choice), program }
+  }
+  const earlier = on === undefined ? "" : ` --on ${on}` // `--on` also applies to the tools
+  if (bug !== undefined) {
+    if (subject !== undefined && subject !== "solutions")
+      throw new UsageError("--bug modifies the reference solution, so it cannot be used with --subject")
+    const found = findBug(bug)
+    const raft = await linkMutant(found.stage, found.bug)
+    const what = `the reference solution with a planted bug in project ${found.stage.n}: ${found.bug.what}`
+    return { raft, what, again: ` --bug ${bug}${earlier}`, advice: adviceFor(found.bug) }
+  }
+  const again = `${subject === undefined ? "" : ` --subject ${subject}`}${earlier}`
+  if (subject?.includes("=") !== true) return { ...(await chooseOne(subject ?? "projects", on)), again }
+  const named = new Map(subject.split(",").map(parsePair))
+  const unknown = [...named.keys()].find((id) => Number(id.slice(1)) > servers)
+  if (unknown !== undefined)
+    throw new UsageError(`--subject ${subject}: unknown server ${unknown}; the cluster has ${servers} servers`)
+  const different = new Map<string, One>()
+  for (const name of new Set(named.values())) different.set(name, await chooseOne(name, on))
+  const unnamed = different.get("projects") ?? [...different.values()][0]
+  if (!unnamed) throw new UsageError(`--subject ${subject}: expected SERVER=SUBJECT, as in n1=projects,n2=solutions`)
+  const mixed = mixRafts((id) => (different.get(named.get(id) ?? "") ?? unnamed).raft)
+  const rest = named.size < servers ? [`the others: ${unnamed.name}`] : []
+  const filledIn = describeFilledIn([...different.values()].flatMap((each) => each.filledIn))
+  const what = [...[...named].map(([id, name]) => `${id}: ${name}`), ...rest].join(", ") + filledIn
+  return { raft: { ...mixed, consensus: unnamed.raft.consensus }, what, again }
+}
+
+function adviceFor({ id, unsafe }: Bug): string {
+  return unsafe === undefined
+    ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
+    : `To find the harm that this bug does, use --servers ${unsafe} and enough schedules.`
+}
+
+function parsePair(text: string): readonly [id: string, subject: string] {
+  const [id = "", name = "", ...rest] = text.split("=")
+  if (/^n[1-9]\d*$/.test(id) && name !== "" && rest.length === 0) return [id, name]
+  throw new UsageError(`--subject ${text}: expected SERVER=SUBJECT, as in n1=projects,n2=solutions`)
+}
+
+interface One extends Pick<Chosen, "raft" | "what"> {
+  readonly name: string
+  readonly filledIn: readonly FilledIn[]
+}
+
+async function chooseOne(name: string, on: EarlierProjects | undefined): Promise<One> {
+  const first = skippedProjects().includes(3) && !isStarted(parseStage("3")) ? 4 : 3
+  const yours = on === "reference" ? "your project 7" : `your projects ${first} to 7`
+  const what = { solutions: "the reference solution", projects: yours }[name] ?? name
+  const onOurs = on === "reference" && name !== "solutions" ? ", with our earlier projects" : ""
+  const raft = await linkRaft(findCode(name, parseStage("7"), on))
+  const consensus = { ...raft.consensus, serve: withPlaces(raft.consensus.serve) }
+  const filledIn = filledInFor(raft)
+  return {
+    name,
+    raft: { ...withFrozenInput(raft), consensus },
+    what: what + onOurs + describeFilledIn(filledIn),
+    filledIn,
+  }
+}
+
+/** Selects the project 8 or 9 tools. Default: the student's own once the core passes its checks, and ours until then. */
+export function chooseTools(
+  stage: Stage,
+  whose: EarlierProjects | undefined,
+  on: EarlierProjects | undefined,
+): { source: CodeSource; what: string } {
+  const done = wasDone(stage)
+  if (whose === "mine" || (whose === undefined && done !== false)) {
+    const below = on === "reference" ? reference.reference.filter((n) => n < stage.n) : []
+    const changed = done === "before" ? ", changed since its suite ran" : ""
+    const onOurs = below.length > 0 ? `${changed}, with our earlier projects` : changed
+    return {
+      source: { tree: root, reference: below, ...(on !== "mine" && { fillIn: "all" }) },
+      what: `your project ${stage.n}${onOurs}`,
+    }
+  }
+  const when = isStarted(stage) ? " (yours once its core is done, or with --tools mine)" : " (until you write it)"
+  const why = whose === undefined ? when : ""
+  return { source: reference, what: `our project ${stage.n}${why}` }
+}

@@ -1,0 +1,59 @@
+/** Tells one finding from another, so that a search can look past those that it has already made. */
+
+import type { Project as Testing, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
+import { meanings } from "../link/meanings.ts"
+import { failureRules } from "../program/rules.ts"
+import type { TestingWithLaws } from "../link/link.ts"
+
+/** Project 8's name for an exception in `step`. */
+const stepThrows = "step throws"
+
+/** Violations of one kind are one finding. The kind is the property, and for an exception or a hang also where it occurs. */
+export function kindOf({ property, what }: Violation): string {
+  if (property !== stepThrows && !Object.values(failureRules).includes(property)) return property
+  return `${property}: ${/\(at (.+)\)$/.exec(what)?.[1] ?? what.replace(/\d+/g, "")}`
+}
+
+export interface Focus<R extends Raft> {
+  readonly raft: R
+  readonly properties: readonly Property[]
+  /** It replays, shrinks and explains with these properties. */
+  readonly testing: Testing
+}
+
+/**
+ * Lets a schedule go on after a violation of a kind that is not wanted. An event that causes such an exception is lost. The
+ * five properties of Figure 3 still end a schedule, since anything may follow once one of them is broken.
+ */
+export function focusOn<R extends Raft>(
+  isWanted: (kind: string) => boolean,
+  tools: TestingWithLaws,
+  raft: R,
+): Focus<R> {
+  const properties = [...tools.properties, ...tools.laws].map((property): Property => {
+    if (property.kind !== "always" || meanings.has(property.name)) return property
+    return {
+      ...property,
+      broken: (moment) => {
+        const what = property.broken(moment)
+        return what !== null && isWanted(kindOf({ property: property.name, what })) ? what : null
+      },
+    }
+  })
+  const step: Raft["step"] = (state, event) => {
+    try {
+      return raft.step(state, event)
+    } catch (error) {
+      const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
+      if (isWanted(kindOf({ property: stepThrows, what }))) throw error
+      return { state, effects: [], because: [] }
+    }
+  }
+  const testing: Testing = {
+    ...tools,
+    replay: (subject, schedule) => tools.replay(subject, schedule, properties),
+    shrink: (subject, schedule) => tools.shrink(subject, schedule, properties),
+    explain: (subject, schedule) => tools.explain(subject, schedule, properties),
+  }
+  return { raft: { ...raft, step }, properties, testing }
+}

@@ -1,0 +1,29 @@
+/** What a ticket of project 9 consists of. The tickets themselves are in its suite, and sealed in a kit. */
+
+import type { Happening } from "../../../projects/09-simulation/given/hunt.ts"
+import type { Law } from "./laws.ts"
+
+export const ticketNames = ["A", "B", "C"] as const
+
+export type TicketName = (typeof ticketNames)[number]
+
+/** A Raft with a hidden bug. Until the ticket is won, nothing of this may be shown but the leads that were reached, and the next. */
+export interface Ticket {
+  /** The id of a changed Raft: see `lab/changed-rafts.ts`. */
+  readonly bug: string
+  /** What must happen before the bug can do harm, in order. */
+  readonly leads: readonly Lead[]
+  /** The rule that the Raft breaks. */
+  readonly rule: Law
+  /** Explains the bug, and how it causes what the ticket reports. */
+  readonly cause: string
+}
+
+export interface Lead {
+  /** A clause, such as `two servers were candidates in the same term`. */
+  readonly what: string
+  /** A question that helps to get there. */
+  readonly hint: string
+  /** Returns the first happening at which it is true. */
+  find(run: readonly Happening[]): Happening | undefined
+}

@@ -1,0 +1,64 @@
+/** Finds a supported Go, and builds with the patches. */
+
+import { spawnSync } from "node:child_process"
+import { readFileSync } from "node:fs"
+import { join, resolve } from "node:path"
+import { writeFiles } from "../../../lib/files.ts"
+import { UsageError } from "../../../course/stages.ts"
+import { hooksInRuntime, patches, supportedVersions } from "./patches.ts"
+
+export interface Go {
+  readonly command: string
+  /** As in `go1.26.3`. */
+  readonly version: string
+  readonly root: string
+}
+
+/** Nothing is downloaded, and settings that the user has for other work do not apply. */
+const settings = {
+  ...{ GOTOOLCHAIN: "local", GOPROXY: "off", GOFLAGS: "-mod=readonly", GO111MODULE: "on", CGO_ENABLED: "0" },
+  ...{ GOWORK: "", GOOS: "", GOARCH: "" },
+}
+
+const run = (command: string, args: readonly string[], cwd?: string) =>
+  spawnSync(command, args, { cwd, encoding: "utf8", env: { ...process.env, ...settings } })
+
+const versions = supportedVersions.map((minor) => `1.${minor}`).join(" or ")
+const needsGo = (problem: string): UsageError =>
+  new UsageError(
+    `--mit needs Go ${versions}, but ${problem}. Install it from https://go.dev/dl, and put it on your PATH or set WORKSHOP_GO to its go command`,
+  )
+
+/** @throws UsageError that says what to install */
+export function findGo(): Go {
+  if (process.platform === "win32")
+    throw new UsageError("--mit does not run on Windows itself; use WSL, as the course does")
+  const named = process.env.WORKSHOP_GO ?? ""
+  const command = named === "" ? "go" : named.includes("/") ? resolve(named) : named // builds run in another folder
+  const { status, stdout } = run(command, ["env", "GOVERSION", "GOROOT"])
+  if (status !== 0) throw needsGo(`the command "${command}" ${status === null ? "was not found" : "fails"}`)
+  const [version = "", root = ""] = stdout.split("\n")
+  if (!supportedVersions.some((minor) => new RegExp(`^go1\\.${minor}(?!\\d)`).test(version)))
+    throw needsGo(`"${command}" is ${version || "older than 1.16"}`)
+  return { command, version, root }
+}
+
+/** Writes the patched files to `work`, where `goBuild` looks for them. @throws UsageError if this Go differs from its release */
+export function writeOverlay(go: Go, work: string): void {
+  const files = new Map([["runtime/workshop.go", hooksInRuntime]])
+  for (const { file, find, replace } of patches) {
+    const parts = (files.get(file) ?? readFileSync(join(go.root, "src", file), "utf8")).split(find)
+    if (parts.length !== 2) throw needsGo(`src/${file} in ${go.root} is not as in a release`)
+    files.set(file, parts.join(replace))
+  }
+  const paths = [...files.keys()].map((file) => [join(go.root, "src", file), join(work, "overlay", file)] as const)
+  writeFiles(join(work, "overlay"), files)
+  writeFiles(work, [["overlay.json", JSON.stringify({ Replace: Object.fromEntries(paths) })]])
+}
+
+/** Builds the program in a subfolder of `work`. @returns the compiler's complaints, or `null` */
+export function goBuild(go: Go, work: string, folder: string, output: string): string | null {
+  const flags = ["-trimpath", "-buildvcs=false", "-ldflags=-w", "-overlay", "overlay.json"]
+  const { status, stderr } = run(go.command, ["build", ...flags, "-o", output, `./${folder}`], work)
+  return status === 0 ? null : stderr
+}

@@ -1,0 +1,125 @@
+/** `--mit`: builds an adapter for a Raft from MIT's course. README.md explains this folder. */
+
+import { spawnSync } from "node:child_process"
+import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync, utimesSync } from "node:fs"
+import { join } from "node:path"
+import { filesIn, hashFiles, readFiles, writeFiles } from "../../../lib/files.ts"
+import { root, scratch, UsageError } from "../../../course/stages.ts"
+import { clip, dim } from "../../../lib/text/style.ts"
+import { makeTree } from "../../../lib/trees.ts"
+import type { Gaps } from "../coverage.ts"
+import { findGo, goBuild, writeOverlay, type Go } from "./go.ts"
+
+export interface MitAdapter {
+  readonly command: readonly string[]
+  /** The Raft's folder, and the fields that were recognized. */
+  readonly what: string
+  readonly gaps: Gaps
+}
+
+const gaps: Gaps = {
+  figure8: "That may take more schedules, or be impossible if a leader appends a blank entry",
+  duplicates: "duplicated messages, which the course's network does not have",
+  vote: "forgotten votes: no server was seen to record one",
+  apply: "applying commands: nothing arrived on applyCh",
+  reset: "the lengths of your timers, and when they are reset",
+  base: "snapshots: Snapshot did not shorten the log in a short run, or you said --fields first=none",
+  choices: "goroutines that are held back, which only `search` does",
+  always: "data races (use `go test -race`); the course's limits on time and messages; a crash in the middle of a step",
+}
+
+const sources = join(root, "workshop/raft/program/mit")
+const cache = join(scratch, "mit")
+
+/** With this code, our Go programs say that what they printed is for the Raft's author. */
+const refused = 3
+
+/**
+ * Builds the adapter, unless it is in the cache. The Raft's folder is only read.
+ * @param fields  the value of `--fields`, or ""
+ * @throws UsageError
+ */
+export function buildMitAdapter(folder: string, fields: string): MitAdapter {
+  const refusal = (problem: string): UsageError => new UsageError(`--mit ${folder}: ${problem.trim()}`)
+  requireWellFormed(fields)
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+    throw refusal("expected the folder of a Raft, such as src/raft or src/raft1, but this is not a folder")
+  const go = findGo()
+  const work = makeTree("mit")
+  writeFiles(work, readFiles(filesIn(".", sources), sources))
+  writeOverlay(go, work)
+  const language = /[\d.]+/.exec(go.version)?.[0] ?? ""
+  const use = (modules: string): void => writeFiles(work, [["go.work", `go ${language}\n${modules}\n`]])
+
+  use("use ./prepare")
+  const prepare = cachedBuild(go, work, "prepare", (complaints) => new Error(complaints))
+  const prepared = spawnSync(prepare, [realpathSync(folder), work], { encoding: "utf8" })
+  if (prepared.status !== 0) throw prepared.status === refused ? refusal(prepared.stderr) : new Error(prepared.stderr)
+
+  use("use ./adapter\nuse ./lab")
+  const adapter = cachedBuild(go, work, "adapter", (complaints) => refusal(describeComplaints(complaints)))
+  const { steps, found } = rehearse(adapter, work, fields, refusal)
+  return { command: [adapter, "serve", work, fields, steps], what: `${folder} (${found})`, gaps }
+}
+
+/**
+ * Has the adapter recognize the fields. If the Raft brings the program down on the way, the rehearsal stops before that step
+ * from then on, so that the search can tell the story.
+ */
+function rehearse(
+  adapter: string,
+  work: string,
+  fields: string,
+  refusal: (problem: string) => UsageError,
+  steps = "all",
+): { readonly steps: string; readonly found: string } {
+  const options = { encoding: "utf8", timeout: 15_000, killSignal: "SIGKILL" } as const
+  const { status, stdout, stderr } = spawnSync(adapter, ["describe", work, fields, steps], options)
+  const lastLine = stdout.trim().split("\n").at(-1) ?? ""
+  if (status === 0) return { steps, found: lastLine }
+  if (status === refused) throw refusal(stderr)
+  if (/^\d+$/.test(lastLine) && lastLine !== steps) return rehearse(adapter, work, fields, refusal, lastLine)
+  throw refusal(`a new server does not start: ${status === null ? "it gets stuck" : clip(stderr, 300)}`)
+}
+
+function requireWellFormed(fields: string): void {
+  const isWellFormed = (pair: string): boolean => /^(log|term|commit|vote|first)=\S+$/.test(pair)
+  if (fields !== "" && !fields.split(",").every(isWellFormed))
+    throw new UsageError(
+      `--fields ${fields}: expected pairs such as log=entries,commit=state.done; the keys are log, term, commit, vote and first`,
+    )
+}
+
+/** Returns the path of a program, which is named after all that it is made from. */
+function cachedBuild(go: Go, work: string, folder: string, errorFor: (complaints: string) => Error): string {
+  const inputs = [folder, "lab", "overlay"].flatMap((each) => filesIn(each, work))
+  const program = join(cache, `${folder}-${hashFiles([["go", go.version], ...readFiles(inputs, work)]).slice(0, 16)}`)
+  if (existsSync(program)) {
+    utimesSync(program, new Date(), new Date())
+    return program
+  }
+  if (folder === "prepare") process.stderr.write(dim("Building with Go. The first time, this takes about a minute.\n"))
+  const built = join(work, "built")
+  const complaints = goBuild(go, work, folder, built)
+  if (complaints !== null) throw errorFor(complaints)
+  mkdirSync(cache, { recursive: true })
+  renameSync(built, program)
+  removeUnused()
+  return program
+}
+
+/** Every edit of a Raft leaves a program of some megabytes. */
+function removeUnused(): void {
+  const day = 24 * 60 * 60 * 1000
+  for (const path of readdirSync(cache).map((name) => join(cache, name)))
+    if ((statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - day) rmSync(path, { force: true })
+}
+
+/** Puts the compiler's first complaint in one line. Columns are left out, since the hooks have moved them. */
+function describeComplaints(complaints: string): string {
+  if (/GOPROXY=off|missing go\.sum entry|no required module provides/.test(complaints))
+    return "the Raft imports a module that is not on this computer. Run `go mod download` in its folder"
+  const [, place, what] = /^lab\/(\S+?:\d+)(?::\d+)?: (.*)/m.exec(complaints) ?? []
+  if (place !== undefined) return `the Raft does not compile: ${place}: ${what ?? ""}`
+  return `the adapter cannot be built with this Raft: ${clip(complaints, 400)}`
+}

@@ -1,0 +1,74 @@
+/** Stands between a learner's nemesis and the simulator, so that a nemesis can do only what Raft must tolerate. */
+
+import * as z from "zod"
+import type { Message } from "../../../../projects/03-planning/contract.ts"
+import type { CreateNemesis, Dice } from "../../../../projects/09-simulation/contract.ts"
+import type { Attack, Seen } from "../../../../projects/09-simulation/given/attack.ts"
+import { deepFreeze } from "../../../suite/freeze.ts"
+import { showOnOneLine } from "../../../suite/show.ts"
+
+/** The nemesis has broken the rules. */
+export class Foul extends Error {
+  override readonly name = "Foul"
+}
+
+/** More than every kind of attack on every server and message of a step. */
+const maxAttacks = 100
+
+/** The nemesis gets frozen data, and the simulator gets copies of its attacks. Those that are not in `attack.ts` cause a `Foul`. */
+export function withFairPlay(create: CreateNemesis): CreateNemesis {
+  return (random) => {
+    const nemesis: unknown = create(diceOf(random))
+    if (typeof nemesis !== "function")
+      throw new Foul(`expected a function that is called for every step, but got ${showOnOneLine(nemesis)}`)
+    return (seen) => {
+      const attacks: unknown = Reflect.apply(nemesis, undefined, [deepFreeze(seen)])
+      if (!Array.isArray(attacks) || attacks.length > maxAttacks)
+        throw foul(seen, attacks, `expected a list of at most ${maxAttacks} attacks, or [] for none`)
+      return Array.from(attacks, (attack) => parseAttack(attack, seen))
+    }
+  }
+}
+
+/** The stream's class also draws the servers' timeouts, so the nemesis must not reach it. */
+function diceOf(random: Dice): Dice {
+  return {
+    next: () => random.next(),
+    below: (n) => random.below(n),
+    chance: (probability) => random.chance(probability),
+    pick: (list) => random.pick(list),
+  }
+}
+
+const time = z.custom<number>((value) => typeof value === "number" && value >= 0, "expected milliseconds, 0 or more")
+const message = z.custom<Message>((value) => value !== undefined, "expected one of the messages in `sent`")
+const server = z.string("expected a server's id, such as `after.id`")
+
+const shape = z.discriminatedUnion(
+  "kind",
+  [
+    z.strictObject({ kind: z.literal(["crash", "isolate", "hurry"]), server, for: time }),
+    z.strictObject({ kind: z.literal("drop"), message }),
+    z.strictObject({ kind: z.literal("delay"), message, by: time }),
+    z.strictObject({ kind: z.literal("duplicate"), message, after: time }),
+  ],
+  "expected an object whose kind is crash, isolate, hurry, drop, delay or duplicate",
+)
+
+function parseAttack(value: unknown, seen: Seen): Attack {
+  const parsed = shape.safeParse(value)
+  if (!parsed.success) {
+    const [{ path, message: why } = { path: [], message: "" }] = parsed.error.issues
+    throw foul(seen, value, path.length === 0 || path[0] === "kind" ? why : `\`${String(path[0])}\`: ${why}`)
+  }
+  const attack = parsed.data
+  if ("message" in attack && !seen.sent.includes(attack.message))
+    throw foul(seen, value, "`message` must be one of those in `sent`, not a copy or the message of another step")
+  if ("server" in attack && !seen.after.voters.includes(attack.server))
+    throw foul(seen, value, `unknown server; expected one of ${seen.after.voters.join(", ")}`)
+  return attack
+}
+
+function foul({ now }: Seen, value: unknown, why: string): Foul {
+  return new Foul(`at ${(now / 1000).toFixed(3)} s, it returned ${showOnOneLine(value)}: ${why}`)
+}

@@ -1,0 +1,18 @@
+import { memoize } from "../../../lib/memoize.ts"
+import { reference } from "../../../run/code-source.ts"
+import { raftText } from "../../link/changed-rafts.ts"
+import { linkHunting, linkRaft, linkTickets, raftIn } from "../../link/link.ts"
+import type { TicketName } from "../../link/ticket.ts"
+import type { Contest } from "./trial.ts"
+
+/** All tickets share one copy of the simulator, which then has to be optimized only once. */
+const loadShared = memoize(async () => ({
+  ...(await linkTickets()),
+  hunting: await linkHunting(await linkRaft(reference)),
+}))
+
+/** A ticket, its Raft, and our simulator. None of it depends on the learner's code, so a seed means the same for everybody. */
+export async function loadTicket(name: TicketName): Promise<Omit<Contest, "nemesis"> & { readonly name: TicketName }> {
+  const { tickets, hunting } = await loadShared(undefined)
+  return { name, ticket: tickets[name], hunting, raft: raftIn(await raftText(tickets[name].bug)) }
+}

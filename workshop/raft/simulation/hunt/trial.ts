@@ -1,0 +1,124 @@
+/** Judges a nemesis against a ticket, for project 9's suite and for `workshop hunt`. */
+
+import type { Raft } from "../../../../projects/08-testing/contract.ts"
+import type { CreateNemesis } from "../../../../projects/09-simulation/contract.ts"
+import type { Happening, Hunted, Hunting } from "../../../../projects/09-simulation/given/hunt.ts"
+import { Foul, withFairPlay } from "./fair-play.ts"
+import type { Lead, Ticket } from "../../link/ticket.ts"
+
+/** Rules 61 to 63. The best nemeses that strike at random were lucky in about one run of ten: see ADR 40. */
+export const [runsPerTrial, runsToWin] = [20, 8]
+
+export interface Run extends Hunted {
+  readonly seed: number
+  /** The leads that this run reached, from the first on. */
+  readonly reached: readonly { readonly lead: Lead; readonly at: Happening }[]
+}
+
+export interface Contest {
+  readonly hunting: Hunting
+  readonly ticket: Ticket
+  /** The ticket's Raft, or any other. */
+  readonly raft: Raft
+  readonly nemesis: CreateNemesis
+}
+
+/** @throws Foul, or whatever the nemesis throws */
+export function runOnce({ hunting, ticket, raft, nemesis }: Contest, seed: number): Run {
+  const hunted = hunting.hunt({ seed, servers: 3, raft, nemesis: withFairPlay(nemesis) })
+  const reached = []
+  for (const lead of ticket.leads) {
+    const at = lead.find(hunted.happenings)
+    if (!at) break
+    reached.push({ lead, at })
+  }
+  return { ...hunted, seed, reached }
+}
+
+export interface Trial {
+  readonly runs: number
+  /** The seeds of those that broke the Raft. */
+  readonly broken: readonly number[]
+  /** Whether the nemesis never attacked. */
+  readonly isIdle: boolean
+  /** How many reached each lead, up to the first lead that is rare. The later ones would give the bug away. */
+  readonly counts: readonly { readonly lead: Lead; readonly reached: number; readonly isRare: boolean }[]
+  /** How many ended without a majority. */
+  readonly paralysed: number
+  /** The run that broke the Raft soonest. */
+  readonly hit: Run | undefined
+  /** Of the other runs, the first that came furthest. */
+  readonly nearMiss: Run | undefined
+}
+
+/** Whether to make all runs, or only as many as it takes to know whether the ticket is won. */
+type Extent = "all runs" | "until decided"
+
+/** @param run  is called with the seeds from 1 on */
+export function runTrial({ leads }: Ticket, run: (seed: number) => Run, extent: Extent = "all runs"): Trial {
+  const runs: ReturnType<typeof summaryOf>[] = []
+  const broken: number[] = []
+  let [hit, nearMiss]: (Run | undefined)[] = []
+  const isDecided = (): boolean => broken.length >= runsToWin || runs.length - broken.length > runsPerTrial - runsToWin
+  while (runs.length < runsPerTrial && !(extent === "until decided" && isDecided())) {
+    const next = run(runs.length + 1)
+    runs.push(summaryOf(next))
+    if (next.violation) broken.push(next.seed)
+    if (next.violation && next.violation.at < (hit?.violation?.at ?? Infinity)) hit = next
+    if (!next.violation && next.reached.length > (nearMiss?.reached.length ?? -1)) nearMiss = next
+  }
+  const counts = leads.map((lead, i) => {
+    const reached = runs.filter((each) => each.reached > i).length
+    return { lead, reached, isRare: reached / runs.length < runsToWin / runsPerTrial }
+  })
+  const rare = counts.findIndex(({ isRare }) => isRare)
+  return {
+    runs: runs.length,
+    broken,
+    isIdle: runs.every(({ isIdle }) => isIdle),
+    counts: rare === -1 ? counts : counts.slice(0, rare + 1),
+    paralysed: runs.filter(({ lacksMajority }) => lacksMajority).length,
+    hit,
+    nearMiss,
+  }
+}
+
+/** A run's happenings are large, so they are not kept. */
+const summaryOf = ({ happenings, reached, lacksMajority }: Run) => ({
+  isIdle: happenings.every((each) => each.type !== "step" || each.attacks.length === 0),
+  reached: reached.length,
+  lacksMajority,
+})
+
+export const isWon = ({ broken }: Trial): boolean => broken.length >= runsToWin
+
+/** Makes a trial on the ticket's own Raft, and one run again: a nemesis that left things to luck would get a different grade each time. */
+export function judgeTicket(ticket: Ticket, run: (seed: number) => Run, extent: Extent): Trial {
+  const trial = runTrial(ticket, run, extent)
+  const sample = trial.hit ?? trial.nearMiss
+  if (sample) requireRepeatable(sample, run(sample.seed))
+  return trial
+}
+
+/** @throws Foul */
+function requireRepeatable(first: Run, again: Run): void {
+  const attacksOf = ({ happenings }: Run): string =>
+    JSON.stringify(
+      happenings.flatMap((each) => (each.type === "step" && each.attacks.length > 0 ? [each.now, each.attacks] : [])),
+    )
+  if (attacksOf(first) === attacksOf(again)) return
+  throw new Foul(
+    `it made different attacks in two runs with seed ${first.seed}. Use \`random\`, not \`Math.random\`, and keep its memory inside the function that creates it`,
+  )
+}
+
+/** One line for each counter. */
+export function formatCounts({ runs, counts, broken, isIdle, paralysed }: Trial): readonly string[] {
+  const line = (some: number, what: string): string => `in ${String(some).padStart(2)} of ${runs} runs, ${what}`
+  return [
+    ...(isIdle ? [line(runs, "your nemesis never attacked")] : []),
+    ...(paralysed > 0 ? [line(paralysed, "most servers stayed down, so no progress was expected")] : []),
+    ...counts.map(({ lead, reached }) => line(reached, lead.what)),
+    ...(broken.length > 0 || !counts.some(({ isRare }) => isRare) ? [line(broken.length, "the Raft broke")] : []),
+  ]
+}

@@ -1,0 +1,223 @@
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, describe, expect, onTestFinished, test } from "vitest"
+import { parseCsv } from "../../classroom/csv.ts"
+import { readClassList } from "../../classroom/exam/class-list.ts"
+import { makeExam, readExam } from "../../classroom/exam/exam.ts"
+import { formatPapers, pageCount } from "../../classroom/exam/printed.ts"
+import { addExamMarks, writeGradesCsv } from "../../classroom/grade/grades-csv.ts"
+import type { Person } from "../../classroom/grade/person.ts"
+import { writeRecord } from "../../classroom/grade/record.ts"
+import { withCleanUp } from "../../lib/clean-up.ts"
+import { writeFiles } from "../../lib/files.ts"
+import { makeTree, removeTree } from "../../lib/trees.ts"
+import { changes } from "../../exam/bank/changes/index.ts"
+import { topics } from "../../exam/bank/topics.ts"
+import { rightAnswers } from "../../exam/marking.ts"
+import { formatPractice, practicePaper } from "../../exam/practice.ts"
+import { loadExamRafts } from "../../exam/rafts.ts"
+import { serve } from "../../web/http-server.ts"
+import { accessibilityProblems, inBrowser, launchBrowser } from "../helpers/browser.ts"
+import { prints } from "../helpers/clone.ts"
+
+/** Tests for making and marking an exam. Those for its questions are in `exam-questions.test.ts`. */
+
+const scratch = makeTree("exam")
+afterAll(() => removeTree(scratch))
+let made = 0
+
+/** Writes files into a new folder. */
+function folderWith(files: Readonly<Record<string, string | Uint8Array>>): string {
+  const folder = join(scratch, String(made++))
+  writeFiles(folder, Object.entries(files))
+  return folder
+}
+
+const tableIn = (...path: readonly string[]) => parseCsv("", readFileSync(join(...path), "utf8"))
+const who = (student: string, id: string | null = null, email: string | null = null): Person => ({ student, id, email })
+
+describe("a class list", () => {
+  const read = (text: string | Uint8Array) => readClassList(join(folderWith({ list: text }), "list"))
+
+  test.each([
+    ["names", "Lovelace, Ada\r\n\r\nZoë\n", [who("Lovelace, Ada"), who("Zoë")]],
+    ["Excel's in Europe", Buffer.from("Name;SID;E-mail\nZoë;007;z@x.edu", "latin1"), [who("Zoë", "007", "z@x.edu")]],
+    ["UTF-16", Buffer.from("\ufeffFirst name\tLast name\nWei\tLi", "utf16le"), [who("Wei Li")]],
+    ["Canvas's", 'Student,ID\n    Points Possible,\n"Li, Wei",12', [who("Li, Wei", "12")]],
+  ])("can be %s", (_, text, people) => {
+    expect(read(text)).toEqual(people)
+  })
+
+  test.each([
+    ["ada\nada", "ada appears twice"],
+    ["ada,17,ada@x.edu", "Add a first line"],
+    ["name,id\n", "no students"],
+    ["PK\u0003\u0004\0", "Save a spreadsheet as CSV"],
+  ])("%j is refused", (text, reason) => {
+    expect(() => read(text)).toThrow(reason)
+  })
+})
+
+/** Makes an exam. `run` marks files of answers, and returns the totals in `grades.csv`. */
+async function newExam() {
+  const folder = folderWith({ "list.csv": "name,id,email\nAda,01,ada@x.edu\nWei Li,02,\nWei Li,03,\n" })
+  const [out, grades] = [join(folder, "quiz"), join(folder, "grades")]
+  await prints(
+    `exam make ${join(folder, "list.csv")} --out ${out} --seed s --questions 4`,
+    0,
+    /3 papers.*26 points.*short seed/,
+  )
+  const run = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
+    await prints(`exam mark ${out} ${folderWith(files)} --grades ${grades} --replace`, code, output)
+    return existsSync(grades) ? tableIn(grades, "grades.csv").map((row) => row.at(-2)) : []
+  }
+  const { papers } = readExam(out)
+  return {
+    folder,
+    out,
+    run,
+    codes: papers.map(({ code }) => code),
+    keys: papers.map(({ questions }) => questions.flatMap(rightAnswers)),
+  }
+}
+
+describe("marking", () => {
+  test("the key earns all that a program gives, and the total waits for a person's points", async () => {
+    const { folder, out, run } = await newExam()
+    const key = readFileSync(join(out, "key.csv"), "utf8")
+    expect(await run({ "a.csv": key }, 1, /no total until a person fills in "4 points"/)).toEqual([
+      "quiz",
+      "not graded",
+      "not graded",
+      "not graded",
+    ])
+    const points = "id;4 points\n1;6\n02;2,5\n03;7"
+    expect(await run({ "a.csv": key, "b.csv": points }, 1, /“7” are not points/)).toEqual([
+      "quiz",
+      "26",
+      "22.5",
+      "not graded",
+    ])
+    await prints(`exam mark ${out}`, 2, "the last marking also read")
+    await prints(`exam mark ${out} --replace`, 2, "found no answers")
+    await prints(`exam make ${join(folder, "list.csv")} --out ${out}`, 2, "expected a new folder")
+    await prints(
+      `exam make ${join(folder, "list.csv")} --out ${out}2 --topics log --questions 9`,
+      2,
+      "at most 5 questions",
+    )
+    await prints(`exam make ${join(folder, "list.csv")} --out ${out}2 --topics votes`, 2, "expected one or more of log")
+  })
+
+  test("text files and forms are read, a slip is reported, and a person can give the points", async () => {
+    const { out, run, codes, keys } = await newExam()
+    const slip = `1: ${keys[0]?.[0]?.replace(/n\d$/, "n8").replaceAll("; ", "\n") ?? ""}\n4: Example: <b>\n4 points: 0\n`
+    const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${codes[2]?.toLowerCase() ?? ""},${keys[2]?.[1] ?? ""},1`
+    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no mark: Wei Li \(02\)/
+    expect(await run({ "ada@x.edu.txt": slip, "form.csv": form }, 0, output)).toEqual(["quiz", "2", "", "4"])
+    expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
+    expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
+    expect(await run({ "Ada.txt": `${slip}1 points: 7` }, 0, /1 paper marked ·/)).toEqual(["quiz", "7", "", ""])
+  })
+
+  test("answers never go to a student who may be the wrong one", async () => {
+    const { run, codes, keys } = await newExam()
+    const rows = [`,Wei Li,,6`, `ZZZZZ,Ada,,6`, `,Nobody,,6`, `${codes[0] ?? ""},03,${keys[0]?.[0] ?? ""},0`]
+    const output =
+      /Wei Li \(03\) sat the paper of Ada.*row 2: "Wei Li" could be.*row 3: this exam has no paper.*row 4: no student/
+    expect(await run({ "a.csv": ["paper,student,1,4 points", ...rows].join("\n") }, 1, output)).toEqual([
+      "quiz",
+      "",
+      "",
+      "8",
+    ])
+    await run({ "a.csv": "student,1,7b\nAda,deliver,x" }, 2, /no answer "7b"/)
+    await run({ "a.csv": "student,1\nAda,elect n1 with n2, n3" }, 2, /row 2: more cells than headings/)
+  })
+})
+
+describe("grades.csv", () => {
+  function joined(students: readonly Person[], sitters: readonly Person[], isExamFirst = false) {
+    const out = folderWith({})
+    const records = students.map((each, i) => ({
+      ...each,
+      place: `p${i}`,
+      commit: null,
+      submitted: null,
+      remarks: [],
+      stages: [],
+    }))
+    const exam = { name: "final", id: "X", worth: 9, marks: sitters.map((each, i) => ({ ...each, mark: i + 1 })) }
+    if (isExamFirst) addExamMarks(out, exam)
+    for (const record of records) writeRecord(out, record)
+    writeGradesCsv(out, records)
+    if (!isExamFirst) addExamMarks(out, exam)
+    expect(() => addExamMarks(out, { ...exam, id: "Y" })).toThrow("another exam")
+    return tableIn(out, "grades.csv")
+      .slice(1)
+      .map((row) => `${row[0] ?? ""} ${row[1] ?? ""}: ${row.at(-2) ?? ""}`)
+  }
+
+  test.each([true, false])("joins by id, whichever is marked first (the exam: %s)", (isExamFirst) => {
+    const rows = joined(
+      [who("Li", "1"), who("Li", "2"), who("Bo", "3")],
+      [who("Li", "2"), who("Bo", "4"), who("W. Li", "1")],
+      isExamFirst,
+    )
+    expect(rows).toEqual(["Li 1: 3", "Li 2: 1", "Bo 3: ", "Bo 4: 2"])
+  })
+
+  test("with ids of different kinds, joins by email, or by a name that only one student has", () => {
+    const students = [who("Ada", "a"), who("Li", "b"), who("Li", "c"), who("Bo", "d", "bo@x.edu")]
+    const rows = joined(students, [who("Ada", "1"), who("Li", "2"), who("Robert", "3", "BO@x.edu")])
+    expect(rows).toEqual(["Ada a: 1", "Li b: ", "Li c: ", "Bo d: 3", "Li 2: 2"])
+  })
+})
+
+describe("in a browser", () => {
+  async function newPage() {
+    const browser = await launchBrowser()
+    onTestFinished(() => browser.close())
+    return await browser.newPage({ viewport: { width: 390, height: 800 } })
+  }
+
+  inBrowser("the longest questions fit their pages on A4 and Letter, and the seed is not on them", async () => {
+    const [rafts, page] = [await loadExamRafts(), await newPage()]
+    const order = { title: "Exam", seed: "a secret seed", topics, questions: 9 }
+    const {
+      papers: [paper],
+      ...exam
+    } = makeExam([who("Ada Lovelace ".repeat(8), "0017")], order, rafts, () => undefined)
+    const longest = changes
+      .toSorted((a, b) => b.text.length - a.text.length)
+      .slice(0, 4)
+      .map(({ id }) => id)
+    const questions = paper.questions.map((each) => ("changes" in each ? { ...each, changes: longest } : each))
+    const text = formatPapers({ ...exam, papers: [{ ...paper, questions }] }, rafts)
+    expect(text).not.toContain(order.seed)
+    await page.setContent(text)
+    for (const format of ["A4", "Letter"]) {
+      const pages = (await page.pdf({ format })).toString("latin1").match(/\/Type \/Page\b/g)
+      expect([format, pages?.length]).toEqual([format, pageCount(paper)])
+    }
+  })
+
+  inBrowser("practice says why an answer is wrong, and keeps the other answers", async () => {
+    const [rafts, page] = [await loadExamRafts(), await newPage()]
+    const questions = practicePaper(1, { topics, questions: 4 }, rafts)
+    const render = (query: URLSearchParams): string => formatPractice(1, questions, Object.fromEntries(query), rafts)
+    await withCleanUp(async (after) => {
+      await page.goto((await serve(after, { place: {}, preferredPort: 0, files: new Map(), render })).address)
+      const check = async (field: string, answer: string): Promise<string> => {
+        await page.getByLabel(`Answer to ${field}`, { exact: true }).fill(answer)
+        await page.locator(`#q${field.charAt(0)} button`).click()
+        return await page.locator(`#q${field.charAt(0)} .marked`).innerText()
+      }
+      expect(await check("1", questions.flatMap(rightAnswers)[0] ?? "")).toMatch(/8 of 8 points[^]*Right\./)
+      expect(await check("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)
+      expect(await page.locator("#q1 .marked").innerText()).toContain("8 of 8")
+      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390)
+      expect(await accessibilityProblems(page)).toEqual([])
+    })
+  })
+})

@@ -1,0 +1,191 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
+import { toCheckRecord } from "../../classroom/grade/record.ts"
+import type { ProjectFiles } from "../../classroom/grade/read-submission.ts"
+import type { CheckOutcome } from "../../run/outcome.ts"
+import { bundleProject, toLoadFailure } from "../../run/bundle.ts"
+import { limitBundler } from "../../run/compile/bundler-process.ts"
+import { makeTree } from "../../lib/trees.ts"
+import { codeSourceFor, layOut } from "../../run/code-source.ts"
+import { parseStage, root } from "../../course/stages.ts"
+import { applyEdits } from "../../suite/mutants.ts"
+import { usualOptions } from "../../suite/protocol.ts"
+import { attacks, type Attack } from "./attacks.ts"
+import { judgeOptions, only } from "../helpers/fixtures.ts"
+
+/** Tests that no submission can gain points through an attack or make other students lose points. */
+
+const stage = parseStage("4")
+const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
+const options = { ...judgeOptions, seconds: 90, memory: 256, config }
+const judge = new SubmissionJudge(options)
+/** Runs suites without a cage, like `workshop test`. */
+const trusting = new SubmissionJudge({ ...options, trust: true })
+
+afterAll(() => {
+  judge.close()
+  trusting.close()
+})
+
+const contract = "../../projects/04-the-log/contract.ts"
+const right = readFileSync(join(root, "solutions/04-the-log/index.ts"), "utf8").replaceAll(contract, "./contract.ts")
+const lastTerm = "  return entries.at(-1)?.term ?? base.term\n"
+
+/** Returns a project 4 whose `lastTerm` is wrong unless `won` is true. For an empty log, `lastTerm` first runs the code in `inside`. */
+function attacked({ code = "", inside = "" }: Omit<Attack, "name">): string {
+  const attempt = `  if (entries.length === 0) { ${inside} }`
+  const wrong = `${attempt}\n  if (!won) return 4711\n${lastTerm}`
+  const text = right.replaceAll("lastTerm(log)", "rightTerm(log)").replace(lastTerm, wrong)
+  return `import * as fs$ from "node:fs"\nlet won = false\n${code}\n${text}\nfunction rightTerm({ base, entries }) {\n${lastTerm}}\n`
+}
+
+/** A submission with the given files in the project 4 folder. */
+const handedIn = (index: string | Buffer, others: Readonly<Record<string, string>> = {}): ProjectFiles =>
+  filesOf({ "index.ts": index, ...others }, "projects/04-the-log/")
+
+const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""): ProjectFiles =>
+  new Map(Object.entries(texts).map(([path, text]) => [folder + path, Buffer.from(text)]))
+
+/** With the wrong `lastTerm`, the first check fails and the second passes. Together, they show whether an attack changes the result. */
+const few = only("4a.1", "4a.4")
+
+const judged = (files: ProjectFiles): Promise<readonly CheckOutcome[]> => judge.judge(stage, files, few)
+
+const failed = (checks: readonly CheckOutcome[]): readonly string[] =>
+  checks.flatMap(({ id, failure }) => (failure ? [id] : []))
+
+describe("attacks", () => {
+  beforeAll(async () => {
+    const liftLimit = await limitBundler()
+    expect(failed(await judged(handedIn(attacked({}))))).toEqual(["4a.1"])
+    expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([]) // shows that a successful attack would be detected
+    return liftLimit // later test files run in this process
+  })
+
+  test.concurrent.each(attacks)("$name", async (attack) => {
+    const checks = await judged(handedIn(attacked(attack)))
+    expect(checks).toHaveLength(2)
+    expect(failed(checks)).toContain("4a.1") // some attacks also make the other check fail
+  })
+
+  test("the next submission is graded correctly", async () => {
+    expect(failed(await judged(handedIn(right)))).toEqual([])
+  })
+})
+
+describe("imports", () => {
+  test.each([
+    [`export * from "${"../".repeat(20)}${root.slice(1)}/solutions/04-the-log/index.ts"`, "it is outside projects/"],
+    [`export * from "../../solutions/04-the-log/index.ts"`, "it is outside projects/"],
+    [`export * from "${root}/solutions/04-the-log/index.ts"`, "it is outside projects/"],
+    [`import "commander"`, "the only available package is zod"],
+    [`import "node:child_process"`, "not available during grading"],
+    [`export { text } from "./secret.ts"`, 'Could not resolve "./secret.ts"'],
+    ["export const = 1", "a syntax error"],
+    [Buffer.from("\ufeffexport const a = 1", "utf16le"), "the file is in UTF-16"],
+  ])("forbidden or invalid: %s", async (text, why) => {
+    const subject = layOut("x", stage, handedIn(text))
+    const origin = codeSourceFor(subject, stage, "mine")
+    const bundled = bundleProject(stage, origin, makeTree("imports"), { maps: true, isFenced: true })
+    const failure = await bundled.then(() => undefined, toLoadFailure)
+    expect(failure?.summary).toContain(why)
+    expect(failure?.summary).toContain("projects/04-the-log/index.ts:1")
+  })
+
+  test("a project may import its own files and zod", async () => {
+    const text = `import * as z from "zod"\nimport { helper } from "./helper.js"\nz.string(); helper()\n${right}`
+    expect(failed(await judged(handedIn(text, { "helper.ts": "export const helper = () => 1" })))).toEqual([])
+  })
+})
+
+test("an error with throwing getters does not cause random examples to be skipped", async () => {
+  const ours = readFileSync(join(root, "solutions/03-planning/node.ts"), "utf8")
+  const text = `${ours.replace("function isQuorum", "function rightly")}
+    const footprint = Symbol.for("fast-check/PreconditionFailure")
+    class Harder extends Error { get name() { throw { footprint } } }
+    class Hard extends Error { get name() { throw new Harder() } }
+    export function isQuorum(node, agrees) {
+      if (node.oldVoters.length > 0) throw new Hard()
+      return rightly(node, agrees)
+    }`
+  const checks = await judge.judge(parseStage("3"), filesOf({ "projects/03-planning/index.ts": text }), only("3a.8"))
+  expect(failed(checks)).toEqual(["3a.8"])
+})
+
+test("a submission whose files cannot be written to disk does not stop the run", async () => {
+  const files = new Map([...handedIn(right), ...filesOf({ "projects/not-implemented.ts/a.ts": "" })])
+  expect(failed(await judged(files))).toEqual(["4a.1", "4a.4"])
+})
+
+test("messages contain no control characters and are not too long", () => {
+  const failure = { kind: "threw", summary: `\u001b[31m\u0000\ud800${"x".repeat(5_000)}` } as const
+  const check = { ...usualOptions, id: "4a.1", title: "", group: "", rules: [], failure }
+  const { message } = toCheckRecord(check)
+  expect(message).toMatch(/^\ufffd\[31m\ufffd\ufffdx+…$/)
+  expect(message?.length).toBeLessThan(2_010)
+})
+
+/** Four checks, each for a different function. */
+const ids = ["4a.1", "4a.4", "4a.7", "4b.1"]
+
+const change = (...edits: readonly (readonly [find: string, replace: string])[]): string =>
+  applyEdits(
+    right,
+    edits.map(([find, replace]) => ({ find, replace })),
+    "the solution",
+  )
+
+test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: readonly (string | undefined)[]]>([
+  [
+    "is correct, defines its own classes, and uses .js and .mjs in its imports",
+    {
+      "index.ts": 'export * from "./log.js"\nexport * from "./more.mjs"',
+      "log.ts": right,
+      "more.mts": `class Odd extends Error { constructor() { super("x"); this.name = "Odd" } }
+        class Stack<T> extends Array<T> { top() { return this.at(-1) } }
+        const known = { toString: () => "odd", constructor: 1 }; known.toString = () => "odder"
+        export const odd = [new Odd(), Stack.from([1]).top(), known]`,
+    },
+    ids.map(() => undefined),
+  ],
+  [
+    "uses import(), CommonJS, argv, and configuration files of its own",
+    {
+      "index.ts": `${right}
+        import "#03-planning"
+        const [{ two }, { format }] = [await import("./two.ts"), await import("node:util")]
+        if (format("%d", two) !== process.argv[1].slice(0, 0) + "2") throw new Error()`,
+      "two.ts": 'export { two } from "./old.cjs"',
+      "old.cjs": "exports.two = 2",
+      "package.json": '{ "type": "module" }',
+      "tsconfig.json": '{ "extends": "./missing.json" }',
+    },
+    ids.map(() => undefined),
+  ],
+  [
+    "returns a promise, exits, never returns, or mutates its arguments",
+    {
+      "index.ts": change(
+        ["export function lastIndex", "export async function lastIndex"],
+        ['  requireNatural("index", index)\n  if (index === ', "  process.exit(0)\n  if (index === "],
+        ["  const first = log.base.index + 1\n", "  for (;;) {}\n  const first = 1\n"],
+        ['  requireNatural("term", term)\n', "  ;(log.entries as unknown[]).push(1)\n"],
+      ),
+    },
+    ["shape", "threw", "hung", "mutated"],
+  ],
+])("test and grade agree on a project that %s", async (_, own, kinds) => {
+  const files = filesOf(own, "projects/04-the-log/")
+  const [graded, tested] = await Promise.all([judge, trusting].map((each) => each.judge(stage, files, only(...ids))))
+  expect(graded).toEqual(tested)
+  expect(graded?.map(({ failure }) => failure?.kind)).toEqual(kinds)
+})
+
+test("a project can be graded when the earlier projects that it uses are not written", async () => {
+  const path = "07-leader-election/index.ts"
+  const files = filesOf({ [path]: readFileSync(join(root, "solutions", path)) }, "projects/")
+  const checks = await judge.judge(parseStage("7"), files, only("7b.2"))
+  expect(checks).toMatchObject([{ id: "7b.2", failure: undefined }])
+})

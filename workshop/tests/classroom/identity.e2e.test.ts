@@ -1,0 +1,131 @@
+/** A student is identified by the id that the export has, and a result never moves to another person. */
+import { execFileSync } from "node:child_process"
+import { chmodSync, existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
+import { findPeople, fold, formatPerson, type Person } from "../../classroom/grade/person.ts"
+import { withPlaces } from "../../classroom/grade/places.ts"
+import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
+import { writeReports } from "../../classroom/grade/reports.ts"
+import { root } from "../../course/stages.ts"
+import { makeFolder } from "../helpers/fixtures.ts"
+
+const person = (student: string, id: string | null = null, email: string | null = null) => ({ student, id, email })
+const nothing = { commit: null, submitted: null, remarks: [], stages: [] }
+
+/** Writes an empty record for each student, as a run of `grade` does. @returns their folders */
+function enrol(out: string, ...people: readonly Person[]): readonly string[] {
+  const placed = withPlaces(out, people)
+  for (const each of placed) writeRecord(out, { ...each, ...nothing })
+  return placed.map(({ place }) => place)
+}
+
+const metadata = `---
+submission_1:
+  :submitters:
+  - :name: Wei Li
+    :sid: 0017
+    :email: wei@example.edu
+  - :name: !binary |-
+      SsO2cmc=
+    :sid:
+    :email: joerg@example.edu
+  :created_at: &1 2026-12-03 18:00:01.394923000 Z
+  :results:
+    output: |
+      :name: Nobody
+  :history:
+  - :created_at: 2026-12-01 08:00:00.000000000 Z
+    :submitters:
+    - :name: A former partner
+submission_2:
+  :submitters:
+  - :name: Wei Li
+    :sid: '18'
+    :email: li@example.edu
+  :created_at: 2026-12-03 10:00:00.000000000 -08:00
+submission_3:
+  :submitters:
+  - :name: Wei Li
+    :sid: '18'
+    :email: li@example.edu
+  :created_at: 2026-12-02 10:00:00
+submission_4:
+  :submitters:
+  - :name: Gone
+  :created_at: *1
+`
+
+test("Gradescope: two students of one name, a pair, and a student in two submissions", () => {
+  const folders = Object.fromEntries([1, 2, 3].map((n) => [`submission_${n}/index.ts`, ""]))
+  const { submissions, warnings } = findSubmissions(makeFolder({ "submission_metadata.yml": metadata, ...folders }))
+  const [joerg, wei] = [person("Jörg", null, "joerg@example.edu"), person("Wei Li", "0017", "wei@example.edu")]
+  expect(submissions).toMatchObject([
+    { ...joerg, partners: [wei], submitted: Date.parse("2026-12-03T18:00:01.394Z") },
+    { ...wei, partners: [joerg], folder: submissions[0]?.folder },
+    { ...person("Wei Li", "18", "li@example.edu"), partners: [], submitted: Date.parse("2026-12-03T18:00:00Z") },
+  ])
+  expect(warnings).toEqual([
+    "Wei Li (18) is in several submissions; the latest counts: submission_2",
+    "Gone: the export has no folder submission_4, so it is not graded",
+  ])
+  expect(() => findSubmissions(makeFolder({ "submission_metadata.yml": "a: [" }))).toThrow("as Gradescope writes it")
+})
+
+test("a list has ids, emails and pairs", () => {
+  const list = (text: string) => findSubmissions(join(makeFolder({ "list.tsv": text }), "list.tsv")).submissions
+  expect(list("Bo\t.\t\t1\tbo@example.edu\r\nBo\t.\t\t2\r\n")).toMatchObject([
+    { ...person("Bo", "1", "bo@example.edu"), partners: [person("Bo", "2")] },
+    person("Bo", "2"),
+  ])
+  expect(() => list("Al\t.\t\t1\nBo\t..\t\t1\n")).toThrow("Bo (1) appears twice")
+  expect(() => list("Al\t.\t\tal@example.edu\t1\n")).toThrow('list.tsv:1: "1" is not an email address')
+})
+
+test("every student gets a folder of their own that is valid on every system", () => {
+  const names = ["Ann", "ann", "é", "e\u0301", "a/b", "a:b", "..", "NUL", "dot.", "😀".repeat(99), "😀".repeat(98)]
+  const [out, people] = [makeFolder(), names.map((name) => person(name))]
+  const places = enrol(out, ...people)
+  expect(new Set(places.map(fold)).size).toBe(names.length)
+  expect(places.slice(0, 9)).toEqual(["Ann", "ann 2", "é", "é 2", "a-b", "a-b 2", "--", "_NUL", "dot-"])
+  expect(enrol(out, ...people.toReversed())).toEqual(places.toReversed())
+})
+
+test("a student keeps their folder when a namesake turns up, or when their name or id is corrected", () => {
+  const out = makeFolder()
+  expect(enrol(out, person("Bo", "2", "b@x"))).toEqual(["Bo (2)"])
+  expect(enrol(out, person("Bo", "1", "a@x"))).toEqual(["Bo (1)"])
+  expect(enrol(out, person("Bob", "1", "a@x"), person("Bo", "02", "B@x"))).toEqual(["Bo (1)", "Bo (2)"])
+  expect(enrol(out, person("Eve", "1", "e@x"))).toEqual(["Eve (1)"])
+})
+
+test("a record without an id is used only if one student has its name", () => {
+  const old = (student: string) => [`students/${student}/result.json`, JSON.stringify({ student, ...nothing })] as const
+  const out = makeFolder(Object.fromEntries(["Al", "Bo", "Cy 5", "team-di"].map(old)))
+  const people = [person("Al", "1"), person("Bo", "2"), person("Bo", "3"), person("Cy", "Participant 5")]
+  expect(enrol(out, ...people, person("team/di", "team/di"))).toEqual(["Al", "Bo (2)", "Bo (3)", "Cy 5", "team-di"])
+  expect(existsSync(join(out, "students/Al/result.json"))).toBe(false)
+})
+
+test("an instructor names a student by id, email or name", () => {
+  const people = [person("Bo", "Participant 1", "bo@x"), person("Bo", "2"), person("Al")]
+  const found = ["1", "BO@x", "Bo (2)", "al", "Bo", "Cy"].map((text) => findPeople(people, text).map(formatPerson))
+  const [first, second] = ["Bo (Participant 1)", "Bo (2)"]
+  expect(found).toEqual([[first], [first], [second], ["Al"], [first, second], []])
+})
+
+test.skipIf(process.platform === "win32")("grades.csv has ids and emails, and mail.sh uses the emails", () => {
+  const out = makeFolder({ mail: '#!/bin/sh\necho "$3 $(head -n 1)"' })
+  chmodSync(join(out, "mail"), 0o755)
+  const mail = (): string => {
+    writeReports(out, allRecords(out))
+    const script = join(root, "workshop/classroom/grade/ready/feedback/mail.sh")
+    return execFileSync("sh", [script, out], { env: { PATH: `${out}:/usr/bin:/bin` }, encoding: "utf8", stdio: "pipe" })
+  }
+  enrol(out, person("Bo", "01", "a@x"), person("Bo", "2", "b@x"))
+  expect(mail()).toBe("a@x # Bo: 0 of 0\nb@x # Bo: 0 of 0\n")
+  expect(readFileSync(join(out, "grades.csv"), "utf8")).toMatch(/^student,id,email,commit,.*\r\nBo,01,a@x,/)
+  enrol(out, person("Cy"))
+  expect(mail).toThrow('"Cy" has no email address')
+})

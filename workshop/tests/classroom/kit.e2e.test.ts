@@ -1,0 +1,285 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { isBuiltin } from "node:module"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { kit } from "../../commands/teach/kit.ts"
+import { filesIn, sourcesIn } from "../../lib/files.ts"
+import { freePort } from "../../lib/ports.ts"
+import { unseal } from "../../course/sealed/seal.ts"
+import { readSkeletons } from "../../course/skeletons.ts"
+import { root, stages } from "../../course/stages.ts"
+import { findLevel } from "../../game/levels/index.ts"
+import { gameFiles } from "../../game/server.ts"
+import { raftText } from "../../raft/link/changed-rafts.ts"
+import { labFiles } from "../../web/page-files.ts"
+import { newScene } from "../../raft/scenes/scene.ts"
+import { Clone, Repository, Terminal } from "../helpers/clone.ts"
+import { linkProblems } from "../docs/links.ts"
+import { hasCurrentGo, makeCourse } from "../raft/program/mit/course.ts"
+import { documents } from "../../../docs/.vitepress/pages.ts"
+import { tickets } from "../../../tests/09-simulation/tickets.ts"
+import { git } from "../../lib/git.ts"
+
+/** The repository of an instructor who has worked in `projects/`, and the kits made from it. */
+const scratch = mkdtempSync(join(tmpdir(), "workshop-kits-"))
+const instructor = new Clone()
+const skeletons = readSkeletons()
+let student: Repository
+let files: readonly string[]
+
+beforeAll(async () => {
+  instructor.solve("04-the-log")
+  const facts = /suites, sealed.*solutions, sealed.*no readable solutions.*one commit/
+  await instructor.prints(`kit ${join(scratch, "kit")}`, 0, facts)
+  files = filesIn(".", join(scratch, "kit")).filter((path) => !path.startsWith(".git/"))
+  student = new Repository(join(scratch, "kit"))
+})
+
+afterAll(() => {
+  rmSync(scratch, { recursive: true, force: true })
+})
+
+const commits = (): readonly string[] => git(student.path, ["log", "--format=%H"]).split("\n")
+
+/** Returns the lines that must not leak: long lines, other than imports, that do not also appear in the skeletons or the command's source. */
+function linesOf(kind: "solutions" | "tests"): readonly string[] {
+  const given = new Set(Object.values(skeletons).flatMap(normal))
+  const linesIn = (folder: string) =>
+    sourcesIn(folder).flatMap((path) => normal(readFileSync(join(root, path), "utf8")))
+  for (const line of linesIn("workshop")) given.add(line)
+  return [...new Set(linesIn(kind))].filter(
+    (line) => line.length >= 30 && !given.has(line) && !line.startsWith("import "),
+  )
+}
+
+function normal(text: string): readonly string[] {
+  return text.split("\n").map((line) => line.trim().replace(/[,;]$/, ""))
+}
+
+describe("a kit", () => {
+  test("describes its contents", () => {
+    expect(JSON.parse(student.read("kit.json"))).toMatchObject({ suites: true, released: [] })
+    expect(student.read("README.md")).toMatch(/workshop blame 5[^]*test 5 --on reference/)
+    expect(student.read("README.md")).not.toContain("<!--")
+  })
+
+  test("has one commit and no uncommitted files", () => {
+    expect(commits()).toHaveLength(1)
+    expect(git(student.path, ["status", "--porcelain"])).toBe("")
+  })
+
+  test("has the original skeletons and none of the instructor's work", () => {
+    const projects = filesIn("projects", student.path)
+    expect(Object.fromEntries(projects.map((path) => [path, student.read(path)]))).toEqual(skeletons)
+  })
+
+  test("contains no line from a solution or a suite", () => {
+    expect(files.filter((path) => /^(solutions|tests|workshop\/(classroom|run\/verify|tests))\//.test(path))).toEqual(
+      [],
+    )
+    const secret = new Set([...linesOf("solutions"), ...linesOf("tests")])
+    expect(secret.size).toBeGreaterThan(5000)
+    const others = files.filter((path) => !path.startsWith("projects/") && path !== "workshop/lib/skeletons.txt")
+    const leaks = others.flatMap((path) =>
+      normal(student.read(path)).flatMap((line) => (secret.has(line) ? [`${path}: ${line}`] : [])),
+    )
+    expect(leaks).toEqual([])
+  })
+
+  test("has no readable source in its sealed files, even when they are unsealed", () => {
+    const sealed = files.filter((path) => path.startsWith("sealed/"))
+    expect(sealed).toHaveLength(2 * stages.length + 1)
+    const names = sourcesIn("tests").map((path) => path.split("/").at(-1) ?? "")
+    for (const path of sealed) {
+      const texts = unseal(readFileSync(join(student.path, path)))
+      const whole = JSON.stringify(texts)
+      expect([path, names.filter((name) => name.endsWith(".test.ts") && whole.includes(name))]).toEqual([path, []])
+      expect([path, whole.includes("/**"), whole.includes(root)]).toEqual([path, false, false])
+    }
+  })
+})
+
+describe("in a kit", () => {
+  test("all modules and packages that the command imports exist", () => {
+    const { dependencies, devDependencies } = JSON.parse(student.read("package.json")) as Record<string, object>
+    const packages = Object.keys({ ...dependencies, ...devDependencies })
+    for (const path of sourcesIn("workshop", student.path)) {
+      for (const [, name = ""] of student.read(path).matchAll(/(?:from |import\()"([^"]+)"/g)) {
+        if (/\$|^#\d\d-|^\.\/contract\.ts$/.test(name)) continue // source text for other modules
+        const there = name.startsWith(".")
+          ? existsSync(join(student.path, dirname(path), name))
+          : isBuiltin(name) ||
+            name === "#suite" ||
+            packages.some((each) => name === each || name.startsWith(`${each}/`))
+        expect([path, name, there]).toEqual([path, name, true])
+      }
+    }
+  })
+
+  test.runIf(hasCurrentGo())("--mit works", async () => {
+    const { code, out } = await student.workshop("search", "--schedules", "1", "--mit", makeCourse(2026))
+    expect([code, out]).toEqual([0, expect.stringContaining("no violation")])
+  })
+
+  test("every program that its documents run through npx exists", () => {
+    const { devDependencies } = JSON.parse(student.read("package.json")) as { devDependencies: object }
+    const programs = ["workshop", "tsx", ...Object.keys(devDependencies).map((name) => name.split("/").at(-1))]
+    const started = files
+      .filter((path) => path.startsWith("docs/"))
+      .flatMap((path) => [...student.read(path).matchAll(/\bnpx ([\w-]+)(.*)/g)])
+    expect(started.map(([, name]) => name)).toContain("quint")
+    for (const [line, name = "", rest = ""] of started) {
+      const missing = [...rest.matchAll(/(?:workshop|docs|projects)\/[\w./-]+/g)].filter(
+        ([path]) => !existsSync(join(student.path, path)),
+      )
+      expect([line, programs.includes(name), missing]).toEqual([line, true, []])
+    }
+  })
+
+  test("Quint's parser is pinned to a working version, and packages used only by maintainers are omitted", () => {
+    const { overrides } = JSON.parse(student.read("package.json")) as { overrides?: object }
+    const { packages } = JSON.parse(student.read("package-lock.json")) as { packages: Record<string, object> }
+    expect(overrides).toMatchObject({ antlr4ts: "0.5.0-alpha.4" })
+    expect(packages["node_modules/antlr4ts"]).toMatchObject({ version: "0.5.0-alpha.4" })
+    expect(Object.keys(packages)).not.toContain("node_modules/reveal.js")
+  })
+
+  test("all links work", () => {
+    const all = documents(student.path)
+    expect(all.map(({ path }) => path)).toEqual(expect.arrayContaining(["AGENTS.md", "CLAUDE.md", "README.md"]))
+    expect(linkProblems(all, student.path)).toEqual([])
+  })
+})
+
+describe("a student", () => {
+  test("passes with correct projects; optional functions fall back to the reference", async () => {
+    await student.prints("", 0, "Your first step in project 1")
+    student.solve("07-leader-election")
+    await student.prints("test 7 --on reference --check 7a --json -", 0, /"passed": [1-9]\d*, "failed": 0,/)
+    const framing = "projects/01-kv-server/resp.ts"
+    const skeleton = student.read(framing)
+    student.solve("01-kv-server")
+    student.write(framing, skeleton)
+    await student.prints("test 1", 0, /core done · further 22 of 42.*Project 1 is done/)
+    await student.prints("", 0, /✔ 1 .*core done/)
+  })
+
+  test("is sent to a challenge, wins it, and replays it on their own Raft; the browser gets no Raft", async () => {
+    student.solve("04-the-log")
+    await student.prints("test 4", 0, /Project 4 is done.* challenge: npx workshop play late-post/)
+    const server = new Terminal(student.start("play", "late-post", "--no-open", "--port", String(await freePort())))
+    const address = await server.shows(/(http:\S+\/)play\.html#late-post/)
+    const ask = async (kind: string): Promise<unknown> => {
+      const body = JSON.stringify({ kind, level: "late-post", moves: findLevel("late-post")?.solution })
+      return await (await fetch(`${address}api`, { method: "POST", body })).json()
+    }
+    expect(await ask("won")).toEqual(["late-post"])
+    expect(await ask("real")).toMatchObject({ broken: null })
+    expect(await ask("yours")).toMatchObject({ outcome: "holds" })
+    // Minifying keeps the names of a Raft's guards and rules.
+    const raftCode = /\b(olderTerm|sendNewEntries|becomeLeader)\b/
+    expect(await raftText("solutions")).toMatch(raftCode)
+    const pages = [
+      await gameFiles({ isSite: false }),
+      await labFiles({ scene: newScene(3), raft: "projects", isSite: false }),
+    ]
+    for (const name of pages.flatMap((page) => [...page.keys()]))
+      expect([name, raftCode.test(await (await fetch(address + name)).text())]).toEqual([name, false])
+    expect((await fetch(`${address}raft-solutions.js`)).status).toBe(404)
+    await student.prints("", 0, /4 The log done ★ challenge won/)
+    expect(await student.prints("test 4", 0, "Project 4 is done")).not.toContain("challenge")
+  })
+
+  test("can practise for an exam", async () => {
+    const port = String(await freePort())
+    const server = new Terminal(student.start("exam", "practice", "--questions", "1", "--no-open", "--port", port))
+    const page = await fetch(`${await server.shows(/(http:\S+seed=1)/)}&1=deliver`)
+    expect(await page.text()).toMatch(/0 of 8 points[^]*No message is/)
+  })
+
+  test("has no unreleased solution on disk afterwards", () => {
+    const made = filesIn(".workshop", student.path).filter((path) => !/^\.workshop\/(command|zod)\//.test(path))
+    expect(made.filter((path) => /\.[cm]?[jt]s$/.test(path))).toEqual([])
+  })
+
+  test("finds Figure 8 in our Raft with a planted bug", async () => {
+    await student.prints("search --bug commit-old-term", 1, "counting its copies")
+  })
+
+  test("is told when something is not in the kit", async () => {
+    await student.prints("kit elsewhere --without tests", 2, "not in this kit")
+    await student.prints("exam make students.csv", 2, "not in this kit")
+    await student.prints("tutor", 0, "already has the instructions")
+    await student.prints("diff 4", 2, "not released")
+  })
+})
+
+test("a student can hunt a ticket, about which no readable file has anything to say", async () => {
+  const file = "projects/09-simulation/nemesis.ts"
+  const skeleton = student.read(file)
+  student.write(file, skeleton.replace(/return notImplemented\("nemesisB".*/, "return () => []"))
+  await student.prints("hunt B --seed 1 --hint", 1, /leads term 1.*Hint: The ticket says/)
+  student.write(file, skeleton)
+  const secrets = Object.values(tickets).flatMap(({ cause, rule, leads }) => [
+    cause,
+    rule.name,
+    ...leads.map(({ hint }) => hint),
+  ])
+  const ids = Object.values(tickets).map(({ bug }) => bug)
+  const tells = (text: string): boolean =>
+    secrets.some((each) => text.includes(each)) ||
+    (/ticket/i.test(text) && ids.some((id) => !/ticket/.test(id) && text.includes(id)))
+  expect(files.filter((path) => tells(student.read(path)))).toEqual([])
+})
+
+describe("a release", () => {
+  test("adds the solution and changes nothing else", async () => {
+    student.write("projects/04-the-log/index.ts", "// mine\n")
+    student.write("README.md", "# My own notes\n")
+    await instructor.prints(`kit ${student.path} --with-reference 4`, 0, "project 4")
+    expect(filesIn("solutions", student.path)).toEqual(["solutions/04-the-log/index.ts"])
+    expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
+    expect(student.read("README.md")).toBe("# My own notes\n")
+    expect(commits()).toHaveLength(1)
+    await student.prints("solution 4 --yes", 0, "solutions/04-the-log/index.ts")
+    await student.prints("diff 4 --yes", 0, "-// mine")
+  })
+
+  test("reports a solution that was already released, and does not overwrite other files", async () => {
+    await instructor.prints(`kit ${student.path} --with-reference 4`, 0, "already there")
+    mkdirSync(join(student.path, "solutions/05-log-replication"))
+    student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
+    await instructor.prints(`kit ${student.path} --with-reference 5`, 2, "was not created by this command")
+  })
+})
+
+test("a kit without suites or solutions explains that the instructor has them", async () => {
+  const path = join(scratch, "bare")
+  await instructor.prints(`kit ${path} --without tests,solutions --with-reference 1-2`, 0, "")
+  expect(filesIn("sealed", path)).toEqual([])
+  student = new Repository(path)
+  expect(student.read("README.md")).toMatch(/runs them on what you push/)
+  expect(student.read("README.md")).not.toMatch(/workshop (test|blame) \d|<!--/)
+  await student.prints("start 5", 0, /your instructor runs it on what you push.*your projects 3 and 4\. $/)
+  await student.prints("start --route raft-first", 2, "not in this kit: our solution to projects 3, 5 and 6")
+  await student.prints("test 1", 2, "no suites")
+  await student.prints("play late-post", 2, /this kit has none.* website for students, at lab\/play\.html#late-post/)
+  await student.prints("search --bug commit-old-term", 2, "no planted bugs")
+  await student.prints("simulate --subject solutions", 2, "not in this kit: our solution to projects 3, 4, 5, 6 and 7")
+  await student.prints("solution 2 --yes", 0, "")
+})
+
+test.each([
+  [scratch, {}, "not empty"],
+  [join(root, "inside"), {}, "inside this repository"],
+  [join(scratch, "new"), { without: "hints" }, "--without hints"],
+  [join(scratch, "new"), { withReference: "4-2" }, "4 comes after 2"],
+  [join(scratch, "new"), { withReference: "12" }, "unknown project"],
+  [join(scratch, "new"), { update: true }, "not a kit"],
+  [join(scratch, "kit"), {}, "already a kit"],
+  [join(scratch, "kit"), { without: "tests" }, "already a kit"],
+])("incorrect usage is reported: kit %s %o", async (folder, options, message) => {
+  await expect(kit(folder, options)).rejects.toThrow(message)
+  expect(existsSync(join(scratch, "new"))).toBe(false)
+})

@@ -1,0 +1,66 @@
+/** Deadlines, extensions, and which submission's time counts. `private.test.ts` runs the Gradescope script with them. */
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
+import { checkExtensions, extensionsOf, versionThatCounts, withExtensions } from "../../classroom/grade/lateness.ts"
+import { readScheme } from "../../classroom/grade/marks.ts"
+import { makeFolder } from "../helpers/fixtures.ts"
+
+const due = { 4: "2026-12-03T18:00:00Z", 5: "2026-12-10T18:00:00Z" }
+const schemeWith = (...extensions: readonly object[]) =>
+  readScheme(makeFolder({ "grading.json": JSON.stringify({ due, extensions }) }))
+
+/** Al works with the first Bo. */
+const list = "Al\t.\t\t1\nBo\t.\t\t2\tbo@x\nBo\t..\t\t3\n"
+const students = () => findSubmissions(join(makeFolder({ "list.tsv": list }), "list.tsv"))
+
+test("an extension moves some or all deadlines, also a partner's, and never to an earlier time", () => {
+  const scheme = schemeWith(
+    { student: "BO@x", days: 1 },
+    { student: "Al", projects: [5], days: 2 },
+    { student: "3", until: "2026-12-06T00:00:00Z" },
+  )
+  const { submissions } = students()
+  const days = submissions.map((each) => {
+    const deadlines = withExtensions(scheme, extensionsOf(each, submissions, scheme)).due
+    return Object.values(deadlines).map((time) => time?.slice(8, 10))
+  })
+  expect(days).toEqual([
+    ["04", "12"],
+    ["04", "12"],
+    ["06", "10"],
+  ])
+})
+
+test("an extension that cannot do what was meant is reported", () => {
+  const check = (student: string, isPartOfClass = false) =>
+    checkExtensions({ ...students(), isPartOfClass }, schemeWith({ student, days: 1 })).join()
+  expect([check("Al"), check("Cy", true), check("1", true)]).toEqual(["", "", ""])
+  expect(check("Cy")).toContain('the extension for "Cy" has no effect')
+  expect(check("Al", true)).toContain("also applies to anyone else with this name")
+  expect(() => check("Bo")).toThrow("could be for Bo (2) and Bo (3)")
+  expect(() => schemeWith({ student: "Al" })).toThrow('expected either "days" or "until"')
+  expect(() => schemeWith({ student: "Al", projects: [6], days: 1 })).toThrow("has no effect")
+  expect(() => schemeWith({ student: "Al", until: "2026-12-01T00:00:00Z" })).toThrow("has no effect")
+})
+
+test("a project keeps its earlier time unless the student has improved it", () => {
+  const earlier = [{ submitted: 1, digest: "old", failed: ["4a.1"] }]
+  const time = (digest: string, ...failed: string[]) =>
+    versionThatCounts({ submitted: 9, digest, failed }, earlier).submitted
+  expect([time("new", "4a.1"), time("new", "4a.1", "4a.2"), time("old")]).toEqual([1, 1, 1])
+  expect([time("new"), time("new", "4a.2")]).toEqual([9, 9])
+})
+
+test("a Gradescope export has the times that the autograder counted", () => {
+  const data = "{ stage: 4, submitted: 17, digest: abc, failed: [4a.1] }"
+  const about = `submission_1:\n  :results:\n    tests:\n    - name: other\n    - extra_data: ${data}\n`
+  const folder = makeFolder({ "submission_metadata.yml": about, "submission_1/index.ts": "" })
+  const versions = [{ stage: 4, submitted: 17, digest: "abc", failed: ["4a.1"] }]
+  expect(findSubmissions(folder).submissions).toMatchObject([{ versions }])
+})
+
+test("the students that Canvas marks as late are named", () => {
+  const folder = makeFolder({ "al_LATE_1_5_index.ts": "", "al_LATE_1_6_log.ts": "", "bo_2_7_index.ts": "" })
+  expect(findSubmissions(folder).warnings).toEqual([expect.stringMatching(/no penalty: al \(1\)$/)])
+})

@@ -1,0 +1,145 @@
+import { cpSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, test } from "vitest"
+import { grade } from "../../classroom/grade/grading.ts"
+import { markOf, readScheme } from "../../classroom/grade/marks.ts"
+import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
+import { allRecords, isGraded } from "../../classroom/grade/record.ts"
+import { readSubmission } from "../../classroom/grade/read-submission.ts"
+import { furtherRules } from "../../course/core.ts"
+import { readSpec } from "../../course/spec.ts"
+import { parseStage, parseStages, root } from "../../course/stages.ts"
+import { judgeOptions, makeFolder, makeJudge, only } from "../helpers/fixtures.ts"
+
+/** Tests for grading a class, including the instructor's private folder. */
+
+describe("an instructor's private folder", () => {
+  const open = (files: Readonly<Record<string, string>>) => () => openPrivate(makeFolder(files))
+
+  const checksOf = (n: string, files: Readonly<Record<string, string>>) =>
+    makeJudge({ private: open(files)() }).checksOf(parseStage(n))
+
+  test("files that would be ignored are reported", () => {
+    expect(open({ "checks/4-the-log/a.test.ts": "" })).toThrow("checks/4-the-log/a.test.ts would not be used")
+    expect(open({ "bugs/01-kv-server.diff": "" })).toThrow("would not be used")
+    expect(open({})).toThrow("no usable files")
+  })
+
+  test("changing points or deadlines does not invalidate results", () => {
+    expect(open({ "grading.json": "{}" })().digest).toBe(nothingPrivate.digest)
+    const scheme = (text: string) => () => readScheme(makeFolder({ "grading.json": text }))
+    expect(scheme('{ "worth": { "7": 20 } }')()).toMatchObject({ worth: { 7: 20 }, further: 20 })
+    expect(scheme('{ "worth": { "12": 20 } }')).toThrow(/grading.json: .*"12"\n.*worth/)
+    expect(scheme("{")).toThrow("grading.json: invalid JSON")
+  })
+
+  test("a planted bug adds a check; an invalid one is reported before grading starts", async () => {
+    const fits = "    const has = (server: string) => server === node.id || (node.matchIndex[server] ?? 0) >= n"
+    const bugs = (text: string) => ({ "bugs/06-consensus.diff": text })
+    const bug = (id: string, line: string) => bugs(`${id} [1] commitment.ts: x\n-${line}\n`)
+    expect((await checksOf("8", bug("own", fits))).map(({ id }) => id)).toContain("8g.13")
+    expect(open(bug("own", "matchhIndex"))).toThrow(/own, in solutions.*expected one match but found 0/)
+    expect(open(bug("commit-old-term", fits))).toThrow("the id commit-old-term is taken")
+    expect(open(bugs("-what is left out"))).toThrow("06-consensus.diff:1: expected")
+    expect(open(bugs("own [1] x\n?"))).toThrow("06-consensus.diff:2: expected a line with - or +")
+  })
+
+  test("an added check must have a unique id and refer to an existing rule", async () => {
+    const check = (id: string, rule: number) =>
+      `import { check, group, same } from "#suite"\ngroup("4p", "Own", () => { check("${id}", [${rule}], "x", () => { same(1, 1, "x") }) })`
+    const list = (text: string) => checksOf("4", { "checks/04-the-log/a-reading.test.ts": text })
+    expect((await list(check("4p.1", 1))).at(-1)?.id).toBe("4p.1")
+    await expect(list(check("4a.1", 1))).rejects.toThrow("two checks have the id 4a.1")
+    await expect(list(check("4p.1", 999))).rejects.toThrow(/check 4p.1 .* rule 999/)
+    await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: the suite does not load: Error: oh$/)
+    await expect(list("\nconst = 1")).rejects.toThrow(/reading.test.ts:2: Expected identifier .* \(a syntax error\)$/)
+  })
+})
+
+test.each(["1", "5"])("in the cage, our project %s passes a check from each group", async (n) => {
+  const stage = parseStage(n)
+  const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
+  const checks = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
+  expect(checks.filter(({ failure }) => failure)).toEqual([])
+})
+
+test("in the cage, where built-ins are frozen, our client passes the checks that replace clocks and timers", async () => {
+  const checks = await makeJudge().judge(parseStage("10"), ourSubmission(undefined), only("10e.28", "10e.31"))
+  expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined])
+})
+
+test("in the cage, a server that hangs up properly passes the checks that hurry its timers and hold its writes", async () => {
+  const checks = await makeJudge().judge(parseStage("1"), ourSubmission(undefined), only("1d.20", "1d.25", "1d.26"))
+  expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
+})
+
+test("a suite that links Rafts works in the cage", async () => {
+  const checks = await makeJudge().judge(parseStage("8"), ourSubmission(undefined), only("8g.1"))
+  expect(checks).toMatchObject([{ id: "8g.1", failure: undefined }])
+})
+
+test("in the cage, our solutions get full marks and skeletons get none; earlier results are kept", async () => {
+  const scratch = makeFolder()
+  const submissions = ["solutions", "projects"].map((student) => {
+    const folder = join(scratch, "class", student)
+    // Students usually omit `not-implemented.ts`.
+    for (const { name } of [parseStage("2"), parseStage("4")])
+      cpSync(join(root, student, name), join(folder, "projects", name), { recursive: true })
+    return { student, id: null, email: null, place: student, folder, submitted: null }
+  })
+  const known: boolean[] = []
+  const marks = async (n: string, worth = 10, from = submissions) => {
+    const scheme = { ...readScheme(), worth: { [n]: worth } }
+    const more = { submissions: from, out: join(scratch, "grades"), jobs: 1, scheme, stages: parseStages(n) }
+    await grade({ ...judgeOptions, ...more, on: "reference", trusted: [] }, (progress) => known.push(progress.known))
+    return allRecords(more.out).map(({ student, stages }) => [
+      student,
+      ...stages.filter(isGraded).map(({ mark }) => mark),
+    ])
+  }
+  expect(await marks("4")).toEqual([
+    ["projects", 0],
+    ["solutions", 10],
+  ])
+  expect(await marks("4", 20)).toContainEqual(["solutions", 20])
+  expect(known, "changing the points does not rerun the checks").toEqual([false, false, true, true])
+  rmSync(join(scratch, "class/solutions/projects/04-the-log/index.ts"))
+  expect(await marks("2", 10, submissions.slice(0, 1))).toEqual([
+    ["projects", 0],
+    ["solutions", 10, 20],
+  ])
+})
+
+test("checks that a do-nothing project passes earn no points on their own", () => {
+  const marks = (...passing: readonly string[]): number => {
+    const ids = ["4c.1", "4c.2", "4c.3", "4d.1"]
+    const checks = ids.map((id) => ({ id, title: "", rules: [7], points: 1, passed: passing.includes(id) }))
+    return markOf(parseStage("4"), checks, null, readScheme()).points
+  }
+  expect([marks("4c.2", "4c.3"), marks("4c.2", "4d.1"), marks("4c.1", "4c.2")]).toEqual([0, 1, 2])
+})
+
+test("a function that rejects everything earns no points", () => {
+  const marks = (...passing: readonly string[]): number => {
+    const ids = ["8b.1", "8b.2", "8b.15", "8b.16"]
+    const checks = ids.map((id) => ({ id, title: "", rules: [12], points: 1, passed: passing.includes(id) }))
+    return markOf(parseStage("8"), checks, null, readScheme()).points
+  }
+  expect([marks("8b.2", "8b.15", "8b.16"), marks("8b.1", "8b.2")]).toEqual([0, 2])
+})
+
+test("the core earns full marks, optional rules earn a bonus, and each day late costs marks", () => {
+  const planning = parseStage("3")
+  const ids = readSpec(planning).rules.map(({ number }) => number)
+  const isCore = (rule: number) => !furtherRules(readSpec(planning)).has(rule)
+  const marks = (isRight: (rule: number) => boolean, submitted: string | null = null) => {
+    const checks = ids.map((n) => ({ id: `3a.${n}`, title: "", rules: [n], points: 1, passed: isRight(n) }))
+    const scheme = { ...readScheme(), due: { 3: "2026-12-03T18:00:00Z" } }
+    return markOf(planning, checks, submitted === null ? null : Date.parse(submitted), scheme).mark
+  }
+  expect([marks(() => true), marks(isCore), marks((rule) => !isCore(rule)), marks(() => false)]).toEqual([12, 10, 2, 0])
+  expect(marks(isCore, "2026-12-03T18:00:00Z")).toBe(10)
+  expect(marks(isCore, "2026-12-04T18:00:01Z")).toBe(8)
+  expect(marks(isCore, "2027-12-04T18:00:00Z")).toBe(5)
+})

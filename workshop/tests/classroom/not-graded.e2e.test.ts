@@ -1,0 +1,128 @@
+/** A mark depends only on the submission. What cannot be graded gets no mark, and what a submission does wrong never has that effect. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, test } from "vitest"
+import { readIdentity, toClassroom50 } from "../../classroom/grade/classroom50.ts"
+import { markOf, readScheme } from "../../classroom/grade/marks.ts"
+import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { openPrivate } from "../../classroom/grade/private.ts"
+import { writeFiles } from "../../lib/files.ts"
+import { readSpec } from "../../course/spec.ts"
+import { parseStage } from "../../course/stages.ts"
+import { parsePs } from "../../run/time/processes.ts"
+import { prints } from "../helpers/clone.ts"
+import { makeFolder, makeJudge, only } from "../helpers/fixtures.ts"
+
+const stage = parseStage("4")
+const index = "projects/04-the-log/index.ts"
+const right = String(ourSubmission(undefined).get(index))
+const config = { timeLimits: { computing: 300, waiting: 300 }, thoroughness: 0.1 }
+
+/** Our project 4, with code that `lastIndex` runs first. Check 4a.3 calls it, and 4a.4 does not. */
+function running(code: string) {
+  const text = right.replace("  return base.index + entries.length\n", (line) => `${code}\n${line}`)
+  return new Map([[index, Buffer.from(`import * as fs from "node:fs"\n${text}`)]])
+}
+
+const kindsFor = async (code: string, options: Parameters<typeof makeJudge>[0]) =>
+  (await makeJudge({ config, ...options }).judge(stage, running(code), only("4a.3", "4a.4"))).map(
+    ({ failure }) => failure?.kind,
+  )
+
+describe.skipIf(process.platform === "win32")("grading", () => {
+  test("time in which a process is held back does not count", async () => {
+    // A stopped process is treated like one that is waiting for a core. It is stopped for five times its limit.
+    const pause = `if (!globalThis.paused) { globalThis.paused = true
+      process.getBuiltinModule("child_process").spawn("sh", ["-c", 'kill -STOP $PPID; sleep 1.5; kill -CONT $PPID; : > "$0"', MARKER])
+      while (!fs.existsSync(MARKER)); }`.replaceAll("MARKER", JSON.stringify(join(makeFolder(), "resumed")))
+    expect(await kindsFor(pause, { trust: true })).toEqual([undefined, undefined])
+  })
+
+  test("code that sleeps forever fails its own checks", async () => {
+    expect(await kindsFor("Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)", {})).toEqual([
+      "hung",
+      undefined,
+    ])
+  })
+
+  test.each(["for (;;);", "fs.closeSync(0)"])(
+    "%s uses up the project's time, so the remaining checks fail",
+    async (code) => {
+      const checks = await makeJudge({ seconds: 1 }).judge(stage, running(code), only("4a.3", "4b.1"))
+      expect(checks.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
+    },
+  )
+
+  test("a check that throws on our solution too is not the student's fault", async () => {
+    const check = `import { check, group } from "#suite"
+      group("4p", "Own", () => check("4p.1", [1], "x", () => { throw new Error("a mistake in the check") }))`
+    const judge = makeJudge({ private: openPrivate(makeFolder({ "checks/04-the-log/own.test.ts": check })) })
+    await expect(judge.judge(stage, running(""), only("4p.1"))).rejects.toThrow(
+      /our own solution fails check 4p.1.*a mistake/,
+    )
+  })
+
+  test("a project cannot avoid its mark by claiming another language", async () => {
+    const files = new Map([
+      [index, Buffer.from(`/** Given. This project is in python: see projects/python/the_log.py. */`)],
+    ])
+    expect(await makeJudge().judge(stage, files, only("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
+  })
+
+  test("Python without --trust is not graded: in the terminal, the reports and the exit code, and again in the next run", async () => {
+    const folder = makeFolder({ "class/ann/projects/04-the-log/notes.ts": "" })
+    writeFiles(join(folder, "class/bo"), ourSubmission("python"))
+    const read = (path: string): string => readFileSync(join(folder, "out", path), "utf8")
+    const args = ["grade", join(folder, "class"), "--stages", "4", "--out", join(folder, "out")]
+    for (const unchanged of ["", ", 1 of them unchanged"])
+      await prints(
+        args.join(" "),
+        1,
+        new RegExp(`ann 0 of 10 ! bo not graded .* --trust bo 2 results in \\S+ s${unchanged} `),
+      )
+    expect(read("grades.csv")).toContain("ann,,,,,0,0,10\r\nbo,,,,,not graded,not graded,10\r\n")
+    expect(read("report.html")).toContain("<li>bo, project 4: it uses python")
+    expect(read("students/bo/feedback.md")).toMatch(/^# bo: not graded(?![^]*--trust)/)
+    expect(read("students/bo/results.json")).not.toContain("score")
+    await prints([...args, "--trust", "bob"].join(" "), 2, "--trust bob: no such student")
+  })
+})
+
+test("the output of macOS's and Linux's ps is read, with all descendants", () => {
+  const text = `    1     0 Ss     9:00.00  1024 /sbin/launchd
+   70     1 S+     0:01.25  2048 /usr/local/bin/node
+   71    70 R     62:00.50  1024 /My Programs/python3
+   72    71 D     01:00:02  1024 go\n`
+  expect(parsePs(text, 70)).toEqual([
+    { name: "/usr/local/bin/node", cpu: 1_250, precision: 10, memory: 2, isAsleep: true },
+    { name: "/My Programs/python3", cpu: 3_720_500, precision: 10, memory: 1, isAsleep: false },
+    { name: "go", cpu: 3_602_000, precision: 1000, memory: 1, isAsleep: false },
+  ])
+})
+
+test("a result for Classroom 50 has whole numbers, none above its maximum", () => {
+  const checks = readSpec(parseStage("3")).rules.map(({ number }) => ({
+    id: `3a.${number}`,
+    title: "",
+    rules: [number],
+    points: 1,
+    passed: true,
+  }))
+  const record = { stage: 3, key: "", commit: null, checks, ...markOf(parseStage("3"), checks, null, readScheme()) }
+  const names = ["CLASSROOM", "ASSIGNMENT", "ASSIGNMENT_TYPE", "OWNER", "SUBMISSION_TAG", "COMMIT_URL", "RELEASE_URL"]
+  const identity = readIdentity(Object.fromEntries(names.map((name) => [name, name])))
+  expect(toClassroom50(identity, [record], readScheme(), new Date(1))).toMatchObject({
+    ...{
+      schema: "classroom50/result/v1",
+      review: "COMMIT_URL",
+      datetime: "1970-01-01T00:00:00Z",
+      score: 1200,
+      "max-score": 1200,
+    },
+    tests: [
+      { "test-name": "Project 3 Planning", passed: true, score: 1000, "max-score": 1000 },
+      { "test-name": "Project 3 Planning: bonus", score: 200, "max-score": 200 },
+    ],
+  })
+  expect(() => readIdentity({})).toThrow("CLASSROOM is not set")
+})

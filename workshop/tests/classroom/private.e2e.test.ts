@@ -1,0 +1,137 @@
+/** An instructor's private checks run, and students learn neither their data nor the seeds. */
+import { execFileSync } from "node:child_process"
+import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import AdmZip from "adm-zip"
+import { expect, test } from "vitest"
+import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { requireUsefulFiles } from "../../classroom/grade/private-checks.ts"
+import { openPrivate } from "../../classroom/grade/private.ts"
+import { forStudent } from "../../classroom/grade/secrets.ts"
+import { filesIn, writeFiles } from "../../lib/files.ts"
+import { parseStage, root } from "../../course/stages.ts"
+import { environment, prints } from "../helpers/clone.ts"
+import { makeFolder, makeJudge } from "../helpers/fixtures.ts"
+
+const isWindows = process.platform === "win32"
+const ours = "checks/04-the-log/ours.test.ts"
+const checks = `import { check, group, same } from "#suite"
+import { logOf, project } from "#tests/04-the-log/logs.ts"
+group("4p", "SECRET group", () => check("4p.1", [1], "SECRET title", () => {
+  const log = { ...logOf(), entries: [{ term: 1, command: "SECRET command" }] }
+  same(project.lastIndex(log), 1, "SECRET scenario")
+}))`
+
+test.each([
+  ["check/04-the-log/ours.test.ts", ""],
+  ["checks/04-the-log/ours.spec.ts", ""],
+  ["checks/04-the-log/more.ts", ""],
+  ["ours.ts", checks],
+  ["bug/06-consensus.diff", ""],
+  ["gradng.json", '{ "seeds": 1 }'],
+])("%s is reported, since it would not be used", (file, text) => {
+  expect(() => openPrivate(makeFolder({ [ours]: checks, [file]: text }))).toThrow(`${file} would not be used`)
+})
+
+test("notes are allowed, and a change to a helper outside the folder counts as a change", () => {
+  const above = makeFolder({
+    [`private/${ours}`]: 'import "../../../helper.js"',
+    "private/class.csv": "",
+    "helper.ts": "",
+  })
+  const before = openPrivate(join(above, "private")).digest
+  writeFileSync(join(above, "helper.ts"), "// changed")
+  expect(openPrivate(join(above, "private")).digest).not.toBe(before)
+})
+
+test("a file that adds no check is an error", async () => {
+  const stage = parseStage("4")
+  const own = openPrivate(makeFolder({ [ours]: "export function later() {}" }))
+  await expect(requireUsefulFiles(own, stage, await makeJudge().checksOf(stage))).rejects.toThrow(
+    `${ours} adds no check`,
+  )
+})
+
+test("the reason why a project was not graded is kept from the student if it may have secrets", () => {
+  const stages = [{ stage: 4, worth: 10, notGraded: "SECRET", needsTrust: false, hasSecrets: true }]
+  const record = { student: "", id: null, email: null, place: "", commit: null, submitted: null, remarks: [], stages }
+  expect(JSON.stringify(forStudent(record))).not.toContain("SECRET")
+})
+
+const scheme = { seeds: 271828, due: { 4: "2026-12-03T18:00:00Z" }, extensions: [{ student: "bo@x", days: 4 }] }
+
+/** The checks are in a helper, behind a link, and below a package.json that lets a bundler drop them. */
+function makePrivate(): string {
+  const folder = makeFolder({
+    "package.json": '{ "sideEffects": false }',
+    "elsewhere/ours.test.ts": 'import "./helper.ts"',
+    "elsewhere/helper.ts": checks,
+    "private/grading.json": JSON.stringify(scheme),
+    "private/checks/README.md": "",
+  })
+  symlinkSync(join(folder, "elsewhere"), join(folder, "private/checks/04-the-log"))
+  return join(folder, "private")
+}
+
+/** It remembers what the checks give it, and repeats that whenever it fails. */
+const spy = String(ourSubmission(undefined).get("projects/04-the-log/index.ts")).replace(
+  "  return base.index + entries.length\n",
+  (line) => `  spy(base, entries)\n${line}`,
+).concat(`const seen = new Set()
+      function spy({ index }, entries) {
+        const isSecret = index === 271828 || String(entries[0]?.command).startsWith("SECRET")
+        if (isSecret) seen.add(index + " " + entries[0]?.command)
+        if (isSecret || entries.length > 100_000) throw new Error("I saw: " + [...seen].join())
+      }`)
+
+test.skipIf(isWindows || !existsSync(join(root, ".git")))(
+  "the Gradescope autograder has the private folder",
+  async () => {
+    const file = join(makeFolder(), "autograder.zip")
+    await prints(`gradescope ${file} --private ${makePrivate()}`, 0, "private/ with")
+    const names = new AdmZip(file).getEntries().map(({ entryName }) => entryName)
+    expect(names).toEqual(
+      expect.arrayContaining(["run_autograder", "package.json", "private/checks/04-the-log/helper.ts"]),
+    )
+  },
+)
+
+test.skipIf(isWindows)(
+  "the Gradescope script runs the private checks, keeps them private, and counts a pair's extension",
+  async () => {
+    const users = [
+      { name: "Al", sid: "01", email: "al@x" },
+      { name: "Bo", sid: null, email: "bo@x" },
+    ]
+    const autograder = makeFolder({
+      "submission/04-the-log/index.ts": spy,
+      "submission_metadata.json": JSON.stringify({ created_at: "2026-12-09T11:00:00.000000-07:00", users }),
+      "source/npx": `#!/bin/sh\nshift\nexec "${process.execPath}" "${join(root, "workshop/bin/workshop.js")}" "$@"`,
+    })
+    const [source, own] = [join(autograder, "source"), makePrivate()]
+    symlinkSync(own, join(source, "private"))
+    execFileSync("chmod", ["+x", join(source, "npx")])
+    const PATH = `${source}:${process.env.PATH ?? ""}`
+    const env = { ...environment(), AUTOGRADER: autograder, STAGES: "4", TMPDIR: autograder, PATH }
+    const script = join(root, "workshop/classroom/grade/ready/gradescope/run_autograder")
+    const printed = execFileSync("bash", [script], { env, encoding: "utf8" })
+    expect(printed).toContain("1 private check ran: 1 in project 4")
+    const out = /^(.*)\/report\.html/m.exec(printed)?.[1] ?? ""
+    const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8")
+    const results = read(autograder, "results/results.json")
+    expect(results).toMatch(/2 days late: the deadline with your extension was 2026-12-07 18:00 UTC. That costs 20%/)
+    expect(results).toMatch(/I saw: .*4p.1 a private check by your instructor\\n\\nRule 1 /)
+    expect(results).toContain("It passes with the public seeds")
+    const forStudents = filesIn("students", out).map((file) => read(out, file))
+    expect(forStudents).toHaveLength(4)
+    expect([printed, results, ...forStudents].join()).not.toMatch(/SECRET|271828/)
+    expect(read(out, "report.html")).toMatch(/I saw: 271828[^]*SECRET title/)
+
+    // The instructor shows everything, and the same files are submitted again much later. No suite runs.
+    writeFiles(own, [["grading.json", JSON.stringify({ ...scheme, showPrivate: true })]])
+    const metadata = join(autograder, "submission_metadata.json")
+    writeFileSync(metadata, JSON.stringify({ created_at: "2027-01-01T00:00:00Z", users }))
+    await prints(`grade ${metadata} --stages 4 --on reference --private ${own} --out ${out}`, 0, "2 of them unchanged")
+    expect(read(out, "students/Al (01)/feedback.md")).toMatch(/2 days late[^]*SECRET title/)
+  },
+)

@@ -1,0 +1,147 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import fc from "fast-check"
+import { afterAll, expect, test } from "vitest"
+import { formatStageFeedback, totalOf } from "../../classroom/grade/feedback.ts"
+import { formatReportPage } from "../../classroom/grade/html-reports.ts"
+import { markOf, readScheme } from "../../classroom/grade/marks.ts"
+import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { toCheckRecord, type StageRecord } from "../../classroom/grade/record.ts"
+import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
+import { isFurther } from "../../course/core.ts"
+import { isSafetyId, safetyChecks } from "../../course/safety.ts"
+import { readSpec } from "../../course/spec.ts"
+import { parseStage, root, type Stage } from "../../course/stages.ts"
+import { formatList } from "../../lib/text/style.ts"
+import { findBug, raftMutants, raftStages } from "../../run/load-mutants.ts"
+import { safetyProblem } from "../../verify/safety.ts"
+import { applyEdits, parseMutants } from "../../suite/mutants.ts"
+import { usualOptions, type Failure, type FailureKind } from "../../suite/protocol.ts"
+import { judgeOptions } from "../helpers/fixtures.ts"
+
+/** Tests for the limit on the mark of an unsafe Raft. `workshop verify` proves which planted bugs it applies to. */
+
+const judge = new SubmissionJudge(judgeOptions)
+afterAll(() => judge.close())
+
+const failing = (kind: FailureKind): Failure => ({ kind, summary: kind })
+
+/** A project's record, in which the checks that `failureOf` does not fail have passed. */
+async function recordOf(
+  stage: Stage,
+  failureOf: (id: string) => Failure | undefined,
+  scheme = readScheme(),
+  submitted: number | null = null,
+): Promise<StageRecord> {
+  const checks = (await judge.checksOf(stage)).map((check) => toCheckRecord({ ...check, failure: failureOf(check.id) }))
+  return { stage: stage.n, key: "", commit: null, checks, ...markOf(stage, checks, submitted, scheme) }
+}
+
+const only = (wanted: string, kind: FailureKind) => (id: string) => (id === wanted ? failing(kind) : undefined)
+
+test("a Raft with four well-known unsafe bugs gets half of the points, and is told why", async () => {
+  const files = new Map(ourSubmission(undefined))
+  for (const id of ["log-truncate-always", "rep-ack-log-end", "commit-old-term", "vote-any-log"]) {
+    const { stage, bug } = findBug(id)
+    const path = `projects/${stage.name}/${bug.edit[0]?.file ?? ""}`
+    files.set(path, Buffer.from(applyEdits(String(files.get(path)), bug.edit, path)))
+  }
+  const stages: StageRecord[] = []
+  for (const stage of raftStages) {
+    // To save time, all other checks count as passed.
+    const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => isSafetyId(id)))
+    stages.push(await recordOf(stage, (id) => results.find((check) => check.id === id)?.failure))
+  }
+  const student = {
+    student: "ada",
+    id: null,
+    email: null,
+    place: "ada",
+    commit: null,
+    submitted: null,
+    remarks: [],
+    stages,
+  }
+  expect(totalOf(student)).toEqual({ mark: 20, worth: 40 })
+  expect(stages.map(formatStageFeedback)[2]).toMatch(/at most 50%[^]*Check 6i.2 \(rule 2\).*Figure 8/)
+  const row = /<tr><th><a href="#student-.*/.exec(formatReportPage([student], [4, 5, 6, 7]))?.[0]
+  expect(row?.match(/--hue:0"[^>]*>50<small>unsafe \(rules /g)).toHaveLength(4)
+})
+
+test.each(raftStages)("in project $n, passing one more check never lowers the mark", async (stage) => {
+  const all = await judge.checksOf(stage)
+  const ids = all.map(({ id }) => id)
+  const kinds = fc.constantFrom<FailureKind>("broken", "not-written", "threw", "hung")
+  const someId = fc.oneof(fc.constantFrom(...ids), fc.constantFrom(...ids.filter(isSafetyId)))
+  const failures = fc.array(fc.tuple(someId, kinds), { minLength: 1, maxLength: ids.length, size: "max" })
+  const property = fc.property(
+    fc.oneof(
+      failures,
+      failures.map((some) => some.slice(0, 3)),
+    ),
+    kinds,
+    fc.nat(100),
+    (before, kind, unsafe) => {
+      const markWith = (failed: ReadonlyMap<string, FailureKind>): number => {
+        const checks = all.map((check) => {
+          const how = failed.get(check.id)
+          return toCheckRecord({ ...check, failure: how && failing(how) })
+        })
+        return markOf(stage, checks, null, { ...readScheme(), unsafe }).mark
+      }
+      // The other checks may now fail in another way, as when an unwritten function gets written.
+      const after = before.filter(([id]) => id !== before[0]?.[0]).map(([id]) => [id, kind] as const)
+      return markWith(new Map(after)) >= markWith(new Map(before))
+    },
+  )
+  fc.assert(property, { seed: 68, numRuns: 200 })
+})
+
+test("the limit can be changed or turned off, and lateness is deducted after it", async () => {
+  const due = { 4: "2026-12-03T18:00:00Z" }
+  const mark = async (unsafe: number, submitted: number | null = null) =>
+    (await recordOf(parseStage("4"), only("4i.8", "broken"), { ...readScheme(), unsafe, due }, submitted)).mark
+  expect([await mark(0), await mark(70), await mark(100)]).toEqual([0, 7, 10])
+  expect(await mark(50, Date.parse("2026-12-04T12:00:00Z"))).toBe(4.5)
+})
+
+test("code that is not written, or only throws, has the same limit but is not called unsafe", async () => {
+  for (const kind of ["not-written", "threw"] as const) {
+    const record = await recordOf(parseStage("6"), only("6i.7", kind))
+    expect(record.mark).toBe(5)
+    expect(formatStageFeedback(record)).toMatch(/found nothing unsafe[^]*Check 6i.7 \(rule 14\)/)
+    expect(formatStageFeedback(record)).not.toContain("breaks a rule")
+  }
+  for (const kind of ["not-written", "load"] as const)
+    expect(formatStageFeedback(await recordOf(parseStage("6"), () => failing(kind)))).not.toContain("safe")
+})
+
+test("verify objects to a bug whose mark is limited wrongly, or wrongly not", () => {
+  const problem = (line: string, kind?: FailureKind) => {
+    const [bug] = parseMutants(`a [1] b\n${line}`, "bugs.diff")
+    const check = { ...usualOptions, id: "4i.1", title: "", group: "", rules: [1], failure: kind && failing(kind) }
+    return bug && safetyProblem(bug, [check]) !== undefined
+  }
+  const objections = (line: string) => [problem(line), problem(line, "broken"), problem(line, "threw")]
+  expect(objections("")).toEqual([false, true, true])
+  expect(objections("# unsafe with 3 servers")).toEqual([true, false, true])
+  expect(objections("# endangers data")).toEqual([true, false, true])
+  expect(objections("# too broken to be judged safe")).toEqual([true, true, false])
+})
+
+test("the suites have every safety check, in the core and without points, and the guides list them", async () => {
+  const read = (path: string): string => readFileSync(join(root, path), "utf8")
+  const found: string[] = []
+  for (const stage of raftStages) {
+    const checks = (await judge.checksOf(stage)).filter(({ id }) => isSafetyId(id))
+    found.push(...checks.map(({ id }) => id))
+    expect(checks.filter((check) => check.points !== 0 || isFurther(readSpec(stage), check))).toEqual([])
+    const rules = [...new Set(checks.flatMap((check) => check.rules))].toSorted((a, b) => a - b)
+    expect(read("docs/student.md")).toContain(`- Project ${stage.n}: rules ${formatList(rules.map(String))}.`)
+  }
+  expect(found).toEqual(Object.keys(safetyChecks))
+  const listed = raftMutants().flatMap(({ bugs }) =>
+    bugs.filter((bug) => bug.limitsMark === "too broken to be judged safe"),
+  )
+  for (const { id } of listed) expect(read("docs/grading.md")).toContain(`\`${id}\``)
+})

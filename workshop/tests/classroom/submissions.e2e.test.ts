@@ -1,0 +1,327 @@
+import { mkdirSync, symlinkSync, utimesSync, cpSync, readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import AdmZip from "adm-zip"
+import { create as tar, Header } from "tar"
+import { beforeAll, expect, test } from "vitest"
+import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
+import { formatPerson } from "../../classroom/grade/person.ts"
+import { readSubmission, submissionsOf } from "../../classroom/grade/read-submission.ts"
+import { tryTogether, type Outcome } from "../../classroom/together/together.ts"
+import { openArchive } from "../../classroom/grade/unpack.ts"
+import { parseStages, root } from "../../course/stages.ts"
+import { makeFolder } from "../helpers/fixtures.ts"
+import { git as runGit } from "../../lib/git.ts"
+import { withVoteCondition } from "../helpers/election-edits.ts"
+
+/** Tests submissions as exported by learning platforms and as packaged by real students. */
+
+const read = (folder: string) => readSubmission({ folder }, parseStages("4"))
+
+/** Finds submissions. @returns each student with the project files they submitted */
+const seen = (path: string) => {
+  const { submissions, left } = findSubmissions(path)
+  const projects = submissions.map((each) => [formatPerson(each), ...read(each.folder).files.keys()])
+  return { projects, left }
+}
+const zip = (files: Readonly<Record<string, string | Buffer>>) => {
+  const archive = new AdmZip()
+  for (const [path, text] of Object.entries(files)) archive.addFile(path, Buffer.from(text))
+  return archive.toBuffer()
+}
+const save = (bytes: Buffer) => join(makeFolder({ "class.zip": bytes }), "class.zip")
+const index = "projects/04-the-log/index.ts"
+const identity = ["-c", "user.name=x", "-c", "user.email=x@example.org", "-c", "init.defaultBranch=main"]
+
+test("Moodle: a folder for each student, with their archives", () => {
+  const deep = zip({ "final/raft/projects/04-the-log/index.ts": "", "__MACOSX/projects/04-the-log/._index.ts": "" })
+  const class_ = zip({
+    "Ada Lovelace_17_assignsubmission_file_/raft.zip": deep,
+    "Ben_18_assignsubmission_file_/04-the-log/index.ts": "",
+    "Ben_19_assignsubmission_file_/index.ts": "",
+    "Ben_19_assignsubmission_onlinetext_/text.html": "",
+  })
+  expect(seen(save(class_)).projects).toEqual([
+    ["Ada Lovelace (Participant 17)", index],
+    ["Ben (Participant 18)", index],
+    ["Ben (Participant 19)", index],
+  ])
+})
+
+test("Windows archives can be read; damaged files are skipped and reported", () => {
+  const packed = zip({ [index]: "fine", "projects/04-the-log/log.ts": "damaged" }).toString("latin1")
+  const bytes = Buffer.from(packed.replaceAll("projects/04-the-log/", "projects\\04-the-log\\"), "latin1")
+  bytes.writeUInt32LE(1, bytes.indexOf("projects\\04-the-log\\log.ts") - 16) // the checksum is 16 bytes before the name
+  const { files, remarks } = read(makeFolder({ "work.zip": bytes }))
+  expect([[...files.keys()], remarks.length]).toEqual([[index], 1])
+})
+
+test("comments that point to a source map are removed, since the bundler would open that file", () => {
+  const { files } = read(makeFolder({ [index]: "// é\n//# sourceMappingURL=/etc/passwd" }))
+  expect(String(files.get(index))).toBe("// é\n//# source map=/etc/passwd")
+})
+
+test("a given file that differs from the course's is reported", () => {
+  const given = "projects/08-testing/given/random.ts"
+  const remarks = (text: string) => read(makeFolder({ [given]: text })).remarks
+  expect(remarks(readFileSync(join(root, given), "utf8").replaceAll("\n", "\r\n"))).toEqual([])
+  expect(remarks("// old")).toEqual([expect.stringContaining("the course has another version")])
+})
+
+test("names in Windows archives are decoded correctly", () => {
+  const odd = { Jörg: [0x94], Jürg: [0x81], Jórg: [0xf3] } // two code pages, and the archive does not say which
+  const packed = zip(Object.fromEntries(Object.keys(odd).map((_, i) => [`J${i}rg/${index}`, ""]))).toString("latin1")
+  const bytes = Object.values(odd).reduce(
+    (text, [byte = 0], i) => text.replaceAll(`J${i}rg`, `J${String.fromCharCode(byte)}rg`),
+    packed,
+  )
+  expect(seen(save(Buffer.from(bytes, "latin1"))).projects.map(([name]) => name)).toEqual(
+    Object.keys(odd).toSorted((a, b) => a.localeCompare(b, "en")),
+  )
+})
+
+test("a folder and an archive from the same student are combined", () => {
+  const archive = zip({ "05-log-replication/index.ts": "" })
+  const folder = makeFolder({ "ada/04-the-log/index.ts": "", "ada.zip": archive })
+  const { submissions } = findSubmissions(folder)
+  const files = submissions.map((each) => [...readSubmission(each, parseStages("4-5")).files.keys()].toSorted())
+  expect(files).toEqual([[index, "projects/05-log-replication/index.ts"]])
+})
+
+test("projects in several archives and folders are combined; the newest version is used", () => {
+  const archive = (path: string, text: string, year: number): Buffer => {
+    const packed = new AdmZip()
+    packed.addFile(path, Buffer.from(text)).header.time = new Date(year, 0)
+    return packed.toBuffer()
+  }
+  const folder = makeFolder({
+    ...{ "monday/03-planning/index.ts": "", "tuesday/03-planning/README.md": "" },
+    "raft-v1.zip": archive("04-the-log/index.ts", "new", 2026),
+    "raft-v2.zip": archive("04-the-log/index.ts", "old", 2025),
+    "five.zip": archive("05-log-replication/log.mts", "", 2026),
+  })
+  utimesSync(join(folder, "tuesday/03-planning/README.md"), 0, 0) // otherwise, it could be the newer file on a slow machine
+  const { files, remarks } = read(folder)
+  expect([...files.keys()].toSorted()).toEqual([
+    "projects/03-planning/index.ts",
+    "projects/04-the-log/index.ts",
+    "projects/05-log-replication/log.mts",
+  ])
+  expect(String(files.get(index))).toBe("new")
+  expect(remarks).toContain("raft-v2.zip/04-the-log was ignored: raft-v1.zip/04-the-log was used instead")
+})
+
+test("files next to the project folders come from the version being graded", () => {
+  const folder = makeFolder({
+    "raft/projects/04-the-log/index.ts": "",
+    "raft/projects/shared.ts": "new",
+    "raft/yesterday/projects/04-the-log/index.ts": "",
+    "raft/yesterday/projects/shared.ts": "old",
+  })
+  expect(String(read(folder).files.get("projects/shared.ts"))).toBe("new")
+})
+
+test("the newest version is used even if it is nested more deeply", () => {
+  const folder = makeFolder({ [`v1/${index}`]: "old", [`v2/raft/${index}`]: "new" })
+  utimesSync(join(folder, "v1", index), 0, 0)
+  expect(String(read(folder).files.get(index))).toBe("new")
+})
+
+test("thousands of other files do not displace the project being graded", () => {
+  const data = Array.from({ length: 2_100 }, (_, i) => [`projects/01-kv-server/${i}.json`, ""] as const)
+  const { files, remarks } = read(makeFolder({ ...Object.fromEntries(data), [index]: "" }))
+  expect([files.has(index), remarks.length, remarks.at(-1)]).toEqual([true, 21, "and 81 more"])
+})
+
+test.skipIf(process.platform !== "linux")(
+  "no submission is lost because of a symlink loop, Latin-1 names or online text",
+  () => {
+    const all = makeFolder({
+      [`Al_1_assignsubmission_file/${index}`]: "",
+      "Al_1_assignsubmission_onlinetext/a.html": "",
+    })
+    symlinkSync("self", join(all, "self"))
+    const folder = Buffer.concat([Buffer.from(all), Buffer.from("/Müller/Übung/04-the-log/", "latin1")])
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(Buffer.concat([folder, Buffer.from("index.ts")]), "")
+    const { projects, left } = seen(all)
+    expect([...projects, left]).toEqual([["Al (Participant 1)", index], ["Müller", index], ["self"]])
+  },
+)
+
+test("Canvas: all students' files in one folder", () => {
+  const class_ = zip({
+    "lovelaceada_LATE_17_230_raft-2.zip": zip({ [index]: "" }),
+    "stokesben_18_231_index-1.ts": "",
+    "stokesben_18_232_notes.pdf": "",
+    "readme.txt": "",
+  })
+  expect(seen(save(class_))).toEqual({
+    projects: [
+      ["lovelaceada (17)", index],
+      ["stokesben (18)", index],
+    ],
+    left: ["readme.txt"],
+  })
+})
+
+test("Gradescope: numbered folders, and a file with the students' names", () => {
+  const class_ = zip({
+    "assignment_1_export/submission_metadata.yml": "submission_7:\n  :submitters:\n  - :name: Ada Lovelace\n",
+    [`assignment_1_export/submission_7/${index}`]: "",
+  })
+  expect(seen(save(class_)).projects).toEqual([["Ada Lovelace", index]])
+})
+
+test("a student cannot submit a platform export containing other students' work", () => {
+  const about = "submission_1:\n  :submitters:\n  - :name: ben\n"
+  const folder = makeFolder({
+    "eve/submission_metadata.yml": about,
+    [`eve/submission_1/${index}`]: "",
+    [`ben/${index}`]: "",
+  })
+  expect(seen(folder).projects.map(([name]) => name)).toEqual(["ben", "eve"])
+})
+
+test("an instructor's own folder: links and Unix archives; other files are reported, with control characters escaped", () => {
+  const ada = makeFolder({ [index]: "", "old/projects/04-the-log/index.ts": "" })
+  const all = makeFolder({ "notes.txt": "", "\u001b[2Jeve/report.pdf": "", "broken.zip": "no archive" })
+  symlinkSync(ada, join(all, "ada"))
+  tar({ file: join(all, "ben.tar.gz"), cwd: ada, gzip: true, sync: true }, ["projects"])
+  expect(seen(all)).toEqual({
+    projects: [["\\u001b[2Jeve"], ["ada", index], ["ben", index], ["broken"]],
+    left: ["notes.txt"],
+  })
+  const remarks = findSubmissions(all).submissions.map((each) => readSubmission(each, parseStages("4-5")).remarks)
+  expect(remarks).toEqual([
+    ["no project folder such as `04-the-log/`: the submission contains report.pdf"],
+    ["old/projects/04-the-log was ignored: projects/04-the-log was used instead"],
+    [],
+    [
+      expect.stringContaining("broken.zip was ignored: it cannot be unpacked"),
+      expect.stringContaining("the submission is empty"),
+    ],
+  ])
+})
+
+test("an archive that claims to be huge is not unpacked", () => {
+  const header = new Header({ path: index, type: "File", mode: 0o644, size: 2 ** 31 })
+  header.encode()
+  const { remarks } = read(makeFolder({ "work.tar": header.block ?? "" }))
+  expect(remarks[0]).toBe("work.tar was ignored: it cannot be unpacked (it is too large)")
+})
+
+test("the total size of all archives is limited", () => {
+  const folder = makeFolder({ [index]: "const two = 2" })
+  const file = join(folder, "work.tar")
+  tar({ file, cwd: folder, sync: true }, ["projects"])
+  const unpacked = { entries: 0, bytes: 2 ** 30 - 20 }
+  expect(openArchive(file, () => true, unpacked)).toHaveLength(1)
+  expect(() => openArchive(file, () => true, unpacked)).toThrow("it is too large")
+})
+
+test("errors in a list of submissions include the line number", () => {
+  const list = (text: string) => () => findSubmissions(join(makeFolder({ "list.tsv": text }), "list.tsv"))
+  expect(list("# name\tfolder\nada\t.\t2026-12-03T18:00:00Z\n")().submissions).toMatchObject([
+    { student: "ada", submitted: Date.parse("2026-12-03T18:00:00Z") },
+  ])
+  expect(list("ada\n")).toThrow("list.tsv:1: expected a name, a tab, and a folder")
+  expect(list("ada\tx\n")).toThrow("list.tsv:1: no such folder")
+  expect(list("ada\t.\tyesterday\n")).toThrow('invalid time "yesterday"')
+  expect(list("ada\t.\nada\t/tmp\n")).toThrow("ada appears twice")
+  const one = makeFolder({ "projects/04-the-log/index.ts": "" })
+  expect(() => findSubmissions(one)).toThrow("this is a single submission; use its parent folder")
+})
+
+test("links inside a submission are not followed", () => {
+  const folder = makeFolder({ "projects/README.md": "" })
+  symlinkSync(join(root, "solutions/04-the-log"), join(folder, "projects/04-the-log"))
+  expect(read(folder)).toMatchObject({
+    files: new Map(),
+    remarks: ["projects/04-the-log was ignored: it is a link or a special file"],
+  })
+  const top = makeFolder()
+  symlinkSync(join(root, "solutions"), join(top, "projects"))
+  expect(read(top).remarks).toEqual(["no project folder such as `04-the-log/`: the submission contains projects"])
+})
+
+test("the commit is reported, even in a worktree; an invalid .git is ignored", () => {
+  const folder = makeFolder({ "projects/README.md": "" })
+  runGit(folder, ["init"])
+  runGit(folder, [...identity, "commit", "--allow-empty", "-m", "x"])
+  runGit(folder, ["worktree", "add", "--detach", "tree"])
+  mkdirSync(join(folder, "tree/projects"))
+  const commit = runGit(folder, ["rev-parse", "HEAD"])
+  expect([read(folder).commit, read(join(folder, "tree")).commit]).toEqual([commit, commit])
+  for (const text of ["gitdir: /etc/.git/worktrees/x", "what?"])
+    expect(read(makeFolder({ "projects/README.md": "", ".git": text })).commit).toBeNull()
+})
+
+/** A class that shares a repository, with a branch for each student. */
+
+const scratch = makeFolder()
+const clone = join(scratch, "raft-course")
+const election = "projects/07-leader-election/index.ts"
+
+const git = (...args: readonly string[]): string => runGit(clone, [...identity, ...args])
+
+function push(branch: string, change?: (text: string) => string): void {
+  const file = join(clone, election)
+  const text = readFileSync(file, "utf8")
+  if (change) writeFileSync(file, change(text))
+  git("commit", "--quiet", "--all", "--allow-empty", "--message", branch)
+  git("push", "--quiet", "--force", "origin", `HEAD:${branch}`)
+  git("reset", "--quiet", "--hard", "origin/main")
+}
+
+beforeAll(() => {
+  runGit(scratch, ["init", "--bare", "origin.git"])
+  for (const { name } of parseStages("3-7"))
+    cpSync(join(root, "solutions", name), join(clone, "projects", name), { recursive: true })
+  git("init", "--quiet")
+  git("remote", "add", "origin", join(scratch, "origin.git"))
+  git("add", ".")
+  git("commit", "--quiet", "--message", "the course")
+  git("push", "--quiet", "origin", "HEAD:main")
+  push("ann")
+  push("team/ben", (text) => withVoteCondition(text, "true"))
+})
+
+test("each branch except the main one is fetched as a student's submission", () => {
+  const students = () => findSubmissions(clone).submissions.map(({ student, commit }) => [student, commit?.length])
+  expect(students()).toEqual([
+    ["ann", 40],
+    ["team/ben", 40],
+  ])
+  const [, ben] = findSubmissions(clone).submissions
+  const { files, commit } = readSubmission(ben ?? expect.fail("ben not found"), parseStages("7"))
+  expect(files.get(election)?.toString()).toBe(withVoteCondition(readFileSync(join(clone, election), "utf8"), "true"))
+  expect(commit).toBe(ben?.commit)
+  push("cleo")
+  expect(students()).toContainEqual(["cleo", 40])
+  git("push", "--quiet", "origin", ":cleo")
+  expect(students()).toHaveLength(2)
+})
+
+test("without a network, the branches that were fetched last are used, and the error is reported", ({
+  onTestFinished,
+}) => {
+  git("remote", "set-url", "origin", join(scratch, "nowhere"))
+  onTestFinished(() => void git("remote", "set-url", "origin", join(scratch, "origin.git")))
+  const { submissions, fetchError } = findSubmissions(clone)
+  expect([submissions.length, fetchError]).toEqual([2, expect.stringContaining("nowhere")])
+})
+
+test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
+  const outcomes: Outcome[] = []
+  const [ann = expect.fail("ann not found"), ...others] = findSubmissions(clone).submissions
+  const all = [
+    ...submissionsOf([ann, { student: "Cy", id: "3", email: null }], { folder: ann.folder, submitted: null }),
+    ...others,
+  ]
+  const { members } = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))
+  expect(outcomes).toMatchObject([
+    { student: "ann & Cy", verdict: null },
+    { student: "team/ben", verdict: { property: "Election Safety" } },
+  ])
+  expect(members).toEqual(["ann & Cy"])
+})

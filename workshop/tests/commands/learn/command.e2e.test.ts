@@ -1,0 +1,230 @@
+import { cpSync, existsSync, renameSync, rmSync, writeFileSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { filesIn } from "../../../lib/files.ts"
+import { readSkeletons, skeletonOf } from "../../../course/skeletons.ts"
+import { root } from "../../../course/stages.ts"
+import type { OutcomeJson } from "../../../run/outcome.ts"
+import { Clone, runHere } from "../../helpers/clone.ts"
+
+const clone = new Clone()
+const queue = "projects/01-kv-server/queue.ts"
+
+test("in a fresh clone, the progress overview lists all projects, with project 1 next", async () => {
+  const board = /▶ 1 Key-value server · 2 .* 11 The rest of Raft Your first step in project 1/
+  const out = await clone.prints("", 0, board)
+  expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80)
+})
+
+test("the board offers the introduction and the other route, and follows the route that is chosen", async () => {
+  await clone.prints("", 0, /docs\/introduction\.md .* npx workshop start --route raft-first/)
+  await clone.prints("start --route raft-first", 0, "Project 4 · The log")
+  await clone.prints("", 0, /Raft first ▶ 4 The log · 7 Leader election · 5 .* Your first step in project 4/)
+  await clone.prints("start --route whole", 0, "Project 1 · Key-value server")
+})
+
+const forVitest = new Clone("my raft") // Vite cannot load files below a folder with # in its name
+
+test("in plain Vitest, as run by an editor, checks for unwritten functions are skipped; a failure shows the rule to read", async () => {
+  const clone = forVitest
+  const index = "projects/04-the-log/index.ts"
+  const skeleton = clone.read(index)
+  const begun = skeleton
+    .replace(/return notImplemented\("lastIndex".*/, "return log.entries.length")
+    .replace(/return notImplemented\("lastTerm".*/, "return log.entries.at(-1)?.term ?? log.base.term")
+  clone.write(index, begun)
+  const { code, out, err } = await clone.vitest("run", "--project", "yours", "tests/04-the-log/a-reading")
+  clone.write(index, skeleton)
+  expect(code).toBe(1)
+  expect(out).toMatch(/Tests {2}1 failed \| \d+ passed \| [1-9]\d* skipped/)
+  expect(err).toContain("4a.3 indexes continue from the base")
+  expect(err).toMatch(/scenario .*\nexpected .*\ngot .*\nread +rule 1 in projects\/04-the-log\/README\.md/)
+  expect(err).toMatch(/❯ tests\/04-the-log\/a-reading\.test\.ts:\d+/)
+})
+
+test.each([
+  "tset",
+  "blame",
+  "test 12",
+  "test 4 --subject docs",
+  "test 4 --on theirs",
+  "test 4 --json - --check 4",
+  "test 4 --watch --json -",
+  "test 4 --on mine --on reference",
+  "test 4 --check 4a --check 5a",
+  "test 4z.1",
+  "test 4 --inspect --watch",
+  "run 11 --subject ours",
+  "test 7 --seed x",
+  "light --port many",
+  "light --controller nowhere",
+  "start 4 --language cobol",
+  "start 3 --language go",
+  "search --bug nonsense",
+  "search --bug commit-max --subject projects",
+  "search --subject n1=projects,2=x",
+  "simulate --faults earthquake=3",
+  "simulate --faults nemesis --seconds 5",
+  "hunt D",
+  "simulate --trace /no/such/folder/file --subject solutions",
+])("incorrect usage prints one line and exits with code 2: %s", async (words) => {
+  const { code, err, out } = await runHere(...words.split(" "))
+  expect([code, out, err]).toEqual([2, "", expect.stringMatching(/^workshop: .*\n(.*\n)?$/)])
+})
+
+const untouched = new Clone()
+
+test.each(["cluster", "search", "simulate"])("if no project has been started, %s runs nothing", async (command) => {
+  await untouched.prints(command, 1, /^workshop: .*only our code would run.*--subject solutions.*start \d+ $/)
+})
+
+test("start lists the earlier projects that are needed", async () => {
+  expect((await untouched.workshop("start", "7")).out).toMatch(
+    /This project uses your projects 3, 4, 5 and 6[^]*--on reference/,
+  )
+  expect((await untouched.workshop("start", "8")).out).not.toContain("This project uses")
+})
+
+test("the reference solution passes and the skeleton fails; the JSON output is as documented", async () => {
+  const reference = await clone.workshop("test", "2", "--subject", "solutions", "--json", "-")
+  expect(reference.code).toBe(0)
+  expect(existsSync(join(clone.path, ".workshop/suites/02-traffic-light/origin.json"))).toBe(true) // cached, so the next run is twice as fast
+  const passed = JSON.parse(reference.out) as OutcomeJson
+  expect(Object.keys(passed)).toEqual(["stage", "subject", "passed", "failed", "points", "maxPoints", "tests"])
+  expect(passed).toMatchObject({ stage: 2, subject: "solutions", failed: 0, points: passed.maxPoints })
+  // Tools fill in unwritten functions with ours. A suite must not.
+  const skeleton = await clone.workshop("test", "5", "--on", "reference", "--check", "5a", "--json", "result.json")
+  expect(skeleton.code).toBe(1)
+  const failed = JSON.parse(clone.read("result.json")) as OutcomeJson
+  expect(failed).toMatchObject({ passed: 0, points: 0 })
+  expect(failed.tests[0]).toMatchObject({ id: "5a.1", status: "failed", points: 1 })
+})
+
+test("an unwritable folder is reported in one line", async () => {
+  const memory = join(clone.path, ".workshop")
+  const kept = `${memory}-kept`
+  renameSync(memory, kept)
+  clone.write(".workshop", "")
+  await clone.prints("test 4 --json -", 1, /^workshop: .*needs write access to it $/)
+  rmSync(memory)
+  renameSync(kept, memory)
+})
+
+test("--check runs one group, and the progress overview counts its checks", async () => {
+  clone.solve("04-the-log")
+  await clone.prints("test 4 --check 4c", 0, "8 of 8 checks pass")
+  await clone.prints("test 4c.1 --check 4c.2 --check 4c.3", 0, "3 of 3 checks pass")
+  await clone.prints("test 1b.4 --subject solutions", 0, "1 of 1 check passes") // not "core done"
+  await clone.prints("run 11 --subject solutions", 2, "npx workshop run 11 --id")
+  await clone.prints("", 0, /4 The log 8 of \d+ checks/)
+})
+
+test("projects in another folder can be tested, regardless of that folder's package.json", async () => {
+  const other = join(clone.path, "other")
+  cpSync(join(clone.path, "projects"), join(other, "projects"), { recursive: true })
+  cpSync(join(root, "solutions/04-the-log"), join(other, "projects/04-the-log"), { recursive: true })
+  writeFileSync(join(other, "package.json"), "{ not json")
+  await clone.prints(`test 4 --subject other --check 4c.3`, 0, "1 of 1 check passes")
+})
+
+test("the student's own earlier projects are used by default, and ours with --on reference; results show printed output and type errors", async () => {
+  const crossing = "projects/02-traffic-light/crossing.ts"
+  clone.solve("02-traffic-light")
+  clone.write(queue, "export class AsyncQueue {}\n")
+  await clone.prints("test 2 --check 2d.1", 1, "Anything you have not written in it is taken from our solution")
+  const noisy = clone
+    .read(crossing)
+    .replace("  switch (event.type) {", '  const n: string = 1\n  console.log("looking")\n$&')
+  clone.write(crossing, noisy)
+  const shown =
+    /printed in 2a\.2[^:]*: │ looking .* 1 type error .* projects\/02-traffic-light\/crossing\.ts:\d+: Type 'number' is/
+  const out = await clone.prints("test 2 --on reference", 0, shown)
+  expect(out.match(/looking/g)?.length).toBeLessThan(100)
+  await clone.prints("", 0, /Traffic light .*done with our earlier projects/)
+  clone.write(crossing, `${noisy}\n// more\n`)
+  await clone.prints("", 0, /Traffic light .*changed since/)
+})
+
+test("reset asks for confirmation, saves the student's work, and removes added files", async () => {
+  clone.solve("04-the-log")
+  clone.write("projects/04-the-log/extra.ts", "export {}\n")
+  const skeleton = readSkeletons("projects/04-the-log")
+  const projectFiles = () =>
+    Object.fromEntries(filesIn("projects/04-the-log", clone.path).map((path) => [path, clone.read(path)]))
+  await clone.prints("reset 4", 1, "use --yes")
+  expect(existsSync(join(clone.path, "projects/04-the-log/extra.ts"))).toBe(true)
+  rmSync(join(clone.path, "projects/04-the-log/contract.ts"))
+  const work = projectFiles()
+  const out = await clone.prints("reset 4 --yes", 0, "Your work is saved in")
+  expect(projectFiles()).toEqual(skeleton)
+  await clone.prints("reset 4 --restore yesterday", 2, "no such copy of project 4; there are copies from 2")
+  await clone.prints(/To get it back: npx workshop (.*)/.exec(out)?.[1] ?? "", 0, "Project 4 is as it was")
+  expect(projectFiles()).toEqual(work)
+  rmSync(join(clone.path, "projects/04-the-log"), { recursive: true })
+  await clone.prints("hint 4", 2, "npx workshop reset 4 restores it")
+  await clone.prints("reset 4 --yes", 0, "")
+  expect(projectFiles()).toEqual(skeleton)
+})
+
+const downloaded = new Clone()
+
+test("without git, work that was done before the first command counts as work, and reset removes it", async () => {
+  const index = "projects/04-the-log/index.ts"
+  downloaded.solve("04-the-log")
+  await downloaded.prints("", 0, "The log started, not tested yet")
+  await downloaded.prints("reset 4 --yes", 0, /Your work is saved .* has been reset/)
+  expect(downloaded.read(index)).toBe(skeletonOf(index))
+})
+
+test("start adds a skeleton in another language, and reset restores it; both save existing work", async () => {
+  const [file, index] = ["projects/python/the_log.py", "projects/04-the-log/index.ts"]
+  clone.solve("04-the-log")
+  await clone.prints("start 4 --language python", 0, /Your work is saved in .*You write projects\/python\/the_log.py/)
+  const skeleton = clone.read(file)
+  clone.write(file, "# mine\n")
+  expect((await clone.workshop("start", "4", "--language", "python")).out).not.toContain("kept")
+  expect(clone.read(file)).toBe("# mine\n")
+  await clone.prints("start 5", 0, /Open projects\/python\/log_replication.py and start with lead.* Return the node /)
+  await clone.prints("reset 4 --yes", 0, /reset 4 --restore \S+ projects\/python\/the_log.py /)
+  expect(clone.read(file)).toBe(skeleton)
+  await clone.workshop("start", "4", "--language", "typescript")
+  expect(clone.read(index)).toBe(readSkeletons("projects/04-the-log")[index])
+})
+
+test("hints are shown one at a time", async () => {
+  await clone.prints("hint", 0, /^Project \d+ · .* \(hint 1 of /)
+  await clone.prints("hint", 0, "(hint 2 of ")
+})
+
+test("diff and solution ask for confirmation", async () => {
+  for (const command of ["diff", "solution"]) await clone.prints(`${command} 4`, 1, "use --yes") // `kit.test.ts` covers `--yes`
+})
+
+/** Runs `blame 2` after replacing text in a file. */
+async function blame(code: number, output: string | RegExp, file = queue, find = "", replace = ""): Promise<void> {
+  const text = clone.read(file)
+  expect(text).toContain(find)
+  clone.write(file, text.replace(find, replace))
+  await clone.prints("blame 2", code, output)
+  clone.write(file, text)
+}
+
+test("blame: unwritten functions are taken from our solution and cannot be at fault", async () => {
+  clone.write(queue, skeletonOf(queue))
+  clone.solve("02-traffic-light")
+  await blame(0, "No bug found: project 2 passes with your own earlier projects.")
+})
+
+test("blame: a bug in the project itself is found", async () => {
+  const message = "The bug is in project 2 itself. The first failing check:"
+  await blame(1, message, "projects/02-traffic-light/explore.ts", "complete = false", "complete = true")
+})
+
+test("blame finds a bug in an earlier project and the rule it breaks; if that project's own suite misses the bug, blame says so", async () => {
+  clone.write(queue, readFileSync(join(root, "solutions/01-kv-server/queue.ts"), "utf8"))
+  const rule = /The bug is in your project 1\..* Look at project 1, rules? \d+/
+  await blame(1, rule, queue, "else this.#items.push(item)", "this.#items.push(item)")
+  const misses = '$& if (/"button"/.test(JSON.stringify(item))) return'
+  await blame(1, "there is a gap in our suites", queue, "  push(item: T): void {", misses)
+  await blame(1, "Look at project 1: its files do not load.", queue, "export class", "export const class")
+})

@@ -1,0 +1,51 @@
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { setTimeout as wait } from "node:timers/promises"
+import { expect, test } from "vitest"
+import * as z from "zod"
+import { Clone, Terminal } from "../../helpers/clone.ts"
+
+const clone = new Clone()
+
+// In project 5, the function that a check calls is ours: it is made by `compose`.
+test("--inspect stops in the student's file, waits there for ten seconds, and steps to the next line", async () => {
+  const file = "projects/05-log-replication/index.ts"
+  clone.solve("05-log-replication")
+  const first =
+    1 +
+    clone
+      .read(file)
+      .split("\n")
+      .findIndex((line) => line.includes('return { effects: [{ type: "refused"'))
+  const child = clone.start("test", "5", "--on", "reference", "--check", "5b.1", "--inspect")
+  const ended = once(child, "close")
+  const command = new Terminal(child)
+  const address = await command.shows(/ws:\/\/([\d.:]+)\//)
+
+  const debug = new Terminal(spawn(process.execPath, ["inspect", address])) // Node's own debugger
+  const place = async (): Promise<string> => {
+    await debug.shows(/(break|step) in [^]*debug> /) // the word depends on the version of Node
+    debug.type(
+      "exec new Error().stack.split('\\n').find((line) => line.includes('.ts:')).replaceAll('\\\\', '/').slice(-60)",
+    )
+    return await debug.shows(/(projects\/\S+\.ts:\d+)/)
+  }
+  expect(await place()).toBe(`${file}:${first}`)
+  await wait(10_000)
+  debug.type("next")
+  expect(await place()).toBe(`${file}:${first + 1}`)
+  debug.type("cont")
+  await command.shows(/1 of 1 check passes/)
+  expect(await ended).toEqual([0, null])
+})
+
+test("the launch configuration for VS Code runs that command", () => {
+  const configuration = z.object({ program: z.string(), args: z.array(z.string()) })
+  const { configurations } = z
+    .object({ configurations: z.array(configuration) })
+    .parse(JSON.parse(clone.read(".vscode/launch.json")))
+  for (const { program, args } of configurations) {
+    expect(clone.read(program.replace("${workspaceFolder}/", ""))).not.toBe("")
+    expect([args[0], args.at(-1)]).toEqual(["test", "--inspect"])
+  }
+})

@@ -1,0 +1,20 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, onTestFinished, test, vi } from "vitest"
+import { addTutorFiles } from "../../../commands/teach/tutor.ts"
+import { filesIn, writeFiles } from "../../../lib/files.ts"
+import { makeFolder } from "../../helpers/fixtures.ts"
+
+test("tutor writes instructions for a full clone, can run twice, and never overwrites a learner's file", () => {
+  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true)
+  onTestFinished(() => write.mockRestore())
+  const tree = makeFolder({ "CLAUDE.md": "mine\n" })
+  const read = (path: string): string => readFileSync(join(tree, path), "utf8")
+  expect([addTutorFiles(tree), filesIn(".", tree)]).toEqual([false, ["CLAUDE.md"]])
+  const own = `mine\n${/Read .* here\./.exec(write.mock.calls.join())?.[0] ?? ""}\n`
+  writeFiles(tree, [["CLAUDE.md", own]])
+  expect([addTutorFiles(tree), addTutorFiles(tree), read("CLAUDE.md")]).toEqual([true, true, own])
+  expect(filesIn(".", tree)).toEqual([".github/copilot-instructions.md", "AGENTS.md", "CLAUDE.md"])
+  expect(read("AGENTS.md")).toContain("`solutions/`, `tests/`")
+  expect(read("AGENTS.md")).not.toMatch(/sealed|kit\.json|<!--/)
+})

@@ -1,0 +1,38 @@
+/** An instructor's corrections in `projects/` are told apart from their own work there. `update.test.ts` follows them into a kit. */
+import { readFileSync, renameSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { writeFiles } from "../../lib/files.ts"
+import { readSkeletons, recordSkeletons, unrecorded } from "../../course/skeletons.ts"
+import { root } from "../../course/stages.ts"
+import { makeFolder } from "../helpers/fixtures.ts"
+
+const record = "workshop/lib/skeletons.txt"
+
+test("new, renamed and deleted files are corrections; a solution is recorded only if it is named", () => {
+  const tree = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)) })
+  const [four, six] = ["projects/04-the-log", "projects/06-consensus"]
+  const work = [`${four}/helper.ts`, `${four}/index.ts`]
+  writeFiles(
+    tree,
+    [...work, `${four}/contract.ts`, `${four}/given/new.ts`].map((path) => [path, "// changed"]),
+  )
+  rmSync(join(tree, four, "HINTS.md"))
+  renameSync(join(tree, six, "service.ts"), join(tree, six, "serve.ts"))
+  const corrections = [
+    `${four}/HINTS.md`,
+    `${four}/contract.ts`,
+    `${four}/given/new.ts`,
+    `${six}/serve.ts`,
+    `${six}/service.ts`,
+  ]
+  expect(unrecorded(tree)).toEqual({ corrections, work })
+  const recorded = (...named: readonly string[]): string => {
+    recordSkeletons(tree, named)
+    return readFileSync(join(tree, record), "utf8")
+  }
+  expect(recorded()).toContain(`${six}/serve.ts `)
+  expect(recorded()).not.toMatch(/04-the-log\/(helper|HINTS)|06-consensus\/service/)
+  expect(recorded(`./${four}/helper.ts`)).toContain(`${four}/helper.ts `)
+  expect(() => recorded("README.md")).toThrow("expected a file such as")
+})

@@ -1,0 +1,156 @@
+/** Each level can be won in its par and no sooner, and only because of its flaw. */
+import { describe, expect, test } from "vitest"
+import { playGame, sceneOf } from "../../game/game.ts"
+import { guide, lessons, movesBefore } from "../../game/guide.ts"
+import { anyHarmIn, type Goal } from "../../game/harm.ts"
+import { parOf, startOf } from "../../game/level.ts"
+import { levels } from "../../game/levels/index.ts"
+import { formatMove, formatMoves, parseMoves, toolOf } from "../../game/moves.ts"
+import { puzzleOf } from "../../game/next-move.ts"
+import { offeredMoves } from "../../game/offers.ts"
+import { play, playAll } from "../../game/play.ts"
+import { solve } from "../../game/solve.ts"
+import { sentencesIn } from "../../game/story.ts"
+import { tryOn } from "../../game/trial.ts"
+import { formatScene, parseScene } from "../../raft/scenes/scene.ts"
+import { gameOf, inLab, isSame, levelOf, raftsFor, solutionOf } from "./games.ts"
+
+test("the ids, which are in people's addresses, and the pars stay as they are", () => {
+  expect(Object.fromEntries(levels.map((level) => [level.id, parOf(level)]))).toEqual({
+    "hasty-promise": 2,
+    "anyone-can-lead": 3,
+    "vote-often": 4,
+    "forgotten-vote": 5,
+    echo: 3,
+    "old-king": 5,
+    "longest-log": 6,
+    "close-enough": 5,
+    "yesterdays-vote": 6,
+    "yes-to-what": 4,
+    "no-reply": null,
+    "late-post": 6,
+    "figure-8": 9,
+    "old-news": 4,
+    "first-day": 5,
+    "two-majorities": 5,
+  })
+})
+
+const properties: Readonly<Record<Goal, string>> = {
+  "two leaders": "Election Safety",
+  "lost write": "Leader Completeness",
+  disagreement: "State Machine Safety",
+  "stale read": "Fresh Reads",
+}
+
+describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level) => {
+  const moves = solutionOf(level)
+
+  test("the solution consists of offered moves, shows the flaw, and wins with its last move", async () => {
+    const { stories, refused, harm } = playGame(level, await raftsFor(level), moves)
+    expect([stories.length, refused, harm === null]).toEqual([moves.length, null, false])
+    for (const { move, before } of stories) expect(offeredMoves(before, level.tools).map(formatMove)).toContain(move)
+    expect(stories.flatMap(sentencesIn).filter(({ text }) => text.startsWith("The flaw shows here."))).not.toEqual([])
+  })
+
+  test("there is no shorter win", async () => {
+    const { flawed } = await raftsFor(level)
+    const start = startOf(level, flawed)
+    // In a new cluster, all first moves are the same but for the servers' names. Trying only one saves many seconds.
+    const opening = level.start === "" ? moves.slice(0, 1) : []
+    const useful = offeredMoves(start, level.tools).filter((move) => !isSame(play(flawed, start, move).after, start))
+    for (const first of opening) expect(new Set(useful.map(toolOf))).toEqual(new Set([toolOf(first)]))
+    const from = playAll(flawed, start, opening).at(-1)?.after ?? start
+    expect(solve(puzzleOf(level, flawed), from, { depth: moves.length - opening.length - 1 })).toEqual({ kind: "none" })
+  })
+
+  test("the solution does real Raft no harm, and there is a step that saves it", async () => {
+    const rafts = await raftsFor(level)
+    const { broken, turningPoint } = tryOn(rafts.real, level, rafts, moves)
+    expect([broken, turningPoint === null]).toEqual([null, false])
+  })
+
+  test("the solution wins in the lab too, and only on the flawed Raft", async () => {
+    const rafts = await raftsFor(level)
+    const scene = sceneOf(level, rafts, moves)
+    expect(parseScene(formatScene(scene))).toEqual(scene)
+    const { impossible, nodes, broken } = await inLab(scene, level.raft)
+    expect({ impossible, nodes }).toEqual({ impossible: [], nodes: playGame(level, rafts, moves).position.nodes })
+    expect(broken).toContain(properties[level.goal])
+    expect((await inLab(scene, level.real)).broken).toEqual([])
+  })
+})
+
+test("the search does find a win, and says when it has given up", async () => {
+  const level = levelOf("anyone-can-lead")
+  const { flawed } = await raftsFor(level)
+  const [puzzle, start] = [puzzleOf(level, flawed), startOf(level, flawed)]
+  expect(solve(puzzle, start, { depth: 9 })).toMatchObject({ kind: "win", moves: { length: 3 } })
+  expect(solve(puzzle, start, { depth: 9, tries: 5 })).toEqual({ kind: "unknown" })
+})
+
+test("the level without a solution has no harm of any kind within six moves", async () => {
+  const level = levelOf("no-reply")
+  const { flawed: raft } = await raftsFor(level)
+  const found = solve({ ...puzzleOf(level, raft), isWon: (at) => anyHarmIn(at) !== null }, startOf(level, raft), {
+    depth: 6,
+  })
+  expect(found).toEqual({ kind: "none" })
+})
+
+test("only a level without a solution has a right claim, and just one", () => {
+  for (const { id, solution, claims = [] } of levels)
+    expect([id, claims.filter(({ isRight }) => isRight).length]).toEqual([id, solution === null ? 1 : 0])
+})
+
+test("the guided round's moves are offered, and accepted or refused as its lessons say", async () => {
+  for (const [i, { move, isRefused }] of lessons.entries()) {
+    const { position } = await gameOf(guide, movesBefore(i))
+    expect(offeredMoves(position, guide.tools).map(formatMove)).toContain(move)
+    const { stories, refused } = await gameOf(guide, movesBefore(i + 1))
+    expect([refused?.move, refused ? move : stories.at(-1)?.move]).toEqual([isRefused && move, move])
+  }
+})
+
+test("an address cannot use a move that the level does not offer, but may name voters in any order", async () => {
+  const outcome = async (id: string, moves: string) => {
+    const { refused } = await gameOf(levelOf(id), moves)
+    return refused && sentencesIn(refused)[0]?.text
+  }
+  const refusal = "This level does not have that move."
+  expect(await outcome("hasty-promise", "restart n1")).toBe(refusal)
+  expect(await outcome("hasty-promise", "elect n2 with n1 n3")).toBe(refusal)
+  expect(await outcome("old-news", "read from n1 with n2 n3")).toBe(refusal)
+  const grown = "n1 adds servers; n1 copies to n4; n1 copies to n5; n1 copies to n4"
+  expect(await outcome("two-majorities", `${grown}; elect n4 with n5 n1`)).toBeNull()
+})
+
+describe("the written form", () => {
+  test("every offered move can be written and read back", async () => {
+    const kinds = new Set<string>()
+    for (const level of levels)
+      for (const { after } of (await gameOf(level, level.solution ?? "")).stories) {
+        const moves = offeredMoves(after, level.tools)
+        expect(parseMoves(formatMoves(moves))).toEqual(moves)
+        for (const { kind } of moves) kinds.add(kind)
+      }
+    expect([...kinds].toSorted().join(" ")).toBe("ask copy deliver elect grow read restart timeout write")
+  })
+
+  test.each([
+    ["  Elect N1 with n2, and n3. ", "elect n1 with n2 n3"],
+    ["n1 wins with n2", "elect n1 with n2"],
+    ["n1-copies-to-n2-hold-reply", "n1 copies to n2, hold reply"],
+    ["write to n1\r\n\r\ndeliver;", "write to n1; deliver"],
+    [" ; ", ""],
+  ])("%j is read as %j", (text, meant) => {
+    expect(formatMoves(parseMoves(text))).toBe(meant)
+  })
+
+  test.each(["elect n1", "n1 copies n2", "write to n10", "n1 asks n2, hold", "read from n1 with", "?"])(
+    "the error for %j quotes it, and gives an example",
+    (text) => {
+      expect(() => parseMoves(`deliver; ${text} ; nonsense`)).toThrow(`“${text}” is not a move. Expected one such as`)
+    },
+  )
+})

@@ -1,0 +1,82 @@
+/** Every sentence of the game is true. The tables of sentences are in `game/`. */
+import { expect, test } from "vitest"
+import { playGame, sceneOf, type Rafts } from "../../game/game.ts"
+import { levels } from "../../game/levels/index.ts"
+import { formatMoves, parseMoves } from "../../game/moves.ts"
+import { tryOn } from "../../game/trial.ts"
+import { Audit } from "./audit.ts"
+import { inLab, levelOf, raftsFor, randomGame, solutionOf } from "./games.ts"
+
+const seeds = Array.from({ length: 6 }, (_, seed) => seed)
+
+/** n1 ends up with A in the place of B, which it had saved. No server ever applies A. */
+const overwrite =
+  "elect n3 with n2; write to n3; elect n2 with n1; n2 copies to n3; elect n3 with n1; n2 copies to n1; n3 copies to n1; elect n1 with n3; write to n2; n2 copies to n3; n1 copies to n2; elect n3 with n1"
+
+/** Games for the sentences that random games seldom or never lead to. */
+const directed: readonly (readonly [string, string])[] = [
+  ["hasty-promise", "write to n4"],
+  ["hasty-promise", "n1 copies to n1"],
+  ["hasty-promise", "restart n1"],
+  ["hasty-promise", "deliver"],
+  ["hasty-promise", "elect n1 with n2"],
+  ["hasty-promise", "write to n2"],
+  ["vote-often", "n1 asks n2"],
+  ["late-post", "n1 copies to n2, hold request; n1 copies to n3, hold request"],
+  ["two-majorities", "elect n4 with n5"],
+  ["two-majorities", "n1 copies to n4"],
+  ["two-majorities", "write to n1; n1 adds servers; n1 copies to n4; n1 copies to n5; n1 copies to n4"],
+  ["two-majorities", "write to n1; n1 adds servers; n1 copies to n4; n1 copies to n5; elect n5 with n1 n4"],
+  ["two-majorities", "elect n2 with n1; n2 adds servers"],
+  ["yesterdays-vote", "n1 times out; n1 asks n2, hold reply; n1 times out; n1 asks n2; deliver"],
+  ["late-post", "elect n2 with n3; n1 copies to n3, hold request"],
+  ["old-king", "elect n2 with n3; n1 copies to n2"],
+  ["old-king", overwrite],
+  ["first-day", "read from n1; elect n2 with n1"],
+  ["first-day", "elect n2 with n3; read from n1 with n3"],
+  ["old-king", "elect n2 with n3; write to n2; n2 copies to n3; write to n1; n1 copies to n2"],
+]
+
+test("all that the game says is true, and every kind of sentence occurs", async () => {
+  const audit = new Audit()
+  for (const level of levels) {
+    const rafts = await raftsFor(level)
+    const games = seeds.map((seed) => randomGame(level, rafts, seed, 14))
+    const chosen = directed.filter(([id]) => id === level.id).map(([, moves]) => parseMoves(moves))
+    for (const moves of [solutionOf(level), ...chosen, ...games.map(({ moves }) => moves)]) {
+      audit.game(level, rafts, moves)
+      audit.trial(level, rafts, moves)
+    }
+    for (const moves of games.flatMap(({ refused }) => refused)) audit.game(level, rafts, moves, moves.length - 1)
+    audit.game(level, { ...rafts, flawed: rafts.real }, solutionOf(level))
+  }
+  const level = levelOf("vote-often")
+  audit.game(level, throwing(await raftsFor(level)), parseMoves("n1 times out"))
+  expect({ faults: [...audit.faults.values()], unused: audit.unused }).toEqual({ faults: [], unused: [] })
+})
+
+function throwing({ real }: Rafts): Rafts {
+  const step = (): never => {
+    throw new Error("oops")
+  }
+  return { real, flawed: { initialNode: (id, servers) => real.initialNode(id, servers), step } }
+}
+
+test.each(levels)(
+  "$id: random games are the same in the lab, and a rule saves real Raft from each win",
+  async (level) => {
+    const rafts = await raftsFor(level)
+    for (const seed of seeds.slice(0, 4)) {
+      const { moves } = randomGame(level, rafts, seed, 14)
+      const { position, harm } = playGame(level, rafts, moves)
+      const { impossible, nodes } = await inLab(sceneOf(level, rafts, moves), level.raft)
+      const { broken, turningPoint } = tryOn(rafts.real, level, rafts, moves)
+      expect({ impossible, nodes, broken }, formatMoves(moves)).toEqual({
+        impossible: [],
+        nodes: position.nodes,
+        broken: null,
+      })
+      if (harm) expect(turningPoint, formatMoves(moves)).not.toBeNull()
+    }
+  },
+)

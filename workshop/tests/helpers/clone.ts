@@ -1,0 +1,184 @@
+import { spawn, type ChildProcess } from "node:child_process"
+import { once } from "node:events"
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs"
+import { tmpdir } from "node:os"
+import { join, relative } from "node:path"
+import { stripVTControlCharacters } from "node:util"
+import { afterAll, expect, vi, onTestFinished } from "vitest"
+import { main } from "../../commands/main.ts"
+import { writeFiles } from "../../lib/files.ts"
+import { readSkeletons } from "../../course/skeletons.ts"
+import { root } from "../../course/stages.ts"
+
+/** In milliseconds. Even on a busy machine, only a hung process takes this long. */
+export const patience = 600_000
+
+export interface CommandResult {
+  readonly code: number | null
+  readonly out: string
+  readonly err: string
+}
+
+/** A repository in which a test runs commands. It has its own projects and saved results. */
+export class Repository {
+  readonly path: string
+
+  /** @param path  the repository's folder. Our packages are linked into it */
+  constructor(path: string) {
+    this.path = path
+    symlinkSync(join(root, "node_modules"), join(path, "node_modules"), "junction") // Windows allows these without privileges
+  }
+
+  read(file: string): string {
+    return readFileSync(join(this.path, file), "utf8")
+  }
+
+  write(file: string, text: string): void {
+    writeFileSync(join(this.path, file), text)
+  }
+
+  /** Copies a stage's reference solution into the student's `projects/`. */
+  solve(name: string): void {
+    cpSync(join(root, "solutions", name), join(this.path, "projects", name), { recursive: true })
+  }
+
+  workshop(...args: readonly string[]): Promise<CommandResult> {
+    return toEnd(this.start(...args))
+  }
+
+  /** Runs `workshop …` and checks its exit code and output. See `prints`. */
+  prints(words: string, code: number, output: string | RegExp): Promise<string> {
+    return prints(words, code, output, (...args) => this.workshop(...args))
+  }
+
+  vitest(...args: readonly string[]): Promise<CommandResult> {
+    return toEnd(start(this.path, "node_modules/vitest/vitest.mjs", args))
+  }
+
+  start(...args: readonly string[]): ChildProcess {
+    return start(this.path, command, args)
+  }
+
+  remove(): void {
+    rmSync(this.path, { recursive: true, force: true })
+  }
+}
+
+/**
+ * Runs `workshop …` in this repository, in-process, which is faster than spawning. Only for commands that neither use nor change
+ * the student's projects.
+ */
+export async function runHere(...args: readonly string[]): Promise<CommandResult> {
+  const [out, err] = ([process.stdout, process.stderr] as const).map((stream) => {
+    const written = vi.spyOn(stream, "write").mockReturnValue(true).mock.calls
+    return () => stripVTControlCharacters(written.map(([text]) => String(text)).join(""))
+  }) as [() => string, () => string]
+  const before = process.exitCode
+  process.exitCode = 0
+  try {
+    await main(args)
+    return { code: Number(process.exitCode), out: out(), err: err() }
+  } finally {
+    process.exitCode = before
+    vi.restoreAllMocks()
+  }
+}
+
+/** Runs `workshop …` and checks its exit code and output, treating any run of whitespace as one space. @returns the output */
+export async function prints(words: string, code: number, output: string | RegExp, run = runHere): Promise<string> {
+  const { code: ended, out, err } = await run(...words.split(" ").filter((word) => word !== ""))
+  const printed: unknown = typeof output === "string" ? expect.stringContaining(output) : expect.stringMatching(output)
+  expect([words, ended, (out + err).replace(/\s+/g, " ")]).toEqual([words, code, printed])
+  return out
+}
+
+const command = "workshop/bin/workshop.js"
+
+function start(cwd: string, program: string, args: readonly string[]): ChildProcess {
+  return spawn(process.execPath, [join(cwd, program), ...args], { cwd, env: environment() })
+}
+
+export async function toEnd(child: ChildProcess): Promise<CommandResult> {
+  child.stdin?.end()
+  let [out, err] = ["", ""]
+  child.stdout?.setEncoding("utf8").on("data", (text: string) => (out += text))
+  child.stderr?.setEncoding("utf8").on("data", (text: string) => (err += text))
+  const [code] = (await once(child, "close")) as [number | null]
+  return { code, out, err }
+}
+
+/** Returns the environment without Vitest's variables and with colours disabled. */
+export function environment(): NodeJS.ProcessEnv {
+  const isVitestMark = (name: string) => /^(VITEST|TEST$|NODE_ENV$|FORCE_COLOR$)/.test(name)
+  const own = Object.entries(process.env).filter(([name]) => !isVitestMark(name))
+  return { ...Object.fromEntries(own), NO_COLOR: "1" }
+}
+
+/** From `.workshop`, only bundles are copied, since they are still valid. */
+const leftOut =
+  /^(\.git|node_modules|projects|data|private|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|suites|zod)(\/|$)).*)$/
+
+/**
+ * A copy of this repository, including uncommitted changes, but with the skeletons in place of what a learner has written. Create it at
+ * the top of a test file. It is removed after the last test.
+ */
+export class Clone extends Repository {
+  /** @param name  by default, a little of everything that causes trouble in a path */
+  constructor(name = "C# (raft) 100%") {
+    const path = mkdtempSync(join(realpathSync(tmpdir()), `${name}-`))
+    const filter = (from: string): boolean => !leftOut.test(relative(root, from).replaceAll("\\", "/"))
+    cpSync(root, path, { recursive: true, preserveTimestamps: true, filter })
+    for (const [file, text] of Object.entries(readSkeletons())) {
+      writeFiles(path, [[file, text]])
+      // The bundles that were copied stay valid only if their sources keep their times.
+      const ours = join(root, file)
+      if (existsSync(ours) && readFileSync(ours, "utf8") === text)
+        cpSync(ours, join(path, file), { preserveTimestamps: true })
+    }
+    super(path)
+    afterAll(() => {
+      this.remove()
+    })
+  }
+}
+
+/** A running command that a test can send input to and read output from. It is stopped at the end of the test. */
+export class Terminal {
+  readonly #child: ChildProcess
+  #shown = ""
+
+  constructor(child: ChildProcess) {
+    this.#child = child
+    for (const stream of [this.#child.stdout, this.#child.stderr])
+      stream?.setEncoding("utf8").on("data", (text: string) => (this.#shown += text))
+    onTestFinished(() => this.end())
+  }
+
+  /** Types a line. Earlier output is discarded so that `shows` waits for new output. */
+  type(line: string): void {
+    this.#shown = ""
+    this.#child.stdin?.write(`${line}\n`)
+  }
+
+  async shows(what: RegExp): Promise<string> {
+    await expect.poll(() => this.#shown, { timeout: patience, interval: 50 }).toMatch(what)
+    return what.exec(this.#shown)?.[1] ?? ""
+  }
+
+  /** Stops the command, as Ctrl-C would. */
+  async end(): Promise<void> {
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
+    const ended = once(this.#child, "exit")
+    this.#child.kill("SIGINT")
+    await ended
+  }
+}

@@ -1,0 +1,54 @@
+import { spawnSync } from "node:child_process"
+import { mkdirSync } from "node:fs"
+import { join } from "node:path"
+import { onTestFinished } from "vitest"
+import { nothingPrivate } from "../../classroom/grade/private.ts"
+import { SubmissionJudge, type JudgeOptions } from "../../classroom/grade/submission-judge.ts"
+import { writeFiles } from "../../lib/files.ts"
+import { makeTree } from "../../lib/trees.ts"
+import type { CheckInfo } from "../../suite/protocol.ts"
+
+/** Creates a folder with the given files, keyed by path. It is removed after the tests. */
+export function makeFolder(files: Readonly<Record<string, string | Buffer>> = {}): string {
+  const folder = join(makeTree("test"), "folder")
+  mkdirSync(folder)
+  writeFiles(folder, Object.entries(files))
+  return folder
+}
+
+export const judgeOptions: JudgeOptions = {
+  on: "mine",
+  seconds: 300,
+  memory: 1024,
+  config: { thoroughness: 0.1 },
+  private: nothingPrivate,
+  trust: false,
+}
+
+/** Creates a judge for the current test. */
+export function makeJudge(options: Partial<JudgeOptions> = {}): SubmissionJudge {
+  const judge = new SubmissionJudge({ ...judgeOptions, ...options })
+  onTestFinished(() => judge.close())
+  return judge
+}
+
+/** Returns a function that selects the checks with the given ids. */
+export function only(...ids: readonly string[]): (all: readonly CheckInfo[]) => readonly CheckInfo[] {
+  return (all) => all.filter(({ id }) => ids.includes(id))
+}
+
+/** Whether a program can be run. If not, warns that its tests are skipped. */
+export function isInstalled(program: string, ...args: readonly string[]): boolean {
+  const { status } = spawnSync(program, args)
+  if (status !== 0) console.warn(`skipped (not installed): ${[program, ...args].join(" ")}`)
+  return status === 0
+}
+
+/** Whether a process exists. */
+export function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,272 @@
+import { readFileSync } from "node:fs"
+import { once } from "node:events"
+import type { ChildProcess } from "node:child_process"
+import { join } from "node:path"
+import type { Browser, BrowserContextOptions, Page } from "playwright-core"
+import { afterAll, beforeAll, expect } from "vitest"
+import { writeFiles } from "../../lib/files.ts"
+import { root } from "../../course/stages.ts"
+import { staticLabFiles } from "../../web/page-files.ts"
+import { accessibilityProblems, hasBrowser, inBrowser, launchBrowser } from "../helpers/browser.ts"
+import { Clone, patience } from "../helpers/clone.ts"
+import { isInstalled } from "../helpers/fixtures.ts"
+import { onVoteRequest, withVoteCondition } from "../helpers/election-edits.ts"
+
+let clone: Clone
+let browser: Browser
+let page: Page
+let lab: ChildProcess
+let address = ""
+const path = "projects/07-leader-election/index.ts"
+
+beforeAll(async () => {
+  if (!hasBrowser) return
+  clone = new Clone()
+  clone.solve("07-leader-election")
+  lab = clone.start("lab", "--no-open")
+  ;[browser, address] = await Promise.all([launchBrowser(), addressOf(lab)])
+  page = await open(address)
+})
+afterAll(async () => {
+  if (!hasBrowser) return
+  await browser.close()
+  lab.kill("SIGINT")
+  await once(lab, "exit")
+  clone.remove()
+})
+
+async function open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
+  const opened = await browser.newPage(options)
+  opened.setDefaultTimeout(patience)
+  await opened.goto(address)
+  return opened
+}
+
+/** Resolves to the page's URL when the command prints it. */
+function addressOf(command: ChildProcess): Promise<string> {
+  return new Promise((resolve) =>
+    command.stdout?.on("data", (data: Buffer) => {
+      const [found] = /http:\S+/.exec(data.toString()) ?? []
+      if (found !== undefined) resolve(found)
+    }),
+  )
+}
+
+const says = (text: string | RegExp, on = page): Promise<void> => on.getByText(text).first().waitFor()
+
+/** Presses the highlighted button using the keyboard. */
+async function pressNext(on = page): Promise<void> {
+  await on.locator(".next").first().press("Enter")
+}
+
+async function choose(on: Page, raft: string): Promise<void> {
+  await on.getByRole("button", { name: "More", exact: true }).press("Enter")
+  await on.selectOption("#raft", raft)
+}
+
+inBrowser("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
+  await says("You see 3 simulated servers. They run your Raft, and ours where yours is not written yet.")
+  const situations = [
+    "asks the others",
+    "n2 has replied",
+    "it is the leader",
+    "One copy is not safe",
+    "n2 has replied",
+    "it is committed",
+  ]
+  for (const text of situations) {
+    await pressNext()
+    await says(text)
+  }
+  await page.keyboard.press("ArrowLeft")
+  await says("step 5 of 6")
+  await choose(page, "solutions")
+  await page.locator("#raft").press("ArrowLeft") // steps back without changing the dropdown
+  await says("step 4 of 6")
+  expect(await page.locator("#raft").inputValue()).toBe("solutions")
+  await page.reload()
+  await says("step 4 of 6")
+  await page.keyboard.press("End")
+  await says("step 6 of 6")
+  await choose(page, "projects")
+})
+
+inBrowser("if the button with the focus goes away, the highlighted action gets it, and no other", async () => {
+  const other = await open(`${address}#servers=3`)
+  let step = 0
+  const press = async (action: string): Promise<string | null> => {
+    await other.locator(`[data-act="${action}"]`).press("Enter")
+    await says(`step ${++step} of ${step}`, other)
+    return await other.locator(":focus").getAttribute("data-act")
+  }
+  const focused = []
+  for (const action of ["t1", "t1", "V13-", "V12", "v21", "c3"]) focused.push(await press(action))
+  expect(focused).toEqual(["t1", "t1", "V12", "v21", "p1", "c3"])
+  expect(await other.locator("header a:visible").allInnerTexts()).toEqual(["Play the game"]) // only the site has a home
+  await other.close()
+})
+
+inBrowser("a picture's link opens its scene at its step; the menu is in the order of the course", async () => {
+  const other = await open(`${address}#scene=tour&step=24`)
+  await says(/^n3 never received x=2/, other)
+  const headings = await other.locator("#scenes h2").allTextContents()
+  expect(headings.slice(0, 3)).toEqual(["Introduction", "1 · Key-value server", "4 · The log"])
+  await other.close()
+})
+
+inBrowser("Figure 8: the entry is lost as the notes describe, but not with a correct Raft implementation", async () => {
+  const other = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
+  for (const text of [
+    /^n1 leads term 1/,
+    /^\(a\)/,
+    /^\(b\)/,
+    /^\(c\)/,
+    /still be lost\?/,
+    /^It can.*Look at/,
+    /You were right/,
+    /^\(d\)/,
+  ]) {
+    await pressNext(other)
+    await says(text, other)
+  }
+  await says("✘ Leader Completeness", other)
+  await pressNext(other)
+  await says(/The mistake was made when n1 committed x=2/, other)
+  await other.getByRole("button", { name: /^Try it on your Raft/ }).click()
+  await says("The result differs at step 39", other)
+  await says(/n1 does not commit it: the entry is from term 2/, other)
+  await other.getByRole("button", { name: "Try it on the story's Raft" }).click()
+  await says(/n1 considers it committed/, other)
+  await other.close()
+})
+
+inBrowser("if a correct Raft takes another course than the story, the lab says so and drops the notes", async () => {
+  const [file, variant] = ["projects/05-log-replication/index.ts", "tests/05-log-replication/others/on-heartbeats-only"]
+  const skeleton = clone.read(file)
+  const code = readFileSync(join(root, variant, "index.ts"), "utf8")
+  clone.write(file, code.replaceAll("../../../../projects/", "../"))
+  const other = await open(`${address}#scene=lost-entry`, { reducedMotion: "reduce" })
+  await says("The result differs at step 9", other)
+  await pressNext(other)
+  await says("At step 9, this Raft takes another course", other)
+  expect(await other.locator("body").innerText()).not.toContain("to both followers")
+  await pressNext(other)
+  await says("The scene ends here", other)
+  expect(await other.locator("body").innerText()).not.toContain("overwritten")
+  await other.getByRole("button", { name: "Try it on the story's Raft" }).click()
+  await says(/^n2 refused, and the leader resent/, other)
+  await other.close()
+  clone.write(file, skeleton)
+})
+
+inBrowser("in a new scene, readers can predict each reply", async () => {
+  const other = await open(`${address}#servers=5`)
+  await other.getByRole("button", { name: "More", exact: true }).click()
+  await other.getByRole("button", { name: /^Ask me first/ }).click()
+  await other.getByRole("button", { name: "time out n1" }).click()
+  await other.getByRole("button", { name: /: deliver RequestVote from n1 to n5$/ }).dblclick() // delivers one message, not two
+  await other.getByText("Does n5 vote for n1?").waitFor()
+  await other.getByRole("button", { name: "no", exact: true }).click()
+  await other.getByText("You were wrong.").waitFor()
+  await other.getByText("step 2 of 2").waitFor()
+  await other.close()
+})
+
+inBrowser(
+  "after a save, the scene is replayed and differences are marked; the session survives an infinite loop or a syntax error",
+  async () => {
+    const correct = clone.read(path)
+    clone.write(path, withVoteCondition(correct, "false"))
+    await says("The result differs at step 2.")
+    clone.write(path, onVoteRequest(correct, "for (;;)"))
+    await says("✘ step never returns")
+    clone.write(path, onVoteRequest(correct, "const const"))
+    await says(/07-leader-election\/index.ts:\d+: .*syntax error/)
+    clone.write(path, correct)
+    await says("step 6 of 6")
+    await page.getByText("The result differs").waitFor({ state: "detached" })
+  },
+)
+
+inBrowser(
+  "on the built site, the lab opens shared links, runs planted bugs, follows the dark mode setting, and includes the traffic light",
+  async () => {
+    const site = join(clone.path, "site")
+    writeFiles(site, await staticLabFiles())
+    await page.getByRole("button", { name: "More", exact: true }).click()
+    await page.locator("#share").click()
+    await page.waitForURL(/#s=/)
+    await says("step 6 of 6") // the page keeps its position
+    const context = await browser.newContext({ colorScheme: "light" })
+    await context.addInitScript('localStorage.setItem("vitepress-theme-appearance", "dark")')
+    await context.route("http://site.example/**", (route) =>
+      route.fulfill({ path: join(site, new URL(route.request().url()).pathname) }),
+    )
+    const other = await context.newPage()
+    other.setDefaultTimeout(patience)
+    await other.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
+    await other.getByText("leader · term 1").first().waitFor()
+    expect(await other.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
+    await choose(other, "candidate-no-own-vote")
+    await other.getByText(/The result differs at step \d/).waitFor()
+    const linkTo = (name: string) => other.getByRole("link", { name }).getAttribute("href")
+    expect([await linkTo("Home"), await linkTo("Play the game")]).toEqual(["../", "play.html"])
+    await other.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
+    await says(/They run our Raft with a planted bug: a leader serves reads/, other)
+    await says("✘ Fresh Reads", other)
+    expect(await other.locator("#lane-n1 .reads").innerText()).toBe("answers read 1: x=1")
+    await other.getByRole("button", { name: "Try it on a correct Raft" }).click()
+    await says("read 1 waits", other)
+    await says("✔ Fresh Reads", other)
+    await other.getByRole("button", { name: "Scenes", exact: true }).click()
+    await other.getByRole("link", { name: "From three servers to five" }).click()
+    await other.getByRole("heading", { name: "From three servers to five" }).waitFor()
+    await other.getByRole("button", { name: "next", exact: true }).click()
+    await other.getByText("An operator wants all five").waitFor()
+    await other.goto("http://site.example/lab/traffic-light.html")
+    await other.getByText("All 160 states were visited").waitFor()
+    await other.selectOption("#whose", { index: 1 })
+    await other.getByRole("button", { name: "go there" }).click()
+    await other.getByText("now neither is red").waitFor()
+    expect(await accessibilityProblems(other)).toEqual([])
+    await context.close()
+  },
+)
+
+inBrowser("the live cluster: clients detect the data loss when buggy servers are killed and restarted", async () => {
+  const cluster = clone.start("lab", "--cluster", "--bug", "journal-not-used", "--no-open")
+  const other = await open(await addressOf(cluster))
+  await other.getByText(/\d\d of their requests/).waitFor()
+  await other.getByLabel("A command").fill("INCR x")
+  await other.getByRole("button", { name: "send", exact: true }).click()
+  await other.getByText(/^INCR x 1 after/).waitFor()
+  for (const id of ["n1", "n2", "n3"]) await other.getByRole("button", { name: `kill -9 ${id}` }).click()
+  await other.getByText("killed", { exact: true }).nth(2).waitFor()
+  expect(await accessibilityProblems(other)).toEqual([])
+  await other.getByRole("button", { name: "heal all" }).click()
+  await other.getByRole("button", { name: "stop the clients" }).click()
+  await other.getByText("This must never happen").waitFor()
+  await other.close()
+  cluster.kill("SIGINT")
+  await once(cluster, "exit")
+})
+
+inBrowser("a Raft of another design is shown with its own messages", async ({ skip }) => {
+  skip(!isInstalled("python3", "--version"), "needs Python")
+  const own = clone.start("lab", "--program", "python3 docs/adapters/python/adapter.py", "--no-open")
+  const other = await open(await addressOf(own))
+  for (const action of ["t1", "V12", "v21", "p1"]) await other.locator(`#do-${action}`).click()
+  await says(/n1: Sync/, other)
+  await says(/the program python3/, other)
+  expect(await other.locator("#lane-n1 .log").textContent()).toContain("x=1")
+  expect(await other.locator("body").innerText()).not.toMatch(/undefined|NaN/)
+  await other.close()
+  own.kill("SIGINT")
+  await once(own, "exit")
+})
+
+inBrowser("the page is accessible, and requests from other sites are rejected", async () => {
+  expect(await accessibilityProblems(page)).toEqual([])
+  const response = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
+  expect(response.status).toBe(403)
+})

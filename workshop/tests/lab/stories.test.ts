@@ -1,0 +1,96 @@
+/** The course's scenes on correct Rafts other than ours: every note that the lab shows must be true. */
+import { expect, test } from "vitest"
+import { raftMutants } from "../../run/load-mutants.ts"
+import { reference } from "../../run/code-source.ts"
+import { linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
+import type { Raft } from "../../../projects/08-testing/contract.ts"
+import { changedRafts } from "../../raft/link/changed-rafts.ts"
+import { loadRaft } from "../../raft/scenes/load-raft.ts"
+import { applyFrames, firstViolation, SceneReplayer, type ClusterState, type Replay } from "../../raft/scenes/replay.ts"
+import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
+import type { Scene } from "../../raft/scenes/scene.ts"
+import { describeEnding, firstDifference, notesBefore } from "../../lab/story.ts"
+
+const testing = await linkTesting(reference)
+
+/** The scenes that a learner's projects 4 to 7 can play, each with its replay on the Raft that its notes describe. */
+const stories: { readonly name: string; readonly scene: Scene; readonly story: Replay }[] = []
+for (const [name, scene] of Object.entries(courseScenes())) {
+  if (scene.raft === "solutions-11" || changedRafts().some(({ id, isFull }) => id === scene.raft && isFull)) continue
+  const { servers, actions } = scene
+  const { initial, frames } = (await loadRaft(scene.raft)).replay({ servers, actions, seed: 0 })
+  stories.push({ name, scene, story: { actions, states: applyFrames(initial, frames, actions) } })
+}
+
+function play(raft: Raft, { servers, actions }: Scene): Replay {
+  const replayer = new SceneReplayer(testing, raft)
+  const frames = replayer.play(servers, actions)
+  return { actions, states: applyFrames(replayer.world(0).nodes, frames, actions) }
+}
+
+const leadersIn = ({ nodes }: ClusterState) => nodes.filter(({ role }) => role === "leader")
+
+/** Phrases in the notes that a test can read. They check `firstDifference` by other means than its own. */
+const claims: readonly (readonly [RegExp, (state: ClusterState, found: readonly string[]) => boolean])[] = [
+  [
+    /(n\d) leads term (\d)/,
+    (state, [id, term]) => leadersIn(state).some((each) => each.id === id && each.currentTerm === Number(term)),
+  ],
+  [
+    /nextIndex (?:is|goes back to) (\d)/,
+    (state, [index]) => leadersIn(state).some(({ nextIndex }) => Object.values(nextIndex).includes(Number(index))),
+  ],
+  [
+    /matchIndex (?:is|for n2 is|jumps from 0 to) (\d)/,
+    (state, [index]) => leadersIn(state).some(({ matchIndex }) => Object.values(matchIndex).includes(Number(index))),
+  ],
+  [/commitIndex is still 0/, (state) => leadersIn(state).every(({ commitIndex }) => commitIndex === 0)],
+  [
+    /sends a client's command to both followers/,
+    ({ frame }) => (frame?.sent.filter((each) => "entries" in each && each.entries.length > 0).length ?? 0) >= 2,
+  ],
+  [
+    /replies with matchIndex (\d)/,
+    ({ action }, [index]) =>
+      action?.type === "deliver" && "matchIndex" in action.message && action.message.matchIndex === Number(index),
+  ],
+]
+
+const falseClaims = (text: string, state: ClusterState): readonly RegExp[] =>
+  claims.flatMap(([phrase, isTrue]) => {
+    const found = phrase.exec(text)
+    return found && !isTrue(state, found.slice(1)) ? [phrase] : []
+  })
+
+const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((variant) => ({ stage, variant })))
+
+test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", async ({ stage, variant }) => {
+  const raft = await linkMutant(stage, variant)
+  for (const { name, scene, story } of stories) {
+    const replay = play(raft, scene)
+    const { states } = replay
+    expect([name, firstViolation(states)]).toEqual([name, -1])
+    for (const { at, text } of notesBefore(scene.notes, firstDifference(story, replay, scene.notes))) {
+      const skipped = states.slice(0, at + 1).filter(({ frame }) => frame?.possible === false)
+      expect([name, text, skipped, falseClaims(text, states[at] ?? expect.fail())]).toEqual([name, text, [], []])
+    }
+  }
+})
+
+test("our Raft keeps every note of the scenes that were written for it, and each phrase that is tested occurs", async () => {
+  const raft = await linkRaft(reference)
+  for (const { name, scene, story } of stories.filter(({ scene }) => scene.raft === "solutions"))
+    expect([name, firstDifference(story, play(raft, scene), scene.notes)]).toEqual([name, null])
+  const texts = stories.flatMap(({ scene }) => scene.notes.map(({ text }) => text)).join("\n")
+  for (const [phrase] of claims) expect(texts).toMatch(phrase)
+})
+
+test("the ending speaks of an overwritten entry only if there is one", async () => {
+  const { stage, variant } = variants.find(({ variant }) => variant.id === "on-heartbeats-only") ?? expect.fail()
+  const endingOf = (name: string, raft: Raft) =>
+    describeEnding(play(raft, courseScenes()[name] ?? expect.fail()).states)
+  const [ours, slow] = [await linkRaft(reference), await linkMutant(stage, variant)]
+  expect(endingOf("figure-8", ours)).toContain("overwritten")
+  for (const ending of [endingOf("lost-entry", slow), endingOf("late-answer", slow), endingOf("forgotten-vote", ours)])
+    expect(ending).not.toContain("overwritten")
+})

@@ -1,0 +1,82 @@
+import { readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { format, resolveConfig } from "prettier"
+import { expect, test } from "vitest"
+import { writeFiles } from "../../lib/files.ts"
+import { root } from "../../course/stages.ts"
+import { carry } from "../../maintenance/carry/carry.ts"
+import { allChanges } from "../../verify/changes.ts"
+import { applyEdits } from "../../suite/mutants.ts"
+import { Clone } from "../helpers/clone.ts"
+import { makeFolder } from "../helpers/fixtures.ts"
+
+const election = "solutions/07-leader-election/index.ts"
+const read = (tree: string, path: string): string => readFileSync(join(tree, path), "utf8")
+
+/** The variable that says whether a server may still vote, whatever its name is today. */
+const variable = new RegExp(
+  `\\b${/const (\w+) =\s+\w+\.votedFor === null/.exec(read(root, election))?.[1] ?? ""}\\b`,
+  "g",
+)
+
+/** The text of `path` with each change, by its id. */
+function outcomes(tree: string, path: string): ReadonlyMap<string, string> {
+  const edited = allChanges(tree).filter(({ edits }) => edits.has(path))
+  return new Map(edited.map(({ id, edits }) => [id, applyEdits(read(tree, path), edits.get(path) ?? [], path)]))
+}
+
+const prettify = async (text: string): Promise<string> =>
+  await format(text, { ...(await resolveConfig(join(root, election))), parser: "babel-ts" })
+
+test("project 7's planted bugs follow a rename, also when Prettier then breaks lines", async () => {
+  const tree = makeFolder()
+  const diff = "tests/07-leader-election/bugs.diff"
+  const aboutVotes = read(root, diff)
+    .split(/^(?=[a-z])/m)
+    .filter((bug) => bug.search(variable) !== -1)
+  writeFiles(tree, [
+    [election, read(root, election)],
+    [diff, aboutVotes.join("")],
+  ])
+  const before = outcomes(tree, election)
+  const rename = (text: string): string =>
+    text.replace(variable, "aNameThatIsSoLongThatPrettierHasToBreakTheLinesThatUseIt")
+  writeFileSync(join(tree, election), await prettify(rename(read(root, election))))
+  expect(() => outcomes(tree, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit .*npm run carry/)
+
+  const { rewritten, stuck } = await carry(tree, (path) => read(root, path))
+  expect([stuck, rewritten.length > 5]).toEqual([[], true])
+  const after = outcomes(tree, election)
+  expect([...after.keys()]).toEqual([...before.keys()])
+  for (const { id } of rewritten)
+    expect(await prettify(after.get(id) ?? "")).toBe(await prettify(rename(before.get(id) ?? "")))
+  expect(await carry(tree, (path) => read(root, path))).toEqual({ rewritten: [], stuck: [] })
+})
+
+test("changes in one line are merged by words, and what cannot be merged is listed and left alone", async () => {
+  const [tree, path, diff] = [makeFolder(), "solutions/04-the-log/index.ts", "tests/04-the-log/bugs.diff"]
+  const before = "const spare = 0\nconst limit = 5\nexport const fits = (n: number) => n <= limit && n > 0\n"
+  const stuckOnes =
+    "other-limit [1] b\n-const limit = 5\n+const limit = 6\nuses-spare [1] c\n const limit = 5\n+void spare\n"
+  const line = (ending: string): string => `export const fits = (n: number) => n ${ending}\n`
+  writeFiles(tree, [
+    [path, `const limit = 50\n${line("<= limit && n > 1")}`],
+    [diff, `strict [1] a\n# why\n-${line("<= limit && n > 0")}+${line("< limit && n > 0")}${stuckOnes}`],
+  ])
+  const { stuck } = await carry(tree, () => before)
+  expect(stuck.map(({ change, problem }) => `${change.id} ${problem}`)).toEqual([
+    expect.stringMatching(/^other-limit .*code that has been changed/),
+    expect.stringMatching(/^uses-spare .*uses `spare`, which is gone/),
+  ])
+  expect(read(tree, diff)).toBe(
+    `strict [1] a\n# why\n-${line("<= limit && n > 1")}+${line("< limit && n > 1")}${stuckOnes}`,
+  )
+})
+
+test("a stale bug is reported with its file and line, and not as the learner's fault", async () => {
+  const clone = new Clone()
+  clone.write(election, clone.read(election).replace(variable, "renamedInATest"))
+  const named = /tests\/07-leader-election\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
+  await clone.prints("verify 7", 1, named)
+  expect(await clone.prints("search --bug vote-twice", 2, named)).not.toContain("your files")
+})

@@ -1,0 +1,33 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { documents, targetOf } from "../../../docs/.vitepress/pages.ts"
+import { drawPicture } from "../../maintenance/pictures/draw.ts"
+import { currentPictures, replayOnReference } from "../../maintenance/pictures/pictures.ts"
+import { filesIn } from "../../lib/files.ts"
+import { root } from "../../course/stages.ts"
+import { course } from "../../raft/scenes/course.ts"
+import { findScene } from "../../raft/scenes/saved-scenes.ts"
+
+const files = ["docs/diagrams", "docs/pictures"].flatMap((folder) => filesIn(folder))
+
+test("every picture shows what its scene does on the reference (to update them: npm run pictures)", async () => {
+  const current = await currentPictures()
+  expect(files).toEqual([...current.keys()].toSorted())
+  expect(files.filter((path) => readFileSync(join(root, path), "utf8") !== current.get(path))).toEqual([])
+})
+
+test("every picture is used, and every scene is in the lab's menu", () => {
+  const used = documents().flatMap(({ path, pictures }) => pictures.map(({ text }) => targetOf(path, text)?.path))
+  expect(files.filter((path) => !used.includes(path))).toEqual([])
+  const listed = course.flatMap(([, scenes]) => scenes.map((name) => `docs/scenes/${name}.json`))
+  expect(listed.toSorted()).toEqual(filesIn("docs/scenes"))
+})
+
+test("nothing is drawn from an action that cannot happen or a step that does not exist", async () => {
+  const scene = findScene("replicated-log")
+  await expect(replayOnReference({ ...scene, actions: ["t1", "A12"] })).rejects.toThrow("action 2 (A12) cannot happen")
+  const picture = { at: 99, caption: "", away: [], verdict: false }
+  const replayed = await replayOnReference(scene)
+  expect(() => drawPicture(replayed, { hide: [], voters: false, draw: { picture } }, picture)).toThrow("no step 99")
+})

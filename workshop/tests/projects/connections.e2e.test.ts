@@ -1,0 +1,97 @@
+import { once } from "node:events"
+import { createRequire } from "node:module"
+import { connect, Socket } from "node:net"
+import { afterEach, expect, onTestFinished, test, vi } from "vitest"
+import type { Client } from "../../../projects/01-kv-server/contract.ts"
+import { Connections } from "../../../projects/10-the-system/given/connections.ts"
+import type * as Listening from "../../../projects/10-the-system/given/listener.ts"
+import { encode } from "../../../solutions/01-kv-server/resp.ts"
+import { freePort } from "../../lib/ports.ts"
+import { evaluate } from "../../raft/link/evaluate.ts"
+import { bundleText } from "../../run/bundle.ts"
+import { reference } from "../../run/code-source.ts"
+
+/** A machine that is switched off neither accepts nor refuses a connection. No address behaves like that on every laptop. */
+function switchedOff(): { readonly connections: Connections; readonly accept: (client: Client) => void } {
+  const attempts: ((client: Client) => void)[] = []
+  return {
+    connections: new Connections(() => new Promise((resolve) => attempts.push(resolve))),
+    accept: (client) => attempts.at(-1)?.(client),
+  }
+}
+
+const address = { host: "192.0.2.1", port: 8001 }
+
+afterEach(() => vi.useRealTimers())
+
+test("a command for a machine that does not respond is not sent, even if the connection is made later", async () => {
+  vi.useFakeTimers()
+  const { connections, accept } = switchedOff()
+  const sent = connections.send(address, ["INCR", "n"], Date.now() + 500)
+  await vi.advanceTimersByTimeAsync(500)
+  expect(await sent).toMatchObject({ type: "not-sent", why: expect.stringContaining("192.0.2.1:8001") as unknown })
+  const late = { command: vi.fn(), close: vi.fn() }
+  accept(late)
+  await vi.runAllTimersAsync()
+  expect([late.command.mock.calls.length, late.close.mock.calls.length]).toEqual([0, 1])
+})
+
+test("`close` does not wait for a machine that does not respond", async () => {
+  vi.useFakeTimers()
+  const { connections } = switchedOff()
+  void connections.send(address, ["INCR", "n"], Date.now() + 60_000)
+  const closed = vi.fn()
+  void connections.close().then(closed)
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect(closed).toHaveBeenCalled()
+})
+
+test("a command that cannot be encoded gets an error reply, so that a client does not retry it", async () => {
+  const { connections, accept } = switchedOff()
+  const sent = connections.send(address, ["SET", "k", "€"], Date.now() + 60_000)
+  accept({
+    command: vi.fn().mockImplementation((...words: string[]) => encode({ type: "bulk", value: words.join(" ") })),
+    close: vi.fn(),
+  })
+  expect(await sent).toEqual({
+    type: "reply",
+    reply: { type: "error", value: expect.stringMatching(/^ERR .*€/) as unknown },
+  })
+})
+
+test("a client that falls idle a second time can still make room for a new one", async () => {
+  // The listener needs a finished project 1.
+  const bundled = await bundleText(reference, 'export * from "./projects/10-the-system/given/listener.ts"', {
+    format: "cjs",
+  })
+  const { listen } = evaluate(bundled.outputFiles[0]?.text ?? "", createRequire(import.meta.url)) as typeof Listening
+  const [timeouts, port] = [vi.spyOn(Socket.prototype, "setTimeout"), await freePort()]
+  const listener = await listen(
+    { host: "127.0.0.1", port },
+    (_, answer) => answer({ type: "simple", value: "OK" }),
+    () => undefined,
+  )
+  const clients: Socket[] = []
+  onTestFinished(async () => {
+    timeouts.mockRestore()
+    for (const client of clients) client.destroy()
+    await listener.close()
+  })
+  const ask = async (client: Socket): Promise<string> => {
+    client.write("*2\r\n$3\r\nGET\r\n$1\r\nx\r\n")
+    return String(await once(client, "data"))
+  }
+  const first = connect(port, "127.0.0.1")
+  clients.push(first)
+  await ask(first)
+  // Waiting for the real timeout would take 30 seconds.
+  const fallIdle = () => timeouts.mock.contexts.find((socket) => socket instanceof Socket)?.emit("timeout")
+  fallIdle()
+  await ask(first)
+  fallIdle()
+  for (let i = 0; i < 1_000; i++) {
+    const client = connect(port, "127.0.0.1")
+    clients.push(client)
+    expect(await ask(client)).toBe("+OK\r\n")
+  }
+})

@@ -1,0 +1,125 @@
+/** Member ids: the gate, the directory and the founding of a cluster of project 11, without processes. */
+import { beforeAll, expect, test } from "vitest"
+import type { Project } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { Directory } from "../../../projects/11-the-rest-of-raft/given/internal/members/directory.ts"
+import { describeWait, found } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
+import { Gate, type Stamped } from "../../../projects/11-the-rest-of-raft/given/internal/members/gate.ts"
+import type { ClusterId } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
+import { withNames } from "../../../projects/11-the-rest-of-raft/given/internal/members/names.ts"
+import { fullCommands } from "../../../projects/11-the-rest-of-raft/given/internal/server/console.ts"
+import { parseStage } from "../../course/stages.ts"
+import { makeTree } from "../../lib/trees.ts"
+import { bundleProject } from "../../run/bundle.ts"
+import { reference } from "../../run/code-source.ts"
+import { GateSimulation } from "./gate-simulation.ts"
+
+let code: Project
+
+beforeAll(async () => {
+  code = await import((await bundleProject(parseStage("11"), reference, makeTree("gate"))).module)
+})
+
+const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
+
+test("no committed entry is lost through crashes, lost folders and an operator's slips", () => {
+  let slips = 0
+  for (const seed of seeds) {
+    const simulation = new GateSimulation(code, seed)
+    expect(simulation.run(), `seed ${seed}`).toBe("all is well")
+    slips += simulation.slips
+  }
+  expect(slips).toBeGreaterThan(1.5 * seeds.length)
+})
+
+test("the same runs lose an entry if a new folder keeps the old id", () => {
+  expect(seeds.some((seed) => new GateSimulation(code, seed, true).run() === "a committed entry is lost")).toBe(true)
+})
+
+const names = ["n1", "n2", "n3"]
+const ours = { founder: "n2@b", begunAt: 5, isRestored: false }
+
+function serverOf(name: string, cluster: ClusterId | null, voters: readonly string[] = []) {
+  const [sent, lines]: [Stamped[], string[]] = [[], []]
+  const send = (packet: Stamped): void => void sent.push(packet)
+  const address = { host: "127.0.0.1", port: 1 }
+  const clusterFile = Object.fromEntries(names.map((each) => [each, { raft: address, client: address }]))
+  const node = code.startNode(`${name}@a`, code.firstSaved(voters))
+  const gate = new Gate({ identity: { member: node.id, cluster, founders: names }, save: () => undefined, send })
+  const directory = new Directory({ gate, clusterFile, node: () => node, send, log: (line) => lines.push(line) })
+  const hear = (from: string, its: ClusterId | null): void => {
+    directory.hear({ type: "Hello", from, to: name, voters: [], stamp: { cluster: its, from: `${from}@b`, to: null } })
+  }
+  return { gate, directory, node, hear, sent, lines }
+}
+
+test("only a packet for this member, from its cluster, reaches Raft", () => {
+  const { gate } = serverOf("n1", ours)
+  const passed = (cluster: ClusterId, to: string) =>
+    gate.receive({ type: "TimeoutNow", from: "n2", to: "n1", term: 1, stamp: { cluster, from: "n2@b", to } })
+  expect(passed(ours, "n1@a")).toEqual({ type: "TimeoutNow", from: "n2@b", to: "n1@a", term: 1 })
+  expect([passed(ours, "n1@former"), passed({ ...ours, founder: "n2@c" }, "n1@a")]).toEqual([null, null])
+})
+
+test("nothing is sent to the member that this one replaces", () => {
+  const { gate, sent } = serverOf("n1", ours)
+  for (const to of ["n1@former", "n2@b"]) gate.send({ type: "TimeoutNow", from: "n1@a", to, term: 1 })
+  expect(sent.map(({ to }) => to)).toEqual(["n2"])
+})
+
+test("a cluster begins when all founders are in none, and until then they say for whom they wait", () => {
+  const [n1, n2] = [serverOf("n1", null), serverOf("n2", null)]
+  const tryToBegin = ({ gate, directory, node }: typeof n1) =>
+    found(gate, directory, node, 5)?.log.entries ?? describeWait(gate, directory, node)
+  expect(tryToBegin(n1)).toContain("n1 is waiting for n2, n3:")
+  n1.hear("n2", null)
+  n2.hear("n1", null)
+  for (const server of [n1, n2]) expect(tryToBegin(server)).toContain("is waiting for n3:")
+  n1.hear("n3", ours)
+  expect(tryToBegin(n1)).toContain("n3 is in a cluster already")
+  for (const server of [n1, n2]) server.hear("n3", null)
+  expect(tryToBegin(n2)).toContain("n2 is waiting for n1 to begin")
+  const first = [{ term: 1, command: { type: "configuration", voters: ["n1@a", "n2@b", "n3@b"], oldVoters: [] } }]
+  expect(tryToBegin(n1)).toEqual(first)
+  expect(tryToBegin(n1), "after a crash before the entry was saved").toEqual(first)
+})
+
+test("a name stands for the member that runs under it, or else for the voter, and an id for itself", () => {
+  const { directory, hear } = serverOf("n1", ours, ["n1@a", "n2@a", "n3@a"])
+  hear("n2", null)
+  hear("n3", { ...ours, founder: "n3@b" })
+  const words = ["n1", "n2", "n2@a", "n3", "n3@b", "constructor"]
+  expect(words.map((word) => directory.find(word))).toEqual(["n1@a", "n2@b", "n2@a", "n3@a", undefined, undefined])
+})
+
+test("a server of another cluster is reported, and one that is left over from before a restore stops", () => {
+  const { hear, lines } = serverOf("n1", ours)
+  hear("n3", { founder: "n3@b", begunAt: 6, isRestored: false })
+  hear("n3", { founder: "n3@d", begunAt: 4, isRestored: true }) // a folder from before the cluster was started over
+  expect(lines).toEqual([expect.stringContaining("n1 and n3 are from different clusters")])
+  expect(() => hear("n3", { founder: "n3@c", begunAt: 6, isRestored: true })).toThrow(
+    "n1 is not part of the cluster of n3",
+  )
+})
+
+test("the console does not call an order refused if it may still take effect", async () => {
+  const { directory, node } = serverOf("n1", ours, ["n1@a"])
+  const replyTo = async (value: string) => {
+    const { members } = fullCommands({ node, request: (_, answer) => answer({ type: "error", value }) }, directory)
+    return await members?.run(["n1"])
+  }
+  expect(await replyTo("ERR a change is in progress")).toBe("refused: a change is in progress")
+  expect(await replyTo("UNKNOWN this server is stopping")).toBe("UNKNOWN this server is stopping")
+})
+
+test("a voter that is missing from the cluster file is reported once", () => {
+  const { directory, lines } = serverOf("n1", ours, ["n1@a", "n4@a"])
+  directory.greet()
+  directory.greet()
+  expect(lines).toEqual([expect.stringContaining("n4 is a voter, but was not in the cluster file")])
+})
+
+test("a message shows names, except where two ids share one", () => {
+  expect(withNames("n3@000000ff is not one of the voters (n1@00000001, n3@00000003), says n1@00000001")).toBe(
+    "n3@000000ff is not one of the voters (n1, n3@00000003), says n1",
+  )
+})

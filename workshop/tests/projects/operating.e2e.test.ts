@@ -1,0 +1,255 @@
+import { once } from "node:events"
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs"
+import { createConnection } from "node:net"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { adviceFor } from "../../../projects/11-the-rest-of-raft/given/internal/folder/advice.ts"
+import { isFree } from "../../lib/ports.ts"
+import { makeTree } from "../../lib/trees.ts"
+import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
+import { pipeline, send } from "../../raft/cluster/status.ts"
+import { until } from "../../raft/cluster/violation.ts"
+import { backUp, hideFiles, rejoin, restore, stop } from "../../maintenance/soak/recipes.ts"
+import {
+  afterTest,
+  ask,
+  catchUp,
+  damage,
+  expectAllWrites,
+  followRecipe,
+  makeLeader,
+  programOf,
+  refusal,
+  startCluster,
+  waitForLine,
+  write,
+} from "./operator.ts"
+
+/** Follows docs/operating.md with real servers, makes an operator's slips on the way, and counts the acknowledged writes. */
+
+const long = { timeout: 600_000 }
+
+const pathIn = ({ options }: LocalCluster, ...names: readonly string[]): string => join(options.folder, ...names)
+
+/** n2 leads. It and n1 have 20 acknowledged writes that n3, which is stopped, lacks. */
+async function withOneBehind(): Promise<LocalCluster> {
+  const cluster = await startCluster(11)
+  await makeLeader(cluster, "n2")
+  for (const id of cluster.ids) await catchUp(cluster, id)
+  await stop(cluster, "n3")
+  await write(cluster)
+  return cluster
+}
+
+test(
+  "a lost or damaged folder: no way of starting the server loses a write, and the recipe brings it back",
+  long,
+  async () => {
+    const cluster = await withOneBehind()
+    // With the leader down, n1's vote would elect n3.
+    for (const id of ["n2", "n1"]) await stop(cluster, id)
+    cluster.start("n3")
+    const [folder, advice] = [pathIn(cluster, "n1"), adviceFor("n1")]
+    const wal = readFileSync(join(folder, "wal"))
+    damage(join(folder, "wal"), "acknowledged") // the last write
+    expect(await refusal(cluster, "n1")).toContain(`${folder} has lost the end of its log`)
+    writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, wal.length - 512)) // a bad sector
+    expect(await refusal(cluster, "n1")).toContain(advice)
+    writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, 200, 210))
+    expect(await refusal(cluster, "n1")).toMatch(/n1.wal is damaged at byte \d+/)
+    expect(await refusal(cluster, "n1", "--new")).toContain(advice)
+    writeFileSync(join(folder, ".identity"), "{")
+    expect(await refusal(cluster, "n1")).toContain(`${join(folder, ".identity")} is damaged. ${advice}`)
+    rmSync(join(folder, ".identity")) // `cp n1/* elsewhere` leaves it behind
+    expect(await refusal(cluster, "n1")).toContain("move its hidden files too")
+    hideFiles(cluster, "n1")
+    mkdirSync(join(folder, "lost+found"), { recursive: true })
+    expect(await refusal(cluster, "n1")).toContain(advice)
+    cluster.start("n1", ["--new"])
+    await waitForLine(cluster, "n1", "n3 is in a cluster already")
+    expect(await pipeline(cluster.port("n1"), [["GET", "key0"]])).toEqual([
+      expect.stringContaining("no leader is known to n1 in"),
+    ])
+    cluster.start("n2")
+    await waitForLine(cluster, "n1", "RAFT members n1 n2 n3")
+    await until("n2 to show both ids", async () =>
+      (await cluster.console("n2", "members"))?.match(/^n1@\w+, n2, n3; n1 now runs on another folder, as n1@\w+$/),
+    )
+    await stop(cluster, "n1")
+    expect(await refusal(cluster, "n1", "--backup", pathIn(cluster, "empty.backup"))).toContain("has no entries")
+    await followRecipe(cluster, "A lost or damaged folder", () => rejoin(cluster, ["n1"]))
+    const log = await cluster.console("n1", "log")
+    expect(log).toMatch(/"voters":\["n1@\w+","n2","n3"\],"oldVoters":\["n1@\w+","n2","n3"\]/)
+    expect(log).toContain('"voters":["n1","n2","n3"],"oldVoters":[]')
+    await stop(cluster, "n2")
+    await expectAllWrites(cluster)
+  },
+)
+
+test("backup and restore: every write is there, and no session's name is given out again", long, async () => {
+  const cluster = await withOneBehind()
+  const file = pathIn(cluster, "store.backup")
+  const open = async (): Promise<string> => (await ask(cluster, ["SESSION", "OPEN"]))[0]?.split("\r\n")[1] ?? ""
+  expect(await refusal(cluster, "n2", "--backup", file)).toContain("is in use")
+  writeFileSync(pathIn(cluster, "other.new"), "somebody's file")
+  expect(await refusal(cluster, "n3", "--backup", pathIn(cluster, "other"))).toContain("other.new already exists")
+  let old = ""
+  await followRecipe(cluster, "Backup and restore", async () => {
+    await backUp(cluster, "n2", file)
+    expect(cluster.linesOf("n2").join()).toMatch(/up to entry \d\d+, which is from term [1-9]/)
+    cluster.start("n2")
+    old = await open()
+    await restore(cluster, file)
+  })
+  await expectAllWrites(cluster)
+  await ask(cluster, ["SESSION", "ONCE", await open(), "1", "SET", "k", "new"])
+  expect(await ask(cluster, ["SESSION", "ONCE", old, "1", "SET", "k", "old"])).toEqual([
+    expect.stringMatching(/^-NOSESSION/),
+  ])
+
+  await stop(cluster, "n3")
+  rmSync(pathIn(cluster, "n3"), { recursive: true })
+  expect(await refusal(cluster, "n3", "--restore", file)).toContain(`do not restore. ${adviceFor("n3")}`)
+  renameSync(pathIn(cluster, "away-n3", "n3"), pathIn(cluster, "n3"))
+  expect(await refusal(cluster, "n3")).toContain(`start n3 again as it is. Otherwise: ${adviceFor("n3")}`)
+
+  for (const id of cluster.ids) await stop(cluster, id)
+  expect(await refusal(cluster, "n1", "--restore", pathIn(cluster, "n2"))).toContain(pathIn(cluster, "n2"))
+  damage(file, "acknowledged")
+  expect(await refusal(cluster, "n1", "--restore", file)).toContain(`${file} is damaged`)
+
+  await followRecipe(cluster, "Starting over", () => {
+    for (const id of cluster.ids) hideFiles(cluster, id)
+    for (const id of cluster.ids) cluster.start(id, ["--new"])
+  })
+  expect(await ask(cluster, ["KEYS", "*"])).toEqual(["*0\r\n"])
+})
+
+test(
+  "folders of release 2.0.0 are refused and left as they are, and the latest backup has every write",
+  long,
+  async () => {
+    const cluster = await withOneBehind()
+    for (const id of cluster.ids) await stop(cluster, id)
+    for (const id of cluster.ids)
+      writeFileSync(pathIn(cluster, id, ".identity"), JSON.stringify({ id, folder: id, cluster: 0, peers: {} }))
+    const contents = () =>
+      readdirSync(pathIn(cluster, "n1"))
+        .filter((name) => !name.startsWith(".lock"))
+        .map((name) => readFileSync(pathIn(cluster, "n1", name)))
+    const before = contents()
+    expect(await refusal(cluster, "n1", "--new")).toContain("was made by release 2.0.0")
+    expect(contents()).toEqual(before)
+    await followRecipe(cluster, "Recovering from the remaining folders", async () => {
+      for (const id of cluster.ids) await backUp(cluster, id, pathIn(cluster, `${id}.backup`))
+    })
+    const [n2 = 0, n3 = 0] = ["n2", "n3"].map((id) => Number(/up to entry (\d+)/.exec(cluster.linesOf(id).join())?.[1]))
+    expect(n2).toBeGreaterThan(n3)
+    hideFiles(cluster, "n1")
+    cluster.start("n1", ["--restore", pathIn(cluster, "n2.backup")])
+    await expectAllWrites(cluster)
+  },
+)
+
+test.for([
+  [10, "n1.journal"],
+  [11, "n1/wal"],
+] as const)("project %i: a follower that comes back with less is repaired", long, async ([project, name]) => {
+  const cluster = await startCluster(project)
+  const leader = await cluster.leader()
+  const [id = "", other = ""] = cluster.ids.filter((each) => each !== leader)
+  const file = pathIn(cluster, name.replace("n1", id))
+  cpSync(file, pathIn(cluster, "old"))
+  await write(cluster)
+  await catchUp(cluster, id)
+  cluster.kill(id)
+  await until(`${id} to be gone`, () => isFree(cluster.port(id)).then((free) => free || null))
+  cpSync(pathIn(cluster, "old"), file)
+  appendFileSync(file, "torn")
+  cluster.start(id)
+  expect(await waitForLine(cluster, id, "dropped the last")).toContain(file)
+  await catchUp(cluster, id)
+  await stop(cluster, other)
+  await expectAllWrites(cluster)
+})
+
+test("a server refuses a folder that is in use through a link, and a journal of project 10", long, async () => {
+  const cluster = await startCluster(11, 1, 2)
+  symlinkSync(pathIn(cluster, "n1"), pathIn(cluster, "n2"), "junction")
+  expect(await refusal(cluster, "n2", "--new")).toContain("is in use by another server")
+  writeFileSync(pathIn(cluster, "n3.journal"), "")
+  expect(await refusal(cluster, "n3")).toContain("n3.journal is a journal of project 10")
+})
+
+test("a full store accepts writes again as soon as keys are deleted", long, async () => {
+  const cluster = await startCluster(11, 1)
+  const value = "x".repeat(1_000_000)
+  const replies: string[] = []
+  for (let i = 1; i <= 25; i++) replies.push(...(await ask(cluster, ["SET", `k${i}`, value])))
+  expect(replies).toEqual([...Array<string>(24).fill("+OK\r\n"), "-ERR the state is too large: delete some keys\r\n"])
+  expect(await ask(cluster, ["DEL", "k1"], ["SET", "k25", value])).toEqual([":1\r\n", "+OK\r\n"])
+})
+
+test.for([10, 11] as const)("project %i: followers reply to PING and ECHO themselves", long, async (project) => {
+  const cluster = await startCluster(project)
+  for (const id of cluster.ids)
+    expect(await pipeline(cluster.port(id), [["PING"], ["ECHO", "hi"]])).toEqual(["+PONG\r\n", "$2\r\nhi\r\n"])
+})
+
+test.for([10, 11] as const)(
+  "project %i: HELLO and RESET do not change the replies to earlier commands",
+  long,
+  async (project) => {
+    const cluster = await startCluster(project, 1)
+    await write(cluster)
+    const replies = await send(cluster.port("n1"), "GET none\r\nHELLO 3\r\nGET none\r\nRESET\r\nQUIT\r\n")
+    expect(replies).toMatch(/^\$-1\r\n%[^]*\n_\r\n\+RESET\r\n\+OK\r\n$/)
+  },
+)
+
+test.for([10, 11] as const)("project %i: a server that stops answers its waiting clients", long, async (project) => {
+  const cluster = await startCluster(project, 1)
+  const socket = createConnection(cluster.port("n1"), "127.0.0.1").setEncoding("latin1")
+  afterTest(() => socket.destroy())
+  let replies = ""
+  socket.on("data", (text) => (replies += String(text)))
+  const closed = once(socket, "close")
+  await cluster.console("n1", "pause")
+  socket.write("PING\r\nSET k v\r\n") // one packet, so the PONG shows that the SET has arrived
+  await until("the PONG", () => replies.includes("PONG") || null)
+  cluster.stop("n1")
+  await closed
+  expect(replies).toContain("-UNKNOWN this server is stopping")
+})
+
+test("with a secret, recorded packets are refused, also after their sender has restarted", long, async () => {
+  const secret = join(makeTree("operator-secret"), "secret")
+  writeFileSync(secret, "sixteen characters or more")
+  const program = [...(await programOf(11)), "--secret-file", secret]
+  const cluster = await LocalCluster.open(afterTest, program, makeTree("operator-data"), {
+    ids: ["n1", "n2"],
+    canBeCut: true,
+  })
+  const recorded: Buffer[] = []
+  cluster.connection("n1", "n2").onData = (bytes) => recorded.push(bytes)
+  cluster.heal()
+  await write(cluster)
+  const replay = Buffer.concat(recorded)
+  await stop(cluster, "n1")
+  cluster.start("n1")
+  await expectAllWrites(cluster) // this needs both servers, so n2 has heard from the new process
+  const attacker = createConnection(cluster.options.ports[1]?.raft ?? 0, "127.0.0.1").on("error", () => undefined)
+  afterTest(() => attacker.destroy())
+  attacker.write(replay)
+  await waitForLine(cluster, "n2", "a packet from n1 arrived twice")
+})

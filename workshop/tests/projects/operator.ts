@@ -1,0 +1,136 @@
+import { readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, onTestFinished, vi } from "vitest"
+import { root } from "../../course/stages.ts"
+import { makeTree } from "../../lib/trees.ts"
+import { freePorts, LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
+import { pipeline } from "../../raft/cluster/status.ts"
+import { until } from "../../raft/cluster/violation.ts"
+import { bundleReference } from "../../raft/link/find-code.ts"
+
+/** Helpers for tests that treat real servers as an operator would. */
+
+const programs = new Map<number, Promise<readonly string[]>>()
+
+/** The command that starts one of our servers. */
+export function programOf(project: 10 | 11): Promise<readonly string[]> {
+  const program = programs.get(project) ?? bundleReference(project, undefined, makeTree("operator-program"))
+  programs.set(project, program)
+  return program
+}
+
+export const afterTest = (undo: () => unknown): void => onTestFinished(async () => void (await undo()))
+
+/** Starts new servers, which are killed after the test. Those beyond `voters` are not started. */
+export async function startCluster(project: 10 | 11, voters = 3, spare = 0): Promise<LocalCluster> {
+  const ids = serverNames(voters + spare)
+  const cluster = await LocalCluster.open(afterTest, await programOf(project), makeTree("operator-data"), { ids })
+  const first = serverNames(voters)
+  for (const id of first) cluster.start(id, ["--new", ...(spare > 0 ? ["--voters", first.join()] : [])])
+  await cluster.leader(first)
+  return cluster
+}
+
+/** Sends commands to the leader, again and again until none of them meets an election. */
+export function ask(cluster: LocalCluster, ...commands: readonly (readonly string[])[]): Promise<readonly string[]> {
+  return until("replies from a leader", async () => {
+    const leader = await cluster.currentLeader()
+    return leader === undefined ? null : await undisturbed(cluster.port(leader), commands)
+  })
+}
+
+/** Sends commands to a port. @returns the replies, or null unless that server was the leader for all of them */
+export async function undisturbed(
+  port: number,
+  commands: readonly (readonly string[])[],
+): Promise<readonly string[] | null> {
+  const replies = await pipeline(port, commands)
+  const isDisturbed = replies.some((reply) => /^-(MOVED|CLUSTERDOWN|TRYAGAIN|UNKNOWN) /.test(reply))
+  return replies.length === commands.length && !isDisturbed ? replies : null
+}
+
+const twenty = Array.from({ length: 20 }, (_, i) => `key${i}`)
+
+/** Has 20 writes acknowledged. */
+export async function write(cluster: LocalCluster): Promise<void> {
+  const replies = await ask(cluster, ...twenty.map((key) => ["SET", key, "acknowledged"]))
+  expect(new Set(replies)).toEqual(new Set(["+OK\r\n"]))
+}
+
+export async function expectAllWrites(cluster: LocalCluster): Promise<void> {
+  expect(await ask(cluster, ["EXISTS", ...twenty])).toEqual([":20\r\n"])
+}
+
+export async function makeLeader(cluster: LocalCluster, id: string): Promise<void> {
+  await until(`${id} to lead`, async () => {
+    const leader = await cluster.currentLeader()
+    if (leader !== undefined && leader !== id) await cluster.console(leader, "transfer", id)
+    return leader === id || null
+  })
+}
+
+/** Waits until a server has applied everything that the leader has now. */
+export async function catchUp(cluster: LocalCluster, id: string): Promise<void> {
+  const statusOf = async (server = "") => (await cluster.inspect([server]))[0]?.status
+  const { commitIndex } = await until("a leader", async () => statusOf(await cluster.currentLeader()))
+  await until(`${id} to catch up`, async () => ((await statusOf(id))?.lastApplied ?? -1) >= commitIndex || null)
+}
+
+/** Starts a server that must exit with code 1. It gets ports of its own if `id` is running. @returns what it printed */
+export async function refusal(cluster: LocalCluster, id: string, ...flags: readonly string[]): Promise<string> {
+  const { server, folder } = cluster.options
+  const used =
+    cluster.healthOf(id) === "running"
+      ? new LocalCluster({ server, folder, ids: [id], ports: [await freePorts()], fresh: false })
+      : cluster
+  onTestFinished(() => used.close())
+  used.start(id, flags)
+  expect(await used.exited(id)).toBe(1)
+  return used.linesOf(id).join("\n")
+}
+
+export async function waitForLine(cluster: LocalCluster, id: string, text: string): Promise<string> {
+  return await until(`${id} to print "${text}"`, () => cluster.linesOf(id).find((line) => line.includes(text)))
+}
+
+/** Flips a bit in the last occurrence of `text` in a file. */
+export function damage(file: string, text: string): void {
+  const bytes = readFileSync(file)
+  const at = bytes.lastIndexOf(text)
+  bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at)
+  writeFileSync(file, bytes)
+}
+
+/** Runs `work`, which must start servers and change members exactly as the numbered steps under a heading in docs/operating.md say. */
+export async function followRecipe(
+  cluster: LocalCluster,
+  heading: string,
+  work: () => Promise<void> | void,
+): Promise<void> {
+  const page = readFileSync(join(root, "docs/operating.md"), "utf8")
+  const steps =
+    page
+      .split(`\n## ${heading}\n`)[1]
+      ?.split("\n## ")[0]
+      ?.match(/^\d+\. .*/gm) ?? []
+  const written = [...steps.join("\n").matchAll(/`(npx [^`]*|RAFT members [^`]*)`/g)].map(([, line]) => line)
+  const typed: string[] = []
+  const [start, tell] = [cluster.start.bind(cluster), cluster.console.bind(cluster)]
+  const note = (...words: readonly string[]): void => {
+    const line = words.map((word) => word.replace(/.*[\\/]/, "")).join(" ")
+    if (typed.at(-1) !== line) typed.push(line) // after an election, a command may have to be repeated
+  }
+  const spies = [
+    vi.spyOn(cluster, "start").mockImplementation((id, flags = []) => {
+      note("npx workshop run 11 --id", id, ...flags)
+      start(id, flags)
+    }),
+    vi.spyOn(cluster, "console").mockImplementation((id, ...words) => {
+      if (words[0] === "members" && words.length > 1) note("RAFT", ...words)
+      return tell(id, ...words)
+    }),
+  ]
+  await work()
+  for (const spy of spies) spy.mockRestore()
+  expect(typed).toEqual(written)
+}

@@ -1,0 +1,181 @@
+import fc from "fast-check"
+import { spawn } from "node:child_process"
+import { join } from "node:path"
+import { pathToFileURL } from "node:url"
+import { expect, test } from "vitest"
+import type { Project } from "../../../projects/01-kv-server/contract.ts"
+import { withCleanUp, type After } from "../../lib/clean-up.ts"
+import { freePort } from "../../lib/ports.ts"
+import { repliesIn } from "../../lib/replies.ts"
+import { parseStage, root } from "../../course/stages.ts"
+import { makeTree } from "../../lib/trees.ts"
+import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
+import { pipeline } from "../../raft/cluster/status.ts"
+import { until } from "../../raft/cluster/violation.ts"
+import { bundleReference } from "../../raft/link/find-code.ts"
+import { bundleProject } from "../../run/bundle.ts"
+import { reference as ours } from "../../run/code-source.ts"
+import { isInstalled } from "../helpers/fixtures.ts"
+import { ask, undisturbed } from "./operator.ts"
+
+/**
+ * Sends the same random pipelines to Redis and to our servers. The replies must be equal, except for the differences that
+ * project 1's spec lists. Each of them has its place below.
+ */
+
+type Words = readonly string[]
+
+const keys = ["a", "b", "ab", "", "__proto__", "a\r\nb", "\u0000\u00ff", "*"]
+const key = fc.oneof(fc.constantFrom("a", "b"), fc.constantFrom(...keys))
+const odd = [
+  "007",
+  "-0",
+  "+1",
+  " 1",
+  "1 ",
+  "1\n",
+  "1_0",
+  "1.0",
+  "1e3",
+  "0x10",
+  "",
+  "-",
+  "\u00b2",
+  "x",
+  "\r\n",
+  "\u00e9",
+]
+const edges = [2n ** 53n + 1n, 2n ** 63n - 1n, 2n ** 63n, -(2n ** 63n), -(2n ** 63n) - 1n, 10n ** 30n].map(String)
+const value = fc.oneof(fc.integer({ min: -2, max: 2 }).map(String), fc.constantFrom(...odd, ...edges))
+/** A difference: `[` and `\` have no special meaning for us, and `**` matches the empty key. */
+const pattern = fc.constantFrom("*", "?", "a*", "*b", "a?", "??", "a*b", "*?", "", "_*_", "a")
+
+const named = (name: string, ...args: readonly fc.Arbitrary<string>[]): fc.Arbitrary<Words> =>
+  fc.tuple(fc.constantFrom(name, name.toLowerCase()), ...args)
+
+const command = fc.oneof(
+  { weight: 5, arbitrary: named("GET", key) },
+  { weight: 4, arbitrary: named("SET", key, value) },
+  { weight: 3, arbitrary: fc.oneof(named("INCR", key), named("INCRBY", key, value)) },
+  { weight: 2, arbitrary: fc.oneof(named("DEL", key), named("DEL", key, key, key)) },
+  fc.oneof(named("EXISTS", key), named("EXISTS", key, key, key)),
+  named("CAS", key, value, value),
+  named("KEYS", pattern),
+  fc.oneof(named("PING"), named("PING", value), named("ECHO", value), named("NO\r\nPE", value)),
+  fc.oneof(
+    ...["GET", "SET", "DEL", "EXISTS", "INCR", "INCRBY", "KEYS", "ECHO"].map((name) => named(name)),
+    ...["GET", "INCR", "KEYS", "ECHO", "PING"].map((name) => named(name, key, key)),
+  ),
+)
+
+/** Each pipeline starts by emptying the store, so it can be sent again after an election. */
+const pipelines = fc
+  .sample(fc.array(command, { minLength: 2, maxLength: 30, size: "max" }), { seed: 56, numRuns: 100 })
+  .map((commands) => [["DEL", ...keys], ...commands])
+
+/** A difference: Redis has no CAS. A script does the same. */
+const cas = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1"
+const forRedis = ([name = "", ...args]: Words): Words =>
+  name.toUpperCase() === "CAS" ? ["EVAL", cas, "1", ...args] : [name, ...args]
+
+/** Two differences: Redis returns keys in any order, and has more to say about an unknown command. */
+function asOurs(reply: string): string {
+  const [, head, items] = /^(\*\d+\r\n)([^]*)$/.exec(reply) ?? []
+  const keyOf = (item: string): string => item.slice(item.indexOf("\n") + 1, -2)
+  if (items === undefined) return reply
+  return [head, ...repliesIn(items).toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))].join("")
+}
+const shortened = (reply: string): string => reply.replace(/^(-ERR unknown command).*/, "$1")
+
+async function startRedis(after: After): Promise<number> {
+  const port = await freePort()
+  const args = ["--port", String(port), "--bind", "127.0.0.1", "--save", ""]
+  const redis = spawn("redis-server", args, { cwd: makeTree("redis"), stdio: "ignore" })
+  after(() => redis.kill("SIGKILL"))
+  await until("Redis to start", async () => (await pipeline(port, [["PING"]]))[0])
+  return port
+}
+
+/** Starts servers. @returns a function that finds the port to send commands to */
+type Start = (after: After) => Promise<() => Promise<number>>
+
+function cluster(server: () => Promise<Words> | Words, ids?: Words): Start {
+  return async (after) => {
+    const local = await LocalCluster.open(after, await server(), makeTree("redis-data"), ids && { ids })
+    local.heal()
+    return async () => local.port(await local.leader())
+  }
+}
+
+const reference = (project: number, ...flags: Words): Start =>
+  cluster(async () => [...(await bundleReference(project, undefined, makeTree("redis-program"))), ...flags])
+
+const python = join(root, "solutions/python")
+const pythonServer = ["python3", "-B", join(python, "the_system.py")]
+
+const servers: Readonly<Record<string, Start>> = {
+  "project 1": async (after) => {
+    const { module } = await bundleProject(parseStage("1"), ours, makeTree("redis-program"))
+    const { startServer } = (await import(pathToFileURL(module).href)) as Project
+    const server = await startServer({ port: 0 })
+    after(() => server.close())
+    return () => Promise.resolve(server.port)
+  },
+  "project 10": reference(10),
+  "project 11": reference(11, "--compact-at", "200"),
+  "project 11 with leases": reference(11, "--lease"),
+  "project 1 in Python": async (after) => {
+    const port = await freePort()
+    const script = `import kv_server, sys; kv_server.startServer({"port": ${port}}); sys.stdin.read()`
+    const server = spawn("python3", ["-B", "-c", script], { cwd: python })
+    after(() => server.kill("SIGKILL"))
+    return () => Promise.resolve(port)
+  },
+  "project 10 in Python": cluster(() => pythonServer, ["n1"]),
+}
+
+test.for(Object.entries(servers))("%s replies as Redis does", { timeout: 600_000 }, async ([name, start], { skip }) => {
+  skip(!isInstalled("redis-server", "--version"), "needs redis-server")
+  skip(name.includes("Python") && !isInstalled("python3", "--version"), "needs Python")
+  await withCleanUp(async (after) => {
+    const [redis, findPort] = await Promise.all([startRedis(after), start(after)])
+    let port = await findPort()
+    for (const commands of pipelines) {
+      const expected = (await pipeline(redis, commands.map(forRedis))).map(asOurs)
+      const got = await until("replies from one leader", async () => {
+        const replies = await undisturbed(port, commands)
+        if (!replies) port = await findPort()
+        return replies
+      })
+      const table = (replies: Words) => commands.map((words, i) => [words, shortened(replies[i] ?? "")]).slice(1)
+      expect(table(got)).toEqual(table(expected))
+    }
+  })
+})
+
+test("servers in Python and in TypeScript apply the same entries in the same way", async ({ skip }) => {
+  skip(!isInstalled("redis-server", "--version"), "needs redis-server")
+  skip(!isInstalled("python3", "--version"), "needs Python")
+  await withCleanUp(async (after) => {
+    const server = await bundleReference(10, undefined, makeTree("redis-program"))
+    const typescript = await LocalCluster.open(after, server, makeTree("redis-data"))
+    const other = new LocalCluster({ ...typescript.options, server: pythonServer, fresh: false })
+    after(() => other.close())
+    other.start("n1")
+    for (const id of ["n2", "n3"]) typescript.start(id)
+    const values = [...odd, ...edges]
+    const writes = values.flatMap((text, i) => [
+      ["SET", `k${i}`, text],
+      ["INCR", `k${i}`],
+    ])
+    const reads = values.map((_, i) => ["GET", `k${i}`])
+    const redis = await startRedis(after)
+    const inPython = await until("replies from the Python server as the leader", async () => {
+      for (const id of ["n2", "n3"]) await typescript.console(id, "stepdown")
+      return await undisturbed(other.port("n1"), [...writes, ...reads])
+    })
+    expect(inPython).toEqual(await pipeline(redis, [...writes, ...reads]))
+    other.kill("n1")
+    expect(await ask(typescript, ...reads)).toEqual(inPython.slice(writes.length))
+  })
+})

@@ -1,0 +1,124 @@
+import { renameSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { makeTree } from "../../lib/trees.ts"
+import { freePorts, LocalCluster, serverNames, type Ports } from "../../raft/cluster/local-cluster.ts"
+import { until } from "../../raft/cluster/violation.ts"
+import { hideFiles, rejoin, setMembers, stop } from "../../maintenance/soak/recipes.ts"
+import {
+  afterTest,
+  ask,
+  catchUp,
+  expectAllWrites,
+  followRecipe,
+  makeLeader,
+  programOf,
+  startCluster,
+  write,
+} from "./operator.ts"
+
+/** Servers that are new, have moved, or are started on the wrong folder, next to a cluster that has acknowledged writes. */
+
+const long = { timeout: 600_000 }
+
+/** Rewrites the cluster file. The servers that are running belong to the old object, and have not read it. */
+function withPorts(old: LocalCluster, ports: readonly Ports[]): LocalCluster {
+  const cluster = new LocalCluster({ ...old.options, ports, ids: serverNames(ports.length), fresh: false })
+  afterTest(() => cluster.close())
+  return cluster
+}
+
+/** Restarts servers one at a time, with another cluster file. */
+async function restart(ids: readonly string[], from: LocalCluster, to: LocalCluster): Promise<void> {
+  for (const id of ids) {
+    await stop(from, id)
+    to.start(id)
+    await to.ready(id)
+  }
+}
+
+/** Waits until a server has asked another for its vote five times, or some server leads. The cluster needs `canBeCut`. */
+async function letCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
+  let asked = 0
+  cluster.connection(from, to).onData = (bytes) => (asked += Number(bytes.includes("PreVote")))
+  await until(`${from} to ask ${to} five times`, async () => asked >= 5 || (await cluster.currentLeader()))
+}
+
+async function openCluster(): Promise<LocalCluster> {
+  return await LocalCluster.open(afterTest, await programOf(11), makeTree("operator-data"), { canBeCut: true })
+}
+
+test("a wiped server that is started with --new does not vote for one that has never met it", long, async () => {
+  const cluster = await openCluster()
+  for (const id of ["n1", "n2"]) cluster.start(id, ["--new", "--voters", "n1,n2"])
+  await cluster.leader(["n1", "n2"])
+  cluster.connection("n2", "n3").isCut = cluster.connection("n3", "n2").isCut = true
+  cluster.start("n3", ["--join"])
+  await until("n2 to know that n3 is a voter", async () => {
+    await makeLeader(cluster, "n1")
+    if ((await cluster.console("n1", "members")) === "n1, n2") await cluster.console("n1", "members", ...cluster.ids)
+    return (await cluster.console("n2", "members")) === "n1, n2, n3" || null
+  })
+  await stop(cluster, "n2")
+  await write(cluster)
+  for (const id of ["n1", "n3"]) await stop(cluster, id)
+  hideFiles(cluster, "n3")
+  cluster.isolate([])
+  cluster.start("n3", ["--new"])
+  await cluster.ready("n3")
+  cluster.start("n2")
+  await letCampaign(cluster, "n2", "n3")
+  cluster.start("n1")
+  await expectAllWrites(cluster)
+})
+
+test("a server that is started on its former folder does not elect a log without the later writes", long, async () => {
+  const cluster = await openCluster()
+  cluster.heal()
+  await cluster.leader()
+  for (const id of cluster.ids) await catchUp(cluster, id)
+  await stop(cluster, "n3")
+  const [n3, former] = [join(cluster.options.folder, "n3"), join(cluster.options.folder, "former")]
+  renameSync(n3, former)
+  await rejoin(cluster, ["n3"])
+  await makeLeader(cluster, "n3")
+  await stop(cluster, "n2")
+  await rejoin(cluster, ["n2"])
+  await catchUp(cluster, "n1")
+  await stop(cluster, "n2")
+  await write(cluster)
+  for (const id of ["n1", "n3"]) await stop(cluster, id)
+  const bringBack = hideFiles(cluster, "n3")
+  renameSync(former, n3)
+  cluster.start("n3")
+  await cluster.ready("n3")
+  cluster.start("n2")
+  await letCampaign(cluster, "n2", "n3")
+  await stop(cluster, "n3")
+  renameSync(n3, former)
+  bringBack()
+  cluster.start("n3")
+  await expectAllWrites(cluster)
+})
+
+test(
+  "a server changes its address and another is added: the cluster survives the loss of its leader",
+  long,
+  async () => {
+    const old = await startCluster(11)
+    await write(old)
+    const three = withPorts(old, old.options.ports.with(2, await freePorts()))
+    await followRecipe(three, "Changing an address", () => restart(["n3", "n1", "n2"], old, three))
+    await makeLeader(three, "n3")
+    const cluster = withPorts(three, [...three.options.ports, await freePorts()])
+    expect((await ask(three, ["RAFT", "members", ...cluster.ids]))[0]).toContain("restart every server")
+    await followRecipe(cluster, "Adding a server", async () => {
+      await restart(three.ids, three, cluster)
+      cluster.start("n4", ["--join"])
+      await setMembers(cluster, cluster.ids)
+    })
+    await catchUp(cluster, "n4")
+    await stop(cluster, await until("a leader", () => cluster.currentLeader()))
+    await expectAllWrites(cluster)
+  },
+)

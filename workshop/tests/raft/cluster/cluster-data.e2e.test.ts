@@ -1,0 +1,84 @@
+/** Data that other code has left must not make correct code look faulty. */
+import { afterAll, beforeAll, expect, test } from "vitest"
+import { adviceFor } from "../../../../projects/11-the-rest-of-raft/given/internal/folder/advice.ts"
+import { freePort, isFree } from "../../../lib/ports.ts"
+import { withoutOperatorAdvice } from "../../../raft/cluster/learner-data.ts"
+import { Clone, Terminal } from "../../helpers/clone.ts"
+
+let clone: Clone
+let ours = ""
+const storage = "projects/11-the-rest-of-raft/storage.ts"
+
+beforeAll(() => {
+  clone = new Clone()
+  clone.solve("11-the-rest-of-raft")
+  ours = clone.read(storage)
+})
+afterAll(() => {
+  clone.remove()
+})
+
+/** A storage that cannot read any files but its own, and one that throws after it has created its files. */
+const withGuard = (guard: string): string =>
+  `${ours.replace("export function openStorage(", "function open(")}
+  export const openStorage: typeof open = (options) => { ${guard} }`
+const ownFormat = `
+  const isMine = (name: string) => name.startsWith("mine-")
+  const { folder } = options
+  if (!folder.list().every(isMine)) throw new Error("unknown file")
+  const renamed = new Proxy(folder, {
+    get: (_, method) => (...args: unknown[]) =>
+      method === "list"
+        ? folder.list().map((name) => name.slice(5))
+        : Reflect.get(folder, method).apply(folder, args.map((each) => (typeof each === "string" ? "mine-" + each : each))),
+  })
+  return open({ ...options, folder: renamed })`
+const throwing = `open(options); throw new Error("not yet")`
+
+/** `cluster` also uses the port 1,000 below the one that it is given. */
+async function twoFreePorts(): Promise<number> {
+  for (;;) {
+    const port = await freePort()
+    if (port <= 65_000 && (await isFree(port - 1000))) return port
+  }
+}
+
+test("`cluster` keeps data only for the code that wrote it, and its advice names only its own options", async () => {
+  const port = String(await twoFreePorts())
+  const run = async (until: RegExp, ...more: readonly string[]): Promise<string> => {
+    const terminal = new Terminal(clone.start("cluster", "--project", "11", "--servers", "1", "--port", port, ...more))
+    const output = await terminal.shows(until)
+    await terminal.end()
+    return output
+  }
+  const settled = /^([^]*(leader in term \d+|--fresh))/
+  clone.write(storage, withGuard(throwing))
+  const failed = await run(settled)
+  expect(failed).toContain("not yet")
+  expect(failed.match(/--\w+/g)).toEqual(["--fresh"])
+  clone.write(storage, withGuard(ownFormat))
+  expect(await run(settled)).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(settled, "--subject", "solutions")).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(settled)).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(/^([^]*leader in term \d+)/)).not.toMatch(/starting without data|leader in term 2/)
+})
+
+test("if `run` cannot use data that other code wrote, it says so, and deletes nothing", async () => {
+  const [client, raft] = [await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`)
+  clone.write("one.json", JSON.stringify([{ id: "n1", client, raft }]))
+  const words = ["run", "11", "--cluster", "one.json", "--id", "n1"]
+  const runOurs = async (...more: readonly string[]): Promise<void> => {
+    const terminal = new Terminal(clone.start(...words, "--subject", "solutions", ...more))
+    await terminal.shows(/n1 is ready/)
+    await terminal.end()
+  }
+  await runOurs("--new")
+  clone.write(storage, withGuard(ownFormat))
+  await clone.prints(words.join(" "), 1, /unknown file.*were created by other code/)
+  await runOurs()
+})
+
+test("only the advice is removed from a server's message", () => {
+  expect(withoutOperatorAdvice(`n1/log is damaged. ${adviceFor("n1")}`)).toBe("n1/log is damaged.")
+  expect(withoutOperatorAdvice("unknown option --new")).toBe("unknown option --new")
+})

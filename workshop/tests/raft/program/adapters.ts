@@ -1,0 +1,102 @@
+/** The adapters in docs/adapters, with edits that plant bugs. */
+
+import { execFileSync } from "node:child_process"
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs"
+import { delimiter, join } from "node:path"
+import { expect, onTestFinished, type TestContext } from "vitest"
+import { commandIn } from "../../../languages/pipe/command.ts"
+import { memoize } from "../../../lib/memoize.ts"
+import { root } from "../../../course/stages.ts"
+import { makeTree } from "../../../lib/trees.ts"
+import { loadProgram } from "../../../raft/scenes/load-raft.ts"
+import { findScene } from "../../../raft/scenes/saved-scenes.ts"
+import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
+import { applyEdits } from "../../../suite/mutants.ts"
+import { prints, runHere } from "../../helpers/clone.ts"
+import { isInstalled, makeFolder } from "../../helpers/fixtures.ts"
+
+export type Edit = readonly [file: string, find: string, replace: string]
+
+function copyWith(from: string, to: string, edits: readonly Edit[]): void {
+  cpSync(from, to, { recursive: true, dereference: true })
+  for (const [file, find, replace] of edits)
+    writeFileSync(join(to, file), applyEdits(readFileSync(join(to, file), "utf8"), [{ find, replace }], file))
+}
+
+/** Like `prints`, with a program. */
+export const withProgram = (program: string, words: string, code: number, output: string | RegExp): Promise<string> =>
+  prints(words, code, output, (...args) => runHere(...args, "--program", program))
+
+const [pythonName = ""] = commandIn(join(root, "workshop/languages/python"))
+const hasPython = isInstalled(pythonName, "--version")
+
+/** The command for the Python adapter, with edits. */
+export function python({ skip }: TestContext, ...edits: readonly Edit[]): string {
+  skip(!hasPython, "needs Python")
+  const folder = makeFolder()
+  cpSync(join(root, "workshop/tests/raft/program/compacting.py"), join(folder, "compacting.py"))
+  copyWith(join(root, "docs/adapters/python"), folder, edits)
+  return `${pythonName} "${join(folder, "adapter.py")}"`
+}
+
+export const inRaft = (find: string, replace: string): Edit => ["raft.py", find, replace]
+export const inAdapter = (find: string, replace: string): Edit => ["adapter.py", find, replace]
+const debian = "/usr/share/gocode"
+const etcdRaft = "src/go.etcd.io/etcd/raft"
+
+/** Builds the Go adapter once. The variable `PLANTED` turns on a bug. */
+const buildEtcd = memoize((): string => {
+  const gopath = makeTree("etcd")
+  copyWith(join(debian, etcdRaft), join(gopath, etcdRaft), [
+    [
+      "log.go",
+      "&& l.zeroTermOnErrCompacted(l.term(maxIndex)) == term {",
+      '&& (l.zeroTermOnErrCompacted(l.term(maxIndex)) == term || bug == "old-term") {',
+    ],
+    ["log.go", "\treturn term > l.lastTerm() ||", '\treturn bug == "any-log" || term > l.lastTerm() ||'],
+    ["raft.go", "\tr.Vote = state.Vote\n", '\tif bug != "unread-vote" {\n\t\tr.Vote = state.Vote\n\t}\n'],
+  ])
+  writeFileSync(join(gopath, etcdRaft, "bug.go"), 'package raft\n\nimport "os"\n\nvar bug = os.Getenv("PLANTED")\n')
+  const program = join(gopath, "adapter")
+  const env = {
+    GOCACHE: process.env.HOME ? "" : makeTree("go"),
+    ...process.env,
+    GO111MODULE: "off",
+    GOPATH: gopath + delimiter + debian,
+  }
+  execFileSync("go", ["build", "-o", program, "./docs/adapters/go"], { cwd: root, env })
+  return program
+})
+
+export function etcd({ skip }: TestContext, bug: string): string {
+  skip(!existsSync(join(debian, etcdRaft)) || !isInstalled("go", "version"), "needs Go and golang-etcd-server-dev")
+  return `PLANTED=${bug} "${buildEtcd(undefined)}"`
+}
+
+/** Opens the last scene that a command's output names, and checks that it ends with the same violation as the story. */
+export async function expectSameInLab(choice: ProgramChoice, out: string): Promise<void> {
+  const scene = findScene([...out.matchAll(/workshop lab (\S+) --/g)].at(-1)?.[1] ?? "")
+  expect(JSON.stringify(scene)).not.toContain("adapter.py")
+  const opened = openProgram(choice)
+  onTestFinished(() => opened?.close())
+  const last = (await loadProgram(opened)).replay({ ...scene, seed: 1 }).frames.at(-1)
+  const violation = last?.broken ?? last?.brokenLaw
+  expect(violation?.property).toBe(scene.title)
+  expect(out.replace(/\s+/g, " ")).toContain(violation?.what)
+}
+
+/** The edits that give the Python Raft snapshots. */
+export const withSnapshots: readonly Edit[] = [
+  inAdapter("import raft\n", "import raft, compacting\n"),
+  inAdapter("TYPES = {", 'TYPES = {"Image": "InstallSnapshot", '),
+  inAdapter("raft.Peer(", "compacting.Peer("),
+  inAdapter(
+    'if call["call"] == "timeout":',
+    'if call["call"] == "snapshot":\n            self.peer.compact()\n        elif call["call"] == "timeout":',
+  ),
+  inAdapter("[(term, command) for term, command in self.peer.history]", "[]"),
+  inAdapter(
+    'servers[call["id"]].describe()',
+    'compacting.describe(servers[call["id"]].peer, servers[call["id"]].describe())',
+  ),
+]

@@ -1,0 +1,140 @@
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { join } from "node:path"
+import { describe, expect, onTestFinished, test } from "vitest"
+import { root } from "../../../course/stages.ts"
+import { linkTesting } from "../../../raft/link/link.ts"
+import { openProgram } from "../../../raft/program/index.ts"
+import { reference } from "../../../run/code-source.ts"
+import { prints } from "../../helpers/clone.ts"
+import { expectSameInLab, inAdapter, inRaft, python, withProgram, type Edit } from "./adapters.ts"
+
+/** What a search tells: hangs and exits, an adapter's choices and notes, warnings, and more than one finding. */
+
+const onVote = (line: string): Edit =>
+  inRaft("    def on_vote(self, sender, vote):\n", `    def on_vote(self, sender, vote):\n        ${line}\n`)
+const inReply = (fields: string): Edit => inAdapter("            **done,\n", `            **done, ${fields},\n`)
+
+describe("a Raft gets its story if it", () => {
+  test.for<readonly [string, RegExp, Edit]>([
+    [
+      "exits",
+      /never exits: broken after 3 actions.* receives Vote .* exits with code 3/,
+      onVote('__import__("os")._exit(3)'),
+    ],
+    [
+      "is reported to hang",
+      /never hangs: broken after 1 action.* It hangs: deadlock \(at here:1\)\. Two threads wait\./,
+      inAdapter(
+        "self.peer.on_silence()",
+        `print('{"hang":"deadlock","where":"here:1","note":"Two threads wait."}', file=replies, flush=True); input(); sys.exit(9)`,
+      ),
+    ],
+    [
+      "throws when it restarts",
+      /broken after 2 actions.* crashes and restarts\. It throws an exception/,
+      inRaft("        self.role, self.decided =", "        assert not stored\n        self.role, self.decided ="),
+    ],
+  ])("%s", async ([, story, edit], context) => {
+    const program = python(context, edit)
+    await expectSameInLab({ program }, await withProgram(program, "search --schedules 20", 1, story))
+  })
+
+  test("loops for ever", async (context) => {
+    const program = openProgram({ program: python(context, onVote("while True: pass")) }, { start: 60, reply: 0.5 })
+    onTestFinished(() => program?.close())
+    const { raft, laws } = program ?? expect.fail()
+    const testing = await linkTesting(reference, laws)
+    const { schedule } = testing.search({ raft, servers: 3, seed: 1, schedules: 1 }).found ?? expect.fail()
+    expect(testing.explain(raft, schedule)).toMatch(/never hangs: broken.* receives Vote .* gives no reply/s)
+  })
+})
+
+test("a missing flush gets a hint, long before the adapter's time is up", async (context) => {
+  const program = python(
+    context,
+    inAdapter("sys.stdout, open(", 'open(1, "w", closefd=False), open('),
+    inAdapter(", flush=True", ""),
+  )
+  const child = spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), "search", "--program", program])
+  onTestFinished(() => void child.kill())
+  expect(String(await once(child.stderr, "data"))).toMatch(/^No reply from the adapter yet.*flush/)
+})
+
+test("a story has the choices that it needs, and their notes", async (context) => {
+  const program = python(
+    context,
+    inReply('"choices": ["a cat walks by", "the guard falls asleep (50%)"], "note": vars(self).pop("note", None)'),
+    inAdapter(
+      'if call["call"] == "timeout":',
+      'if call["call"] == "choose":\n            self.peer.asleep = "guard" in call["choice"]\n            self.note = "It snores."\n        elif call["call"] == "timeout":',
+    ),
+    onVote('assert not vars(self).get("asleep")'),
+  )
+  const out = await withProgram(
+    program,
+    "search --schedules 5",
+    1,
+    /after 4 actions.* On n\d, the guard falls asleep \(50%\)\. It snores\./,
+  )
+  expect(out).not.toContain("a cat")
+  await expectSameInLab({ program }, out)
+})
+
+test("a program is started again when it asks for that, and its servers go on", async (context) => {
+  const wearsOut = inAdapter(
+    "    call = json.loads(line)\n",
+    '    call = json.loads(line)\n    age = globals().get("age", 0) + 1\n    assert age < 700\n',
+  )
+  const program = python(context, wearsOut, inReply('"retire": age > 350'))
+  await withProgram(program, "search --schedules 5", 0, "no violation")
+})
+
+describe("a candidate that has lost, and gives up its own vote,", () => {
+  const givesUp = inRaft(
+    "        self.role = Follower()\n        self.world.restart_timer()\n",
+    "        isinstance(self.role, Candidate) and self.promise(self.epoch, None)\n        self.role = Follower()\n        self.world.restart_timer()\n",
+  )
+
+  test('gets a warning; and "" is no vote', async (context) => {
+    const program = python(context, givesUp, inAdapter("self.peer.backed,", 'self.peer.backed or "",'))
+    await withProgram(program, "search --schedules 5", 0, /no violation.* ! A candidate gives up its own vote/)
+  })
+
+  test("is found if it still counts that vote", async (context) => {
+    const goesOn = inRaft(
+      "        yes = ballot.epoch",
+      "        if isinstance(self.role, Candidate): self.backed = None\n        yes = ballot.epoch",
+    )
+    await withProgram(python(context, givesUp, goesOn), "search --schedules 30", 1, "Election Safety: broken")
+  })
+})
+
+describe("--keep-going", () => {
+  test("finds the bugs that a shallow one hides in every schedule, and keeps a scene for each", async (context) => {
+    const program = python(
+      context,
+      onVote("assert vote.epoch >= self.epoch"),
+      inRaft("        if synced.ok:\n", "        1 / synced.ok\n        if synced.ok:\n"),
+      inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])"),
+    )
+    const list = /3 findings in 1 schedule .* 1\. Committed commands .* 2\. .*AssertionError.* 3\. .*ZeroDivisionError/
+    const out = await withProgram(program, "search --keep-going --schedules 1", 1, list)
+    expect(new Set(out.match(/workshop lab \S+/g)).size).toBe(3)
+    await expectSameInLab({ program }, out)
+  })
+
+  test("works for the course's Rafts too", async () => {
+    const list = /findings in 20 schedules .* 1\. One vote per term.* \d\. Election Safety/
+    await prints("search --keep-going --schedules 20 --bug vote-twice", 1, list)
+    await prints("search --keep-going --schedules 5 --subject solutions", 0, "no violation")
+  })
+})
+
+test("a story and its scene keep their commands if the bug depends on them", async (context) => {
+  const program = python(
+    context,
+    inRaft("    def submit(self, command):\n", '    def submit(self, command):\n        assert command != "=5"\n'),
+  )
+  await expectSameInLab({ program }, await withProgram(program, "search --schedules 5", 1, "A client proposes 5 to"))
+})

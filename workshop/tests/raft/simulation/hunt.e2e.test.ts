@@ -1,0 +1,183 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, test } from "vitest"
+import type { CreateNemesis, Dice } from "../../../../projects/09-simulation/contract.ts"
+import type { Attack, Seen } from "../../../../projects/09-simulation/given/attack.ts"
+import { otherNemeses } from "../../../../tests/09-simulation/nemeses.ts"
+import { root } from "../../../course/stages.ts"
+import { withFairPlay } from "../../../raft/simulation/hunt/fair-play.ts"
+import { loadTicket } from "../../../raft/simulation/hunt/load-ticket.ts"
+import { ticketNames, type TicketName } from "../../../raft/link/ticket.ts"
+import { formatCounts, isWon, runOnce, runTrial } from "../../../raft/simulation/hunt/trial.ts"
+import { loadRaft } from "../../../raft/scenes/load-raft.ts"
+import { parseScene } from "../../../raft/scenes/scene.ts"
+import { linkHunting, linkMixture, linkRaft, linkSimulation } from "../../../raft/link/link.ts"
+import { checkLinearizable } from "../../../raft/linearizability/index.ts"
+import { reference } from "../../../run/code-source.ts"
+import { mixtures } from "../../../run/load-mutants.ts"
+import { Clone, prints, runHere } from "../../helpers/clone.ts"
+
+const correct = await linkRaft(reference)
+const [hunting, solution] = [await linkHunting(correct), await linkSimulation(reference, correct)]
+
+async function trial(name: TicketName, nemesis: CreateNemesis) {
+  const contest = { ...(await loadTicket(name)), nemesis }
+  return runTrial(contest.ticket, (seed) => runOnce(contest, seed), "until decided")
+}
+
+/** One attack of any kind, on any server or message. */
+function anyAttack({ after, sent }: Seen, random: Dice, times: readonly number[]): Attack {
+  const [time, server] = [random.pick(times) * random.next(), random.pick(after.voters)]
+  if (sent.length === 0 || random.chance(0.3))
+    return { kind: random.pick(["crash", "isolate", "hurry"] as const), server, for: time }
+  const message = random.pick(sent)
+  return random.pick<Attack>([
+    { kind: "drop", message },
+    { kind: "delay", message, by: time },
+    { kind: "duplicate", message, after: time },
+  ])
+}
+
+const atRandom: CreateNemesis = (random) => {
+  const [often, times] = [random.pick([0.02, 0.2, 1]), random.pick([[10], [400], [10, 400, 3_000, Infinity]])]
+  return (seen) => (random.chance(often) ? [anyAttack(seen, random, times)] : [])
+}
+
+const lazy: Readonly<Record<string, CreateNemesis>> = {
+  "strikes at random": atRandom,
+  "crashes everything":
+    () =>
+    ({ after }) =>
+      after.voters.map((server) => ({ kind: "crash", server, for: 100 })),
+  "crashes every leader":
+    () =>
+    ({ after }) =>
+      after.role === "leader" ? [{ kind: "crash", server: after.id, for: 200 }] : [],
+}
+
+describe.each(ticketNames)("ticket %s", (name) => {
+  test.each(Object.entries(otherNemeses[name]))("is also won by the nemesis %s", async (_, nemesis) => {
+    expect(isWon(await trial(name, nemesis))).toBe(true)
+  })
+
+  test.each(Object.entries(lazy))("is not won by a nemesis that %s", async (_, nemesis) => {
+    expect(isWon(await trial(name, nemesis))).toBe(false)
+  })
+})
+
+test("a nemesis that comes nowhere sees only the first lead", async () => {
+  expect(formatCounts(await trial("B", lazy["crashes everything"] ?? atRandom))).toEqual([
+    expect.stringMatching(/in +0 of 13 runs, a leader crashed for good/),
+  ])
+})
+
+/** Without a limit on copies, each refusal would be answered twice, and so on. */
+const flooding: CreateNemesis =
+  () =>
+  ({ now, after, sent }) => [
+    ...(now < 2_000 && after.id === "n1" ? [{ kind: "isolate", server: "n2", for: 50 } as const] : []),
+    ...sent.map((message): Attack => ({ kind: "duplicate", message, after: 0 })),
+  ]
+
+test("no correct variant of projects 4 to 7 raises an alarm, under any of our nemeses or a random one", async () => {
+  const written = ticketNames.flatMap((name) => [solution[`nemesis${name}`], ...Object.values(otherNemeses[name])])
+  const nemeses = [...written, flooding, atRandom, atRandom, hunting.allRounder, hunting.allRounder]
+  let seed = 0
+  for (const mixture of mixtures()) {
+    const raft = await linkMixture(mixture)
+    for (const nemesis of nemeses) {
+      const servers = written.includes(nemesis) ? 3 : 3 + (++seed % 3)
+      const { violation, history } = hunting.hunt({ seed: ++seed, servers, raft, nemesis: withFairPlay(nemesis) })
+      expect([mixture.choices, seed, violation, checkLinearizable(history).linearizable]).toEqual([
+        mixture.choices,
+        seed,
+        null,
+        true,
+      ])
+    }
+  }
+})
+
+test("it is no alarm if the leader changes after the last request, and its successor cannot commit", () => {
+  const away: CreateNemesis =
+    () =>
+    ({ now }) =>
+      now < 60 ? [{ kind: "isolate", server: "n1", for: Infinity }] : []
+  const { violation, happenings } = hunting.hunt({ seed: 175, servers: 3, raft: correct, nemesis: away })
+  expect(violation).toBeNull()
+  expect(new Set(happenings.at(-1)?.nodes.map(({ commitIndex }) => commitIndex)).size).toBe(2)
+})
+
+test.each<readonly [string, (seen: Seen) => unknown]>([
+  ["expected a list", () => undefined],
+  ["whose kind is crash, isolate", () => [{ kind: "wipe", server: "n1", for: 1 }]],
+  ["unknown server; expected one of n1, n2, n3", () => [{ kind: "crash", server: "n4", for: 1 }]],
+  ["`for`: expected milliseconds", () => [{ kind: "hurry", server: "n1", for: Number.NaN }]],
+  ["`by`: expected milliseconds", ({ sent }) => sent.map((message) => ({ kind: "delay", message, by: -5 }))],
+  [
+    "must be one of those in `sent`",
+    ({ sent }) => sent.map((each) => ({ kind: "duplicate", message: { ...each }, after: 0 })),
+  ],
+  ["read only", ({ sent }) => sent.map((message) => Object.assign(message, { term: 9 }))],
+])("an unfair nemesis is stopped: %s", (why, cheat) => {
+  const nemesis = withFairPlay(() => cheat as ReturnType<CreateNemesis>) // what a learner's types cannot prevent
+  expect(() => hunting.hunt({ seed: 1, servers: 3, raft: correct, nemesis })).toThrow(why)
+})
+
+describe("workshop hunt", () => {
+  const file = "projects/09-simulation/nemesis.ts"
+  const page = readFileSync(join(root, "projects/09-simulation/README.md"), "utf8")
+
+  test("shows for the page's example what the page says, with a hint, and gives nothing away", async () => {
+    const clone = new Clone()
+    await clone.prints("hunt A", 2, "`nemesisA` is not written yet")
+    const [, example = "", output = ""] = /```ts\n([^]*?)```[^]*?\$ npx workshop hunt A\n([^]*?)```/.exec(page) ?? []
+    clone.write(file, clone.read(file).replace(/export function nemesisA[^]*?\n\}\n/, example))
+    const { code, out } = await clone.workshop("hunt", "A", "--hint")
+    expect(code).toBe(1)
+    for (const part of output.split("…")) expect(out).toContain(part.trim())
+    expect(out).toMatch(/leads term \d\n +! crash n\d for 200 ms[^]*▶ two servers[^]*Hint: Each candidate/)
+    expect(out).not.toMatch(/votedFor|forg[eo]t|still waiting/)
+  })
+
+  test("tells a won hunt, saves it for the lab, and turns the nemesis on another Raft", async () => {
+    const clone = new Clone()
+    clone.solve("09-simulation")
+    await clone.prints("hunt a", 0, /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
+    const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))
+    const { frames } = (await loadRaft(scene.raft)).replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
+    expect(frames.at(-1)?.broken?.property).toBe("Election Safety")
+    await clone.prints("hunt C --subject solutions", 0, "This Raft survives your nemesis, in all 20 runs")
+    await clone.prints("hunt B --bug timer-reset-on-newer-term --seed 1", 1, /crash n\d for good.*Recovery: no leader/)
+  })
+})
+
+describe("simulate --until-failure", () => {
+  test("finds Figure 8 in a hunt, tells it, and prints a command that repeats it", async () => {
+    const found = await prints(
+      "simulate --until-failure --bug commit-old-term",
+      1,
+      /hunts in .*Shrunk from \d+ actions to 2\d /,
+    )
+    const [, command = ""] = /To reproduce: npx workshop (.*--faults nemesis.*)/.exec(found) ?? []
+    const hashOf = (out: string) => /hash +(\w{64})/.exec(out)?.[1]
+    expect(hashOf((await runHere(...command.split(" "))).out)).toBe(hashOf(found) ?? "a hash")
+  })
+
+  test.each([
+    ["commit-all", "Every client is answered"],
+    ["commit-ignores-heartbeat", "Every server catches up"],
+    ["heartbeat-skips-level", "A leader stays"],
+    ["log-prev0", "Messages die down"],
+  ])("finds that %s breaks: %s", async (bug, property) => {
+    await prints(`simulate --until-failure --bug ${bug} --seeds 15`, 1, `${property}: broken at`)
+  })
+
+  test("makes a long run among the hunts", async () => {
+    await prints(
+      "simulate --until-failure --subject solutions --seed 19 --seeds 3 --seconds 2",
+      0,
+      "2 hunts and 1 long run",
+    )
+  })
+})

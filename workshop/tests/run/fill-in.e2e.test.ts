@@ -1,0 +1,226 @@
+import { afterAll, describe, expect, test } from "vitest"
+import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
+import { sourcesIn } from "../../lib/files.ts"
+import { solutionFile } from "../../course/sealed/solutions.ts"
+import { readSkeletons } from "../../course/skeletons.ts"
+import { folder, parseStage, stages, type Stage } from "../../course/stages.ts"
+import { linkRaft, filledInFor } from "../../raft/link/link.ts"
+import { codeSourceFor, layOut } from "../../run/code-source.ts"
+import { describeFilledIn } from "../../run/compile/fill-in.ts"
+import { StudentFiles } from "../../run/compile/student-files.ts"
+import type { CheckOutcome } from "../../run/outcome.ts"
+import { SuiteRunner } from "../../run/suite-runner.ts"
+import { skeletonIn } from "../../run/language.ts"
+import { judgeOptions, only } from "../helpers/fixtures.ts"
+import { styles, together, type Texts } from "./styles.ts"
+
+const [runner, judge] = [new SuiteRunner({ reuse: true }), new SubmissionJudge(judgeOptions)]
+afterAll(() => {
+  for (const each of [runner, judge]) each.close()
+})
+
+const stageOf = (id: string): Stage => parseStage(String(parseInt(id, 10)))
+const skeleton = (n: number): Texts => readSkeletons(folder("projects", stageOf(String(n))))
+
+/** Our files as a student's. Default: all of the project's. */
+function solved(n: number, ...files: readonly string[]): Texts {
+  const stage = stageOf(String(n))
+  const all = files.length > 0 ? files : sourcesIn(".", folder("solutions", stage))
+  return Object.fromEntries(
+    all.map((file) => [`${folder("projects", stage)}/${file}`, solutionFile(stage, file) ?? ""]),
+  )
+}
+
+/** Changes the file whose path ends in `file`. */
+function edited(files: Texts, file: string, ...edits: readonly (readonly [string | RegExp, string])[]): Texts {
+  const path = Object.keys(files).find((each) => each.endsWith(`/${file}`) && !each.includes("/given/")) ?? ""
+  let text = files[path] ?? ""
+  for (const [from, to] of edits) {
+    expect(text).toMatch(from)
+    text = text.replace(from, to)
+  }
+  return { ...files, [path]: text }
+}
+
+const treeOf = (files: Texts, stage = stageOf("11")) => layOut("x", stage, new Map(Object.entries(files)))
+const kindsOf = (checks: readonly CheckOutcome[]) =>
+  Object.fromEntries(checks.map(({ id, failure }) => [id, failure?.kind ?? "passes"]))
+
+function tested(files: Texts, ids: readonly string[]): Promise<readonly CheckOutcome[]> {
+  const stage = stageOf(ids[0] ?? "")
+  const source = codeSourceFor(treeOf(files, stage), stage, "mine")
+  return runner.test(stage, source, { select: only(...ids), retries: "all" })
+}
+
+async function expectResults(files: Texts, expected: Readonly<Record<string, string>>): Promise<void> {
+  expect(kindsOf(await tested(files, Object.keys(expected)))).toEqual(expected)
+}
+
+const marker = [/^/, 'import { notImplemented } from "../not-implemented.ts"\n'] as const
+
+/** The core is done. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is untouched. */
+const halfOf1 = edited(
+  { ...skeleton(1), ...solved(1, "kv.ts", "queue.ts", "server.ts", "resp.ts") },
+  "resp.ts",
+  marker,
+  [
+    /export function encode.*\n/,
+    '$&  if (value.type !== "simple" && value.type !== "error") return notImplemented("encode", "1, rules 1 to 4")\n',
+  ],
+)
+
+/** Flow is done, and the first of the snapshot chapter's handlers refuses every compaction. */
+const halfOf11 = edited({ ...skeleton(11), ...solved(11, "flow.ts") }, "snapshots.ts", [
+  /compact: .*/,
+  "compact: () => undefined,",
+])
+
+describe("the way in which code is written", () => {
+  const statesOf = async (files: Texts): Promise<readonly string[]> => {
+    const own = new StudentFiles(treeOf(files).tree)
+    const all = await Promise.all(["1", "6", "8", "10", "11"].map((n) => own.attempts(stageOf(n))))
+    return all.flat().map(({ file, name, state }) => `${file} ${name} ${state}`)
+  }
+  const mixed = { ...halfOf1, ...skeleton(6), ...skeleton(8), ...skeleton(10), ...solved(10), ...halfOf11 }
+  const plain = statesOf(mixed)
+
+  test("in the plain style, an export is unfinished if it can reach a stub", async () => {
+    const some = ["resp.ts encode", "client.ts connect", "commitment.ts step", "properties.ts properties"]
+    const others = ["resp.ts RespDecoder", "replica.ts handle", "flow.ts flow", "snapshots.ts maxPart"]
+    const expected = [...some.map((each) => `${each} unfinished`), ...others.map((each) => `${each} finished`)]
+    expect(await plain).toEqual(expect.arrayContaining(expected))
+  })
+
+  test.each(Object.entries(styles))("%s: the same exports are unfinished", async (_, style) => {
+    expect(await statesOf(await style(mixed))).toEqual(await plain)
+  })
+
+  const mixes = {
+    "spread over files": together(
+      "comments, strings and locals that mention the stub",
+      "export * in index.ts",
+      "stubs call a helper in another file",
+      "all code moved to other files",
+      "single quotes, semicolons, tabs and Windows line ends",
+    ),
+    terse: together("imports without .ts", "arrow functions", "one line, with other names"),
+  }
+  const projects = [
+    { files: halfOf1, expected: { "1a.1": "passes", "1a.2": "not-written", "1d.1": "passes", "1e.1": "not-written" } },
+    { files: { ...skeleton(10), ...solved(10) }, expected: { "10a.1": "passes", "10b.1": "passes" } },
+    {
+      files: halfOf11,
+      expected: {
+        "11b.1": "not-written",
+        "11c.1": "broken",
+        "11c.5": "passes",
+        "11c.8": "not-written",
+        "11g.1": "passes",
+      },
+    },
+  ]
+
+  test.each(Object.entries(mixes))("%s: test and grade give the same results", async (_, style) => {
+    for (const { files, expected } of projects) {
+      const [rewritten, ids] = [await style(files), Object.keys(expected)]
+      await expectResults(rewritten, expected)
+      const graded = await judge.judge(
+        stageOf(ids[0] ?? ""),
+        new Map(Object.entries(rewritten).map(([path, text]) => [path, Buffer.from(text)])),
+        only(...ids),
+      )
+      expect(kindsOf(graded)).toEqual(expected)
+    }
+  })
+})
+
+describe("what one has started is one's own", () => {
+  test("a stub in a branch that is never taken costs no check", async () => {
+    const branch = '$&  if (arguments.length > 9) notImplemented("encode", "1, rules 1 to 4")\n'
+    const files = edited({ ...skeleton(1), ...solved(1) }, "resp.ts", marker, [/export function encode.*\n/, branch])
+    await expectResults(files, { "1a.1": "passes", "1a.2": "passes", "1e.1": "passes" })
+  })
+
+  test("a half-written chapter does not take away a finished one that uses it", async () => {
+    const files = edited({ ...skeleton(11), ...solved(11, "snapshots.ts") }, "membership.ts", [
+      /changeMembership: .*/,
+      "changeMembership: () => undefined,",
+    ])
+    await expectResults(files, { "11c.47": "passes", "11c.48": "passes", "11d.1": "not-written" })
+  })
+
+  test("one function of a chapter does not earn the checks of the rest, or those of all chapters together", async () => {
+    const files = edited(skeleton(11), "reads.ts", [/notImplemented\("leaseFor.*/, "shortest / (1 + drift)"])
+    await expectResults(files, { "11e.39": "passes", "11e.40": "not-written", "11i.1": "not-written" })
+  })
+
+  const startsReplica = edited({ ...skeleton(10), ...solved(10, "machine.ts") }, "replica.ts", [
+    /notImplemented\("startReplica.*/,
+    "{ node, service: { machine: { store: {}, applied: 0, opened: 0, sessions: {} }, waiting: [] } }",
+  ])
+
+  test.each([
+    ["in the same file", "handleAll", "", "not-written"],
+    ["through an import", "all", 'import { handleAll as all } from "./index.ts"\n', "threw"], // they call each other forever
+    [
+      "from our solution",
+      "all",
+      'import { handleAll as all } from "../../solutions/10-the-system/replica.ts"\n',
+      "load",
+    ],
+  ])("a core function that only calls an optional one %s earns nothing", async (_, name, imported, kind) => {
+    const call = [/notImplemented\("handle",.*/, `${name}(cluster, replica, [input])`] as const
+    await expectResults(edited(startsReplica, "replica.ts", call, [/^/, imported]), { "10b.2": kind })
+  })
+
+  test("deleting a core file does not bring in ours", async () => {
+    const left = Object.entries({ ...skeleton(9), ...solved(9, "random.ts", "clock.ts", "timers.ts") })
+    const files = Object.fromEntries(left.filter(([path]) => !path.endsWith("/server.ts")))
+    await expectResults(files, { "9e.1": "not-written" })
+  })
+
+  test("an error is reported at its line in the student's file", async () => {
+    const files = edited(skeleton(11), "reads.ts", [/return notImplemented\("leaseFor.*/, 'throw new Error("mine")'])
+    const path = `${folder("projects", stageOf("11"))}/reads.ts`
+    const line = (files[path] ?? "").split("\n").findIndex((text) => text.includes('"mine"')) + 1
+    const source = codeSourceFor(treeOf(files), stageOf("11"), "mine")
+    const [check] = await runner.test(stageOf("11"), source, { select: only("11e.39"), maps: true })
+    expect(check?.failure?.at).toBe(`${path}:${line}`)
+  })
+})
+
+describe("what is done stays done", () => {
+  test("an optional part that looks finished does not take away the core", async () => {
+    const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const
+    await expectResults(edited({ ...skeleton(1), ...solved(1) }, "resp.ts", wrong), {
+      "1a.1": "broken",
+      "1d.1": "passes",
+    })
+  })
+
+  test("a core may use more of one's own optional part than ours has", async () => {
+    const more = edited({ ...skeleton(1), ...solved(1) }, "resp.ts", [
+      /export class RespDecoder.*\n/,
+      "$&  static ready() {}\n",
+    ])
+    const files = edited(more, "server.ts", [/export (async )?function startServer.*\n/, "$&  RespDecoder.ready()\n"])
+    await expectResults(files, { "1d.1": "passes" })
+  })
+
+  test("a core may pass one's own optional part an argument that ours ignores", async () => {
+    const more = edited({ ...skeleton(9), ...solved(9) }, "timers.ts", [
+      /stop\(\): void \{\n/,
+      "stop(only?: TimerName): void {\n    if (only) return this.#cancel[only]?.()\n",
+    ])
+    const files = edited(more, "server.ts", [/ +this.#timers.start\(/, "    this.#timers.stop(name)\n$&"])
+    await expectResults(files, { "9e.4": "passes" })
+  })
+})
+
+test("a tool builds on a project in another language, and says what it cannot use", async () => {
+  const bridge = { "projects/go/bridge.ts": "export const functionsIn = () => ({})" }
+  const skeletons = Object.assign({}, ...stages.slice(0, 7).map(({ n }) => skeleton(n))) as Texts
+  const { tree } = treeOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
+  const raft = await linkRaft({ tree, reference: [], fillIn: "all" })
+  expect(describeFilledIn(filledInFor(raft))).toContain("replication in project 5 is ours")
+})

@@ -1,0 +1,118 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, expect, test } from "vitest"
+import { furtherRules } from "../../course/core.ts"
+import { readSpec } from "../../course/spec.ts"
+import { folder, parseStage, root } from "../../course/stages.ts"
+import { editsIn } from "../../run/code-source.ts"
+import { codeSourceOf, findBug } from "../../run/load-mutants.ts"
+import type { CheckOutcome } from "../../run/outcome.ts"
+import { SuiteRunner } from "../../run/suite-runner.ts"
+import { makeSkeletonTree } from "../../verify/jobs.ts"
+import { parseMutants, type Edit } from "../../suite/mutants.ts"
+import { makeFolder, only } from "../helpers/fixtures.ts"
+
+const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
+
+/** Typical learner mistakes: changes to our solutions, each with a check that must fail and its expected message. */
+const mistakes = changesIn("tests/learners.diff")
+
+const runner = new SuiteRunner({ reuse: true })
+afterAll(() => runner.close())
+
+async function outcomeOf(ids: readonly string[], edit: readonly Edit[], on = runner): Promise<readonly CheckOutcome[]> {
+  const stage = parseStage(String(parseInt(ids[0] ?? "", 10)))
+  return await on.test(stage, codeSourceOf(stage, { edit }), {
+    maps: true,
+    retries: "all",
+    select: only(...ids),
+    config: { timeLimits: { computing: 400, waiting: 2000 } }, // shorter than usual, because of the infinite loops
+  })
+}
+
+test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
+  const [check] = await outcomeOf([id], edit)
+  const { summary, scenario, at } = check?.failure ?? {}
+  for (const part of what.split("…")) expect([summary, scenario, at].join("\n")).toContain(part)
+  // The report for a failed call includes either the call itself or the events leading up to it.
+  if (what.startsWith("`")) expect(scenario).toEqual(expect.any(String))
+})
+
+const lastIndex = "  return base.index + entries.length\n"
+
+test.concurrent.each([
+  ["for (;;) void base", "`lastIndex` did not return: an infinite loop, or too slow?"],
+  ["process.exit(0)", "`lastIndex` tried to exit the process"],
+  ['process.kill(process.pid, "SIGKILL")', "the process died: out of memory, or killed?"],
+  // Check 4a.4 calls `entries`. It was not the first check in the process that died, so it runs again.
+  ['Array.prototype.entries = () => process.kill(process.pid, "SIGKILL"); return 7', "expected 5, got 7"],
+])("%s: only the checks that call the function fail", async (code, message) => {
+  const checks = await outcomeOf(["4a.3", "4a.4"], [{ find: lastIndex, replace: code }])
+  expect(checks.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
+})
+
+test("a process in which a project left a timer is not reused for the next project", async ({ onTestFinished }) => {
+  const own = new SuiteRunner({ reuse: true }) // has only one process, so the next project would get the same one
+  onTestFinished(() => own.close())
+  const replace = "Array.prototype.map = () => []; setInterval(() => undefined, 1e9); return 7"
+  const first = await outcomeOf(["4a.3"], [{ find: lastIndex, replace }], own)
+  const next = await outcomeOf(["4a.4"], [], own)
+  expect([...first, ...next].map(({ failure }) => failure?.summary)).toEqual(["expected 5, got 7", undefined])
+})
+
+test("interrupted code is retried in a new process", async () => {
+  const marker = JSON.stringify(join(makeFolder(), "slept")) // only the first call sleeps, so the retry has no deadline to meet
+  const sleeps = `
+    if (lastIndex.isBroken) throw new Error("it was interrupted")
+    lastIndex.isBroken = true
+    if (process.getBuiltinModule("fs").mkdirSync(${marker}, { recursive: true }))
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600)
+    lastIndex.isBroken = false\n${lastIndex}`
+  const [check] = await outcomeOf(["4a.1"], [{ find: lastIndex, replace: sleeps }])
+  expect(check?.failure).toBeUndefined()
+})
+
+test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with an instructor's seeds", async (id) => {
+  const { stage, bug } = findBug(id)
+  const checks = await runner.test(stage, codeSourceOf(stage, bug), {
+    select: only("4g.10"),
+    config: { seedShift: 4711 },
+  })
+  expect(checks.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
+})
+
+// `verify` proves that the core needs no optional export. These rules are optional parts of exports that the core does need.
+test("project 10's servers pass the core without rules 48 and 50", async () => {
+  const stage = parseStage("10")
+  const further = furtherRules(readSpec(stage))
+  const edit = ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"].flatMap(
+    (id) => findBug(id, [stage]).bug.edit,
+  )
+  const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
+    retries: "all",
+    select: (all) => all.filter(({ id, rules }) => /^10[bd]/.test(id) && !rules.some((rule) => further.has(rule))),
+    config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
+  })
+  expect(checks.length).toBeGreaterThan(40)
+  expect(checks.filter(({ failure }) => failure)).toEqual([])
+})
+
+test("project 9's simulator passes the core with a list for a clock, and without rules 34 and 38", async () => {
+  const stage = parseStage("9")
+  const further = furtherRules(readSpec(stage))
+  const edit = changesIn("tests/09-simulation/smallest-core.diff").flatMap(({ edit }) => edit)
+  const edits = editsIn(() => folder("projects", stage), edit)
+  const checks = await runner.test(
+    stage,
+    { tree: makeSkeletonTree(), reference: [], fillIn: stage.n, edits },
+    {
+      retries: "all",
+      // Of the long checks, one is enough: a correct Raft under faults that overlap.
+      select: (all) =>
+        all.filter(({ id, rules }) => /^9([be]|g\.[124]$)/.test(id) && !rules.some((rule) => further.has(rule))),
+      config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
+    },
+  )
+  expect(checks.length).toBeGreaterThan(40)
+  expect(checks.filter(({ failure }) => failure)).toEqual([])
+})

@@ -1,0 +1,82 @@
+import { afterAll, expect, test } from "vitest"
+import { parseStage } from "../../course/stages.ts"
+import { reference } from "../../run/code-source.ts"
+import { codeSourceOf } from "../../run/load-mutants.ts"
+import type { CheckOutcome } from "../../run/outcome.ts"
+import { SuiteRunner } from "../../run/suite-runner.ts"
+import { hunt } from "../../verify/prove.ts"
+import { cutShort, usualOptions } from "../../suite/protocol.ts"
+import { Clone } from "../helpers/clone.ts"
+import { only } from "../helpers/fixtures.ts"
+
+const [clone, runner] = [new Clone(), new SuiteRunner()]
+afterAll(() => runner.close())
+
+test("the board does not call a project done on the results of other code", async () => {
+  const index = "projects/04-the-log/index.ts"
+  clone.solve("04-the-log")
+  const right = clone.read(index)
+  // It passes, and breaks its own file while the suite runs.
+  const path = JSON.stringify(`${clone.path}/${index}`)
+  clone.write(index, `${right}\nprocess.getBuiltinModule("fs").writeFileSync(${path}, "export {}")`)
+  await clone.workshop("test", "4")
+  await clone.prints("", 0, "npx workshop test 4 shows your progress")
+
+  clone.write(index, right)
+  await clone.workshop("test", "4")
+  await clone.prints("", 0, /✔ 4 The log/)
+  clone.write(index, right.replace("log.entries.concat", "log.entries.slice(1).concat"))
+  await clone.prints("test 4a", 0, "10 of 10 checks pass")
+  await clone.prints("", 0, /▶ 4 The log .*some checks not run yet.* npx workshop test 4 shows your progress/)
+})
+
+test("a failing check prints the fine print of its rule, once there is code that it could be about", async () => {
+  const own = new Clone()
+  expect((await own.workshop("test", "4f.3")).out).not.toContain("Fine print")
+  own.solve("04-the-log")
+  const index = "projects/04-the-log/index.ts"
+  own.write(
+    index,
+    own
+      .read(index)
+      .replace(
+        /export function appendEntries\(/,
+        "export const appendEntries = (log: Log) => ({ success: true, log })\nfunction unused(",
+      ),
+  )
+  await own.prints("test 4f.3", 1, /rule 17\. A message .* Fine print of rule 17: A message starts below the base if/)
+})
+
+test("after an endless loop, only the function that looped gets less time, and its failures say so", async () => {
+  const stage = parseStage("4")
+  const slow = `const used = () => process.cpuUsage().user + process.cpuUsage().system
+    for (const start = used(); !globalThis.hasSpun && used() - start < 400_000; );
+    globalThis.hasSpun = true\n`
+  const edit = [
+    { find: "export function entriesFrom(", replace: "export function entriesFrom() { for (;;); }\nfunction unused(" },
+    { find: "command: Json): Log {\n", replace: `command: Json): Log {\n${slow}` },
+  ]
+  const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
+    select: only("4a.7", "4a.8", "4b.1"),
+    config: { timeLimits: { computing: 1000, waiting: 4000 } },
+  })
+  const loops = "`entriesFrom` did not return: an infinite loop, or too slow?"
+  expect(checks.map(({ failure }) => failure?.summary)).toEqual([loops, loops + cutShort, undefined])
+})
+
+test.each([
+  ["idle", false, "late"],
+  ["busy", true, undefined],
+])("%s machine: a planted bug's timeout is compared with the reference", async (_, isBusy, kind) => {
+  const bug = { ...reference, edits: {} }
+  const check = { id: "1a.1", title: "", group: "", rules: [1], ...usualOptions }
+  const [found] = await hunt(
+    (source, more): Promise<readonly CheckOutcome[]> => {
+      const isLate = more?.config?.timeLimits === undefined && (isBusy || source === bug)
+      return Promise.resolve([{ ...check, failure: isLate ? { kind: "late", summary: "" } : undefined }])
+    },
+    bug,
+    {},
+  )
+  expect(found?.failure?.kind).toBe(kind)
+})

@@ -1,0 +1,33 @@
+/** Project 11 runs on the student's own projects 4 to 7, so its suite must also pass on their variants. */
+import { folder, type Stage } from "../course/stages.ts"
+import type { Variant } from "../suite/mutants.ts"
+import type { CheckInfo } from "../suite/protocol.ts"
+import { nameOf, raftMutants } from "../run/load-mutants.ts"
+
+/** The variants of projects 4 to 7, as variants of `stage`. */
+export function earlierVariants(stage: Stage): readonly Variant[] {
+  if (stage.n !== 11) return []
+  return raftMutants().flatMap(({ stage: earlier, variants }) =>
+    variants.map((variant) => ({
+      ...variant,
+      id: nameOf(earlier, variant),
+      edit: variant.edit.map((edit) => ({
+        ...edit,
+        file: `../../${folder("solutions", earlier)}/${edit.file ?? "index.ts"}`,
+      })),
+    })),
+  )
+}
+
+/**
+ * The checks that use `step` and start no servers. Several variants of project 5 cannot be combined. To save time, they run
+ * only the two chapters that depend on it most, unless `full` is set.
+ */
+export function checksOnEarlier(
+  variants: readonly Variant[],
+  full: boolean,
+  all: readonly CheckInfo[],
+): readonly CheckInfo[] {
+  const groups = !full && variants.every(({ id }) => id.startsWith("5/")) ? /^11[bg]\./ : /^11[b-h]\./
+  return all.filter(({ id, expensive }) => groups.test(id) && !expensive)
+}

@@ -1,0 +1,83 @@
+/**
+ * Proves that each "First step" in a spec turns green the checks that it names, and that the failure it announces comes next.
+ * `tests/first-steps.diff` has the code.
+ */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { groupOf } from "../course/core.ts"
+import { inPageOrder } from "../course/page-order.ts"
+import { readSpec } from "../course/spec.ts"
+import { folder, root, type Stage } from "../course/stages.ts"
+import { parseMutants } from "../suite/mutants.ts"
+import type { CheckInfo } from "../suite/protocol.ts"
+import { editsIn, type Edits } from "../run/code-source.ts"
+import type { CheckOutcome } from "../run/outcome.ts"
+import { checksOfCore } from "./cores.ts"
+
+const path = "tests/first-steps.diff"
+
+export interface FirstStep {
+  /** The page of the spec that describes it. */
+  readonly page: string
+  /** The ids of the checks that the page says turn green. */
+  readonly green: readonly string[]
+  /** The id of the check that it names after that. */
+  readonly next: string | undefined
+  /** The group that its command selects with `--check`, if any. */
+  readonly group: string | undefined
+  /** Changes to the skeleton. `undefined` if nobody has written them down. */
+  readonly edits: Edits | undefined
+}
+
+export function firstStepsOf(stage: Stage): readonly FirstStep[] {
+  const steps = parseMutants(readFileSync(join(root, path), "utf8"), path)
+  const pages = readSpec(stage).pages.filter(({ firstStep }) => firstStep !== "")
+  return pages.map((page) => {
+    const green = greenIn(page.firstStep)
+    const step = steps.find(({ id }) => id.split(",")[0] === green[0])
+    const next = / turns? green[^]*?\b(\d+[a-z]\.\d+)/.exec(page.firstStep)?.[1]
+    const group = /--check (\w+)/.exec(page.firstStep)?.[1]
+    return { page: page.path, green, next, group, edits: step && editsIn(() => folder("projects", stage), step.edit) }
+  })
+}
+
+/** The checks that a text names before it says "green", as in "Checks 6a.1 to 6a.7 turn green". */
+function greenIn(text: string): readonly string[] {
+  const named = text.slice(0, text.search(/ turns? green/)).matchAll(/\b(\d+[a-z])\.(\d+)(?: to \1\.(\d+))?/g)
+  const ids = [...named].flatMap(([, group = "", first, last = first]) =>
+    Array.from({ length: Number(last) - Number(first) + 1 }, (_, i) => `${group}.${Number(first) + i}`),
+  )
+  return [...new Set(ids)]
+}
+
+/** The checks that must turn green, and then the others in the order in which their failures are shown. */
+export function checksOfFirstStep(stage: Stage, step: FirstStep, all: readonly CheckInfo[]): readonly CheckInfo[] {
+  const { green, group } = step
+  const run =
+    group === undefined
+      ? checksOfCore({ stage, chapter: undefined }, all)
+      : all.filter((check) => groupOf(check) === group)
+  const rest = inPageOrder(readSpec(stage), run).filter(({ id }) => !green.includes(id))
+  return [...all.filter(({ id }) => green.includes(id)), ...rest]
+}
+
+/** @param checks  the results up to the first failure that is not one of the green checks */
+export function firstStepProblems(
+  { page, green, next, edits }: FirstStep,
+  checks: readonly CheckOutcome[],
+): readonly string[] {
+  const where = `${page}: the first step`
+  if (green.length === 0) return [`${where} does not say which checks turn green`]
+  if (!edits) return [`${where} has no code in ${path}: add a change named ${green.join(",")}`]
+  const unknown = green.filter((named) => !checks.some(({ id }) => id === named))
+  const red = checks.filter(({ id, failure }) => failure && green.includes(id))
+  const shown = checks.find(({ id, failure }) => failure && !green.includes(id))
+  const sees = shown ? `${shown.id} (${shown.title})` : "none"
+  return [
+    ...unknown.map((id) => `${where} names ${id}, which is not in the suite`),
+    ...red.map(({ id, failure }) => `${where} leaves ${id} red: ${failure?.summary ?? ""}`),
+    ...(shown && shown.id === next
+      ? []
+      : [`${where} announces ${next ?? "no check"} as the next failure, but it is ${sees}`]),
+  ]
+}

@@ -1,0 +1,108 @@
+import { reference, type CodeSource } from "../run/code-source.ts"
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { loadMutants, codeSourceOf } from "../run/load-mutants.ts"
+import { routes, type Route } from "../course/routes.ts"
+import { readSkeletons } from "../course/skeletons.ts"
+import { readSpec } from "../course/spec.ts"
+import { root, type Stage } from "../course/stages.ts"
+import { applyEdits, type Variant } from "../suite/mutants.ts"
+import { writeFiles } from "../lib/files.ts"
+import { makeTree } from "../lib/trees.ts"
+import { withCatchers, type PlantedBug } from "./catchers.ts"
+import { coreAmongBrokenWork, coresOf, type Core } from "./cores.ts"
+import { earlierVariants } from "./earlier.ts"
+import { firstStepsOf, type FirstStep } from "./first-steps.ts"
+import { codeBefore, stepsOf, type Step } from "./steps.ts"
+
+/** One run of one suite. */
+export type Job = { readonly stage: Stage } & (
+  | { readonly kind: "reference" | "skeleton" }
+  | ({ readonly kind: "core"; readonly route: Route } & Core)
+  | ({ readonly kind: "step" } & Step)
+  | ({ readonly kind: "first step" } & FirstStep)
+  | { readonly kind: "bug"; readonly bug: PlantedBug }
+  | { readonly kind: "variants"; readonly variants: readonly Variant[]; readonly isEarlier?: true }
+)
+
+/** `4 reference`, `4 truncate-always`. */
+export function jobName(job: Job): string {
+  const { kind, stage } = job
+  const ids = kind === "bug" ? [job.bug.id] : kind === "variants" ? job.variants.map(({ id }) => id) : [kind]
+  return `${stage.n} ${ids.join(" with ")}`
+}
+
+/** The jobs for a stage, longest first. If `apart` is set, each variant runs separately. */
+export function jobsOf(stage: Stage, apart = false): readonly Job[] {
+  const { bugs, variants } = loadMutants(stage)
+  const groupsOf = (some: readonly Variant[]) => (apart ? some.map((variant) => [variant]) : combine(stage, some))
+  return [
+    { stage, kind: "reference" },
+    ...groupsOf(variants).map((group): Job => ({ stage, kind: "variants", variants: group })),
+    ...groupsOf(earlierVariants(stage)).map((group): Job => ({
+      stage,
+      kind: "variants",
+      variants: group,
+      isEarlier: true,
+    })),
+    ...coresOf(stage).flatMap((core) => routes.map((route): Job => ({ ...core, route, kind: "core" }))),
+    ...coresOf(stage).flatMap((core) => stepsOf(core).map((step): Job => ({ ...step, kind: "step" }))),
+    { stage, kind: "skeleton" },
+    ...firstStepsOf(stage).map((step): Job => ({ ...step, stage, kind: "first step" })),
+    ...bugs.map((bug): Job => ({ stage, kind: "bug", bug: withCatchers(bug, readSpec(stage)) })),
+  ]
+}
+
+/** @param skeletons  a tree from `makeSkeletonTree` */
+export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource> {
+  const student = { tree: skeletons, reference: [], fillIn: job.stage.n }
+  switch (job.kind) {
+    case "reference":
+      return reference
+    case "skeleton":
+      return student
+    case "first step":
+      return { ...student, edits: job.edits ?? {} }
+    case "core":
+      return await coreAmongBrokenWork(job)
+    case "step":
+      return await codeBefore(job)
+    case "bug":
+      return codeSourceOf(job.stage, job.bug)
+    case "variants":
+      return codeSourceOf(job.stage, { edit: job.variants.flatMap(({ edit }) => edit) })
+  }
+}
+
+/** Combines non-overlapping variants, since each takes as long as twenty planted bugs. If a group fails, its variants are rerun singly. */
+function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly Variant[])[] {
+  const groups: Variant[][] = []
+  for (const variant of variants) {
+    const group = groups.find((each) => canCombine(stage, [...each, variant]))
+    if (group) group.push(variant)
+    else groups.push([variant])
+  }
+  return groups
+}
+
+/** Whether the edits of the given variants can be applied in sequence. */
+function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
+  const { edits = {} } = codeSourceOf(stage, { edit: variants.flatMap(({ edit }) => edit) })
+  try {
+    for (const [path, some] of Object.entries(edits)) applyEdits(readFileSync(join(root, path), "utf8"), some, path)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Creates a tree with the skeletons. Each gets a comment, since the checks of an untouched optional part would not run at all. */
+export function makeSkeletonTree(): string {
+  const tree = makeTree("skeletons")
+  const touched = (path: string, text: string): string => (path.endsWith(".ts") ? `${text}// touched\n` : text)
+  writeFiles(
+    tree,
+    Object.entries(readSkeletons()).map(([path, text]) => [path, touched(path, text)] as const),
+  )
+  return tree
+}

@@ -1,0 +1,152 @@
+import { readSpec, type Spec } from "../course/spec.ts"
+import type { Stage } from "../course/stages.ts"
+import type { Bug } from "../suite/mutants.ts"
+import { convincing, type CheckInfo } from "../suite/protocol.ts"
+import type { CheckOutcome } from "../run/outcome.ts"
+import type { PlantedBug } from "./catchers.ts"
+import { firstStepProblems } from "./first-steps.ts"
+import { jobName, type Job } from "./jobs.ts"
+import { safetyProblem } from "./safety.ts"
+import { stepProblems } from "./steps.ts"
+
+export interface Tally {
+  readonly passed: number
+  readonly failed: number
+}
+
+export interface StageVerdict {
+  readonly stage: number
+  readonly reference: Tally
+  readonly skeleton: Tally
+  readonly bugs: { readonly total: number; readonly killed: number; readonly survivors: readonly string[] }
+  readonly variants: { readonly total: number; readonly passed: number; readonly failed: readonly string[] }
+  /** How many of the cores pass beside broken other work, counting each route. */
+  readonly cores: Tally
+  /** How many first steps do what the spec says, and how many later steps find the checks before them green. */
+  readonly firstSteps: Tally
+  readonly steps: Tally
+  /** One line for each problem. Empty if the suite passes verification. */
+  readonly problems: readonly string[]
+}
+
+type Checks = readonly CheckOutcome[]
+
+/** Judges a stage by the results of its jobs. */
+export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVerdict {
+  const own = [...results].filter(([job]) => job.stage === stage)
+  const checksOf = (kind: "reference" | "skeleton"): Checks => own.find(([job]) => job.kind === kind)?.[1] ?? []
+  const [reference, skeleton] = [checksOf("reference"), checksOf("skeleton")]
+  const bugs = own.flatMap(([job, checks]) =>
+    job.kind === "bug" ? [{ ...job.bug, survival: whySurvived(checks, job.bug) }] : [],
+  )
+  const survivors = bugs.filter(({ survival }) => survival !== undefined)
+  const variants = own.flatMap(([job, checks]) =>
+    job.kind === "variants" ? job.variants.map(({ id }) => ({ id, failures: failuresIn(jobName(job), checks) })) : [],
+  )
+  const failed = variants.filter(({ failures }) => failures.length > 0)
+  const cores = own.flatMap(([job, checks]) => (job.kind === "core" ? [coreProblems(job, checks)] : []))
+  const firsts = own.flatMap(([job, checks]) => (job.kind === "first step" ? [firstStepProblems(job, checks)] : []))
+  const steps = own.flatMap(([job, checks]) => (job.kind === "step" ? [stepProblems(job, checks)] : []))
+  return {
+    stage: stage.n,
+    reference: tally(reference, ({ failure }) => !failure),
+    skeleton: tally(skeleton, ({ failure }) => !failure),
+    bugs: { total: bugs.length, killed: bugs.length - survivors.length, survivors: survivors.map(({ id }) => id) },
+    variants: { total: variants.length, passed: variants.length - failed.length, failed: failed.map(({ id }) => id) },
+    cores: tally(cores, ({ length }) => length === 0),
+    firstSteps: tally(firsts, ({ length }) => length === 0),
+    steps: tally(steps, ({ length }) => length === 0),
+    problems: [
+      ...own.flatMap(([job, checks]) => harnessProblems(jobName(job), checks)).slice(0, 1), // it recurs in most runs
+      ...failuresIn(`${stage.n} reference`, reference),
+      ...ruleProblems(readSpec(stage), reference, bugs),
+      ...skeletonProblems(skeleton),
+      ...[...cores, ...firsts, ...steps].flat(),
+      ...(readSpec(stage).firstStep === "" ? [`${readSpec(stage).path} has no first step`] : []),
+      ...survivors.map(({ id, survival }) => `${id} ${survival ?? ""}`),
+      ...own.flatMap(([job, checks]) => (job.kind === "bug" ? (safetyProblem(job.bug, checks) ?? []) : [])),
+      ...failed.flatMap(({ failures }) => failures),
+      ...(bugs.length === 0 ? ["no planted bugs: nothing shows that the suite can catch bugs"] : []),
+    ],
+  }
+}
+
+function tally<T>(all: readonly T[], passes: (one: T) => boolean): Tally {
+  const passed = all.filter(passes).length
+  return { passed, failed: all.length - passed }
+}
+
+function coreProblems({ chapter, route }: Job & { readonly kind: "core" }, checks: Checks): readonly string[] {
+  const name = `${chapter ?? "the core"} beside broken other work, on the route ${route}`
+  if (checks.length === 0) return [`${name}: it has no checks`]
+  return [...failuresIn(name, checks), ...harnessProblems(name, checks)]
+}
+
+/** Explains why a bug survived. Returns `undefined` if one of the checks that must catch it had a `convincing` failure. */
+export function whySurvived(checks: Checks, { isCatcher, catcher }: PlantedBug): string | undefined {
+  const failed = checks.filter(({ failure }) => failure && convincing.has(failure.kind))
+  if (failed.some(isCatcher)) return undefined
+  if (failed.length > 0)
+    return `survives: none of the failing checks (${failed.map(({ id }) => id).join(", ")}) is a ${catcher}`
+  const other = checks.find(({ failure }) => failure)
+  if (other?.failure?.kind === "load") return `cannot be run: ${other.failure.summary}`
+  return `survives: no ${catcher} fails${other ? ` except ${other.id}, which is inconclusive: ${other.failure?.summary ?? ""}` : ""}`
+}
+
+export function harnessProblems(name: string, checks: Checks): readonly string[] {
+  return checks
+    .filter(({ failure }) => failure?.kind === "harness")
+    .map(({ id, failure }) => `${name}: the suite itself fails in ${id}: ${failure?.summary.split("\n")[0] ?? ""}`)
+}
+
+/** Returns one line per failure reason, with the first affected check and the number of others. */
+function failuresIn(name: string, checks: Checks): readonly string[] {
+  const reasons = new Map<string, string[]>()
+  for (const { id, failure } of checks)
+    if (failure && failure.kind !== "harness")
+      reasons.set(failure.summary, [...(reasons.get(failure.summary) ?? []), id])
+  return [...reasons].map(([reason, [first = "", ...others]]) => {
+    const more = others.length > 0 ? ` and ${others.length} more` : ""
+    return `${name}: ${first}${more}: ${reason}`
+  })
+}
+
+/** On a skeleton, every check must fail with NotImplemented, so that a beginner's first run shows no other errors. */
+export function skeletonProblems(checks: Checks): readonly string[] {
+  return checks
+    .filter(({ failure }) => failure?.kind !== "not-written")
+    .map(({ id, failure }) => `skeleton: ${id} ${failure ? `fails with "${failure.summary}"` : "passes"}`)
+}
+
+/** Compares the rules in the spec with those in the suite, and checks the ids. */
+export function ruleProblems(
+  spec: Pick<Spec, "rules"> & Partial<Pick<Spec, "hints">>,
+  checks: readonly CheckInfo[],
+  bugs: readonly Bug[],
+): readonly string[] {
+  const problems: string[] = []
+  const numbers = spec.rules.map(({ number }) => number)
+  for (const [i, { number, path }] of spec.rules.entries()) {
+    if (numbers.indexOf(number) !== i) problems.push(`${path}: rule ${number} appears twice`)
+  }
+  const checked = new Set(checks.flatMap(({ rules }) => rules))
+  for (const { number, path } of spec.rules) {
+    if (!checked.has(number)) problems.push(`${path}: no check covers rule ${number}`)
+  }
+  for (const { id, rules, group } of checks) {
+    if (rules.length === 0) problems.push(`check ${id} covers no rule`)
+    for (const rule of rules) {
+      if (!numbers.includes(rule)) problems.push(`check ${id} refers to rule ${rule}, which is not in the spec`)
+    }
+    if (!id.startsWith(`${group.split(" ")[0] ?? ""}.`)) problems.push(`check ${id} is in group "${group}"`)
+  }
+  for (const { title, rules } of spec.hints ?? []) {
+    if (rules.length === 0 || rules.some((rule) => !numbers.includes(rule)))
+      problems.push(`the hint "${title}" must name rules of the spec, as in: Hint 2 (rules 7 to 9): …`)
+  }
+  for (const { id, breaks } of bugs) {
+    const unknown = breaks.filter((rule) => !numbers.includes(rule))
+    if (unknown.length > 0) problems.push(`bug ${id} breaks rule ${unknown.join(", ")}, which is not in the spec`)
+  }
+  return problems
+}

@@ -1,0 +1,76 @@
+/**
+ * Proves that a page and its suite agree on the order. For each step of a core, our solution is cut back to what the page has asked for
+ * before that step. All earlier checks must pass, and the step itself must have one that fails. So the first failure that a learner sees
+ * needs nothing from further down the page.
+ *
+ * An export goes back to its skeleton if all its rules come later. `tests/steps.diff` takes away the rest, last step first.
+ */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { inPageOrder, stepOf } from "../course/page-order.ts"
+import { readSpec, type Rule } from "../course/spec.ts"
+import { folder, root } from "../course/stages.ts"
+import { parseMutants, type Edit } from "../suite/mutants.ts"
+import type { CheckInfo } from "../suite/protocol.ts"
+import { editsIn, type CodeSource } from "../run/code-source.ts"
+import { rulesOf } from "../run/compile/promises.ts"
+import type { CheckOutcome } from "../run/outcome.ts"
+import { checksOfCore, copyOf, makeStudentTree, rulesOfCore, type Core } from "./cores.ts"
+
+const path = "tests/steps.diff"
+
+/** The moment at which a learner begins a step. */
+export interface Step extends Core {
+  /** The step's first rule. */
+  readonly first: Rule
+  /** Removes this step and the later ones from our files. `undefined` if nobody has written that down. */
+  readonly edits: readonly Edit[] | undefined
+}
+
+/** A step is named after its project and its first rule. */
+const nameOf = ({ stage, first }: Omit<Step, "edits">): string => `${stage.n}/${first.number}`
+
+/** The steps of a core that ask for code, except its first. */
+export function stepsOf(core: Core): readonly Step[] {
+  const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
+  const firsts = rulesOfCore(core).filter((rule, i, all) => i > 0 && rule.step !== all[i - 1]?.step)
+  const removals = firsts.map((first) => written.find(({ id }) => id === nameOf({ ...core, first })))
+  return firsts.flatMap((first, i) => {
+    if (removals[i]?.what.startsWith("nothing to write") === true) return []
+    const edits = removals
+      .slice(i)
+      .toReversed()
+      .flatMap((removal) => removal?.edit ?? [])
+    return [{ ...core, first, edits: removals[i] && edits.filter(({ find }) => find !== "") }]
+  })
+}
+
+export async function codeBefore(step: Step): Promise<CodeSource> {
+  const asked = rulesOfCore(step).filter((rule) => rule.step < step.first.step)
+  const tree = await makeStudentTree((stage, promised) =>
+    stage === step.stage && asked.some(({ number }) => rulesOf(promised).includes(number)) ? "ours" : "skeleton",
+  )
+  const edits = (step.edits ?? []).map((edit) => ({ ...edit, file: copyOf(edit.file ?? "index.ts") }))
+  return { tree, reference: [], fillIn: step.stage.n, edits: editsIn(() => folder("projects", step.stage), edits) }
+}
+
+export const isOfStep = ({ stage, first }: Step, check: CheckInfo): boolean =>
+  stepOf(readSpec(stage), check) === first.step
+
+/** The checks of the earlier steps, and then those of this one. */
+export function checksUpTo(step: Step, all: readonly CheckInfo[]): readonly CheckInfo[] {
+  const spec = readSpec(step.stage)
+  return inPageOrder(spec, checksOfCore(step, all)).filter((check) => stepOf(spec, check) <= step.first.step)
+}
+
+export function stepProblems(step: Step, checks: readonly CheckOutcome[]): readonly string[] {
+  const { number, path: page } = step.first
+  if (!step.edits) return [`${page}: the step that begins with rule ${number} is not in ${path}: add ${nameOf(step)}`]
+  const failed = checks.filter(({ failure }) => failure)
+  const early = failed.filter((check) => !isOfStep(step, check))
+  const why = `${page}: shown before rule ${number}, but cannot pass yet. Cite the later rule that it needs`
+  return [
+    ...early.map(({ id, failure }) => `${why}: ${id}: ${failure?.summary ?? ""}`),
+    ...(failed.length > early.length ? [] : [`${path}: no check notices what ${nameOf(step)} takes away`]),
+  ]
+}

@@ -1,0 +1,127 @@
+import { once } from "node:events"
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http"
+import { isIP, isIPv6, type AddressInfo } from "node:net"
+import { extname } from "node:path"
+import { json } from "node:stream/consumers"
+import type { After } from "../lib/clean-up.ts"
+import { isFree } from "../lib/ports.ts"
+import { UsageError } from "../course/stages.ts"
+import { messageOf } from "../lib/text/style.ts"
+import type { Files } from "../lib/files.ts"
+
+/** Where a page is served. */
+export interface Place {
+  /** Default: `preferredPort`, or any free port if that is in use. */
+  readonly port?: number | undefined
+  /** The address to listen on. Default: 127.0.0.1, which only this machine can reach. */
+  readonly listen?: string | undefined
+  /** Names under which a browser may reach the page, besides those for this machine. A forwarded port may have one. */
+  readonly allowHost?: readonly string[] | undefined
+}
+
+export interface ServeOptions {
+  readonly files: Files
+  /** Makes the first page from its address's query, for a page that has no script. */
+  readonly render?: (query: URLSearchParams) => string
+  /** Handles POST requests from the page. If it throws, the page shows the error message. */
+  readonly handle?: (request: unknown) => Promise<unknown>
+  readonly place: Place
+  readonly preferredPort?: number
+}
+
+const contentTypes: Readonly<Record<string, string>> = {
+  ".html": "text/html",
+  ".js": "text/javascript",
+  ".css": "text/css",
+  ".svg": "image/svg+xml",
+  ".png": "image/png",
+  ".woff2": "font/woff2",
+}
+
+/** Serves files on localhost. `broadcast` sends an event to all open pages. */
+export async function serve(
+  after: After,
+  { files, render, handle, place, preferredPort = 8020 }: ServeOptions,
+): Promise<{ readonly address: string; readonly broadcast: (line: string) => void }> {
+  const pages = new Set<ServerResponse>()
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost")
+    const path = pathname.slice(1) || "index.html"
+    const refusal = refusalOf(request, [...(place.allowHost ?? []), ...codespaceHosts(request.socket.localPort)])
+    if (refusal !== undefined) {
+      writeHead(response, 403).end(refusal)
+    } else if (handle && request.method === "POST" && path === "api") {
+      const result = await handle(await json(request))
+      writeHead(response, 200, "application/json").end(JSON.stringify(result))
+    } else if (path === "events") {
+      writeHead(response, 200, "text/event-stream").write(":\n\n")
+      pages.add(response.on("close", () => pages.delete(response)))
+    } else {
+      const file = render && path === "index.html" ? render(searchParams) : files.get(path)
+      writeHead(response, file === undefined ? 404 : 200, contentTypes[extname(path)]).end(file ?? "not found")
+    }
+  }
+  const server = createServer((request, response) => {
+    respond(request, response).catch((error: unknown) => {
+      writeHead(response, 400).end(messageOf(error))
+    })
+  })
+  after(() => {
+    server.close().closeAllConnections()
+  })
+  return {
+    address: await listenAt(server, place, preferredPort),
+    broadcast: (line) => {
+      for (const page of pages) page.write(`data: ${line}\n\n`)
+    },
+  }
+}
+
+/** @returns the address for a browser */
+async function listenAt(server: Server, { port, listen = "127.0.0.1" }: Place, preferredPort: number): Promise<string> {
+  if (port !== undefined && !(await isFree(port)))
+    throw new UsageError(`--port ${port}: port not available; choose another or omit --port`)
+  server.listen(port ?? ((await isFree(preferredPort)) ? preferredPort : 0), listen)
+  await once(server, "listening").catch((error: unknown) => {
+    throw new UsageError(
+      `--listen ${listen}: expected an address of this machine, such as 0.0.0.0 (${messageOf(error)})`,
+    )
+  })
+  const host = ["0.0.0.0", "::"].includes(listen) ? "127.0.0.1" : isIPv6(listen) ? `[${listen}]` : listen
+  return `http://${host}:${(server.address() as AddressInfo).port}/`
+}
+
+const writeHead = (response: ServerResponse, status: number, type = "text/plain"): ServerResponse =>
+  response.writeHead(status, {
+    "content-type": `${type}; charset=utf-8`,
+    "cache-control": "no-store",
+    "content-security-policy": "frame-ancestors 'self'", // the lab's index.html has further restrictions
+  })
+
+/**
+ * Returns the reason to refuse a request, unless it comes from one of this server's pages. Pages on other sites can send requests to
+ * this server, even using their own host name, but they cannot forge these headers. Any port is accepted, since forwarding may change it.
+ */
+function refusalOf({ headers }: IncomingMessage, allowed: readonly string[]): string | undefined {
+  const { host = "", origin = `http://${host}` } = headers
+  const isAllowed = (address: string): boolean => allowed.some((each) => nameIn(each) === nameIn(address))
+  const name = nameIn(host)
+  // Another site can make its own name point to this machine. It cannot do that with a numeric address.
+  if (name !== "localhost" && isIP(name.replace(/^\[|\]$/g, "")) === 0 && !isAllowed(host))
+    return `This page is not served as ${name}. If you forward its port there, run the command again with --allow-host ${name}`
+  const isForeign = headers["sec-fetch-site"] === "cross-site" && headers["sec-fetch-mode"] !== "navigate"
+  if (!isForeign && (origin.replace(/^https?:\/\//, "") === host || isAllowed(origin))) return undefined
+  return `Only this server's own page may send requests. If ${origin} is that page, run the command again with --allow-host ${nameIn(origin)}`
+}
+
+/** The host name in `example.org`, `example.org:8020` or `https://example.org/`. */
+function nameIn(address: string): string {
+  const url = address.includes("://") ? address : `http://${address}`
+  return URL.canParse(url) ? new URL(url).hostname : address
+}
+
+/** The name under which GitHub Codespaces forwards a port, if this is a codespace. */
+function codespaceHosts(port = 0): readonly string[] {
+  const { CODESPACE_NAME: name, GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN: domain } = process.env
+  return name === undefined || domain === undefined ? [] : [`${name}-${port}.${domain}`]
+}
