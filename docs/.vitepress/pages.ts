@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path/posix"
 import { filesIn } from "../../workshop/lib/files.ts"
-import { root } from "../../workshop/course/stages.ts"
+import { root } from "../../workshop/lib/root.ts"
 import { parseDocument, type Document } from "./markdown.ts"
 
 /** Folders that contain the site's own files rather than documents. */

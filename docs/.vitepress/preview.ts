@@ -1,7 +1,7 @@
 /** What a chat or a social network shows for a link to the site: a title, a description and a picture (https://ogp.me/). */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { root } from "../../workshop/course/stages.ts"
+import { root } from "../../workshop/lib/root.ts"
 
 const pictureName = "preview.png"
 

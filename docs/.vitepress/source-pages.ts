@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync, statSync } from "node:fs"
 import { basename, dirname, extname, join, relative } from "node:path/posix"
-import { root } from "../../workshop/course/stages.ts"
+import { root } from "../../workshop/lib/root.ts"
 
 /**
  * Returns the page for a file that documents link to, such as a contract or a skeleton.

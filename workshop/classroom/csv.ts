@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer"
 import { existsSync, readFileSync, statSync } from "node:fs"
 import { parse } from "csv-parse/sync"
-import { UsageError } from "../course/stages.ts"
+import { UsageError } from "../lib/usage-error.ts"
 import { messageOf } from "../lib/text/style.ts"
 
 export type Row = readonly (string | number)[]

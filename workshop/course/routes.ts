@@ -1,7 +1,9 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { languageOf, writeAtomically } from "../lib/files.ts"
-import { scratch, stages, stagesOf, type Stage } from "./stages.ts"
+import { writeAtomically } from "../lib/files.ts"
+import { languageOf } from "./project-files.ts"
+import { stages, stagesOf, type Stage } from "./stages.ts"
+import { scratch } from "../lib/root.ts"
 
 /**
  * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own code elects a

@@ -1,10 +1,4 @@
-import { join } from "node:path"
-
-/** The repository that contains this command. */
-export const root: string = process.env.WORKSHOP_ROOT ?? join(import.meta.dirname, "../..")
-
-/** The folder for caches and saved state. Git ignores it. */
-export const scratch: string = join(root, ".workshop")
+import { UsageError } from "../lib/usage-error.ts"
 
 /** A file found only at the root of a kit: see `sealed/kit-info.ts`. */
 export const kitFile = "kit.json"
@@ -35,12 +29,6 @@ export const stages: readonly Stage[] = table.map(([name, title], index) => ({
   name,
   title,
 }))
-
-/** An error that is printed without a stack trace and results in exit code 2. */
-export class UsageError extends Error {
-  override readonly name: string = "UsageError"
-  readonly exitCode: number = 2
-}
 
 /** Parses `4` or `04-the-log`. */
 export function parseStage(text: string): Stage {

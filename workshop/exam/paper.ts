@@ -1,7 +1,7 @@
 /** Decides what a whole class is asked, and makes each student's own questions. The same seed always gives the same papers. */
 import { createHash } from "node:crypto"
 import { Random } from "../lib/random.ts"
-import { UsageError } from "../course/stages.ts"
+import { UsageError } from "../lib/usage-error.ts"
 import { formatList } from "../lib/text/list.ts"
 import type { Change } from "./bank/changes/change.ts"
 import { changes } from "./bank/changes/index.ts"

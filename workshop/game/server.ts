@@ -3,9 +3,9 @@ import { join } from "node:path"
 import * as z from "zod"
 import type { Files } from "../lib/files.ts"
 import { memoize } from "../lib/memoize.ts"
-import { root } from "../course/stages.ts"
+import { root } from "../lib/root.ts"
 import { saveWin, wonLevels } from "../run/saved-results.ts"
-import { raftText } from "../raft/link/changed-rafts.ts"
+import { changedRafts, raftText } from "../raft/link/changed-rafts.ts"
 import { evaluateRaft } from "../raft/scenes/load-raft.ts"
 import { pageFiles } from "../web/page-files.ts"
 import { answer, raftsOf, type Answers } from "./answers.ts"
@@ -13,6 +13,7 @@ import { playGame } from "./game.ts"
 import { findLevel } from "./levels/index.ts"
 import { parseMoves } from "./moves.ts"
 import { tryOnYours, type Verdict } from "./your-raft.ts"
+import type { Neighbour } from "../lab/lab-server.ts"
 
 /** The data embedded in the game's page. */
 export interface GameData {
@@ -35,7 +36,16 @@ export function gameFiles(data: GameData): Promise<Files> {
   return pageFiles({ name: "game", folder, stylesheet: "game.css", htmlFile: gamePage }, data)
 }
 
-export const gameQuestion = z.object({
+/** The game, for the lab's server. A kit without suites has no Rafts to play with. */
+export async function gameOnServer(): Promise<Neighbour> {
+  const handle: Neighbour["handle"] = (request) => {
+    const question = gameQuestion.safeParse(request)
+    return question.success ? answerOnServer(question.data) : undefined
+  }
+  return { files: changedRafts().length > 0 ? await gameFiles({ isSite: false }) : new Map(), handle }
+}
+
+const gameQuestion = z.object({
   kind: z.enum(["game", "hint", "real", "scene", "yours", "won"]),
   level: z.string(),
   moves: z.string(),
@@ -44,7 +54,7 @@ export const gameQuestion = z.object({
 /** Only the names in the levels are ever loaded, and the code stays here: a kit's Rafts are sealed. */
 const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
 
-export async function answerOnServer({
+async function answerOnServer({
   kind,
   ...game
 }: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {

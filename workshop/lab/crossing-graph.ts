@@ -1,5 +1,6 @@
 import type { CrossingEvent, Project, SetLight } from "../../projects/02-traffic-light/contract.ts"
-import { parseStage, UsageError } from "../course/stages.ts"
+import { parseStage } from "../course/stages.ts"
+import { UsageError } from "../lib/usage-error.ts"
 import { loadMutants, codeSourceOf } from "../run/load-mutants.ts"
 import { runWithin } from "../suite/time-limit.ts"
 import { isNamed } from "../suite/mutants.ts"

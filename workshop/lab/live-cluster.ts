@@ -18,6 +18,7 @@ import {
   type Period,
 } from "./cluster-data.ts"
 import { serve, type Place } from "../web/http-server.ts"
+import { labPage } from "./lab-files.ts"
 
 /** In milliseconds. */
 const updateInterval = 250
@@ -48,7 +49,11 @@ export async function serveCluster(
   const { connectCluster } = await linkClient(reference)
   const live = new LiveCluster(after, cluster, connectCluster)
   const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))
-  const { address, broadcast } = await serve(after, { place, files: await pageFiles({ name: "cluster" }, {}), handle })
+  const { address, broadcast } = await serve(after, {
+    place,
+    files: await pageFiles({ ...labPage, name: "cluster" }, {}),
+    handle,
+  })
   const sendUpdates = async (): Promise<void> => {
     while (!isInterrupted()) {
       broadcast(JSON.stringify({ what, ...(await live.inspect()) } satisfies ClusterData))

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { writeFiles } from "./files.ts"
-import { root, scratch } from "../course/stages.ts"
+import { root, scratch } from "./root.ts"
 
 /** Trees are temporary folders inside the repository. Code in a tree can import our packages and has its own `#NN-name` imports. */
 const trees = join(scratch, "trees")

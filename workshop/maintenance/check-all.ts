@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { root } from "../course/stages.ts"
+import { root } from "../lib/root.ts"
 import { bold, mark, red } from "../lib/text/style.ts"
 
 /** `npm run check`: runs all of these scripts, even after a failure, then prints the tail of each failed script's output and a table. */

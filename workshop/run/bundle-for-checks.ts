@@ -5,7 +5,7 @@
  */
 import { join } from "node:path"
 import { isFurther } from "../course/core.ts"
-import { languageOf } from "../lib/files.ts"
+import { languageOf } from "../course/project-files.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
 import type { Build, Builds, CheckInfo, Failure, MixedBuild } from "../suite/protocol.ts"

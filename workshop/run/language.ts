@@ -1,8 +1,11 @@
 import { cpSync, readFileSync } from "node:fs"
 import { basename, join } from "node:path"
-import { filesIn, languageOf } from "../lib/files.ts"
+import { filesIn } from "../lib/files.ts"
+import { languageOf } from "../course/project-files.ts"
 import { readSkeletons, type Skeletons } from "../course/skeletons.ts"
-import { folder, root, stages, UsageError, type Stage } from "../course/stages.ts"
+import { folder, stages, type Stage } from "../course/stages.ts"
+import { UsageError } from "../lib/usage-error.ts"
+import { root } from "../lib/root.ts"
 import { isStarted } from "./progress.ts"
 
 /** Contains `bridge.ts`, the pipe that it uses, and a folder of skeletons for each language. */

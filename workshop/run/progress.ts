@@ -1,10 +1,12 @@
 import { passingWork, savedResult } from "./saved-results.ts"
 import { isComplete, splitCore } from "../course/core.ts"
-import { modifiedAt, ownFiles } from "../lib/files.ts"
+import { modifiedAt } from "../lib/files.ts"
+import { ownFiles } from "../course/project-files.ts"
 import { stagesOnRoute } from "../course/routes.ts"
 import { readSpec } from "../course/spec.ts"
 import { changedFiles } from "../course/skeletons.ts"
-import { parseStage, stages, UsageError, type Stage } from "../course/stages.ts"
+import { parseStage, stages, type Stage } from "../course/stages.ts"
+import { UsageError } from "../lib/usage-error.ts"
 import { formatList } from "../lib/text/style.ts"
 
 /** Whether the core has passed with the project's files as they are. Work on other projects and optional parts does not change that. */

@@ -2,11 +2,12 @@
  * What is done stays done. A project that a learner has finished must not fail because they begin one that comes later on their route, or
  * an optional part of an earlier one. So our code stands in for such work until it passes its own checks: see ADR 34.
  */
-import { importedStages, languageOf } from "../lib/files.ts"
+import { importedStages, languageOf } from "../course/project-files.ts"
 import { stagesOnRoute } from "../course/routes.ts"
 import { hasReference } from "../course/sealed/kit-info.ts"
 import { changedFiles } from "../course/skeletons.ts"
-import { folder, root, type Stage } from "../course/stages.ts"
+import { folder, type Stage } from "../course/stages.ts"
+import { root } from "../lib/root.ts"
 import type { CodeSource } from "./code-source.ts"
 import { partsOf } from "./compile/parts.ts"
 import { passingWork } from "./saved-results.ts"

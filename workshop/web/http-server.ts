@@ -5,7 +5,7 @@ import { extname } from "node:path"
 import { json } from "node:stream/consumers"
 import type { After } from "../lib/clean-up.ts"
 import { isFree } from "../lib/ports.ts"
-import { UsageError } from "../course/stages.ts"
+import { UsageError } from "../lib/usage-error.ts"
 import { messageOf } from "../lib/text/style.ts"
 import type { Files } from "../lib/files.ts"
 

@@ -1,7 +1,7 @@
 /** The files in which answers arrive: a table with a row for each student, or a text file for each. */
 import { existsSync, readdirSync, statSync } from "node:fs"
 import { extname, join, parse } from "node:path"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import { rightAnswers } from "../../exam/marking.ts"
 import { fieldsOf, pointsField, type Answers, type Question } from "../../exam/questions.ts"

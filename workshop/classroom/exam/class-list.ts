@@ -1,5 +1,5 @@
 /** Reads the list of students that an exam is made for. */
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { oneLine } from "../../lib/text/style.ts"
 import { parseCsv, readText } from "../csv.ts"
 import { formatPerson, isSamePerson, type Person } from "../grade/person.ts"

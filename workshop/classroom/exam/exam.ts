@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { paperMaker, planExam, randomFor, type Choice } from "../../exam/paper.ts"
 import { question, type Question } from "../../exam/questions.ts"

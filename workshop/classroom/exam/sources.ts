@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join, relative, resolve, sep } from "node:path"
 import * as z from "zod"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { formatJson, formatList } from "../../lib/text/style.ts"
 import { readEntries } from "./answer-files.ts"
 import type { Exam } from "./exam.ts"

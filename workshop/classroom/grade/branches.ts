@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import type { Class } from "./read-submission.ts"
 import { git, reasonOf } from "../../lib/git.ts"
 import { messageOf } from "../../lib/text/style.ts"

@@ -3,7 +3,7 @@
  * Its scores are whole numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a test of its own.
  */
 import { isComplete } from "../../course/core.ts"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { headingOf, partsOf } from "./feedback.ts"
 import type { Scheme } from "./marks.ts"
 import type { StageRecord } from "./record.ts"

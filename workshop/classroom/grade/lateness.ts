@@ -1,5 +1,5 @@
 /** Which deadline counts for a student, and which of their submissions counts for the time. */
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { count, formatSome } from "../../lib/text/style.ts"
 import type { Extension, Scheme } from "./marks.ts"
 import { findPeople, formatPerson } from "./person.ts"

@@ -1,9 +1,11 @@
 /** Our own solutions, as a student would submit them. Grading them shows whether the machine, the cage and the suite work. */
 import { cpSync, existsSync } from "node:fs"
 import { join } from "node:path"
-import { languageOf, ownFileOf, writeFiles } from "../../lib/files.ts"
+import { writeFiles } from "../../lib/files.ts"
+import { languageOf, ownFileOf } from "../../course/project-files.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { folder, root, stages, type Stage } from "../../course/stages.ts"
+import { folder, stages, type Stage } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { makeTree, removeTree } from "../../lib/trees.ts"
 import type { EarlierProjects } from "../../run/code-source.ts"
 import { addShared, fileIn, skeletonIn } from "../../run/language.ts"

@@ -1,6 +1,7 @@
 import { groupOf, isFurther } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
-import { UsageError, type Stage } from "../../course/stages.ts"
+import type { Stage } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { pathFrom } from "./private-files.ts"
 import { nothingPrivate, type Private } from "./private.ts"
 import { SubmissionJudge } from "./submission-judge.ts"

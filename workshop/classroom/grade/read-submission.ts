@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
-import { root, stages, type Stage } from "../../course/stages.ts"
+import { stages, type Stage } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
 import { hasCode, hashFiles } from "../../lib/files.ts"

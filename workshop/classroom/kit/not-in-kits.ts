@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import type { Command } from "commander"
-import { root, UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 
 /** Replaces `workshop/commands/teach/index.ts` in kits, and rejects the instructor-only commands. */

@@ -10,7 +10,8 @@ import { mixtures, codeSourceOf, fullStage, loadMutants, nameOf, raftMutants } f
 import { sealedPath } from "../../course/sealed/kit-info.ts"
 import { seal, type Texts } from "../../course/sealed/seal.ts"
 import { sourcesIn, type Files } from "../../lib/files.ts"
-import { folder, root, stages, type Stage } from "../../course/stages.ts"
+import { folder, stages, type Stage } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 
 export async function sealSuites(): Promise<Files> {
   const files: Files = new Map()

@@ -1,7 +1,9 @@
 /** A kit takes `projects/` from the recorded skeletons, since an instructor's own work may be in that folder: see ADR 39. */
 import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
 import { readSkeletons, stubsIn, unrecorded } from "../../course/skeletons.ts"
-import { folder, root, stages, UsageError } from "../../course/stages.ts"
+import { folder, stages } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { root } from "../../lib/root.ts"
 import { formatList } from "../../lib/text/style.ts"
 import { commandFiles, plainFiles } from "./contents.ts"
 

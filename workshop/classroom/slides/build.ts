@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import { build } from "esbuild"
 import { filesIn, type Files } from "../../lib/files.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { stepAttributes } from "./steps.ts"
 
 const docs = join(root, "docs")

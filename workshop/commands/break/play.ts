@@ -1,20 +1,15 @@
 import { kit } from "../../course/sealed/kit-info.ts"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { bold } from "../../lib/text/style.ts"
 import { guide } from "../../game/guide.ts"
 import { findLevel, levels, numberOf } from "../../game/levels/index.ts"
-import { gamePage } from "../../game/server.ts"
-import type { Place } from "../../web/http-server.ts"
+import { gameOnServer, gamePage } from "../../game/server.ts"
 import { serveLab } from "../../lab/lab-server.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
-import { servePage } from "../see/lab.ts"
-
-export interface PlayOptions extends Place {
-  readonly open: boolean
-}
+import { servePage, type PageChoice } from "../../web/serve-page.ts"
 
 /** `workshop play`: serves the game, and the lab in which a game can be opened. Runs until Ctrl-C. */
-export async function play(name: string | undefined, options: PlayOptions): Promise<void> {
+export async function play(name: string | undefined, options: PageChoice): Promise<void> {
   const level = name === undefined ? undefined : name === guide.id ? guide : findLevel(name)
   if (name !== undefined && !level)
     throw new UsageError(`${name}: no such level. Expected a number or a name:\n${formatLevels()}`)
@@ -24,7 +19,7 @@ export async function play(name: string | undefined, options: PlayOptions): Prom
       `the game needs Rafts with planted bugs, and this kit has none: they are part of the suites, which your instructor keeps. Play it on your course's website for students, at lab/${page}. Your instructor has the site's address`,
     )
   await servePage(options.open, async (after) => ({
-    address: (await serveLab(after, newScene(3), options, undefined)) + page,
+    address: (await serveLab(after, options, { scene: newScene(3) }, await gameOnServer())) + page,
     heading: `${bold("Break Raft")}${level ? ` · ${level.title}` : ""}`,
   }))
 }

@@ -1,5 +1,5 @@
 import { withCleanUp } from "../../lib/clean-up.ts"
-import { importedStages, languageOf } from "../../lib/files.ts"
+import { importedStages, languageOf } from "../../course/project-files.ts"
 import { requireReference, requireSuites } from "../../course/sealed/kit-info.ts"
 import { folder, parseStage, stages, type Stage, titleOf } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"

@@ -1,6 +1,6 @@
 /** `workshop test --inspect`: which check to debug, and how to attach. The suite's side is `suite/debugger.ts`. */
-import { languageOf } from "../../lib/files.ts"
-import { UsageError } from "../../course/stages.ts"
+import { languageOf } from "../../course/project-files.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { bold, cyan } from "../../lib/text/style.ts"
 import { savedResult } from "../../run/saved-results.ts"
 import type { Session } from "../../run/test-session.ts"

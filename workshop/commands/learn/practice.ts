@@ -1,15 +1,14 @@
 import { memoize } from "../../lib/memoize.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { bold } from "../../lib/text/style.ts"
 import { parseTopics } from "../../exam/paper.ts"
 import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
-import { servePage } from "../see/lab.ts"
-import type { PlayOptions } from "../break/play.ts"
+import { servePage, type PageChoice } from "../../web/serve-page.ts"
 
-interface PracticeOptions extends PlayOptions {
+interface PracticeOptions extends PageChoice {
   readonly seed: number
   readonly topics: string
   readonly questions: number

@@ -1,23 +1,23 @@
-import { spawn } from "node:child_process"
-import { withCleanUp, type After } from "../../lib/clean-up.ts"
+import type { After } from "../../lib/clean-up.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
-import { UsageError, parseStage } from "../../course/stages.ts"
+import { parseStage } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { describeFilledIn } from "../../run/compile/fill-in.ts"
 import { makeTree } from "../../lib/trees.ts"
 import type { EarlierProjects } from "../../run/code-source.ts"
-import { bold, cyan, dim } from "../../lib/text/style.ts"
+import { bold } from "../../lib/text/style.ts"
 import { findChangedRaft } from "../../raft/link/changed-rafts.ts"
-import type { Place } from "../../web/http-server.ts"
 import { newScene, programInScenes, raftForLearner } from "../../raft/scenes/scene.ts"
 import { openProgram, type ProgramChoice } from "../../raft/program/index.ts"
-import { serveCrossing, serveLab } from "../../lab/lab-server.ts"
+import { serveCrossing, serveLab, type Lab } from "../../lab/lab-server.ts"
 import { courseScenes, findScene } from "../../raft/scenes/saved-scenes.ts"
 import { serveCluster, type System } from "../../lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../../raft/link/find-code.ts"
+import { servePage, type PageChoice } from "../../web/serve-page.ts"
+import { gameOnServer } from "../../game/server.ts"
 
-export interface LabOptions extends Place, ProgramChoice {
-  readonly open: boolean
+export interface LabOptions extends PageChoice, ProgramChoice {
   readonly subject: string | undefined
   readonly bug: string | undefined
   readonly on: EarlierProjects | undefined
@@ -34,30 +34,21 @@ export async function lab(name: string | undefined, options: LabOptions): Promis
   })
 }
 
-/** Starts a page's server, prints its address, and runs until Ctrl-C. @param open  whether to open a browser */
-export async function servePage(
-  open: boolean,
-  start: (after: After) => Promise<{ readonly address: string; readonly heading: string }>,
-): Promise<void> {
-  await withCleanUp(async (after) => {
-    const { address, heading } = await start(after)
-    process.stdout.write(`${heading}\n${cyan(address)}\n${dim("Press Ctrl-C to stop.")}\n`)
-    if (open) openBrowser(address)
-    await new Promise(() => undefined)
-  })
-}
-
 async function serve(after: After, name: string | undefined, options: LabOptions) {
   const { bug, subject, on, servers: count } = options
   if (bug !== undefined && subject !== undefined)
     throw new UsageError("--bug cannot be used with --subject: the bug is planted in the reference")
+  const show = async (lab: Lab) => ({
+    address: await serveLab(after, options, lab, await gameOnServer()),
+    title: lab.scene.title,
+  })
   const program = openProgram(options)
   if (program) {
     after(() => program.close())
     const scene = name === undefined ? newScene(count) : findScene(name)
     program.raft.initialNode("n1", ["n1", "n2", "n3"]) // reports a broken adapter before the page opens
     const own = { ...scene, raft: programInScenes, notes: scene.raft === programInScenes ? scene.notes : [] }
-    return { address: await serveLab(after, own, options, on, programInScenes, program), title: scene.title }
+    return await show({ scene: own, program })
   }
   if (options.cluster) {
     const { filledIn = "", ...system } = await bundleSystem(options)
@@ -74,7 +65,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
     )
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
   const defaultRaft = isCourse ? raftForLearner(scene) : scene.raft
-  return { address: await serveLab(after, scene, options, on, bug ?? subject ?? defaultRaft), title: scene.title }
+  return await show({ scene, on, raft: bug ?? subject ?? defaultRaft })
 }
 
 async function bundleSystem({
@@ -96,14 +87,4 @@ async function bundleSystem({
     const ours = filledIn.length === 0 ? "" : ", and our code where yours is not written yet"
     return { server, what: what + ours, filledIn: describeFilledIn(filledIn) }
   })
-}
-
-export function openBrowser(address: string): void {
-  const { platform, env } = process
-  const isDesktop = platform === "darwin" || platform === "win32" || (env.DISPLAY ?? env.WAYLAND_DISPLAY) !== undefined
-  if (!isDesktop) return
-  const opener = platform === "darwin" ? "open" : platform === "win32" ? "explorer" : "xdg-open"
-  spawn(opener, [address], { stdio: "ignore", detached: true })
-    .on("error", () => undefined)
-    .unref()
 }

@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram"
 import { once } from "node:events"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { handleKeys } from "../../lib/text/keys.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, dim, green, red, yellow } from "../../lib/text/style.ts"

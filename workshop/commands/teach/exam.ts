@@ -18,7 +18,7 @@ import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } f
 import { addExamMarks, requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { formatPerson, personOf } from "../../classroom/grade/person.ts"
 import { writeFiles } from "../../lib/files.ts"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, formatJson, formatList, mark as sign, oneLine } from "../../lib/text/style.ts"
 import { parseTopics } from "../../exam/paper.ts"

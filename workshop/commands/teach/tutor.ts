@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { tutorFiles } from "../../classroom/kit/contents.ts"
 import { writeFiles } from "../../lib/files.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { cyan, formatList, mark } from "../../lib/text/style.ts"
 

@@ -1,7 +1,9 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { kitFile, root, UsageError, type Stage } from "../stages.ts"
+import { kitFile, type Stage } from "../stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { root } from "../../lib/root.ts"
 import { formatList } from "../../lib/text/style.ts"
 
 const schema = z.object({

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { memoize } from "../../lib/memoize.ts"
-import { folder, root, type Stage } from "../stages.ts"
+import { folder, type Stage } from "../stages.ts"
+import { root } from "../../lib/root.ts"
 import { kit, sealedPath } from "./kit-info.ts"
 import { unseal } from "./seal.ts"
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as z from "zod"
 import { initial, lights, step } from "#02-traffic-light"
-import { root } from "../stages.ts"
+import { root } from "../../lib/root.ts"
 import { findDifference, type SpecStep } from "./find-difference.ts"
 import { messageOf } from "../../lib/text/style.ts"
 

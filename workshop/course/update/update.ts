@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { git, reasonOf, tryGit } from "../../lib/git.ts"
-import { UsageError } from "../stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { planUpdate, type Plan } from "./plan.ts"
 
 /** The commands were right, but git cannot do its part. */

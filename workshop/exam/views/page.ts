@@ -1,5 +1,5 @@
 import { join } from "node:path"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { html, Markup } from "../../web/markup.ts"
 import { withSharedStyles } from "../../web/page-files.ts"
 

@@ -1,5 +1,5 @@
 import { createQueue } from "../../lib/concurrency.ts"
-import type { LabData } from "../../web/page-files.ts"
+import type { LabData } from "../lab-files.ts"
 import { isNotable } from "../../raft/scenes/replay.ts"
 import { firstDifference, notesBefore, type Difference } from "../story.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"

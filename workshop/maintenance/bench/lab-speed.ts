@@ -7,6 +7,7 @@ import type { Scene } from "../../raft/scenes/scene.ts"
 import { serveLab } from "../../lab/lab-server.ts"
 import { linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { report } from "./statistics.ts"
+import { gameOnServer } from "../../game/server.ts"
 
 const length = 1_000
 
@@ -16,7 +17,7 @@ export async function measureLab(): Promise<void> {
     const browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox"] })
     after(() => browser.close())
     const page = await browser.newPage()
-    await page.goto(await serveLab(after, await randomScene(), {}, undefined))
+    await page.goto(await serveLab(after, {}, { scene: await randomScene() }, await gameOnServer()))
     await page.getByText(`${length} of ${length}`).waitFor()
     report("lab: stepping back in a scene of 1,000 actions", "ms", await page.evaluate<readonly number[]>(stepBack))
   })

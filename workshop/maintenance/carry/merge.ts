@@ -2,7 +2,7 @@ import { join } from "node:path"
 import { diff3Merge } from "node-diff3"
 import { format, resolveConfig } from "prettier"
 import { memoize } from "../../lib/memoize.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { applyRenames, findRenames, inspect } from "./renames.ts"
 
 /** Three versions of a file. */

@@ -5,7 +5,7 @@
 import { readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { filesIn, writeFiles } from "../../lib/files.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { loadRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames } from "../../raft/scenes/replay.ts"

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { course } from "../../raft/scenes/course.ts"
 
 const picture = z.strictObject({

@@ -1,7 +1,7 @@
 /** What all pictures share, besides the shapes in the lab's `drawing.ts`. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { styles } from "../../web/drawing.ts"
 
 export const path = (outline: string, style: string): string => `<path d="${outline}" class="${style}"/>`

@@ -11,7 +11,7 @@ import { linkClient } from "../../raft/link/link.ts"
 import { allFaults, faults } from "./faults.ts"
 import { Pipelines } from "./pipelines.ts"
 import { backUp, restore } from "./recipes.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
 
 type Kind = keyof typeof allFaults

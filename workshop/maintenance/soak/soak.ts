@@ -2,7 +2,7 @@
 import { Command } from "commander"
 import { renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { scratch } from "../../course/stages.ts"
+import { scratch } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, dim, green, red } from "../../lib/text/style.ts"
 import { makeTree } from "../../lib/trees.ts"

@@ -1,6 +1,7 @@
 import type { Violation } from "../../../projects/08-testing/contract.ts"
 import type { EarlierProjects, CodeSource } from "../../run/code-source.ts"
-import { UsageError, type Stage } from "../../course/stages.ts"
+import type { Stage } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type Choice, type Chosen } from "./choose.ts"
 import { describeFilledIn } from "../../run/compile/fill-in.ts"

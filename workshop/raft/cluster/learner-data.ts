@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { hashFiles, writeFiles } from "../../lib/files.ts"
-import { scratch } from "../../course/stages.ts"
+import { scratch } from "../../lib/root.ts"
 
 /** The record of which code wrote some data. It is kept elsewhere, since the data's folder belongs to the servers. */
 export class DataOrigin {

@@ -1,6 +1,7 @@
 /** Our Raft with one change: the list that the lab, the site and the game choose from. */
 import { kit } from "../../course/sealed/kit-info.ts"
-import { UsageError, type Stage } from "../../course/stages.ts"
+import type { Stage } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { reference } from "../../run/code-source.ts"
 import { findBug, fullStage, loadMutants, raftStages } from "../../run/load-mutants.ts"
 import type { Variant } from "../../suite/mutants.ts"

@@ -1,4 +1,4 @@
-import { importedStages } from "../../lib/files.ts"
+import { importedStages } from "../../course/project-files.ts"
 import { type Stage, parseStage } from "../../course/stages.ts"
 import {
   findSubject,

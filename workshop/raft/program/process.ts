@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { Worker } from "node:worker_threads"
 import { Links, type Command, type Stderr } from "../../languages/pipe/link.ts"
 import { describeFault, Pipe, type Fault, type Limits } from "../../languages/pipe/pipe.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { AdapterError, parseReply, type Failure } from "./protocol.ts"
 
 const advice: Readonly<Record<Fault["kind"], string>> = {

@@ -2,7 +2,7 @@
 
 import * as z from "zod"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
-import { UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import { clip } from "../../lib/text/style.ts"
 
 export type Disk = Readonly<Record<string, unknown>>

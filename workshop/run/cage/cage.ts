@@ -1,7 +1,8 @@
 import { readdirSync, rmSync, symlinkSync, mkdtempSync, realpathSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { root, UsageError } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { root } from "../../lib/root.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { After } from "../../lib/clean-up.ts"
 

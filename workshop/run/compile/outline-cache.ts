@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { deserialize, serialize } from "node:v8"
 import { hashFiles, writeAtomically } from "../../lib/files.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { root, scratch } from "../../course/stages.ts"
+import { root, scratch } from "../../lib/root.ts"
 import { parseOutline, type Outline } from "./outline.ts"
 
 const file = join(scratch, "outlines.bin")

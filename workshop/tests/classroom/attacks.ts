@@ -1,5 +1,5 @@
 import { join } from "node:path"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 
 /**
  * Ways a submission might try to cheat. Each is combined with a project 4 whose `lastTerm` is wrong unless `won`

@@ -8,7 +8,7 @@ import { findPeople, fold, formatPerson, type Person } from "../../classroom/gra
 import { withPlaces } from "../../classroom/grade/places.ts"
 import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { makeFolder } from "../helpers/fixtures.ts"
 
 const person = (student: string, id: string | null = null, email: string | null = null) => ({ student, id, email })

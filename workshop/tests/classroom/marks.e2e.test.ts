@@ -9,7 +9,8 @@ import { allRecords, isGraded } from "../../classroom/grade/record.ts"
 import { readSubmission } from "../../classroom/grade/read-submission.ts"
 import { furtherRules } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
-import { parseStage, parseStages, root } from "../../course/stages.ts"
+import { parseStage, parseStages } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { judgeOptions, makeFolder, makeJudge, only } from "../helpers/fixtures.ts"
 
 /** Tests for grading a class, including the instructor's private folder. */

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons, recordSkeletons, unrecorded } from "../../course/skeletons.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { makeFolder } from "../helpers/fixtures.ts"
 
 const record = "workshop/lib/skeletons.txt"

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import type { CrossingEvent } from "../../../projects/02-traffic-light/contract.ts"
 import { initial, lights, step, type CrossingState } from "../../../solutions/02-traffic-light/crossing.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { findDifference } from "../../course/tla/find-difference.ts"
 
 /** `docs.test.ts` also compares our crossing with its specification, as shown on the TLA+ page. */

@@ -4,7 +4,7 @@ import { CommanderError } from "commander"
 import { vi } from "vitest"
 import type { Document } from "../../../docs/.vitepress/markdown.ts"
 import { program } from "../../commands/main.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { commandsIn, shellProblem, wordsOf } from "./shell.ts"
 
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { scripts: object }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import type { Document } from "../../../docs/.vitepress/markdown.ts"
 import { documentFor, targetOf } from "../../../docs/.vitepress/pages.ts"
 

@@ -4,7 +4,7 @@ import { expect, test } from "vitest"
 import { parseDocument } from "../../../docs/.vitepress/markdown.ts"
 import { deckNames } from "../../classroom/slides/build.ts"
 import { freePort } from "../../lib/ports.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
 
 /**

@@ -8,7 +8,7 @@ import { lessons } from "../../game/guide.ts"
 import { levels } from "../../game/levels/index.ts"
 import { formatMove, parseMoves, serversIn } from "../../game/moves.ts"
 import { gameFiles } from "../../game/server.ts"
-import { staticLabFiles } from "../../web/page-files.ts"
+import { staticLabFiles } from "../../lab/lab-files.ts"
 import { accessibilityProblems, hasBrowser, inBrowser, launchBrowser } from "../helpers/browser.ts"
 import { patience } from "../helpers/clone.ts"
 

@@ -17,7 +17,7 @@ import { afterAll, expect, vi, onTestFinished } from "vitest"
 import { main } from "../../commands/main.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 
 /** In milliseconds. Even on a busy machine, only a hung process takes this long. */
 export const patience = 600_000

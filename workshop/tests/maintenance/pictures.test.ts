@@ -5,7 +5,7 @@ import { documents, targetOf } from "../../../docs/.vitepress/pages.ts"
 import { drawPicture } from "../../maintenance/pictures/draw.ts"
 import { currentPictures, replayOnReference } from "../../maintenance/pictures/pictures.ts"
 import { filesIn } from "../../lib/files.ts"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { course } from "../../raft/scenes/course.ts"
 import { findScene } from "../../raft/scenes/saved-scenes.ts"
 

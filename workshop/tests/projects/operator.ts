@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, vi } from "vitest"
-import { root } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { freePorts, LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"

@@ -7,7 +7,7 @@ import { join } from "node:path"
 import { chromium, type Browser, type BrowserContext, type Locator, type Page, type Route } from "playwright-core"
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest"
 import { filesIn } from "../../lib/files.ts"
-import { scratch } from "../../course/stages.ts"
+import { scratch } from "../../lib/root.ts"
 import { browserPath } from "../../web/browser-path.ts"
 import { patience } from "../helpers/clone.ts"
 

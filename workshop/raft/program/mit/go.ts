@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { writeFiles } from "../../../lib/files.ts"
-import { UsageError } from "../../../course/stages.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
 import { hooksInRuntime, patches, supportedVersions } from "./patches.ts"
 
 export interface Go {

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { filesIn } from "../../../lib/files.ts"
 import { readSkeletons, skeletonOf } from "../../../course/skeletons.ts"
-import { root } from "../../../course/stages.ts"
+import { root } from "../../../lib/root.ts"
 import type { OutcomeJson } from "../../../run/outcome.ts"
 import { Clone, runHere } from "../../helpers/clone.ts"
 

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { filesIn, readFiles, writeFiles } from "../../../../lib/files.ts"
-import { root } from "../../../../course/stages.ts"
+import { root } from "../../../../lib/root.ts"
 import { messageOf } from "../../../../lib/text/style.ts"
 import { findGo } from "../../../../raft/program/mit/go.ts"
 import { applyEdits } from "../../../../suite/mutants.ts"
