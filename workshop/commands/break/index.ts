@@ -1,12 +1,7 @@
 /** The commands that look for bugs in a Raft, and the options that choose one. */
 
 import { Option, type Command } from "commander"
-import { call, integer, whose } from "../options.ts"
-
-export const subjectHelp = "projects (yours), solutions (the reference), or a folder that contains projects/"
-
-/** The `--on` option for tools. Unwritten functions are filled in by default, but not with `--on mine`. */
-export const onOption = (help: string) => whose("on", `${help} (default: yours; our code fills in unwritten parts)`)
+import { call, integer, onOption, programOptions, whose, withPageOptions } from "../options.ts"
 
 /** @param usual  the Raft that is used by default */
 const raftOptions = (command: Command, usual = "projects"): Command =>
@@ -29,33 +24,20 @@ const toolOptions = (command: Command, servers: number | string): Command => {
   ).addOption(whose("tools", "whose project 8 (or 9) tools to use (default: yours, once they pass their checks)"))
 }
 
-/** The options for a Raft of any design. @param others  the options that choose a Raft or its tools in another way */
-export const programOptions = (command: Command, ...others: readonly string[]): Command =>
-  command
-    .addOption(
-      new Option(
-        "--program <command>",
-        "use a Raft of any design, through the adapter that this command starts: see docs/own-raft.md",
-      ).conflicts(["subject", "on", "bug", ...others]),
-    )
-    .addOption(
-      new Option(
-        "--mit <folder>",
-        "use the Raft in this folder, written in Go for MIT's course 6.5840 or 6.824: see docs/mit.md",
-      ).conflicts(["program", "subject", "on", "bug", ...others]),
-    )
-    .option("--fields <names>", "with --mit: the fields that are not recognized, as in log=entries,commit=state.done")
-    .option("--ordered", "with --program or --mit: messages never overtake each other or arrive twice, as on TCP")
-    .option("--no-duplicates", "with --program: messages may overtake each other, but never arrive twice")
-    .option("--no-restarts", "with --program or --mit: servers never lose their memory")
+export function addBreakCommands(program: Command): void {
+  withPageOptions(program.command("play"))
+    .summary("play the game Break Raft in the browser")
+    .description("play Break Raft in the browser: each level's Raft lacks one rule, and you show what that costs")
+    .argument("[level]", "a level's number or name, or guide for the guided round")
+    .action(call(async () => (await import("./play.ts")).play))
 
-export function addTestingCommands(program: Command): void {
   addSearches(program)
   addSimulations(program)
 }
 
 function addSearches(program: Command): void {
   programOptions(toolOptions(program.command("search"), 3), "tools")
+    .summary("try random orders of events on a Raft")
     .description("try random orders of events (schedules) on a Raft, and tell the shortest one that makes it unsafe")
     .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
     .option(
@@ -67,6 +49,7 @@ function addSearches(program: Command): void {
     .action(call(async () => (await import("./search.ts")).search))
 
   toolOptions(program.command("exhaust"), 3)
+    .summary("try every order of events, within bounds")
     .description("search a Raft implementation for violations using every possible schedule within the given bounds")
     .option("--terms <n>", "the highest term", integer(0, 100), 2)
     .option("--entries <n>", "the maximum number of entries in a log", integer(0, 100), 1)
@@ -81,6 +64,7 @@ function addSimulations(program: Command): void {
     toolOptions(program.command("simulate"), " (default: 5; with --until-failure, hunts have 3 to 7)"),
     "tools",
   )
+    .summary("run a cluster and its clients under faults, in simulated time")
     .description(
       "simulate a cluster and its clients under faults, show a timeline, and check safety, liveness and linearizability",
     )
@@ -106,6 +90,7 @@ function addSimulations(program: Command): void {
     .action(call(async () => (await import("./simulate.ts")).simulate))
 
   programOptions(raftOptions(program.command("hunt"), "the ticket's"))
+    .summary("attack the Raft of one of project 9's tickets")
     .description(
       "run your nemesis for one of project 9's tickets, and show what happens; with --subject, turn it on another Raft",
     )

@@ -1,19 +1,12 @@
 import type { Command } from "commander"
 import { allowHostOption, call, integer, listenOption, whose, withExamOptions } from "../options.ts"
+import { addPractice } from "../learn/index.ts"
 
-/** The commands for instructors and maintainers. In a kit, this file is replaced by `classroom/kit/not-in-kits.ts`. */
-export function addInstructorCommands(program: Command, exam: Command): void {
-  program
-    .command("verify")
-    .description("for maintainers: verify that the suites accept correct code and catch the planted bugs")
-    .argument("[N]", "the project number, 1 to 11 (default: all)")
-    .option("--full", "use ten times as many random seeds, and also run slow checks on variants")
-    .option("--bug <id>", "run only this planted bug and print which check catches it")
-    .option("--json <file>", "also write the results to this file")
-    .action(call(async () => (await import("./verify.ts")).verify))
-
+/** The commands for instructors and maintainers. In a kit, this file is replaced by `index-in-kits.ts`. */
+export function addTeachCommands(program: Command): void {
   program
     .command("kit")
+    .summary("create or update the repository that students work in")
     .description("for instructors: create the repository that students work in, or add solutions to it")
     .argument("<out>", "a new folder; or, with --with-reference or --update, an existing kit")
     .option("--without <what>", "what to omit: tests, solutions, or tests,solutions")
@@ -26,6 +19,7 @@ export function addInstructorCommands(program: Command, exam: Command): void {
 
   program
     .command("present")
+    .summary("show a day's slides")
     .description("for instructors: show a day's slides in the browser")
     .argument("<what>", "day-0 to day-4, or handouts")
     .addOption(allowHostOption())
@@ -34,27 +28,46 @@ export function addInstructorCommands(program: Command, exam: Command): void {
     .option("--save <site>", "save the slides without notes in a folder, such as a kit's website")
     .action(call(async () => (await import("./present.ts")).present))
 
+  addExam(program)
+  addGrade(program)
+
+  program
+    .command("gradescope")
+    .summary("pack an autograder for Gradescope")
+    .description("for instructors: pack this repository and your private folder as an autograder for Gradescope")
+    .argument("<file>", "the zip file to write")
+    .option("--private <dir>", "same as for grade (default: private/, if it exists)")
+    .action(call(async () => (await import("./gradescope.ts")).gradescope))
+
   program
     .command("together")
+    .summary("run the students' servers in one cluster")
     .description(
       "for instructors: run the students' servers in one cluster and find out which of them violate a property",
     )
     .argument("<submissions>", "same as for grade")
     .action(call(async () => (await import("./together.ts")).together))
 
-  addGrade(program)
-  addExam(exam)
-  addTutor(program)
-
   program
-    .command("gradescope")
-    .description("for instructors: pack this repository and your private folder as an autograder for Gradescope")
-    .argument("<file>", "the zip file to write")
-    .option("--private <dir>", "same as for grade (default: private/, if it exists)")
-    .action(call(async () => (await import("./gradescope.ts")).gradescope))
+    .command("verify")
+    .summary("prove that the suites pass correct code and catch planted bugs")
+    .description("for maintainers: verify that the suites accept correct code and catch the planted bugs")
+    .argument("[N]", "the project number, 1 to 11 (default: all)")
+    .option("--full", "use ten times as many random seeds, and also run slow checks on variants")
+    .option("--bug <id>", "run only this planted bug and print which check catches it")
+    .option("--json <file>", "also write the results to this file")
+    .action(call(async () => (await import("./verify.ts")).verify))
+
+  addTutor(program)
 }
 
-function addExam(exam: Command): void {
+function addExam(program: Command): void {
+  const exam = program
+    .command("exam")
+    .summary("make and mark an exam on paper, or practise for one")
+    .description("practise for an exam on paper; for instructors, make and mark one")
+  addPractice(exam)
+
   withExamOptions(exam.command("make", { isDefault: true }))
     .description("for instructors: make a different paper for each student, and a key: see docs/exam.md")
     .argument("<students>", "a file with a name on each line, or a CSV file with the headings name, id and email")
@@ -78,6 +91,8 @@ function addExam(exam: Command): void {
 function addTutor(program: Command): void {
   program
     .command("tutor")
+    .helpGroup("Learn")
+    .summary("ask your coding assistant to teach, and not to solve")
     .description("add instructions that ask your coding assistant to act as a tutor, and not to write the solution")
     .action(call(async () => (await import("./tutor.ts")).tutor))
 }
@@ -85,6 +100,7 @@ function addTutor(program: Command): void {
 function addGrade(program: Command): void {
   program
     .command("grade")
+    .summary("run the suites on a class, and write grades and feedback")
     .description("for instructors: run the suites on a whole class and write grades and feedback")
     .argument(
       "<submissions>",

@@ -4,9 +4,12 @@ import type { Command } from "commander"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
+import { addPractice } from "../learn/index.ts"
 
-/** Replaces `workshop/commands/teach/index.ts` in kits, and rejects the instructor-only commands. */
-export function addInstructorCommands(program: Command, exam: Command): void {
+/** Replaces `index.ts` in kits, and rejects the instructor-only commands. */
+export function addTeachCommands(program: Command): void {
+  const exam = program.commandsGroup("Learn").command("exam").description("practise for an exam on paper")
+  addPractice(exam)
   for (const name of ["verify", "kit", "grade", "gradescope", "together", "present"]) refuse(program, name)
   for (const name of ["make", "mark"]) refuse(exam, name)
   program
