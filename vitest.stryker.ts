@@ -1,7 +1,7 @@
 import { defineConfig } from "vitest/config"
 import { suites } from "./vitest.config.ts"
 
-const { test } = suites("reference", "solutions")
+const { test } = suites("ours")
 
 /** The files of a suite that StrykerJS runs, if not all of them. */
 const someFiles: Readonly<Record<string, string>> = {

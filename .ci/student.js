@@ -96,7 +96,7 @@ async function ask(ports, words, reply) {
 }
 
 async function cluster(project, first) {
-  const servers = start(`cluster --project ${project} --subject solutions --fresh --port ${first}`)
+  const servers = start(`cluster --project ${project} --subject ours --fresh --port ${first}`)
   const ports = [first, first + 1, first + 2]
   await servers.shows(/leader in term/)
   await ask(ports, "SET x kept", /^OK/)
@@ -130,13 +130,13 @@ async function game() {
   if (!won.includes('"hasty-promise"')) throw new Error(`expected the level to be won, got ${won}`)
 }
 
-const suite = (n) => [`suite ${n}`, () => run(`test ${n} --subject solutions`, 0, /✔/)]
+const suite = (n) => [`suite ${n}`, () => run(`test ${n} --subject ours`, 0, /✔/)]
 const steps = [
   ["the first step, in watch mode", firstStep],
   ["reset and blame", resetAndRestore],
-  ["run", () => run("run --subject solutions docs/examples/07-election.ts", 0, /RequestVote true leader 1/)],
+  ["run", () => run("run --subject ours docs/examples/07-election.ts", 0, /RequestVote true leader 1/)],
   ["search", () => run("search --bug commit-old-term", 1, /Leader Completeness/)],
-  ["simulate", () => run("simulate --subject solutions --seconds 5", 0, /linearizable/)],
+  ["simulate", () => run("simulate --subject ours --seconds 5", 0, /linearizable/)],
   ["a hunt", () => run("simulate --until-failure --bug commit-old-term", 1, /Shrunk from/)],
   ...(process.platform === "win32" ? [["--mit", () => run("search --mit docs", 2, /use WSL/)]] : []),
   ["a ticket", () => run("hunt A", 2, /nemesisA` is not written yet/)],

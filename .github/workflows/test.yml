@@ -24,8 +24,8 @@ jobs:
         # (eslint, types, prettier, planted bugs) barely depends on the Node version and takes most of the time.
         include:
           - { node: 20, run: npm test && npm run check }
-          - { node: 22, run: npx vitest run --project reference }
-          - { node: 24, run: npx vitest run --project reference }
+          - { node: 22, run: npx vitest run --project ours }
+          - { node: 24, run: npx vitest run --project ours }
           - { node: 26, run: npm test && npm run check }
     steps:
       - uses: actions/checkout@v7

@@ -41,11 +41,13 @@ const maxStates = 2_000
 /** The time limit for exploring, in milliseconds of CPU time. */
 const timeLimit = 2_000
 
-/** @param name  `projects`, `solutions`, a folder, or a planted bug in project 2 */
+/** @param name  `mine`, `ours`, a folder, or a planted bug in project 2 */
 export async function loadCrossing(name: string): Promise<CrossingGraph> {
-  const bug = /[./\\]|^projects$/.test(name) ? undefined : loadMutants(stage).bugs.find((each) => isNamed(each, name))
+  const bug = /[./\\]|^(mine|ours)$/.test(name)
+    ? undefined
+    : loadMutants(stage).bugs.find((each) => isNamed(each, name))
   if (bug) return graphOf(await linkCrossing(codeSourceOf(stage, bug)), `our crossing with a planted bug: ${bug.what}`)
-  return await loadForPage(name, "crossing", stage, "reference", async ({ fillIn, ...source }, what) => {
+  return await loadForPage(name, "crossing", stage, "ours", async ({ fillIn, ...source }, what) => {
     // Fill in only optional functions, since each crossing's state has its own format.
     return graphOf(await linkCrossing(fillIn ? { ...source, fillIn: stage.n } : source), what)
   }).catch((error: unknown) => {

@@ -35,7 +35,7 @@ export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promi
 
 /** Returns the built site's `lab/` folder. The site has no server, so our Raft implementations run in the browser. */
 export async function staticLabFiles(): Promise<Files> {
-  const graphs = await Promise.all(["solutions", "green-before-red"].map(loadCrossing))
+  const graphs = await Promise.all(["ours", "green-before-red"].map(loadCrossing))
   const files = new Map([
     ...(await labFiles({ scene: newScene(3), raft: "projects", isSite: true })),
     ...(await pageFiles({ ...labPage, name: "crossing", htmlFile: "traffic-light.html" }, { graphs, isSite: true })),

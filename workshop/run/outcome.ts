@@ -3,6 +3,7 @@ import { inPageOrder, waitsFor } from "../course/page-order.ts"
 import { readSpec, rulesIn } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import type { CheckInfo, Failure } from "../suite/protocol.ts"
+import { asStored } from "../course/whose.ts"
 
 export interface CheckOutcome extends CheckInfo {
   readonly failure: Failure | undefined
@@ -41,7 +42,7 @@ export function failuresOf(outcome: Outcome): readonly CheckOutcome[] {
 
 /** False for a check of an optional rule in a core function: to write that function is not to begin the rule. */
 export function isDue({ stage, subject }: Outcome, { rules }: CheckOutcome): boolean {
-  return subject === "solutions" || !readSpec(stage).rules.some((rule) => rule.isInCore && rules.includes(rule.number))
+  return subject === "ours" || !readSpec(stage).rules.some((rule) => rule.isInCore && rules.includes(rule.number))
 }
 
 /**
@@ -119,7 +120,7 @@ export function toJson(outcome: Outcome) {
   }))
   const passed = tests.filter(({ status }) => status === "passed")
   return {
-    ...{ stage: outcome.stage.n, subject: outcome.subject },
+    ...{ stage: outcome.stage.n, subject: asStored(outcome.subject) },
     ...{
       passed: passed.length,
       failed: tests.length - passed.length,

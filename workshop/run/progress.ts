@@ -33,7 +33,7 @@ export class NothingWritten extends UsageError {
     const which = own.length === 1 ? "project" : "projects"
     const first = String(own[0]?.n ?? 1)
     super(
-      `your ${which} ${formatList(own)} ${own.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject solutions. To get started, run npx workshop start ${first}`,
+      `your ${which} ${formatList(own)} ${own.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject ours. To get started, run npx workshop start ${first}`,
     )
   }
 }

@@ -58,7 +58,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
     steps: tally(steps, ({ length }) => length === 0),
     problems: [
       ...own.flatMap(([job, checks]) => harnessProblems(jobName(job), checks)).slice(0, 1), // it recurs in most runs
-      ...failuresIn(`${stage.n} reference`, reference),
+      ...failuresIn(`${stage.n} ours`, reference),
       ...ruleProblems(readSpec(stage), reference, bugs),
       ...skeletonProblems(skeleton),
       ...[...cores, ...firsts, ...steps].flat(),

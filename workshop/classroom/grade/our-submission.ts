@@ -7,7 +7,7 @@ import { memoize } from "../../lib/memoize.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { makeTree, removeTree } from "../../lib/trees.ts"
-import type { EarlierProjects } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 import { addShared, fileIn, skeletonIn } from "../../run/language.ts"
 import { readSubmission, type ProjectFiles } from "./read-submission.ts"
 
@@ -28,7 +28,7 @@ export const ourSubmission = memoize((language: string | undefined): ProjectFile
 })
 
 /** The language other than TypeScript of a project, or else of an earlier project that it may build on. Its file must really exist. */
-export function languageUsed(stage: Stage, tree: string, on: EarlierProjects): string | undefined {
+export function languageUsed(stage: Stage, tree: string, on: Whose): string | undefined {
   const used = on === "mine" ? stages.slice(0, stage.n) : [stage]
   const last = used.findLast((each) => {
     const file = fileIn(languageOf(each, tree), each)

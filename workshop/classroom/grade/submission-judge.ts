@@ -9,7 +9,8 @@ import { removeTree } from "../../lib/trees.ts"
 import { linkedFor } from "../../raft/link/link.ts"
 import { BrokenSuite } from "../../run/bundle-suite.ts"
 import { openCage } from "../../run/cage/cage.ts"
-import { layOut, codeSourceFor, type EarlierProjects, type Subject } from "../../run/code-source.ts"
+import { layOut, codeSourceFor, type Subject } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 import { mustFail } from "../../run/messages.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import type { RunOptions } from "../../run/suite-run.ts"
@@ -23,7 +24,7 @@ import type { Private } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
 
 export interface JudgeOptions {
-  readonly on: EarlierProjects
+  readonly on: Whose
   /** The time that each project in a submission may use. */
   readonly seconds: number
   readonly config?: Partial<TestConfig>

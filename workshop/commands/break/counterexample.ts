@@ -4,7 +4,8 @@ import { choosesProgram } from "../../raft/program/index.ts"
 import { isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
 import { chooseRaft, type Choice } from "../../raft/choose/choose.ts"
 import { linkTesting } from "../../raft/link/link.ts"
-import { reference, type EarlierProjects } from "../../run/code-source.ts"
+import { reference } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 import { nextToFix, type Outcome } from "../../run/outcome.ts"
 import { isDone, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/stand-ins.ts"
@@ -17,7 +18,7 @@ const timeLimit = 2_000
 const reproducible = /^[5-7]/
 
 /** After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the shortest one. */
-export async function counterexample(outcome: Outcome, on: EarlierProjects): Promise<readonly string[]> {
+export async function counterexample(outcome: Outcome, on: Whose): Promise<readonly string[]> {
   const next = nextToFix(outcome)
   if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind))
     return []
@@ -26,7 +27,7 @@ export async function counterexample(outcome: Outcome, on: EarlierProjects): Pro
     stage === outcome.stage || (stage.n < outcome.stage.n && !laterProjects(outcome.stage).includes(stage))
   if (stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !isDone(stage) && !isUsed(stage))) return []
   console.log = () => undefined // the student's code now runs thousands of times in this process
-  const choice = { subject: undefined, on: on === "reference" ? on : undefined, bug: undefined, servers: 3 }
+  const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
   const [{ raft }, testing] = [await chooseRaft(choice), await linkTesting(reference)]
   return searchForScene(testing, raft, choice)
 }

@@ -23,7 +23,7 @@ export interface Effort {
 
 /** A number of tries that was asked for is always made. Otherwise, a slow Raft gets as many as fit in a minute. */
 export function effortFor({ bug, subject }: Choice, asked: number | undefined, usual: number): Effort {
-  const isOurs = bug !== undefined || subject === "solutions" // examples must have the same result on a busy machine
+  const isOurs = bug !== undefined || subject === "ours" // examples must have the same result on a busy machine
   let end = performance.now() + usualTime
   return {
     most: asked ?? usual,

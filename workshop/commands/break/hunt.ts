@@ -141,7 +141,7 @@ async function onTicket(name: TicketName, contest: Contest, options: HuntOptions
   const testing = await linkTesting(reference, { laws: [ticket.rule], watchedSteps: 0 })
   tellHunt(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
   print(`\n${mark.pass} ${wrap(`${green(`Ticket ${name} is won.`)} ${ticket.cause}`, 2)}`)
-  print(`${dim("Does your Raft survive?")} ${cyan(`npx workshop hunt ${name} --subject projects`)}`)
+  print(`${dim("Does your Raft survive?")} ${cyan(`npx workshop hunt ${name} --subject mine`)}`)
   return true
 }
 

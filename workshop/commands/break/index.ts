@@ -1,19 +1,16 @@
 /** The commands that look for bugs in a Raft, and the options that choose one. */
 
 import { Option, type Command } from "commander"
-import { call, integer, onOption, programOptions, whose, withPageOptions } from "../options.ts"
+import { call, integer, onOption, programOptions, subjectOption, whose, withPageOptions } from "../options.ts"
 
 /** @param usual  the Raft that is used by default */
-const raftOptions = (command: Command, usual = "projects"): Command =>
+const raftOptions = (command: Command, usual = "mine"): Command =>
   command
-    .option(
-      "--subject <what>",
-      `the Raft implementation to use: projects (yours), solutions (the reference), a folder, or n1=projects,n2=solutions (default: ${usual})`,
-    )
+    .addOption(subjectOption(`whose Raft to use: mine, ours, a folder, or n1=mine,n2=ours (default: ${usual})`))
     .addOption(onOption("which version of the earlier projects to use with your project 7 and tools"))
     .option(
       "--bug <id>",
-      "use the reference with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
+      "use our Raft with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
     )
 
 /** @param servers  the default number of servers, or what the help says about it */
@@ -21,7 +18,7 @@ const toolOptions = (command: Command, servers: number | string): Command => {
   const option = new Option("--servers <n>", `the number of servers${typeof servers === "string" ? servers : ""}`)
   return raftOptions(
     command.addOption(option.argParser(integer(1, 9)).default(typeof servers === "string" ? undefined : servers)),
-  ).addOption(whose("tools", "whose project 8 (or 9) tools to use (default: yours, once they pass their checks)"))
+  ).addOption(whose("tools", "whose project 8 (or 9) tools to use (default: mine, once they pass their checks)"))
 }
 
 export function addBreakCommands(program: Command): void {

@@ -4,7 +4,7 @@ import { requireReference, requireSuites } from "../../course/sealed/kit-info.ts
 import { folder, parseStage, stages, type Stage, titleOf } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../../lib/text/style.ts"
-import type { EarlierProjects } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 import { doesNotLoad, failuresOf, nextToFix, type CheckOutcome, type Outcome, isWrong } from "../../run/outcome.ts"
 import { projectsInUse } from "../../run/stand-ins.ts"
 import { Session } from "../../run/test-session.ts"
@@ -32,7 +32,7 @@ export async function blame(stageText: string): Promise<boolean> {
     return false
   }
   const onOurs =
-    failed.some(isWrong) && earlier.length > 0 ? await run(stage, "reference", "with our earlier projects") : own
+    failed.some(isWrong) && earlier.length > 0 ? await run(stage, "ours", "with our earlier projects") : own
   const still = failuresOf(onOurs)
   const fixed = failed.filter(({ id }) => !still.some((check) => check.id === id))
   if (fixed.length === 0) print(describeOwnMistake(stage, onOurs))
@@ -43,14 +43,14 @@ export async function blame(stageText: string): Promise<boolean> {
   return false
 }
 
-async function run(stage: Stage, on: EarlierProjects, what: string): Promise<Outcome> {
+async function run(stage: Stage, on: Whose, what: string): Promise<Outcome> {
   const progress = progressLine()
   let done = 0
   const onCheck = (): void => {
     progress.show(() => `  … ${count(++done, "check")} so far`)
   }
   const outcome = await withCleanUp((after) =>
-    new Session(after, stage, "projects", on).run({ onCheck }, { seed: null, only: [], isTrial: on === "reference" }),
+    new Session(after, stage, "mine", on).run({ onCheck }, { seed: null, only: [], isTrial: on === "ours" }),
   )
   progress.clear()
   const sign = failuresOf(outcome).length === 0 ? mark.pass : mark.fail
@@ -93,7 +93,7 @@ async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps
 }
 
 function describeSuiteGap(stage: Stage, earlier: readonly Stage[], helps: string): string {
-  const folders = [...earlier, stage].map((each) => folder("projects", each)).join(", ")
+  const folders = [...earlier, stage].map((each) => folder("mine", each)).join(", ")
   const hole = `\n${helps} However, your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${stage.n} relies on something that the spec leaves open. Please report this and include your ${folders}.`
   return [wrap(hole, 0), formatNextStep(stage, stage)].join("\n\n")
 }
@@ -101,6 +101,6 @@ function describeSuiteGap(stage: Stage, earlier: readonly Stage[], helps: string
 /** @param failing  the project whose suite failed. It can be tested with our earlier projects for now */
 function formatNextStep(stage: Stage, failing?: Stage): string {
   const test = (each: Stage, on = ""): string => cyan(`npx workshop test ${each.n}${on}`)
-  const onOurs = failing ? `, or continue with ours:\n      ${test(failing, " --on reference")}` : ""
+  const onOurs = failing ? `, or continue with ours:\n      ${test(failing, " --on ours")}` : ""
   return `Next: ${test(stage)}${onOurs}`
 }

@@ -51,7 +51,7 @@ function formatState(stage: Stage, started: boolean): string {
   const result = savedResult(stage)
   if (!started && (!result || result.stale)) return ""
   if (!result) return yellow("started, not tested yet")
-  const on = result.on === "reference" ? dim(" with our earlier projects") : ""
+  const on = result.on !== "mine" ? dim(" with our earlier projects") : ""
   const standing = splitCore(readSpec(stage), result.checks)
   if (isDone(stage) && !isComplete(standing.core)) return green("done") // its files are again those that passed
   if (isDone(stage))

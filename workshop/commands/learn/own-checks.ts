@@ -2,7 +2,8 @@ import type { Check, RaftUnderTest } from "../../../projects/08-testing/contract
 import { chooseTools } from "../../raft/choose/choose.ts"
 import { filledInFor, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { findBug } from "../../run/load-mutants.ts"
-import { reference, type EarlierProjects } from "../../run/code-source.ts"
+import { reference } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 import { parseStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print } from "../../lib/text/output.ts"
@@ -14,12 +15,12 @@ import { deepFreeze } from "../../suite/freeze.ts"
 const timeLimit = 5_000
 
 /** `workshop test 8 --bug ID`: shows which of the student's own checks detect a planted bug. True if one does. */
-export async function tryChecks(stageText: string | undefined, id: string, on: EarlierProjects): Promise<boolean> {
+export async function tryChecks(stageText: string | undefined, id: string, on: Whose): Promise<boolean> {
   const eight = parseStage("8")
   if (stageText === undefined || parseStage(stageText) !== eight)
     throw new UsageError("--bug is for project 8's checks: npx workshop test 8 --bug ID")
   const { stage, bug } = findBug(id)
-  const testing = await linkTesting(chooseTools(eight, "mine", on === "reference" ? on : undefined).source)
+  const testing = await linkTesting(chooseTools(eight, "mine", on === "ours" ? on : undefined).source)
   if (filledInFor(testing).some(({ name }) => name === "checks"))
     throw new UsageError("`checks` in project 8 is not written yet")
   const [ours, wrong] = [await linkRaft(reference), await linkMutant(stage, bug)].map(deepFreeze)

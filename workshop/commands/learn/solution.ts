@@ -13,12 +13,12 @@ import { bold, cyan, dim } from "../../lib/text/style.ts"
 export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   const stage = parseStage(n)
   requireReleased(stage)
-  if (!(await confirm(`Look at the reference solution for project ${n}? A hint may be enough.`, yes))) return false
+  if (!(await confirm(`Look at our solution for project ${n}? A hint may be enough.`, yes))) return false
   const [, ours] = counterparts(stage)
   const files = ours === folder("solutions", stage) ? sourcesIn(ours) : [ours]
   process.stdout.write(
     [
-      bold(`The reference solution for project ${n}`),
+      bold(`Our solution for project ${n}`),
       ...files.map((file) => `  ${cyan(file)}`),
       dim("Yours may look different: any solution that passes the suite is correct."),
     ].join("\n") + "\n",
@@ -29,7 +29,7 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
 export async function diff(n: string, { yes }: Consent): Promise<boolean> {
   const stage = parseStage(n)
   requireReleased(stage)
-  if (!(await confirm(`Compare your project ${n} with the reference? This reveals the solution.`, yes))) return false
+  if (!(await confirm(`Compare your project ${n} with ours? This reveals the solution.`, yes))) return false
   const folders = counterparts(stage)
   const ours = ["--diff-filter=d"] // omits files that only the student has, such as the spec
   const { error } = spawnSync("git", ["diff", "--no-index", ...ours, ...folders], { cwd: root, stdio: "inherit" })
@@ -37,7 +37,7 @@ export async function diff(n: string, { yes }: Consent): Promise<boolean> {
   return true
 }
 
-/** The paths to the student's code and the reference solution, in the same language if possible. */
+/** The paths to the student's code and our solution, in the same language if possible. */
 function counterparts(stage: Stage): readonly [own: string, ours: string] {
   const own = ownFileOf(stage) ?? ""
   const ours = own.replace("projects/", "solutions/")
@@ -50,7 +50,7 @@ function counterparts(stage: Stage): readonly [own: string, ours: string] {
 function requireReleased(stage: Stage): void {
   if (!kit || kit.released.includes(stage.n)) return
   const n = String(stage.n)
-  const ways = `A hint may be enough: npx workshop hint ${n}. Later projects can use ours: --on reference`
+  const ways = `A hint may be enough: npx workshop hint ${n}. Later projects can use ours: --on ours`
   throw new UsageError(
     `our solution to project ${n} is not released yet (npx workshop update gets new releases). ${ways}`,
   )

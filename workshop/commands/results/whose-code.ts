@@ -39,7 +39,7 @@ function describeUnfinished(stage: Stage): readonly string[] {
   const uses = `This project uses your ${formatProjects(unfinished)}`
   if (kit?.suites === false) return [`${uses}.`]
   if (!unfinished.every(hasReference)) return [`${uses}, which ${are} not done yet.`]
-  const command = cyan(`npx workshop test ${stage.n} --on reference`)
+  const command = cyan(`npx workshop test ${stage.n} --on ours`)
   return [
     `${uses}, which ${are} not done yet. Anything you have not written in ${them} is taken from our solution.\nTo use only our versions: ${command}`,
   ]

@@ -17,14 +17,15 @@ import { findCode } from "../../raft/link/find-code.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { describeFilledIn } from "../../run/compile/fill-in.ts"
 import { makeTree } from "../../lib/trees.ts"
-import type { CodeSource, EarlierProjects } from "../../run/code-source.ts"
+import type { CodeSource } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 
 export interface ClusterOptions {
   readonly servers: number
   readonly port: number
   readonly project: string
   readonly subject: string
-  readonly on: EarlierProjects | undefined
+  readonly on: Whose | undefined
   readonly fresh: boolean
 }
 

@@ -1,6 +1,6 @@
 /** The commands that run a project, so that one can watch it. */
 import { Option, type Command } from "commander"
-import { call, integer, onOption, programOptions, subjectHelp, withPageOptions } from "../options.ts"
+import { call, integer, onOption, programOptions, subjectOption, whose, withPageOptions } from "../options.ts"
 
 const projectOption = (help: string) => new Option("--project <n>", help).choices(["10", "11"]).default("10")
 
@@ -9,9 +9,9 @@ export function addSeeCommands(program: Command): void {
     .summary("step through a Raft cluster in the browser")
     .description("step through your own Raft cluster in the browser, and see the reason for each server's actions")
     .argument("[scene]", "a scene file or name; use traffic-light for project 2")
-    .option("--subject <what>", `the Raft implementation to use: ${subjectHelp}`)
+    .addOption(subjectOption())
     .addOption(onOption("which version of the earlier projects to use with your project 7"))
-    .option("--bug <id>", "use the reference with this planted bug instead, such as vote-twice or read-no-quorum")
+    .option("--bug <id>", "use our Raft with this planted bug instead, such as vote-twice or read-no-quorum")
     .option("--servers <n>", "the number of servers, 2 to 7", integer(2, 7), 3)
     .option(
       "--cluster",
@@ -31,7 +31,7 @@ function addPrograms(program: Command): void {
     .description("run a project's program using your code; our code fills in anything not written yet")
     .argument("[N]", "the project number (1, 2, 3, 5, 6, 7, 10 or 11), or a TypeScript file that may import projects")
     .argument("[options...]", "options for the program")
-    .addOption(new Option("--subject <what>", "the code to run").choices(["projects", "solutions"]).default("projects"))
+    .addOption(whose("subject", "whose code to run").default("mine"))
     .addOption(onOption("which version of the earlier projects to use"))
     .option("-e, --eval <code>", "run this TypeScript code instead; it can import projects, such as #04-the-log")
     .passThroughOptions()
@@ -61,7 +61,7 @@ function addPrograms(program: Command): void {
       integer(2024, 65_000),
       8001,
     )
-    .option("--subject <what>", subjectHelp, "projects")
+    .addOption(subjectOption().default("mine"))
     .addOption(onOption("which version of the earlier projects to use"))
     .option("--fresh", "delete the previous cluster's data, even if the same code wrote it", false)
     .action(call(async () => (await import("./cluster.ts")).cluster))

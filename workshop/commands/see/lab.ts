@@ -5,22 +5,23 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { describeFilledIn } from "../../run/compile/fill-in.ts"
 import { makeTree } from "../../lib/trees.ts"
-import type { EarlierProjects } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
 import { findChangedRaft } from "../../raft/link/changed-rafts.ts"
 import { newScene, programInScenes, raftForLearner } from "../../raft/scenes/scene.ts"
 import { openProgram, type ProgramChoice } from "../../raft/program/index.ts"
 import { serveCrossing, serveLab, type Lab } from "../../lab/lab-server.ts"
-import { courseScenes, findScene } from "../../raft/scenes/saved-scenes.ts"
+import { courseScenes, findScene, raftInScenes } from "../../raft/scenes/saved-scenes.ts"
 import { serveCluster, type System } from "../../lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../../raft/link/find-code.ts"
 import { servePage, type PageChoice } from "../../web/serve-page.ts"
 import { gameOnServer } from "../../game/server.ts"
+import { refuseOtherSubject } from "../../raft/choose/choose.ts"
 
 export interface LabOptions extends PageChoice, ProgramChoice {
   readonly subject: string | undefined
   readonly bug: string | undefined
-  readonly on: EarlierProjects | undefined
+  readonly on: Whose | undefined
   readonly servers: number
   readonly cluster: boolean
   readonly project: string
@@ -36,8 +37,7 @@ export async function lab(name: string | undefined, options: LabOptions): Promis
 
 async function serve(after: After, name: string | undefined, options: LabOptions) {
   const { bug, subject, on, servers: count } = options
-  if (bug !== undefined && subject !== undefined)
-    throw new UsageError("--bug cannot be used with --subject: the bug is planted in the reference")
+  refuseOtherSubject(options)
   const show = async (lab: Lab) => ({
     address: await serveLab(after, options, lab, await gameOnServer()),
     title: lab.scene.title,
@@ -56,7 +56,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
     return { address, title: `The live cluster${filledIn}` }
   }
   if (name === "traffic-light")
-    return { address: await serveCrossing(after, bug ?? subject ?? "projects", options), title: "The traffic light" }
+    return { address: await serveCrossing(after, bug ?? subject ?? "mine", options), title: "The traffic light" }
   if (bug !== undefined) findChangedRaft(bug) // reports an unknown id before the page opens
   const scene = name === undefined ? newScene(count) : findScene(name)
   if (scene.raft === programInScenes && (bug ?? subject) === undefined)
@@ -65,12 +65,12 @@ async function serve(after: After, name: string | undefined, options: LabOptions
     )
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
   const defaultRaft = isCourse ? raftForLearner(scene) : scene.raft
-  return await show({ scene, on, raft: bug ?? subject ?? defaultRaft })
+  return await show({ scene, on, raft: bug ?? (subject === undefined ? defaultRaft : raftInScenes(subject)) })
 }
 
 async function bundleSystem({
   bug,
-  subject = "projects",
+  subject = "mine",
   on,
   project,
 }: LabOptions): Promise<System & { readonly filledIn?: string }> {

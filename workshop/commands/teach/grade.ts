@@ -23,7 +23,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, dim, formatJson, formatSome, mark, messageOf, wrap, yellow } from "../../lib/text/style.ts"
 import { requireCage } from "../../run/cage/cage.ts"
-import type { EarlierProjects } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 import {
   namesOf,
   printPrivate,
@@ -38,7 +38,7 @@ import {
 
 interface GradeOptions {
   readonly stages: string
-  readonly on: EarlierProjects
+  readonly on: Whose
   readonly out: string
   readonly jobs?: number
   readonly private?: string

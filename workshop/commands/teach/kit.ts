@@ -87,8 +87,8 @@ async function make(out: string, order: KitContents): Promise<void> {
       ? "the suites, sealed: students can run but not read them"
       : "no suites: you run them on students' submissions",
     order.references
-      ? "our solutions, sealed, so that students can use them in later projects (--on reference)"
-      : "no sealed solutions: --on reference works only with released solutions",
+      ? "our solutions, sealed, so that students can use them in later projects (--on ours)"
+      : "no sealed solutions: --on ours works only with released solutions",
     order.released.length === 0
       ? "no readable solutions"
       : `our solution to ${plural(order.released)}, for students to read`,

@@ -9,7 +9,7 @@ import { findDifference, type SpecStep } from "./find-difference.ts"
 import { messageOf } from "../../lib/text/style.ts"
 
 /**
- * Compares your crossing (or ours, with `--subject solutions`) with its specification. Quint generates random runs of
+ * Compares your crossing (or ours, with `--subject ours`) with its specification. Quint generates random runs of
  * `docs/tla/TrafficLight.qnt`. Given the same events, the crossing must show the same lights.
  * `npx workshop run workshop/course/tla/crossing.ts`
  */

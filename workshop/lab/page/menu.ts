@@ -55,7 +55,7 @@ export function menuView(session: Session): Markup {
       <label
         >Which Raft to run
         <select id="raft">
-          ${!known.includes(raft) && option(raft, raft, raft)}${option("projects", "yours", raft)}${option("solutions", "ours", raft)}${option("project-11", "yours, with project 11", raft)}${option("solutions-11", "ours, with project 11", raft)}
+          ${!known.includes(raft) && option(raft, raft, raft)}${option("projects", "mine", raft)}${option("solutions", "ours", raft)}${option("project-11", "mine, with project 11", raft)}${option("solutions-11", "ours, with project 11", raft)}
           ${changedOptions(changed, raft)}
         </select></label
       >

@@ -1,7 +1,8 @@
 import type { Bug } from "../../suite/mutants.ts"
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../run/progress.ts"
-import { type EarlierProjects, type CodeSource, reference } from "../../run/code-source.ts"
+import { type CodeSource, reference } from "../../run/code-source.ts"
+import { type Whose, inOurWords } from "../../course/whose.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { parseStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -15,10 +16,10 @@ import { findCode } from "../link/find-code.ts"
 
 /** The `--subject`, `--on`, `--bug` and `--program` options, and the number of servers. */
 export interface Choice extends ProgramChoice {
-  /** `projects` (the default), `solutions`, a folder, or several: `n1=projects,n2=solutions`. */
+  /** `mine` (the default), `ours`, a folder, or several: `n1=mine,n2=ours`. */
   readonly subject: string | undefined
   /** Which version of the earlier projects to use with project 7. Default: the subject's own, with ours for anything not written yet. */
-  readonly on: EarlierProjects | undefined
+  readonly on: Whose | undefined
   readonly bug: string | undefined
   readonly servers: number
 }
@@ -44,28 +45,33 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
   }
   const earlier = on === undefined ? "" : ` --on ${on}` // `--on` also applies to the tools
   if (bug !== undefined) {
-    if (subject !== undefined && subject !== "solutions")
-      throw new UsageError("--bug modifies the reference solution, so it cannot be used with --subject")
+    refuseOtherSubject(choice)
     const found = findBug(bug)
     const raft = await linkMutant(found.stage, found.bug)
-    const what = `the reference solution with a planted bug in project ${found.stage.n}: ${found.bug.what}`
+    const what = `our solution with a planted bug in project ${found.stage.n}: ${found.bug.what}`
     return { raft, what, again: ` --bug ${bug}${earlier}`, advice: adviceFor(found.bug) }
   }
-  const again = `${subject === undefined ? "" : ` --subject ${subject}`}${earlier}`
-  if (subject?.includes("=") !== true) return { ...(await chooseOne(subject ?? "projects", on)), again }
+  if (subject === undefined) return { ...(await chooseOne("mine", on)), again: earlier }
+  if (!subject.includes("=")) return { ...(await chooseOne(subject, on)), again: ` --subject ${subject}${earlier}` }
   const named = new Map(subject.split(",").map(parsePair))
   const unknown = [...named.keys()].find((id) => Number(id.slice(1)) > servers)
   if (unknown !== undefined)
     throw new UsageError(`--subject ${subject}: unknown server ${unknown}; the cluster has ${servers} servers`)
   const different = new Map<string, One>()
   for (const name of new Set(named.values())) different.set(name, await chooseOne(name, on))
-  const unnamed = different.get("projects") ?? [...different.values()][0]
-  if (!unnamed) throw new UsageError(`--subject ${subject}: expected SERVER=SUBJECT, as in n1=projects,n2=solutions`)
+  const unnamed = different.get("mine") ?? [...different.values()][0]
+  if (!unnamed) throw new UsageError(`--subject ${subject}: expected SERVER=SUBJECT, as in n1=mine,n2=ours`)
   const mixed = mixRafts((id) => (different.get(named.get(id) ?? "") ?? unnamed).raft)
   const rest = named.size < servers ? [`the others: ${unnamed.name}`] : []
   const filledIn = describeFilledIn([...different.values()].flatMap((each) => each.filledIn))
   const what = [...[...named].map(([id, name]) => `${id}: ${name}`), ...rest].join(", ") + filledIn
+  const again = ` --subject "${[...named].map((pair) => pair.join("=")).join()}"${earlier}`
   return { raft: { ...mixed, consensus: unnamed.raft.consensus }, what, again }
+}
+
+export function refuseOtherSubject({ bug, subject = "ours" }: Pick<Choice, "bug" | "subject">): void {
+  if (bug !== undefined && subject !== "ours")
+    throw new UsageError(`--bug changes our solution, so it cannot be used with --subject ${subject}`)
 }
 
 function adviceFor({ id, unsafe }: Bug): string {
@@ -76,8 +82,8 @@ function adviceFor({ id, unsafe }: Bug): string {
 
 function parsePair(text: string): readonly [id: string, subject: string] {
   const [id = "", name = "", ...rest] = text.split("=")
-  if (/^n[1-9]\d*$/.test(id) && name !== "" && rest.length === 0) return [id, name]
-  throw new UsageError(`--subject ${text}: expected SERVER=SUBJECT, as in n1=projects,n2=solutions`)
+  if (/^n[1-9]\d*$/.test(id) && name !== "" && rest.length === 0) return [id, inOurWords(name)]
+  throw new UsageError(`--subject ${text}: expected SERVER=SUBJECT, as in n1=mine,n2=ours`)
 }
 
 interface One extends Pick<Chosen, "raft" | "what"> {
@@ -85,11 +91,11 @@ interface One extends Pick<Chosen, "raft" | "what"> {
   readonly filledIn: readonly FilledIn[]
 }
 
-async function chooseOne(name: string, on: EarlierProjects | undefined): Promise<One> {
+async function chooseOne(name: string, on: Whose | undefined): Promise<One> {
   const first = skippedProjects().includes(3) && !isStarted(parseStage("3")) ? 4 : 3
-  const yours = on === "reference" ? "your project 7" : `your projects ${first} to 7`
-  const what = { solutions: "the reference solution", projects: yours }[name] ?? name
-  const onOurs = on === "reference" && name !== "solutions" ? ", with our earlier projects" : ""
+  const yours = on === "ours" ? "your project 7" : `your projects ${first} to 7`
+  const what = { ours: "our solution", mine: yours }[name] ?? name
+  const onOurs = on === "ours" && name !== "ours" ? ", with our earlier projects" : ""
   const raft = await linkRaft(findCode(name, parseStage("7"), on))
   const consensus = { ...raft.consensus, serve: withPlaces(raft.consensus.serve) }
   const filledIn = filledInFor(raft)
@@ -104,12 +110,12 @@ async function chooseOne(name: string, on: EarlierProjects | undefined): Promise
 /** Selects the project 8 or 9 tools. Default: the student's own once the core passes its checks, and ours until then. */
 export function chooseTools(
   stage: Stage,
-  whose: EarlierProjects | undefined,
-  on: EarlierProjects | undefined,
+  whose: Whose | undefined,
+  on: Whose | undefined,
 ): { source: CodeSource; what: string } {
   const done = wasDone(stage)
   if (whose === "mine" || (whose === undefined && done !== false)) {
-    const below = on === "reference" ? reference.reference.filter((n) => n < stage.n) : []
+    const below = on === "ours" ? reference.reference.filter((n) => n < stage.n) : []
     const changed = done === "before" ? ", changed since its suite ran" : ""
     const onOurs = below.length > 0 ? `${changed}, with our earlier projects` : changed
     return {

@@ -1,5 +1,6 @@
 import type { Violation } from "../../../projects/08-testing/contract.ts"
-import type { EarlierProjects, CodeSource } from "../../run/code-source.ts"
+import type { CodeSource } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
@@ -10,7 +11,7 @@ import { filledInFor } from "../link/link.ts"
 
 /** Options that select a Raft and the tools that examine it. */
 export interface ToolChoice extends Choice {
-  readonly tools: EarlierProjects | undefined
+  readonly tools: Whose | undefined
 }
 
 /**
@@ -26,7 +27,7 @@ export async function withRaft<T, Tools extends object>(
   work: (chosen: Chosen, tools: Tools) => T | Promise<T>,
 ): Promise<T> {
   // A program saves its own state, which only our tools allow for.
-  const { source, what } = chooseTools(stage, choosesProgram(options) ? "reference" : options.tools, options.on)
+  const { source, what } = chooseTools(stage, choosesProgram(options) ? "ours" : options.tools, options.on)
   const chosen = await chooseRaft(options)
   try {
     const tools = await link(source, chosen)
@@ -40,7 +41,7 @@ export async function withRaft<T, Tools extends object>(
     if (!(error instanceof Error) || error.name !== "NotImplemented") throw error
     // Without --on mine, the function is filled in, unless it is in another language.
     throw new UsageError(
-      `${error.message}. To use ours, ${options.on === "mine" ? "omit --on mine" : "use --subject solutions"}`,
+      `${error.message}. To use ours, ${options.on === "mine" ? "omit --on mine" : "use --subject ours"}`,
     )
   } finally {
     chosen.program?.close()

@@ -1,23 +1,18 @@
 import { importedStages } from "../../course/project-files.ts"
 import { type Stage, parseStage } from "../../course/stages.ts"
-import {
-  findSubject,
-  codeSourceForTool,
-  reference,
-  type EarlierProjects,
-  type CodeSource,
-} from "../../run/code-source.ts"
+import { findSubject, codeSourceForTool, reference, type CodeSource } from "../../run/code-source.ts"
+import type { Whose } from "../../course/whose.ts"
 import { isStarted, NothingWritten } from "../../run/progress.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { codeSourceOf, findBug, raftStages } from "../../run/load-mutants.ts"
 
 /**
  * Finds the code that a tool runs. Our code replaces the functions that the student has not written yet.
- * @param name  `projects`, `solutions` or a folder
+ * @param name  `mine`, `ours` or a folder
  * @param last  the last project that is needed; the projects it uses are included
  * @throws NothingWritten if none of these projects has been started
  */
-export function findCode(name: string, last: Stage, on: EarlierProjects | undefined): CodeSource {
+export function findCode(name: string, last: Stage, on: Whose | undefined): CodeSource {
   const subject = findSubject(name, last)
   const source = codeSourceForTool(subject, last, on)
   const own = [...importedStages(last), last].filter(({ n }) => !source.reference.includes(n))
@@ -30,15 +25,15 @@ export async function loadForPage<T>(
   name: string,
   thing: string,
   last: Stage,
-  on: EarlierProjects | undefined,
+  on: Whose | undefined,
   load: (source: CodeSource, what: string) => Promise<T>,
 ): Promise<T> {
-  const what = { projects: `your ${thing}`, solutions: `our ${thing}` }[name] ?? `the ${thing} in ${name}`
+  const what = { mine: `your ${thing}`, ours: `our ${thing}` }[name] ?? `the ${thing} in ${name}`
   try {
     return await load(findCode(name, last, on), what)
   } catch (error) {
     const isUnwritten = error instanceof NothingWritten || (error instanceof Error && error.name === "NotImplemented")
-    if (name !== "projects" || !isUnwritten) throw error
+    if (name !== "mine" || !isUnwritten) throw error
     return await load(reference, `our ${thing}, since yours is not written yet`)
   }
 }

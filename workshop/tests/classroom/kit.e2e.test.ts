@@ -157,7 +157,7 @@ describe("a student", () => {
   test("passes with correct projects; optional functions fall back to the reference", async () => {
     await student.prints("", 0, "Your first step in project 1")
     student.solve("07-leader-election")
-    await student.prints("test 7 --on reference --check 7a --json -", 0, /"passed": [1-9]\d*, "failed": 0,/)
+    await student.prints("test 7 --on ours --check 7a --json -", 0, /"passed": [1-9]\d*, "failed": 0,/)
     const framing = "projects/01-kv-server/resp.ts"
     const skeleton = student.read(framing)
     student.solve("01-kv-server")
@@ -267,7 +267,7 @@ test("a kit without suites or solutions explains that the instructor has them", 
   await student.prints("test 1", 2, "no suites")
   await student.prints("play late-post", 2, /this kit has none.* website for students, at lab\/play\.html#late-post/)
   await student.prints("search --bug commit-old-term", 2, "no planted bugs")
-  await student.prints("simulate --subject solutions", 2, "not in this kit: our solution to projects 3, 4, 5, 6 and 7")
+  await student.prints("simulate --subject ours", 2, "not in this kit: our solution to projects 3, 4, 5, 6 and 7")
   await student.prints("solution 2 --yes", 0, "")
 })
 

@@ -93,7 +93,7 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
   const marks = async (n: string, worth = 10, from = submissions) => {
     const scheme = { ...readScheme(), worth: { [n]: worth } }
     const more = { submissions: from, out: join(scratch, "grades"), jobs: 1, scheme, stages: parseStages(n) }
-    await grade({ ...judgeOptions, ...more, on: "reference", trusted: [] }, (progress) => known.push(progress.known))
+    await grade({ ...judgeOptions, ...more, on: "ours", trusted: [] }, (progress) => known.push(progress.known))
     return allRecords(more.out).map(({ student, stages }) => [
       student,
       ...stages.filter(isGraded).map(({ mark }) => mark),

@@ -132,7 +132,7 @@ test.skipIf(isWindows)(
     writeFiles(own, [["grading.json", JSON.stringify({ ...scheme, showPrivate: true })]])
     const metadata = join(autograder, "submission_metadata.json")
     writeFileSync(metadata, JSON.stringify({ created_at: "2027-01-01T00:00:00Z", users }))
-    await prints(`grade ${metadata} --stages 4 --on reference --private ${own} --out ${out}`, 0, "2 of them unchanged")
+    await prints(`grade ${metadata} --stages 4 --on ours --private ${own} --out ${out}`, 0, "2 of them unchanged")
     expect(read(out, "students/Al (01)/feedback.md")).toMatch(/2 days late[^]*SECRET title/)
   },
 )

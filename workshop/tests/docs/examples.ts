@@ -16,27 +16,25 @@ export interface Example {
 }
 
 /**
- * Returns the blocks marked `<!-- run -->`, `<!-- run on the reference -->` (with our solutions in place of the
+ * Returns the blocks marked `<!-- run -->`, `<!-- run on ours -->` (with our solutions in place of the
  * skeletons), or `<!-- run, exit code 1 -->` (for a command that finds a problem).
  */
 export function examplesIn({ path, fences }: Document): readonly Example[] {
   return fences.flatMap(({ line, comment = "", lines }) => {
     if (!comment.startsWith("run")) return []
     const location = `${path}:${line}`
-    const [isKnown, onReference, fails] = /^run( on the reference)?(, exit code 1)?$/.exec(comment) ?? []
+    const [isKnown, onOurs, fails] = /^run( on ours)?(, exit code 1)?$/.exec(comment) ?? []
     const text = lines.map((each) => each.text).join("\n")
     const [typed, command = ""] = /^\$ (.*)/.exec(text) ?? []
     if (isKnown === undefined || typed === undefined)
       throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not start with "$ "`)
     const code = fails === undefined ? 0 : 1
-    return [
-      { location, command: onReference ? withSolutions(command) : command, prints: text.slice(typed.length), code },
-    ]
+    return [{ location, command: onOurs ? withSolutions(command) : command, prints: text.slice(typed.length), code }]
   })
 }
 
 function withSolutions(command: string): string {
-  return command.replace("workshop run ", "workshop run --subject solutions ")
+  return command.replace("workshop run ", "workshop run --subject ours ")
 }
 
 /** The programs that `npx` would start. Starting them directly is faster. */

@@ -28,9 +28,9 @@ const commands = decks.flatMap(({ fences }) => {
 
 /** Substrings that identify the commands run by these tests. */
 const typedHere = [
-  "run --subject solutions 3",
-  "run --subject solutions 6",
-  "run --subject solutions 7",
+  "run --subject ours 3",
+  "run --subject ours 6",
+  "run --subject ours 7",
   "workshop cluster",
   "workshop cli",
 ] as const
@@ -59,7 +59,7 @@ async function consoles(words: (typeof typedHere)[number], ids: readonly string[
 }
 
 test("day 1: a console pings another and detects when it exits", async () => {
-  const at = await consoles("run --subject solutions 3", ["n1", "n2"])
+  const at = await consoles("run --subject ours 3", ["n1", "n2"])
   await at("n1").shows(/found n2/)
   at("n1").type("ping n2")
   await at("n1").shows(/n2 is alive/)
@@ -68,7 +68,7 @@ test("day 1: a console pings another and detects when it exits", async () => {
 })
 
 test("day 2: a follower applies a command only after the leader's tick", async () => {
-  const at = await consoles("run --subject solutions 6", ["n1", "n2"])
+  const at = await consoles("run --subject ours 6", ["n1", "n2"])
   await at("n1").shows(/found n2/)
   await at("n2").shows(/found n1/)
   at("n1").type("propose set x 1")
@@ -81,7 +81,7 @@ test("day 2: a follower applies a command only after the leader's tick", async (
 
 test("day 3: three consoles elect a leader, then a new one after the first exits", async () => {
   const ids = ["n1", "n2", "n3"]
-  const at = await consoles("run --subject solutions 7", ids)
+  const at = await consoles("run --subject ours 7", ids)
   const leader = await Promise.any(ids.map((id) => at(id).shows(/(n\d) leader in term/)))
   at(leader).type("propose set x 1")
   const others = ids.filter((id) => id !== leader)
@@ -114,10 +114,10 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
 test("every command in the notes is run by a test", () => {
   const elsewhere = [
     "npx quint run docs/tla/TrafficLight", // tla.test.ts
-    "npx workshop run --subject solutions workshop/course/tla/crossing.ts", // docs.test.ts, on the TLA+ page
+    "npx workshop run --subject ours workshop/course/tla/crossing.ts", // docs.test.ts, on the TLA+ page
     "npx workshop together ", // submissions.test.ts
     "npx workshop lab --cluster ", // lab-page.test.ts
-    "npx workshop test 6 --subject solutions", // verify, with the planted bug commit-old-term
+    "npx workshop test 6 --subject ours", // verify, with the planted bug commit-old-term
   ]
   const known = [...typedHere, ...elsewhere]
   expect(commands.filter((each) => !known.some((words) => each.includes(words)))).toEqual([])

@@ -20,11 +20,11 @@ function again(out: string): readonly string[] {
 }
 
 test("search finds, shrinks and explains Figure 8, and prints a command that reproduces it", async () => {
-  const first = await runHere("search", "--bug", "commit-old-term", "--on", "reference")
+  const first = await runHere("search", "--bug", "commit-old-term", "--on", "ours")
   expect(first.code).toBe(1)
   expect(first.out).toMatch(/Shrunk from \d+ actions to [12]\d /)
   expect(first.out).toMatch(
-    /To see it: npx workshop lab leader-completeness --on reference\nTo reproduce: .* --bug commit-old-term --on reference\n/,
+    /To see it: npx workshop lab leader-completeness --on ours\nTo reproduce: .* --bug commit-old-term --on ours\n/,
   )
   const second = await runHere(...again(first.out))
   const story = (out: string) => out.slice(out.indexOf("Leader Completeness"))
@@ -68,13 +68,13 @@ test("a mixed cluster: some servers run the student's Raft and others run the re
   clone.solve("07-leader-election")
   const path = "projects/07-leader-election/index.ts"
   const correct = clone.read(path)
-  const mixed = "--subject n1=projects,n2=projects,n3=solutions --on reference"
+  const mixed = "--subject n1=mine,n2=mine,n3=ours --on ours"
   await clone.prints(`search ${mixed} --schedules 20`, 0, "")
   clone.write(path, withVoteCondition(correct, "true"))
   await clone.prints(`search ${mixed}`, 1, "Election Safety: broken")
   const ways =
-    /every step: npx workshop test 7 --on reference --check 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
-  await clone.prints("test 7 --on reference", 1, ways)
+    /every step: npx workshop test 7 --on ours --check 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
+  await clone.prints("test 7 --on ours", 1, ways)
   clone.write(path, correct)
 })
 
@@ -83,14 +83,14 @@ test("a step that mutates its input, is not deterministic, or returns no state i
   const path = "projects/07-leader-election/index.ts"
   const correct = clone.read(path)
   clone.write(path, onVoteRequest(correct, "NODE.votedFor = null"))
-  await clone.prints("exhaust --on reference", 1, "`step` must not mutate its input")
+  await clone.prints("exhaust --on ours", 1, "`step` must not mutate its input")
   const once = "const memory = globalThis; if ((memory.calls = (memory.calls ?? 0) + 1) === 30) throw new Error()"
   clone.write(path, onVoteRequest(correct, once))
-  await clone.prints("search --on reference", 1, "`step` does not always")
+  await clone.prints("search --on ours", 1, "`step` does not always")
   clone.write(path, correct.replace(/^export const step\b.*$/m, "export const step = (): null => null"))
-  await clone.prints("simulate --on reference", 1, "`step` must return { state, effects")
+  await clone.prints("simulate --on ours", 1, "`step` must return { state, effects")
   clone.write(path, correct + "\nexport const = 1")
-  await clone.prints("search --on reference", 2, /^workshop: projects\/07.*syntax error\) $/)
+  await clone.prints("search --on ours", 2, /^workshop: projects\/07.*syntax error\) $/)
   clone.write(path, correct)
 })
 
@@ -110,7 +110,7 @@ test("simulate has the results that docs/green.md lists", async () => {
   ] as const) {
     const step = `export const step = (node, event) => { ${body}\n return compose(election, replication, commitment)(node, event) }`
     clone.write(path, correct.replace(/^export const step\b.*$/m, step))
-    await clone.prints(`simulate --on reference ${options}`, code, output)
+    await clone.prints(`simulate --on ours ${options}`, code, output)
   }
   clone.write(path, correct)
 })
@@ -122,7 +122,7 @@ test("an exception comes with its file and line, and a copied log is not told as
   const throwing = onVoteRequest(correct, "if (NODE.log.entries.length > 0) throw new RangeError()")
   const line = throwing.split("\n").findIndex((text) => text.includes("new RangeError")) + 1
   clone.write(path, throwing)
-  await clone.prints("search --on reference", 1, `RangeError: (at ${path}:${line})`)
+  await clone.prints("search --on ours", 1, `RangeError: (at ${path}:${line})`)
   clone.write(path, correct)
   const { initialNode, step } = await linkRaft(reference)
   const copying: Raft = { initialNode, step: (node, event) => structuredClone(step(node, event)) }
@@ -135,7 +135,7 @@ test("an exception comes with its file and line, and a copied log is not told as
 
 test("a simulation prints a timeline and the SHA-256 of its trace, which is the same in another process", async () => {
   const trace = join(clone.path, "trace.jsonl")
-  const args = ["simulate", "--subject", "solutions", "--seed", "5", "--seconds", "3", "--trace", trace]
+  const args = ["simulate", "--subject", "ours", "--seed", "5", "--seconds", "3", "--trace", trace]
   const { code, out } = await runHere(...args)
   expect([code, out]).toEqual([0, expect.stringMatching(/leads term 1[^]*Safe and linearizable/)])
   const hash = createHash("sha256").update(clone.read("trace.jsonl")).digest("hex")
@@ -151,5 +151,5 @@ test("--until-failure stops at the first failing seed and prints a command that 
   const replayed = await runHere(...again(bad))
   const verdict = (out: string) => out.slice(out.indexOf("✘"), out.indexOf("To reproduce"))
   expect([replayed.code, verdict(replayed.out)]).toEqual([1, verdict(bad)])
-  await prints(`simulate --subject solutions ${short} --seeds 3`, 0, "3 simulations")
+  await prints(`simulate --subject ours ${short} --seeds 3`, 0, "3 simulations")
 })

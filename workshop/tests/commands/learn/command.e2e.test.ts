@@ -33,7 +33,7 @@ test("in plain Vitest, as run by an editor, checks for unwritten functions are s
     .replace(/return notImplemented\("lastIndex".*/, "return log.entries.length")
     .replace(/return notImplemented\("lastTerm".*/, "return log.entries.at(-1)?.term ?? log.base.term")
   clone.write(index, begun)
-  const { code, out, err } = await clone.vitest("run", "--project", "yours", "tests/04-the-log/a-reading")
+  const { code, out, err } = await clone.vitest("run", "--project", "mine", "tests/04-the-log/a-reading")
   clone.write(index, skeleton)
   expect(code).toBe(1)
   expect(out).toMatch(/Tests {2}1 failed \| \d+ passed \| [1-9]\d* skipped/)
@@ -50,7 +50,7 @@ test.each([
   "test 4 --on theirs",
   "test 4 --json - --check 4",
   "test 4 --watch --json -",
-  "test 4 --on mine --on reference",
+  "test 4 --on mine --on ours",
   "test 4 --check 4a --check 5a",
   "test 4z.1",
   "test 4 --inspect --watch",
@@ -61,12 +61,12 @@ test.each([
   "start 4 --language cobol",
   "start 3 --language go",
   "search --bug nonsense",
-  "search --bug commit-max --subject projects",
-  "search --subject n1=projects,2=x",
+  "search --bug commit-max --subject mine",
+  "search --subject n1=mine,2=x",
   "simulate --faults earthquake=3",
   "simulate --faults nemesis --seconds 5",
   "hunt D",
-  "simulate --trace /no/such/folder/file --subject solutions",
+  "simulate --trace /no/such/folder/file --subject ours",
 ])("incorrect usage prints one line and exits with code 2: %s", async (words) => {
   const { code, err, out } = await runHere(...words.split(" "))
   expect([code, out, err]).toEqual([2, "", expect.stringMatching(/^workshop: .*\n(.*\n)?$/)])
@@ -75,7 +75,7 @@ test.each([
 const untouched = new Clone()
 
 test.each(["cluster", "search", "simulate"])("if no project has been started, %s runs nothing", async (command) => {
-  await untouched.prints(command, 1, /^workshop: .*only our code would run.*--subject solutions.*start \d+ $/)
+  await untouched.prints(command, 1, /^workshop: .*only our code would run.*--subject ours.*start \d+ $/)
 })
 
 test("start lists the earlier projects that are needed", async () => {
@@ -86,14 +86,14 @@ test("start lists the earlier projects that are needed", async () => {
 })
 
 test("the reference solution passes and the skeleton fails; the JSON output is as documented", async () => {
-  const reference = await clone.workshop("test", "2", "--subject", "solutions", "--json", "-")
+  const reference = await clone.workshop("test", "2", "--subject", "ours", "--json", "-")
   expect(reference.code).toBe(0)
   expect(existsSync(join(clone.path, ".workshop/suites/02-traffic-light/origin.json"))).toBe(true) // cached, so the next run is twice as fast
   const passed = JSON.parse(reference.out) as OutcomeJson
   expect(Object.keys(passed)).toEqual(["stage", "subject", "passed", "failed", "points", "maxPoints", "tests"])
   expect(passed).toMatchObject({ stage: 2, subject: "solutions", failed: 0, points: passed.maxPoints })
   // Tools fill in unwritten functions with ours. A suite must not.
-  const skeleton = await clone.workshop("test", "5", "--on", "reference", "--check", "5a", "--json", "result.json")
+  const skeleton = await clone.workshop("test", "5", "--on", "ours", "--check", "5a", "--json", "result.json")
   expect(skeleton.code).toBe(1)
   const failed = JSON.parse(clone.read("result.json")) as OutcomeJson
   expect(failed).toMatchObject({ passed: 0, points: 0 })
@@ -114,8 +114,8 @@ test("--check runs one group, and the progress overview counts its checks", asyn
   clone.solve("04-the-log")
   await clone.prints("test 4 --check 4c", 0, "8 of 8 checks pass")
   await clone.prints("test 4c.1 --check 4c.2 --check 4c.3", 0, "3 of 3 checks pass")
-  await clone.prints("test 1b.4 --subject solutions", 0, "1 of 1 check passes") // not "core done"
-  await clone.prints("run 11 --subject solutions", 2, "npx workshop run 11 --id")
+  await clone.prints("test 1b.4 --subject ours", 0, "1 of 1 check passes") // not "core done"
+  await clone.prints("run 11 --subject ours", 2, "npx workshop run 11 --id")
   await clone.prints("", 0, /4 The log 8 of \d+ checks/)
 })
 
@@ -127,7 +127,7 @@ test("projects in another folder can be tested, regardless of that folder's pack
   await clone.prints(`test 4 --subject other --check 4c.3`, 0, "1 of 1 check passes")
 })
 
-test("the student's own earlier projects are used by default, and ours with --on reference; results show printed output and type errors", async () => {
+test("the student's own earlier projects are used by default, and ours with --on ours; results show printed output and type errors", async () => {
   const crossing = "projects/02-traffic-light/crossing.ts"
   clone.solve("02-traffic-light")
   clone.write(queue, "export class AsyncQueue {}\n")
@@ -138,7 +138,7 @@ test("the student's own earlier projects are used by default, and ours with --on
   clone.write(crossing, noisy)
   const shown =
     /printed in 2a\.2[^:]*: │ looking .* 1 type error .* projects\/02-traffic-light\/crossing\.ts:\d+: Type 'number' is/
-  const out = await clone.prints("test 2 --on reference", 0, shown)
+  const out = await clone.prints("test 2 --on ours", 0, shown)
   expect(out.match(/looking/g)?.length).toBeLessThan(100)
   await clone.prints("", 0, /Traffic light .*done with our earlier projects/)
   clone.write(crossing, `${noisy}\n// more\n`)

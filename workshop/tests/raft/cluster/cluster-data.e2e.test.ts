@@ -58,7 +58,7 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
   expect(failed.match(/--\w+/g)).toEqual(["--fresh"])
   clone.write(storage, withGuard(ownFormat))
   expect(await run(settled)).toMatch(/starting without data[^]*leader in term 2/)
-  expect(await run(settled, "--subject", "solutions")).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(settled, "--subject", "ours")).toMatch(/starting without data[^]*leader in term 2/)
   expect(await run(settled)).toMatch(/starting without data[^]*leader in term 2/)
   expect(await run(/^([^]*leader in term \d+)/)).not.toMatch(/starting without data|leader in term 2/)
 })
@@ -68,7 +68,7 @@ test("if `run` cannot use data that other code wrote, it says so, and deletes no
   clone.write("one.json", JSON.stringify([{ id: "n1", client, raft }]))
   const words = ["run", "11", "--cluster", "one.json", "--id", "n1"]
   const runOurs = async (...more: readonly string[]): Promise<void> => {
-    const terminal = new Terminal(clone.start(...words, "--subject", "solutions", ...more))
+    const terminal = new Terminal(clone.start(...words, "--subject", "ours", ...more))
     await terminal.shows(/n1 is ready/)
     await terminal.end()
   }

@@ -127,7 +127,7 @@ describe("--keep-going", () => {
   test("works for the course's Rafts too", async () => {
     const list = /findings in 20 schedules .* 1\. One vote per term.* \d\. Election Safety/
     await prints("search --keep-going --schedules 20 --bug vote-twice", 1, list)
-    await prints("search --keep-going --schedules 5 --subject solutions", 0, "no violation")
+    await prints("search --keep-going --schedules 5 --subject ours", 0, "no violation")
   })
 })
 

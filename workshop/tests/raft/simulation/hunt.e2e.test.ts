@@ -147,7 +147,7 @@ describe("workshop hunt", () => {
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))
     const { frames } = (await loadRaft(scene.raft)).replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
     expect(frames.at(-1)?.broken?.property).toBe("Election Safety")
-    await clone.prints("hunt C --subject solutions", 0, "This Raft survives your nemesis, in all 20 runs")
+    await clone.prints("hunt C --subject ours", 0, "This Raft survives your nemesis, in all 20 runs")
     await clone.prints("hunt B --bug timer-reset-on-newer-term --seed 1", 1, /crash n\d for good.*Recovery: no leader/)
   })
 })
@@ -174,10 +174,6 @@ describe("simulate --until-failure", () => {
   })
 
   test("makes a long run among the hunts", async () => {
-    await prints(
-      "simulate --until-failure --subject solutions --seed 19 --seeds 3 --seconds 2",
-      0,
-      "2 hunts and 1 long run",
-    )
+    await prints("simulate --until-failure --subject ours --seed 19 --seeds 3 --seconds 2", 0, "2 hunts and 1 long run")
   })
 })
