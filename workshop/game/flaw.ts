@@ -8,7 +8,7 @@ import { isYes } from "../raft/scenes/scene.ts"
 import type { Step } from "./play.ts"
 import { isReply, replyTo, respond, type GameRaft, type Input, type Result } from "./position.ts"
 import { describeRefusal, describeUncounted, describeUnsaved, describeUnsure, describeWaiting } from "./reasons.ts"
-import { entryNames } from "./reasons.ts"
+import { entryNames } from "../raft/scenes/replies.ts"
 
 export interface Difference {
   /** What the correct Raft does, as a clause. */

@@ -6,15 +6,9 @@ import { entryAt, lastIndexOf } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../raft/scenes/scene.ts"
 import type { Failure, Played, Step } from "./play.ts"
 import { isReply, nodeIn, replyTo, writesIn, type Position } from "./position.ts"
-import {
-  copiesOf,
-  describeMismatch,
-  describeRefusal,
-  describeUncounted,
-  describeUnsaved,
-  describeWaiting,
-} from "./reasons.ts"
-import { entryName, entryNames, majorityOf } from "./reasons.ts"
+import { copiesOf, describeRefusal, describeUncounted, describeUnsaved, describeWaiting } from "./reasons.ts"
+import { describeMismatch, entryName, entryNames } from "../raft/scenes/replies.ts"
+import { majorityOf } from "./reasons.ts"
 
 /** The sentences on one step. @param earlier  the position before it */
 export function describeStep(step: Step, earlier: Position): readonly string[] {

@@ -1,48 +1,27 @@
 /** Why a server does not do something. Each reason is a fact about its state, so it is true of a flawed Raft too. */
 import type { Entry, Index, RaftNode } from "../../projects/03-planning/contract.ts"
-import { formatList } from "../lib/text/list.ts"
 import { hasProject11 } from "../raft/scenes/reads.ts"
-import { entryAt, lastIndexOf, lastTermOf } from "../raft/scenes/replay.ts"
+import { entryName, objectionOf } from "../raft/scenes/replies.ts"
 import type { AnyMessage } from "../raft/scenes/scene.ts"
-
-export function entryName({ command }: Entry): string {
-  if (typeof command === "string") return command
-  return command === null ? "a blank entry" : "a list of members"
-}
-
-export const entryNames = (entries: readonly Entry[]): string => formatList(entries.map(entryName))
 
 /** The number of votes or copies that make a majority. */
 export const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.length / 2) + 1
 
 /** A clause such as `n2 refuses to vote: …`. `null` if `node` only lacks the entries before the new ones, as is usual. */
 export function describeRefusal(node: RaftNode, request: AnyMessage): string | null {
-  const { id, currentTerm } = node
-  if (request.term < currentTerm)
-    return `${id} refuses: it is in term ${currentTerm}, and the message is from term ${request.term}`
-  if (request.type === "RequestVote") return `${id} refuses to vote${describeNoVote(node, request)}`
-  const mismatch = describeMismatch(node, request)
-  return mismatch === null ? null : `${id} refuses: ${mismatch}. So ${request.from} has to send that entry too`
-}
-
-/** A clause on an entry before the new ones that is not the leader's (section 5.3). */
-export function describeMismatch({ log }: RaftNode, request: AnyMessage): string | null {
-  if (request.type !== "AppendEntries") return null
-  const own = entryAt(log, request.prevLogIndex)
-  if (!own || own.term === request.prevLogTerm) return null
-  return `its entry ${request.prevLogIndex} is from term ${own.term}, and ${request.from}'s is from term ${request.prevLogTerm}`
-}
-
-/** Sections 5.2 and 5.4.1. */
-function describeNoVote(node: RaftNode, request: Extract<AnyMessage, { type: "RequestVote" }>): string {
-  const { id, currentTerm, votedFor, log } = node
-  const { from, term, lastLogIndex, lastLogTerm } = request
-  if (term === currentTerm && votedFor !== null && votedFor !== from)
-    return `: it has already voted for ${votedFor === id ? "itself" : votedFor} in term ${term}`
-  const [isLonger, isLater] = [lastIndexOf(log) > lastLogIndex, lastTermOf(log) > lastLogTerm]
-  if (isLonger && lastLogIndex === 0) return `: it has ${entryNames(log.entries)}, and ${from}'s log is empty`
-  if (isLonger) return `: its log is longer than ${from}'s${isLater ? ", and ends in a later term" : ""}`
-  return isLater ? `: its last entry is from term ${lastTermOf(log)}, and ${from}'s is from term ${lastLogTerm}` : ""
+  const objection = objectionOf(node, request)
+  switch (objection?.to) {
+    case "term":
+      return `${node.id} refuses: ${objection.why}`
+    case "second vote":
+    case "log":
+      return `${node.id} refuses to vote: ${objection.why}`
+    case "other entry":
+      return `${node.id} refuses: ${objection.why}. So ${request.from} has to send that entry too`
+    case "missing entry":
+    case undefined:
+      return request.type === "RequestVote" ? `${node.id} refuses to vote` : null
+  }
 }
 
 /** A clause on a vote that a server does not count (section 5.2). */

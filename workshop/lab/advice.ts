@@ -2,7 +2,7 @@ import type { Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import { lastIndexOf, entryAt, lastTermOf, type ClusterState } from "../raft/scenes/replay.ts"
 import { hasProject11 } from "../raft/scenes/reads.ts"
 import { commandName, formatAction, type AnyMessage } from "../raft/scenes/scene.ts"
-import { expectedAnswer } from "../raft/scenes/expected-answer.ts"
+import { expectedAnswer } from "../raft/scenes/replies.ts"
 
 export interface Advice {
   readonly situation: string

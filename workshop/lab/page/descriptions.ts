@@ -14,7 +14,7 @@ export const isOpaque = <M extends AnyMessage>(message: M): message is M & { nam
 /** Returns the style for a term's colour. */
 export const colour = (term: number): string => `--c:var(--${termColour(term)})`
 
-/** Returns a plain-language version of a message and its key fields. */
+/** Returns a plain-language version of a message and its key fields. A refusal does not say why: see `replies.ts`. */
 export function paraphrase(message: AnyMessage): readonly [text: string, fields: string] {
   if (isOpaque(message)) return [message.name, message.text]
   switch (message.type) {
@@ -33,11 +33,11 @@ export function paraphrase(message: AnyMessage): readonly [text: string, fields:
       return [entries.length === 0 ? "I am the leader" : `Write ${commandsIn(entries, 3)}`, fields]
     }
     case "AppendEntriesResponse":
-      return message.success ? ["I have it", `up to entry ${message.matchIndex}`] : ["My log does not match", "refused"]
+      return message.success ? ["I have it", `up to entry ${message.matchIndex}`] : ["No", "refused"]
     case "InstallSnapshot":
       return ["Take my snapshot", `of entries 1 to ${message.lastIncludedIndex}`]
     case "InstallSnapshotResponse":
-      return ["I have it", `up to entry ${message.lastIncludedIndex}`]
+      return message.installed ? ["I have it", `up to entry ${message.lastIncludedIndex}`] : ["No", "not installed"]
     case "Confirm":
       return ["Am I still the leader?", `round ${message.round}`]
     case "ConfirmResponse":

@@ -1,7 +1,7 @@
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../../raft/scenes/replay.ts"
-import { expectedAnswer, type Request } from "../../raft/scenes/expected-answer.ts"
+import { expectedAnswer, type Request } from "../../raft/scenes/replies.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { isYes } from "../../raft/scenes/scene.ts"
 import { describeAction, fieldsOf, isOpaque } from "./descriptions.ts"

@@ -1,0 +1,82 @@
+/** Why a server says yes or no. A reply carries no reason, so the reason comes from the request and the server's state. */
+import type { Entry, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
+import { formatList } from "../../lib/text/list.ts"
+import { entryAt, lastIndexOf, lastTermOf } from "./replay.ts"
+import type { AnyMessage } from "./scene.ts"
+
+export type Request = Extract<Message, { type: "RequestVote" | "AppendEntries" }>
+type RequestVote = Extract<Request, { type: "RequestVote" }>
+
+export function entryName({ command }: Entry): string {
+  if (typeof command === "string") return command
+  return command === null ? "a blank entry" : "a list of members"
+}
+
+export const entryNames = (entries: readonly Entry[]): string => formatList(entries.map(entryName))
+
+/** What a server may object to, with the section of the paper. */
+const sections = { term: "5.1", "second vote": "5.2", log: "5.4.1", "other entry": "5.3", "missing entry": "5.3" }
+
+interface Objection {
+  readonly to: keyof typeof sections
+  /** A clause in which "it" is the server. */
+  readonly why: string
+}
+
+/** What speaks against a request. It is a fact about the server's state, so it is true of a flawed Raft too. */
+export function objectionOf(node: RaftNode, request: AnyMessage): Objection | null {
+  if (request.term < node.currentTerm)
+    return { to: "term", why: `it is in term ${node.currentTerm}, and the message is from term ${request.term}` }
+  if (request.type === "RequestVote") return objectionToVote(node, request)
+  if (request.type === "AppendEntries" && request.prevLogIndex > lastIndexOf(node.log))
+    return { to: "missing entry", why: `it has no entry ${request.prevLogIndex}, which the message expects` }
+  const why = describeMismatch(node, request)
+  return why === null ? null : { to: "other entry", why }
+}
+
+/** A clause on an entry before the new ones that is not the leader's. */
+export function describeMismatch({ log }: RaftNode, request: AnyMessage): string | null {
+  if (request.type !== "AppendEntries") return null
+  const { from, prevLogIndex, prevLogTerm } = request
+  const own = prevLogIndex > 0 && prevLogIndex === log.base.index ? log.base : entryAt(log, prevLogIndex)
+  if (!own || own.term === prevLogTerm) return null
+  return `its entry ${prevLogIndex} is from term ${own.term}, and ${from}'s is from term ${prevLogTerm}`
+}
+
+function objectionToVote(node: RaftNode, request: RequestVote): Objection | null {
+  const { id, currentTerm, votedFor, log } = node
+  const { from, term, lastLogIndex, lastLogTerm } = request
+  if (term === currentTerm && votedFor !== null && votedFor !== from)
+    return {
+      to: "second vote",
+      why: `it has already voted for ${votedFor === id ? "itself" : votedFor} in term ${term}`,
+    }
+  const [isLonger, isLater] = [lastIndexOf(log) > lastLogIndex, lastTermOf(log) > lastLogTerm]
+  if (lastLogIndex === 0 && log.entries.length > 0)
+    return { to: "log", why: `it has ${entryNames(log.entries)}, and ${from}'s log is empty` }
+  if (isLonger)
+    return { to: "log", why: `its log is longer than ${from}'s${isLater ? ", and ends in a later term" : ""}` }
+  return isLater ? { to: "log", why: describeLastTerms(node, request) } : null
+}
+
+const describeLastTerms = ({ log }: RaftNode, { from, lastLogTerm }: RequestVote): string =>
+  `its last entry is from term ${lastTermOf(log)}, and ${from}'s is from term ${lastLogTerm}`
+
+/** Returns the reply that Figure 2 requires for a request, and the reason. */
+export function expectedAnswer(request: Request, node: RaftNode): readonly [yes: boolean, why: string] {
+  const objection = objectionOf(node, request)
+  if (objection && objection.to !== "log") return [false, `${objection.why} (${sections[objection.to]})`]
+  const { log } = node
+  if (request.type === "AppendEntries") {
+    const { prevLogIndex, prevLogTerm } = request
+    if (prevLogIndex < log.base.index) return [true, `it has a snapshot up to entry ${log.base.index} (7)`]
+    if (prevLogIndex === 0) return [true, "the message starts at the first entry (5.3)"]
+    return [true, `it also has entry ${prevLogIndex} from term ${prevLogTerm} (5.3)`]
+  }
+  const rank = (how: string): string => `${request.from}'s log is ${how} up to date (${sections.log})`
+  // Length counts only between logs that end in the same term.
+  if (lastIndexOf(log) > 0 && request.lastLogTerm > lastTermOf(log))
+    return [true, `${describeLastTerms(node, request)}, so ${rank("more")}`]
+  if (objection) return [false, `${objection.why}, so ${rank("less")}`]
+  return [true, request.lastLogIndex > lastIndexOf(log) ? `its log is shorter, so ${rank("more")}` : rank("just as")]
+}
