@@ -15,7 +15,8 @@ import {
   type Tried,
   type Verdict,
 } from "../../raft/simulation/runs.ts"
-import { legend, formatTimeline } from "../../raft/simulation/simulation-timeline.ts"
+import { formatTimeline } from "../../raft/simulation/simulation-timeline.ts"
+import { legend } from "../../raft/simulation/table.ts"
 import { requireWritable } from "../../lib/files.ts"
 import { parseStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"

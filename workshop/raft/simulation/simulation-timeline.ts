@@ -1,21 +1,16 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Fault, Summary, TraceEvent } from "../../../projects/09-simulation/contract.ts"
-import { formatTable, roleLetters, type Row } from "./table.ts"
-
-/** Printed above a timeline. */
-export const legend =
-  "L: leader, c: candidate, f: follower. L2 41/40: term 2, last entry 41, committed up to 40. (…): paused. -: no activity yet."
+import { formatCell, formatTable, type Row, type Trouble } from "./table.ts"
 
 /** Longer timelines omit their first rows, since failures appear at the end. */
 const maxRows = 120
 
 interface KnownServer {
   readonly node: Summary | undefined
-  readonly down: boolean
-  readonly paused: boolean
+  readonly troubles: readonly Trouble[]
 }
 
-const newServer: KnownServer = { node: undefined, down: false, paused: false }
+const newServer: KnownServer = { node: undefined, troubles: [] }
 
 /** Formats a simulation as a table, which `legend` explains. It has a row whenever the leader changes or a fault begins or ends. */
 export function formatTimeline(events: readonly TraceEvent[]): string {
@@ -24,10 +19,12 @@ export function formatTimeline(events: readonly TraceEvent[]): string {
   const seen = new Map<ServerId, KnownServer>(first.servers.map((id) => [id, newServer]))
   const rows = events.flatMap((event): readonly Row[] => {
     const note = record(seen, event)
-    return note === undefined ? [] : [{ at: event.at, cells: [...seen.values()].map(formatCell), note }]
+    return note === undefined
+      ? []
+      : [{ at: event.at, cells: [...seen.values()].map(({ node, troubles }) => formatCell(node, troubles)), note }]
   })
   const from = Math.max(0, rows.length - maxRows)
-  return formatTable(first.servers, rows, { from, to: rows.length, columnWidth: 14 })
+  return formatTable(first.servers, rows, from, rows.length)
 }
 
 /** Updates what is known about the servers. @returns the text for a row, if the event should be shown */
@@ -56,10 +53,22 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
   }
 }
 
+const troubleOf: Partial<Record<Fault["kind"], Trouble>> = {
+  crash: "down",
+  pause: "paused",
+  partition: "cut off",
+  drift: "wrong clock",
+}
+
 function noteFault(seen: Map<ServerId, KnownServer>, fault: Fault, begins: boolean): void {
-  const before = ("server" in fault && seen.get(fault.server)) || newServer
-  if (fault.kind === "crash") seen.set(fault.server, { ...newServer, down: begins, paused: before.paused })
-  if (fault.kind === "pause") seen.set(fault.server, { ...before, paused: begins })
+  const trouble = troubleOf[fault.kind]
+  if (trouble === undefined || fault.kind === "oneWay") return
+  for (const id of fault.kind === "partition" ? fault.inside : [fault.server]) {
+    const { node, troubles } = seen.get(id) ?? newServer
+    // Two faults of one kind may overlap, so the end of one removes only one.
+    const now = begins ? [...troubles, trouble] : troubles.filter((_, i) => i !== troubles.indexOf(trouble))
+    seen.set(id, { node: trouble === "down" ? undefined : node, troubles: now })
+  }
 }
 
 function describeFault(fault: Fault, begins: boolean): string {
@@ -80,11 +89,4 @@ function describeFault(fault: Fault, begins: boolean): string {
         ? `${fault.server}'s clock runs at rate ${fault.rate.toFixed(2)}`
         : `${fault.server}'s clock is correct again`
   }
-}
-
-function formatCell({ node, down, paused }: KnownServer): string {
-  if (down) return "down"
-  if (!node) return "-"
-  const text = `${roleLetters[node.role]}${node.term} ${node.lastIndex}/${node.commitIndex}`
-  return paused ? `(${text})` : text
 }

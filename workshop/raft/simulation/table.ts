@@ -2,8 +2,23 @@
 
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { columns, count } from "../../lib/text/style.ts"
+import type { Summary } from "../../../projects/09-simulation/contract.ts"
 
-export const roleLetters = { leader: "L", candidate: "c", follower: "f" } as const
+/** Printed above every timeline. */
+export const legend =
+  "L: leader, c: candidate, f: follower. L3 5@2/4: in term 3, its last entry is 5, from term 2, and it has committed up to 4. (…): cut off. *: wrong clock. -: no activity yet."
+
+const roleLetters = { leader: "L", candidate: "c", follower: "f" } as const
+
+/** What can be wrong with a server. */
+export type Trouble = "down" | "paused" | "cut off" | "wrong clock"
+
+export function formatCell(node: Omit<Summary, "votedFor"> | undefined, troubles: readonly Trouble[]): string {
+  if (troubles.includes("down")) return "down"
+  const entries = node && node.lastIndex > 0 ? `${node.lastIndex}@${node.lastTerm}/${node.commitIndex}` : "empty"
+  const text = node ? `${roleLetters[node.role]}${node.term} ${troubles.includes("paused") ? "paused" : entries}` : "-"
+  return (troubles.includes("cut off") ? `(${text})` : text) + (troubles.includes("wrong clock") ? "*" : "")
+}
 
 export interface Row {
   /** In milliseconds. */
@@ -13,16 +28,10 @@ export interface Row {
   readonly note: string
 }
 
-interface Layout {
-  /** The rows to show, as for `slice`. */
-  readonly from: number
-  readonly to: number
-  readonly columnWidth: number
-}
-
-/** On a terminal that is too narrow for the columns, the servers are listed on a line below each event. */
-export function formatTable(servers: readonly ServerId[], rows: readonly Row[], layout: Layout): string {
-  const { from, to, columnWidth } = layout
+/** Shows `rows.slice(from, to)`. On a terminal that is too narrow for the columns, the servers are listed on a line below each event. */
+export function formatTable(servers: readonly ServerId[], rows: readonly Row[], from: number, to: number): string {
+  const columnWidth =
+    1 + rows.slice(from, to).reduce((width, { cells }) => Math.max(width, ...cells.map(({ length }) => length)), 10)
   const columnsOf = (cells: readonly string[]): string =>
     servers.map((_, i) => `${cells[i] ?? ""} `.padEnd(columnWidth)).join("")
   const header = `${"seconds".padStart(9)}  ${columnsOf(servers)}`.trimEnd()

@@ -5,12 +5,11 @@ import type { Happening, Hunted } from "../../../../projects/09-simulation/given
 import { cyan, red, yellow } from "../../../lib/text/style.ts"
 import { isSnapshotCall } from "../../program/program-node.ts"
 import { isAboutProgress } from "../runs.ts"
-import { formatTable, roleLetters, type Row } from "../table.ts"
+import { formatCell, formatTable, legend, type Row, type Trouble } from "../table.ts"
 import type { Run } from "./trial.ts"
+import { lastIndexOf, lastTermOf } from "../../scenes/replay.ts"
 
-/** Printed above a hunt's timeline. */
-export const huntLegend =
-  "L: leader, c: candidate, f: follower. L3 5@2/4: in term 3, its last entry is 5, from term 2, and it has committed up to 4. (…): isolated. *: fast clock. !: an attack."
+export const huntLegend = `${legend} !: an attack.`
 
 type Shown = Hunted & Partial<Pick<Run, "reached">>
 
@@ -25,11 +24,8 @@ export function formatHunt(run: Shown, most = Infinity): string {
   const center = rows.findLastIndex(({ at }) => at <= moment)
   const to = Math.min(rows.length, Math.max(most, center + Math.ceil(most / 2)))
   const from = Math.max(0, to - most)
-  const widest = rows
-    .slice(from, to)
-    .reduce((width, { cells }) => Math.max(width, ...cells.map(({ length }) => length)), 10)
   const servers = run.happenings[0]?.nodes.map(({ id }) => id) ?? []
-  return formatTable(servers, rows, { from, to, columnWidth: widest + 1 })
+  return formatTable(servers, rows, from, to)
 }
 
 /** The violation; or, if the cluster did not recover, the last attack that never ends; or else the last lead. */
@@ -40,17 +36,19 @@ function momentOf({ violation, happenings, reached = [] }: Shown): Millis {
   return happenings.findLast((each) => each.type === "step" && each.attacks.some(isForGood))?.now ?? attackTime
 }
 
+const troubles = { crash: "down", isolate: "cut off", hurry: "wrong clock" } as const
+
 function rowsOf({ happenings, violation, reached = [] }: Shown): readonly Row[] {
   const rows: Row[] = []
-  const affected = { isolate: new Set<ServerId>(), hurry: new Set<ServerId>(), crash: new Set<ServerId>() }
+  const affected = new Map(Object.values(troubles).map((trouble) => [trouble, new Set<ServerId>()]))
   for (const happening of happenings) {
-    if (happening.type === "begins") affected[happening.kind].add(happening.server)
-    if (happening.type === "ends") affected[happening.kind].delete(happening.server)
+    if (happening.type === "begins") affected.get(troubles[happening.kind])?.add(happening.server)
+    if (happening.type === "ends") affected.get(troubles[happening.kind])?.delete(happening.server)
     const at = happening.now
     const leads = reached.filter((each) => each.at === happening).map(({ lead }) => cyan(`▶ ${lead.what}`))
     const note = describe(happening, leads.length > 0 || at === violation?.at)
     if (note === undefined) continue
-    rows.push({ at, cells: happening.nodes.map((node) => formatCell(node, affected)), note })
+    rows.push({ at, cells: happening.nodes.map((node) => cellOf(node, affected)), note })
     const attacks =
       happening.type === "step" ? describeAttacks(happening.attacks).map((text) => yellow(`! ${text}`)) : []
     for (const remark of [...leads, ...attacks]) rows.push({ at, cells: [], note: remark })
@@ -59,15 +57,15 @@ function rowsOf({ happenings, violation, reached = [] }: Shown): readonly Row[] 
   return rows
 }
 
-function formatCell(
+function cellOf(
   { id, role, currentTerm, log, commitIndex }: RaftNode,
-  affected: Readonly<Record<"isolate" | "hurry" | "crash", ReadonlySet<ServerId>>>,
+  affected: ReadonlyMap<Trouble, ReadonlySet<ServerId>>,
 ): string {
-  if (affected.crash.has(id)) return "down"
-  const last = log.entries.at(-1)
-  const entries = last ? `${log.base.index + log.entries.length}@${last.term}/${commitIndex}` : "empty"
-  const text = `${roleLetters[role]}${currentTerm} ${entries}`
-  return (affected.isolate.has(id) ? `(${text})` : text) + (affected.hurry.has(id) ? "*" : "")
+  const summary = { role, term: currentTerm, lastIndex: lastIndexOf(log), lastTerm: lastTermOf(log), commitIndex }
+  return formatCell(
+    summary,
+    [...affected].flatMap(([trouble, servers]) => (servers.has(id) ? [trouble] : [])),
+  )
 }
 
 /** @returns `undefined` if it is not worth a row */
@@ -90,7 +88,7 @@ function describe(happening: Happening, isWanted: boolean): string | undefined {
   }
 }
 
-const beginnings = { crash: "crashes", isolate: "is isolated", hurry: "gets a fast clock" }
+const beginnings = { crash: "crashes", isolate: "is cut off", hurry: "gets a fast clock" }
 const endings = { crash: "restarts", isolate: "is connected again", hurry: "has a correct clock again" }
 
 function describeElection({ before, after, sent }: Seen): string | undefined {
@@ -113,7 +111,7 @@ function describeRoutine({ event, before, after }: Seen): string {
   const { id, log } = after
   if (isSnapshotCall({ before, after })) return `${id} is asked to take a snapshot`
   if (before.log.entries.length !== log.entries.length)
-    return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${log.base.index + log.entries.length}`
+    return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${lastIndexOf(log)}`
   if (after.commitIndex > before.commitIndex) return `${id} commits up to ${after.commitIndex}`
   if ("from" in event) return `${id} hears from ${event.from}`
   return `${id}${{ propose: " refuses a client", heartbeatTimeout: "'s heartbeat is due", electionTimeout: "'s timer fires" }[event.type]}`
