@@ -7,6 +7,7 @@ import type { Level } from "./level.ts"
 import type { Move } from "./moves.ts"
 import type { GameRaft } from "./position.ts"
 import { tryOn, type Trial } from "./trial.ts"
+import { isUnwritten } from "../course/unwritten.ts"
 
 export interface Verdict {
   /** `null` if the learner's code did not run to the end. */
@@ -45,7 +46,7 @@ function noting(unwritten: string[], raft: GameRaft): GameRaft {
     try {
       return raft.step(node, event)
     } catch (error) {
-      if (error instanceof Error && error.name === "NotImplemented") unwritten.push(error.message)
+      if (isUnwritten(error)) unwritten.push(error.message)
       throw error
     }
   }

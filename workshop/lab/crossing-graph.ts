@@ -1,11 +1,13 @@
+import { existsSync } from "node:fs"
 import type { CrossingEvent, Project, SetLight } from "../../projects/02-traffic-light/contract.ts"
 import { parseStage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
-import { loadMutants, codeSourceOf } from "../run/load-mutants.ts"
+import { codeSourceOf } from "../run/load-mutants.ts"
 import { runWithin } from "../suite/time-limit.ts"
-import { isNamed } from "../suite/mutants.ts"
 import { loadForPage } from "../raft/link/find-code.ts"
 import { linkCrossing } from "../raft/link/link.ts"
+import { isWhose } from "../course/whose.ts"
+import { findBug } from "../raft/link/changed-rafts.ts"
 
 type Lamps = ReturnType<Project["lights"]>
 
@@ -43,9 +45,7 @@ const timeLimit = 2_000
 
 /** @param name  `mine`, `ours`, a folder, or a planted bug in project 2 */
 export async function loadCrossing(name: string): Promise<CrossingGraph> {
-  const bug = /[./\\]|^(mine|ours)$/.test(name)
-    ? undefined
-    : loadMutants(stage).bugs.find((each) => isNamed(each, name))
+  const bug = isWhose(name) || /[./\\]/.test(name) || existsSync(name) ? undefined : findBug(name, [stage]).bug
   if (bug) return graphOf(await linkCrossing(codeSourceOf(stage, bug)), `our crossing with a planted bug: ${bug.what}`)
   return await loadForPage(name, "crossing", stage, "ours", async ({ fillIn, ...source }, what) => {
     // Fill in only optional functions, since each crossing's state has its own format.

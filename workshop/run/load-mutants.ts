@@ -6,7 +6,7 @@ import { unseal, type Texts } from "../course/sealed/seal.ts"
 import { folder, parseStage, stages, type Stage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { root } from "../lib/root.ts"
-import { isNamed, parseMutants, type Bug, type Variant } from "../suite/mutants.ts"
+import { parseMutants, type Bug, type Variant } from "../suite/mutants.ts"
 import { editsIn, reference, type Edits, type CodeSource } from "./code-source.ts"
 
 /** A kit has no `bugs.diff` or `variants.diff`. Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage name. */
@@ -107,14 +107,4 @@ export function mixtures(): readonly Mixture[] {
       source: { ...reference, edits: edits.reduce<Edits>((all, some) => ({ ...all, ...some }), {}) },
     }
   })
-}
-
-/** Finds a planted bug by its id, such as `commit-old-term` or `6/commit-old-term`. */
-export function findBug(id: string, among = raftStages): { readonly stage: Stage; readonly bug: Bug } {
-  const all = among.flatMap((stage) => loadMutants(stage).bugs.map((bug) => ({ stage, bug })))
-  const found = all.find(({ stage, bug }) => isNamed(bug, id.replace(`${stage.n}/`, "")))
-  if (found) return found
-  const near = all.map(({ bug }) => bug.id).filter((each) => each.includes(id) || id.includes(each))
-  const hint = near.length > 0 ? `; did you mean ${near.slice(0, 5).join(", ")}?` : "."
-  throw new UsageError(`--bug ${id}: unknown bug${hint} See projects/08-testing/CATALOGUE.md`)
 }

@@ -21,3 +21,12 @@ function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value)
   return Array.isArray(value) || prototype === Object.prototype || prototype === null
 }
+
+/** Whether this is V8's error for a write to frozen data. It has no code, so only its message tells. */
+export function isMutation(error: unknown): boolean {
+  return (
+    error instanceof Error &&
+    error.name === "TypeError" &&
+    /^Cannot (assign to read only|add|delete|define|redefine) property|not extensible/.test(error.message)
+  )
+}

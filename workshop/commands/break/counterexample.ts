@@ -1,8 +1,8 @@
-import type { Project as Testing, Raft } from "../../../projects/08-testing/contract.ts"
+import type { Project as Testing } from "../../../projects/08-testing/contract.ts"
 import { stagesOf, type Stage } from "../../course/stages.ts"
 import { choosesProgram } from "../../raft/program/index.ts"
 import { isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
-import { chooseRaft, type Choice } from "../../raft/choose/choose.ts"
+import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
 import { linkTesting } from "../../raft/link/link.ts"
 import { reference } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
@@ -10,6 +10,7 @@ import { nextToFix, type Outcome } from "../../run/outcome.ts"
 import { isDone, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/stand-ins.ts"
 import { runWithin } from "../../suite/time-limit.ts"
+import { watchForUnwritten } from "../../raft/link/wrap-raft.ts"
 
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
 const timeLimit = 2_000
@@ -33,10 +34,11 @@ export async function counterexample(outcome: Outcome, on: Whose): Promise<reado
 }
 
 /** Searches for a Figure 3 violation and saves the shortest one as a scene. @returns instructions for viewing the scene, if any */
-export function searchForScene(testing: Testing, raft: Raft, choice: Choice): readonly string[] {
+export function searchForScene(testing: Testing, chosen: Chosen["raft"], choice: Choice): readonly string[] {
+  const { raft, unwritten } = watchForUnwritten(chosen)
   const search = (schedules: number): readonly string[] => {
     const { found } = testing.search({ raft, servers: choice.servers, seed: 1, schedules })
-    if (!found || found.violation.what.includes("is not written yet")) return []
+    if (!found || unwritten()) return []
     if (!isDeterministic(testing, raft, found.schedule)) return []
     return saveSchedule(testing, raft, testing.shrink(raft, found.schedule), choice)
   }

@@ -23,7 +23,7 @@ import {
 } from "../../raft/simulation/hunt/trial.ts"
 import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
 import { linkHunting, linkNemeses, linkTesting } from "../../raft/link/link.ts"
-import { refuseUnwritten } from "../../raft/choose/with-raft.ts"
+import { withAdvice } from "../../raft/choose/with-raft.ts"
 import { withPlaces } from "../../raft/link/wrap-raft.ts"
 import { formatProgramChoice } from "../../raft/program/index.ts"
 import { isAboutProgress } from "../../raft/simulation/runs.ts"
@@ -33,6 +33,8 @@ import { runWithin } from "../../suite/time-limit.ts"
 import { printWarning } from "./effort.ts"
 import { formatTypeProblems } from "../results/summary.ts"
 import { tellHunt } from "./story.ts"
+import { isMutation } from "../../suite/freeze.ts"
+import { isUnwritten } from "../../course/unwritten.ts"
 
 export interface HuntOptions extends Omit<Choice, "servers"> {
   readonly seed: number | undefined
@@ -64,7 +66,7 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
     const other = { ...contest, raft: chosen.raft, hunting: await linkHunting(chosen.raft) }
     return await onOtherRaft(name, other, chosen, options)
   } catch (error) {
-    if (!(error instanceof Foul)) throw error
+    if (!(error instanceof Foul)) throw withAdvice(error, options)
     print(`${mark.fail} ${wrap(`${red(`nemesis${name}:`)} ${error.message}`, 2)}`)
     return false
   } finally {
@@ -91,11 +93,9 @@ function asLearners<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Resu
     try {
       return placed(arg)
     } catch (error) {
-      if (error instanceof Error && error.name === "NotImplemented")
-        throw new UsageError(`${error.message}. It is in projects/09-simulation/nemesis.ts`)
-      const isFrozen = error instanceof Error && /read only|not extensible/.test(error.message)
+      if (isUnwritten(error)) throw new UsageError(`${error.message}. It is in projects/09-simulation/nemesis.ts`)
       throw new Foul(
-        `it threw ${String(error)}${isFrozen ? ". A nemesis cannot change what it sees: make a copy" : ""}`,
+        `it threw ${String(error)}${isMutation(error) ? ". A nemesis cannot change what it sees: make a copy" : ""}`,
       )
     }
   }
@@ -112,7 +112,6 @@ function runnerFor(contest: Contest, other?: Chosen): (seed: number) => Run {
     const done = other?.program ? { value: run() } : runWithin(run, timeLimit) // a program has limits of its own
     line.clear()
     if (!done) throw new Foul(`the run with seed ${seed} did not end. Is there an infinite loop${suspects}?`)
-    if (done.value.violation) refuseUnwritten(done.value.violation)
     return done.value
   }
 }
@@ -161,7 +160,7 @@ async function onOtherRaft(name: TicketName, contest: Contest, chosen: Chosen, o
   const run = runnerFor(contest, chosen)
   const trial = options.seed === undefined ? runTrial(contest.ticket, run) : undefined
   const best = trial?.hit ?? trial?.nearMiss ?? run(options.seed ?? 1)
-  program?.verify()
+  chosen.verify()
   if (trial) printTrial(trial, best, `npx workshop hunt ${name}${again}`)
   else printRun(best, Infinity)
   if (!best.violation) {

@@ -1,23 +1,17 @@
-import type {
-  Bounds,
-  Found,
-  Project as Testing,
-  Searched,
-  SearchOptions,
-  Violation,
-} from "../../../projects/08-testing/contract.ts"
+import type { Bounds, Found, Project as Testing, Searched, Violation } from "../../../projects/08-testing/contract.ts"
 import { isDeterministic } from "../../raft/scenes/saved-scenes.ts"
 import type { Chosen } from "../../raft/choose/choose.ts"
 import { focusOn, kindOf } from "../../raft/choose/findings.ts"
 import { linkTesting, type TestingWithLaws } from "../../raft/link/link.ts"
-import { refuseUnwritten, withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
+import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { parseStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, wrapForTerminal, green, mark, red, wrap } from "../../lib/text/style.ts"
-import { effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning, type Effort } from "./effort.ts"
+import { effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning } from "./effort.ts"
 import { printStory } from "./story.ts"
+import { RandomSearch } from "./random-search.ts"
 
 export interface RandomOptions extends ToolChoice {
   readonly seed: number
@@ -33,127 +27,78 @@ const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, pr
 
 /** `workshop search`: looks for a violation using random schedules and explains the shortest counterexample. True if none is found. */
 export async function search(options: RandomOptions): Promise<boolean> {
-  const { servers, seed, schedules } = options
-  return withRaft(`Search · ${servers} servers`, parseStage("8"), options, link, (chosen, testing) => {
-    if (options.keepGoing) return keepGoing(options, chosen, testing)
-    const command = (more: string): string => formatCommand(options, chosen, more)
-    const [line, effort, started] = [progressLine(), effortFor(options, schedules, 20_000), performance.now()]
-    let current = seed
-    let lawSeed = seed
-    let [tried, summary] = [0, ""]
-    const { found, never } = testing.storyFirst(
-      chosen.raft,
-      (raft, { properties }) => {
-        if (properties === testing.laws)
-          return testing.search({ raft, servers, seed: lawSeed, schedules: 1, properties })
-        const onProgress: SearchOptions["onProgress"] = (progress) => {
-          current = seed + progress.schedules
-          line.show(() => `… ${formatProgress(progress, performance.now() - started)}`)
-        }
-        const result = searchWithin(effort, testing, {
-          raft,
-          servers,
-          seed,
-          properties: testing.properties,
-          onProgress,
-        })
-        ;[tried, summary] = [result.schedules, formatProgress(result, performance.now() - started)]
-        return result
-      },
-      (violation) => {
-        line.clear()
-        if (chosen.program) effort.windDown()
-        printBrokenLaw(violation, (lawSeed = current), chosen.program)
-        print(`  ${dim("The search goes on, to see whether that does harm…")}`)
-      },
-    )
-    line.clear()
-    chosen.program?.verify()
-    if (!found) {
-      const isTested = printNoViolation(`${summary}: no violation.`, never, chosen.advice)
-      if (isTested) printCoverage(chosen.program)
-      if (tried < effort.most) printStoppedEarly(command(`--seed ${seed + tried} --schedules ${effort.most - tried}`))
-      return isTested
-    }
-    refuseUnwritten(found.violation)
-    const isLaw = testing.laws.some(({ name }) => name === found.violation.property)
-    const where = isLaw
-      ? `the broken rule with seed ${found.seed}, but no harm from it in ${summary}`
-      : `in ${summary}, with seed ${found.seed}`
-    print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
-    printFound(chosen, testing, found, options)
-    print(`${dim("To reproduce:")} ${cyan(command(`--seed ${found.seed}${isLaw ? " --schedules 1" : ""}`))}`)
-    return false
+  return withRaft(`Search · ${options.servers} servers`, parseStage("8"), options, link, (chosen, testing) => {
+    const random = new RandomSearch(effortFor(options, options.schedules, 20_000))
+    const isFound = (options.keepGoing ? tellAll : tellFirst)(random, options, chosen, testing)
+    if (isFound && !options.keepGoing) return false
+    const { schedules, effort, never = [] } = random
+    const isFine = !isFound && printNoViolation(`${random.formatProgress()}: no violation.`, never, chosen.advice)
+    if (isFine) printCoverage(chosen.program)
+    if (schedules < effort.most)
+      printStoppedEarly(
+        formatCommand({ ...options, seed: options.seed + schedules, schedules: effort.most - schedules }, chosen),
+      )
+    return isFine
   })
 }
 
-const formatCommand = ({ servers }: RandomOptions, { again }: Chosen, more: string): string =>
-  `npx workshop search --servers ${servers} ${more}${again}`
+function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, { again }: Chosen): string {
+  const more = (schedules === undefined ? "" : ` --schedules ${schedules}`) + (keepGoing ? " --keep-going" : "")
+  return `npx workshop search --servers ${servers} --seed ${seed}${more}${again}`
+}
 
-/** `search --keep-going`: tells a story for each kind of violation, and lists them. True if there is none. */
-function keepGoing(options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+/** Tells the first harm, or else the first broken rule. True if there is one. */
+function tellFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
   const { servers, seed } = options
-  const [line, effort, started] = [progressLine(), effortFor(options, options.schedules, 20_000), performance.now()]
-  const findings = new Map<string, Violation>()
-  const { raft, properties } = focusOn((kind) => !findings.has(kind), testing, chosen.raft)
-  let [schedules, actions] = [0, 0]
-  let never: readonly string[] = []
-  const summary = (): string => formatProgress({ schedules, actions }, performance.now() - started)
-  const onProgress: SearchOptions["onProgress"] = (now) =>
-    line.show(() => `… ${count(schedules + now.schedules, "schedule")}, ${count(findings.size, "finding")}`)
-  for (let isNew = false; isNew || (schedules < effort.most && !effort.isOver());) {
-    const left = { ...effort, most: effort.most - schedules }
-    const part = searchWithin(left, testing, { raft, servers, seed: seed + schedules, properties, onProgress })
-    line.clear()
-    const { found } = part
-    isNew = found !== null && !findings.has(kindOf(found.violation))
-    schedules += part.schedules - Number(isNew) // that schedule is tried again, and now gets further
-    ;[actions, never] = [actions + part.actions, part.never]
-    if (!found || !isNew) continue
-    chosen.program?.verify()
-    refuseUnwritten(found.violation)
-    const kind = kindOf(found.violation)
-    const focus = focusOn((each) => each === kind, testing, chosen.raft)
-    const namesakes = [...findings.values()].filter(({ property }) => property === found.violation.property).length
-    print(`${bold(red(`Finding ${findings.size + 1}`))}, with seed ${found.seed}.`)
-    findings.set(kind, printFound({ ...chosen, raft: focus.raft }, focus.testing, found, options, namesakes))
+  let lawSeed = seed
+  const { found } = testing.storyFirst(
+    chosen.raft,
+    (raft, { properties }): Pick<Searched, "found"> => {
+      if (properties === testing.laws) return testing.search({ raft, servers, seed: lawSeed, schedules: 1, properties })
+      const [found = null] = random.findings(testing, { raft, servers, seed, properties: testing.properties })
+      return { found }
+    },
+    (violation) => {
+      random.line.clear()
+      if (chosen.program) random.effort.windDown()
+      printBrokenLaw(violation, (lawSeed = random.current), chosen.program)
+      print(`  ${dim("The search goes on, to see whether that does harm…")}`)
+    },
+  )
+  const summary = random.formatProgress()
+  chosen.verify()
+  if (!found) return false
+  const isLaw = testing.laws.some(({ name }) => name === found.violation.property)
+  const where = isLaw
+    ? `the broken rule with seed ${found.seed}, but no harm from it in ${summary}`
+    : `in ${summary}, with seed ${found.seed}`
+  print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
+  printFound(chosen, testing, found, options)
+  const again = formatCommand({ ...options, seed: found.seed, schedules: isLaw ? 1 : undefined }, chosen)
+  print(`${dim("To reproduce:")} ${cyan(again)}`)
+  return true
+}
+
+/** `search --keep-going`: tells a story for each kind of violation, and lists them. True if there is one. */
+function tellAll(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+  const { raft, properties } = focusOn((kind) => !random.kinds.has(kind), testing, chosen.raft)
+  const told: Violation[] = []
+  for (const found of random.findings(testing, { raft, servers: options.servers, seed: options.seed, properties })) {
+    chosen.verify()
+    const focus = focusOn((kind) => kind === kindOf(found.violation), testing, chosen.raft)
+    const namesakes = told.filter(({ property }) => property === found.violation.property).length
+    print(`${bold(red(`Finding ${told.length + 1}`))}, with seed ${found.seed}.`)
+    told.push(printFound({ ...chosen, raft: focus.raft }, focus.testing, found, options, namesakes))
     print("")
   }
-  chosen.program?.verify()
-  const command = (first: number, many: number): string =>
-    formatCommand(options, chosen, `--seed ${first} --schedules ${many} --keep-going`)
-  const isFine = findings.size === 0 && printNoViolation(`${summary()}: no violation.`, never, chosen.advice)
-  if (isFine) printCoverage(chosen.program)
-  if (findings.size > 0) printFindings([...findings.values()], summary(), command(seed, schedules), chosen)
-  if (schedules < effort.most) printStoppedEarly(command(seed + schedules, effort.most - schedules))
-  return isFine
-}
-
-function printFindings(findings: readonly Violation[], summary: string, again: string, { program }: Chosen): void {
-  print(wrapForTerminal(`${bold(red(count(findings.length, "finding")))} in ${summary}:`))
-  findings.forEach(({ property, what }, i) => print(`${i + 1}. ${wrap(`${property}: ${what}`, 3)}`))
-  if (findings.length > 1) print(dim("One bug can cause several findings. Start with the first."))
-  program?.coverage().warnings.forEach(printWarning)
-  print(`${dim("To reproduce:")} ${cyan(again)}`)
-}
-
-/** Searches in portions of about 200 ms, since a search cannot be told to stop. The result does not depend on their sizes. */
-function searchWithin(effort: Effort, testing: Testing, options: SearchOptions): Searched {
-  const started = performance.now()
-  let sum: Searched | undefined
-  do {
-    const { schedules: done = 0, actions = 0, never } = sum ?? {}
-    const portion = Math.max(1, Math.floor((200 * done) / (performance.now() - started + 1)))
-    const part = testing.search({
-      ...options,
-      seed: options.seed + done,
-      schedules: Math.min(portion, effort.most - done),
-      onProgress: (now) => options.onProgress?.({ schedules: done + now.schedules, actions: actions + now.actions }),
-    })
-    const stillNever = part.never.filter((name) => never?.includes(name) ?? true)
-    sum = { ...part, schedules: done + Math.max(1, part.schedules), actions: actions + part.actions, never: stillNever }
-  } while (!sum.found && sum.schedules < effort.most && !effort.isOver())
-  return sum
+  chosen.verify()
+  if (told.length === 0) return false
+  print(wrapForTerminal(`${bold(red(count(told.length, "finding")))} in ${random.formatProgress()}:`))
+  told.forEach(({ property, what }, i) => print(`${i + 1}. ${wrap(`${property}: ${what}`, 3)}`))
+  if (told.length > 1) print(dim("One bug can cause several findings. Start with the first."))
+  chosen.program?.coverage().warnings.forEach(printWarning)
+  print(`${dim("To reproduce:")} ${cyan(formatCommand({ ...options, schedules: random.schedules }, chosen))}`)
+  return true
 }
 
 /** `workshop exhaust`: tries every schedule within the bounds. True if no property is violated. */
@@ -180,7 +125,7 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
         : "There are more states, but no violation so far"
       return printNoViolation(`${what}. ${all}.`, result.never, advice)
     }
-    refuseUnwritten(result.found.violation)
+    chosen.verify()
     print(
       wrapForTerminal(
         `${bold(red("Found"))} after ${what}: no shorter schedule within the bounds leads to a violation.`,
@@ -229,9 +174,4 @@ function printNoViolation(text: string, never: readonly string[], advice?: strin
   }
   if (advice !== undefined) printWarning(advice)
   return isTested
-}
-
-function formatProgress({ schedules, actions }: { schedules: number; actions: number }, ms: number): string {
-  const rate = ms < 50 ? "" : `, ${Math.round((actions / ms) * 1000).toLocaleString("en-US")} per second`
-  return `${count(schedules, "schedule")} (${count(actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
 }

@@ -67,7 +67,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
       },
     )
     line.clear()
-    program?.verify()
+    chosen.verify()
     const { found, last, slow } = tried
     if (untilFailure && found === null) {
       print(`${mark.pass} ${formatEffort(tried, started)}: no failures.`)

@@ -93,7 +93,7 @@ async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps
 }
 
 function describeSuiteGap(stage: Stage, earlier: readonly Stage[], helps: string): string {
-  const folders = [...earlier, stage].map((each) => folder("mine", each)).join(", ")
+  const folders = [...earlier, stage].map((each) => folder("projects", each)).join(", ")
   const hole = `\n${helps} However, your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${stage.n} relies on something that the spec leaves open. Please report this and include your ${folders}.`
   return [wrap(hole, 0), formatNextStep(stage, stage)].join("\n\n")
 }

@@ -1,7 +1,7 @@
 import type { Check, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { chooseTools } from "../../raft/choose/choose.ts"
 import { filledInFor, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
-import { findBug } from "../../run/load-mutants.ts"
+import { findBug } from "../../raft/link/changed-rafts.ts"
 import { reference } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import { parseStage } from "../../course/stages.ts"

@@ -1,4 +1,3 @@
-import type { Bug } from "../../suite/mutants.ts"
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../run/progress.ts"
 import { type CodeSource, reference } from "../../run/code-source.ts"
@@ -8,9 +7,9 @@ import { parseStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { describeFilledIn, type FilledIn } from "../../run/compile/fill-in.ts"
-import { withFrozenInput, withPlaces, mixRafts } from "../link/wrap-raft.ts"
-import { filledInFor, linkRaft, linkMutant } from "../link/link.ts"
-import { findBug } from "../../run/load-mutants.ts"
+import { watchForUnwritten, withFrozenInput, withPlaces, mixRafts } from "../link/wrap-raft.ts"
+import { filledInFor, linkRaft, raftIn } from "../link/link.ts"
+import { findChange, type Change } from "../link/changed-rafts.ts"
 import { formatProgramChoice, openProgram, type Program, type ProgramChoice } from "../program/index.ts"
 import { findCode } from "../link/find-code.ts"
 
@@ -34,9 +33,21 @@ export interface Chosen {
   readonly advice?: string
   /** With `--program`. It must be closed. */
   readonly program?: Program
+  /** Call this before a verdict. It throws if the Raft is not to blame: a function is not written yet, or an adapter is at fault. */
+  readonly verify: () => void
 }
 
 export async function chooseRaft(choice: Choice): Promise<Chosen> {
+  const chosen = await load(choice)
+  const { raft, unwritten } = watchForUnwritten(chosen.raft)
+  const verify = (): void => {
+    chosen.program?.verify()
+    if (unwritten()) throw unwritten()
+  }
+  return { ...chosen, raft, verify }
+}
+
+async function load(choice: Choice): Promise<Omit<Chosen, "verify">> {
   const { subject, on, bug, servers } = choice
   const program = openProgram(choice)
   if (program) {
@@ -46,10 +57,7 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
   const earlier = on === undefined ? "" : ` --on ${on}` // `--on` also applies to the tools
   if (bug !== undefined) {
     refuseOtherSubject(choice)
-    const found = findBug(bug)
-    const raft = await linkMutant(found.stage, found.bug)
-    const what = `our solution with a planted bug in project ${found.stage.n}: ${found.bug.what}`
-    return { raft, what, again: ` --bug ${bug}${earlier}`, advice: adviceFor(found.bug) }
+    return { ...(await loadChange(findChange(bug))), again: ` --bug ${bug}${earlier}` }
   }
   if (subject === undefined) return { ...(await chooseOne("mine", on)), again: earlier }
   if (!subject.includes("=")) return { ...(await chooseOne(subject, on)), again: ` --subject ${subject}${earlier}` }
@@ -74,7 +82,21 @@ export function refuseOtherSubject({ bug, subject = "ours" }: Pick<Choice, "bug"
     throw new UsageError(`--bug changes our solution, so it cannot be used with --subject ${subject}`)
 }
 
-function adviceFor({ id, unsafe }: Bug): string {
+async function loadChange(change: Change): Promise<Pick<Chosen, "raft" | "what" | "advice">> {
+  const {
+    raft: { what, isSafe },
+    planted,
+  } = change
+  const raft = raftIn(await change.link())
+  const where = planted ? `project ${planted.stage.n}` : "its disk"
+  return {
+    raft: planted ? raft : { ...raft, consensus: (await linkRaft(reference)).consensus },
+    what: `our solution with ${isSafe ? "a harmless change" : "a planted bug"} in ${where}: ${what}`,
+    ...(!isSafe && { advice: adviceFor(change) }),
+  }
+}
+
+function adviceFor({ raft: { id }, unsafe }: Change): string {
   return unsafe === undefined
     ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
     : `To find the harm that this bug does, use --servers ${unsafe} and enough schedules.`

@@ -4,6 +4,7 @@ import type { Project as Testing, Property, Raft, Violation } from "../../../pro
 import { meanings } from "../link/meanings.ts"
 import { failureRules } from "../program/rules.ts"
 import type { TestingWithLaws } from "../link/link.ts"
+import { placeIn } from "../link/wrap-raft.ts"
 
 /** Project 8's name for an exception in `step`. */
 const stepThrows = "step throws"
@@ -11,7 +12,7 @@ const stepThrows = "step throws"
 /** Violations of one kind are one finding. The kind is the property, and for an exception or a hang also where it occurs. */
 export function kindOf({ property, what }: Violation): string {
   if (property !== stepThrows && !Object.values(failureRules).includes(property)) return property
-  return `${property}: ${/\(at (.+)\)$/.exec(what)?.[1] ?? what.replace(/\d+/g, "")}`
+  return `${property}: ${placeIn(what) ?? what.replace(/\d+/g, "")}`
 }
 
 export interface Focus<R extends Raft> {

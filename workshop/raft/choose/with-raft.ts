@@ -1,4 +1,3 @@
-import type { Violation } from "../../../projects/08-testing/contract.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import type { Stage } from "../../course/stages.ts"
@@ -6,8 +5,8 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type Choice, type Chosen } from "./choose.ts"
 import { describeFilledIn } from "../../run/compile/fill-in.ts"
-import { choosesProgram } from "../program/index.ts"
 import { filledInFor } from "../link/link.ts"
+import { isUnwritten } from "../../course/unwritten.ts"
 
 /** Options that select a Raft and the tools that examine it. */
 export interface ToolChoice extends Choice {
@@ -26,10 +25,13 @@ export async function withRaft<T, Tools extends object>(
   link: (tools: CodeSource, chosen: Chosen) => Promise<Tools>,
   work: (chosen: Chosen, tools: Tools) => T | Promise<T>,
 ): Promise<T> {
-  // A program saves its own state, which only our tools allow for.
-  const { source, what } = chooseTools(stage, choosesProgram(options) ? "ours" : options.tools, options.on)
   const chosen = await chooseRaft(options)
   try {
+    // A program saves its own state, and so does a Raft with a bug in its disk. Only our tools allow for that.
+    const hasOwnDisk = chosen.program !== undefined || "restart" in chosen.raft
+    if (hasOwnDisk && options.tools === "mine")
+      throw new UsageError("--tools mine: this bug is in the disk, which only our tools can replace. Omit --tools")
+    const { source, what } = chooseTools(stage, hasOwnDisk ? "ours" : options.tools, options.on)
     const tools = await link(source, chosen)
     const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n) // the rest are listed on the Raft line
     const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) => wrap(fact, 2))
@@ -38,18 +40,15 @@ export async function withRaft<T, Tools extends object>(
     const again = options.tools === undefined ? "" : ` --tools ${options.tools}`
     return await work({ ...chosen, again: chosen.again + again }, tools)
   } catch (error) {
-    if (!(error instanceof Error) || error.name !== "NotImplemented") throw error
-    // Without --on mine, the function is filled in, unless it is in another language.
-    throw new UsageError(
-      `${error.message}. To use ours, ${options.on === "mine" ? "omit --on mine" : "use --subject ours"}`,
-    )
+    throw withAdvice(error, options)
   } finally {
     chosen.program?.close()
   }
 }
 
-/** Throws `NotImplemented` if a violation was caused by a function that is not written yet. */
-export function refuseUnwritten({ property, what }: Violation): void {
-  if (property !== "step throws" || !what.includes("is not written yet")) return
-  throw Object.assign(new Error(what.replace(/^NotImplemented: /, "")), { name: "NotImplemented" })
+/** If an error comes from a function that is not written yet, says how to use ours. */
+export function withAdvice(error: unknown, { on }: Pick<Choice, "on">): unknown {
+  if (!isUnwritten(error)) return error
+  // Without --on mine, the function is filled in, unless it is in another language.
+  return new UsageError(`${error.message}. To use ours, ${on === "mine" ? "omit --on mine" : "use --subject ours"}`)
 }

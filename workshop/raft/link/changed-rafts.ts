@@ -1,10 +1,10 @@
-/** Our Raft with one change: the list that the lab, the site and the game choose from. */
+/** Our Raft with one change: all that `--bug` can name, and the list that the lab, the site and the game choose from. */
 import { kit } from "../../course/sealed/kit-info.ts"
-import type { Stage } from "../../course/stages.ts"
+import { type Stage, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { reference } from "../../run/code-source.ts"
-import { findBug, fullStage, loadMutants, raftStages } from "../../run/load-mutants.ts"
-import type { Variant } from "../../suite/mutants.ts"
+import { fullStage, loadMutants, raftStages } from "../../run/load-mutants.ts"
+import { type Variant, isNamed, type Bug } from "../../suite/mutants.ts"
 import { linkedText, mutantText } from "./link.ts"
 
 export interface ChangedRaft {
@@ -17,9 +17,18 @@ export interface ChangedRaft {
   readonly isSafe: boolean
 }
 
-interface Linkable {
+export interface Change {
   readonly raft: ChangedRaft
+  /** The edit of our solution. There is none if the flaw is in the disk, which only our own tools can simulate. */
+  readonly planted?: Planted
+  /** The number of servers with which a search is known to find harm. */
+  readonly unsafe: number | undefined
   readonly link: () => Promise<string>
+}
+
+export interface Planted {
+  readonly stage: Stage
+  readonly bug: Bug | Variant
 }
 
 const linkableStages = [...raftStages, fullStage]
@@ -30,54 +39,100 @@ const safeVariants = ["silent-to-the-past"]
 /** The chapters that `as-raft.ts` enables. A bug in another of project 11's files would change nothing in the lab. */
 const chapterFiles = ["snapshots.ts", "membership.ts", "reads.ts"]
 
-const voteNotSaved: Linkable = {
+const voteNotSaved: Change = {
   raft: { id: "vote-not-saved", what: "does not save its vote, so a restart forgets it", isFull: false, isSafe: false },
+  unsafe: 3,
   link: () => linkedText(reference, "forgetful"),
 }
 
 /** It is not on the list, which would give it away. */
-const ticketA: Linkable = {
+const ticketA: Change = {
   raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
+  unsafe: 3,
   link: () => linkedText(reference, "ticketA"),
 }
 
-const planted = (stage: Stage, mutant: Variant, isSafe: boolean): Linkable => ({
-  raft: { id: mutant.id, what: mutant.what, isFull: stage === fullStage, isSafe },
-  link: () => mutantText(stage, mutant),
+const plant = (stage: Stage, bug: Bug | Variant, isSafe: boolean): Change => ({
+  raft: { id: bug.id, what: bug.what, isFull: stage === fullStage, isSafe },
+  planted: { stage, bug },
+  unsafe: "unsafe" in bug ? bug.unsafe : undefined,
+  link: () => mutantText(stage, bug),
 })
 
-function listed(): readonly Linkable[] {
-  if (kit?.suites === false) return []
-  const mutants = linkableStages.flatMap((stage) => {
-    const { bugs, variants } = loadMutants(stage)
-    return [
-      ...bugs.filter(({ unsafe }) => unsafe !== undefined).map((bug) => planted(stage, bug, false)),
-      ...variants.filter(({ id }) => safeVariants.includes(id)).map((variant) => planted(stage, variant, true)),
-    ]
-  })
-  return [voteNotSaved, ...mutants]
+function changesIn(stage: Stage): readonly Change[] {
+  const { bugs, variants } = loadMutants(stage)
+  const safe = variants.filter(({ id }) => safeVariants.includes(id))
+  return [...bugs.map((bug) => plant(stage, bug, false)), ...safe.map((variant) => plant(stage, variant, true))]
 }
 
-function find(id: string): Linkable {
-  const known = [...listed(), ticketA].find(({ raft }) => raft.id === id)
-  if (known) return known
-  const { stage, bug } = findBug(id, linkableStages)
-  if (stage === fullStage && !bug.edit.some(({ file = "" }) => chapterFiles.includes(file)))
-    throw new UsageError(
-      `--bug ${id}: of project 11, the lab runs only snapshots, membership changes and reads. To run real servers with this bug, add --cluster --project 11`,
+/**
+ * Finds what `--bug` names, such as `commit-old-term` or `6/commit-old-term`.
+ * @param among  the projects that the command runs
+ * @throws UsageError if there is no such bug, or if it is in another project
+ */
+export function findChange(id: string, among = raftStages): Change {
+  const known = [voteNotSaved.raft.id]
+  for (const stage of new Set([...among, ...stages])) {
+    const changes = changesIn(stage)
+    const found = [voteNotSaved, ticketA, ...changes].find(({ raft, planted }) =>
+      isNamed(planted?.bug ?? raft, id.replace(`${stage.n}/`, "")),
     )
-  return planted(stage, bug, false)
+    if (found && among.includes(stage)) return found
+    if (found)
+      throw new UsageError(
+        `--bug ${id}: this bug is in project ${stage.n}, which this command does not run. To see it: npx workshop ${commandFor(found)} --bug ${id}`,
+      )
+    if (among.includes(stage)) known.push(...changes.map(({ raft }) => raft.id))
+  }
+  const near = known.filter((each) => each.includes(id) || id.includes(each))
+  const hint = near.length > 0 ? `; did you mean ${near.slice(0, 5).join(", ")}?` : "."
+  throw new UsageError(`--bug ${id}: unknown bug${hint} See projects/08-testing/CATALOGUE.md`)
+}
+
+/** Like `findChange`, for a command that needs the edit itself. */
+export function findBug(id: string, among = raftStages): Planted {
+  const { planted } = findChange(id, among)
+  if (planted) return planted
+  throw new UsageError(
+    `--bug ${id}: this bug is in a simulated disk, which this command does not have. To see it: npx workshop search --bug ${id}`,
+  )
+}
+
+function runsInLab({ planted, unsafe }: Change): boolean {
+  if (!planted || raftStages.includes(planted.stage)) return true
+  return (
+    planted.stage === fullStage &&
+    (unsafe !== undefined || planted.bug.edit.some(({ file = "" }) => chapterFiles.includes(file)))
+  )
+}
+
+/** A command that can run a change. */
+function commandFor(change: Change): string {
+  const n = change.planted?.stage.n ?? 0
+  if (runsInLab(change)) return "lab"
+  return n >= 10 ? `lab --cluster --project ${n}` : `verify ${n}`
+}
+
+function findForLab(id: string): Change {
+  const change = findChange(id, linkableStages)
+  if (runsInLab(change)) return change
+  throw new UsageError(
+    `--bug ${id}: of project 11, the lab runs only snapshots, membership changes and reads. To run real servers with this bug, add --cluster --project 11`,
+  )
 }
 
 /** The changes that are known to do harm in the lab, and a few that do none. A kit without suites has none. */
-export const changedRafts = (): readonly ChangedRaft[] => listed().map(({ raft }) => raft)
+export function changedRafts(): readonly ChangedRaft[] {
+  const all = kit?.suites === false ? [] : [voteNotSaved, ...linkableStages.flatMap(changesIn)]
+  return all.filter(({ raft, unsafe }) => raft.isSafe || unsafe !== undefined).map(({ raft }) => raft)
+}
 
 /** Also finds the planted bugs that are not on the list. @throws UsageError if the lab cannot run such a Raft */
-export const findChangedRaft = (id: string): ChangedRaft => find(id).raft
+export const findChangedRaft = (id: string): ChangedRaft => findForLab(id).raft
 
 /** Returns a linked Raft as a CommonJS module. @param id  `solutions`, `solutions-11`, or a changed Raft's id */
 export async function raftText(id: string): Promise<string> {
   if (id === "solutions") return await linkedText(reference, "raft")
   if (id === "solutions-11") return await linkedText(reference, "full")
-  return await find(id).link()
+  return await findForLab(id).link()
 }

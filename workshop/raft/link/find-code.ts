@@ -4,7 +4,9 @@ import { findSubject, codeSourceForTool, reference, type CodeSource } from "../.
 import type { Whose } from "../../course/whose.ts"
 import { isStarted, NothingWritten } from "../../run/progress.ts"
 import { bundleServer } from "../../run/bundle.ts"
-import { codeSourceOf, findBug, raftStages } from "../../run/load-mutants.ts"
+import { codeSourceOf, raftStages } from "../../run/load-mutants.ts"
+import { findBug } from "./changed-rafts.ts"
+import { isUnwritten } from "../../course/unwritten.ts"
 
 /**
  * Finds the code that a tool runs. Our code replaces the functions that the student has not written yet.
@@ -32,8 +34,7 @@ export async function loadForPage<T>(
   try {
     return await load(findCode(name, last, on), what)
   } catch (error) {
-    const isUnwritten = error instanceof NothingWritten || (error instanceof Error && error.name === "NotImplemented")
-    if (name !== "mine" || !isUnwritten) throw error
+    if (name !== "mine" || !(error instanceof NothingWritten || isUnwritten(error))) throw error
     return await load(reference, `our ${thing}, since yours is not written yet`)
   }
 }

@@ -1,6 +1,7 @@
-import type { Raft } from "../../../projects/08-testing/contract.ts"
-import { deepFreeze } from "../../suite/freeze.ts"
+import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
+import { deepFreeze, isMutation } from "../../suite/freeze.ts"
 import { placeOf } from "./evaluate.ts"
+import { isUnwritten } from "../../course/unwritten.ts"
 
 /** Combines several Raft implementations so that each server can run a different one. */
 export function mixRafts(raftOf: (id: string) => Raft): Raft {
@@ -10,6 +11,33 @@ export function mixRafts(raftOf: (id: string) => Raft): Raft {
   }
 }
 
+/**
+ * Notes whether a Raft calls a function that is not written yet. The tools cannot tell us: they may be a learner's, and
+ * turn every exception into a violation in their own words.
+ */
+export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensus">>(raft: R) {
+  let unwritten: Error | undefined
+  const watch =
+    <Args extends readonly unknown[], Result>(call: (...args: Args) => Result) =>
+    (...args: Args): Result => {
+      try {
+        return call(...args)
+      } catch (error) {
+        if (isUnwritten(error)) unwritten ??= error
+        throw error
+      }
+    }
+  const consensus = { ...raft.consensus, serve: watch(raft.consensus.serve) }
+  return {
+    raft: { ...raft, initialNode: watch(raft.initialNode), step: watch(raft.step), consensus },
+    unwritten: () => unwritten,
+  }
+}
+
+/** Project 8's `Violation` has only a text for an exception, so the place travels at its end. `placeIn` reads it back. */
+export const atPlace = (text: string, place: string): string => `${text} (at ${place})`.trimStart()
+export const placeIn = (text: string): string | undefined => /\(at (.+)\)$/.exec(text)?.[1]
+
 /** Adds the file and line to an exception's message, which is all that the tools show of it. */
 export function withPlaces<Args extends readonly unknown[], Result>(
   call: (...args: Args) => Result,
@@ -18,10 +46,10 @@ export function withPlaces<Args extends readonly unknown[], Result>(
     try {
       return call(...args)
     } catch (error) {
-      if (!(error instanceof Error) || error.name === "NotImplemented") throw error
+      if (!(error instanceof Error) || isUnwritten(error)) throw error
       const place = placeOf(error.cause instanceof Error ? error.cause : error)
       if (place === undefined) throw error
-      throw Object.assign(new Error(`${error.message} (at ${place})`.trimStart()), { name: error.name })
+      throw Object.assign(new Error(atPlace(error.message, place)), { name: error.name })
     }
   }
 }
@@ -42,7 +70,7 @@ export function withFrozenInput<R extends Raft>(raft: R): R {
           throw new Error("`step` must return { state, effects, because }: see `Stepped` in project 3's contract.ts")
         return stepped
       } catch (error) {
-        if (!(error instanceof TypeError) || !/read only|not extensible|Cannot delete/.test(error.message)) throw error
+        if (!(error instanceof TypeError) || !isMutation(error)) throw error
         steps = -Infinity // check every step from now on, since shrinking replays the same actions many times
         throw new Error(`\`step\` must not mutate its input: ${error.message}`, { cause: error })
       }

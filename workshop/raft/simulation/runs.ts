@@ -5,7 +5,6 @@ import type { Property, Raft } from "../../../projects/08-testing/contract.ts"
 import type { Project as Simulation, Simulated, TraceEvent } from "../../../projects/09-simulation/contract.ts"
 import type { Hunted, Hunting } from "../../../projects/09-simulation/given/hunt.ts"
 import { checkLinearizable } from "../linearizability/index.ts"
-import { refuseUnwritten } from "../choose/with-raft.ts"
 import { faultRates, faultsOf, maxElections, whyNotLive, type RunPlan } from "./plan.ts"
 
 export interface Setting {
@@ -114,7 +113,6 @@ function longRun(
 export const parseEvent = (line: string): TraceEvent => JSON.parse(line) as TraceEvent
 
 function problemsOf({ violation, history, statistics }: Ran["result"]): string[] {
-  if (violation) refuseUnwritten(violation)
   const broken = violation
     ? [`${violation.property}: broken at ${(violation.at / 1000).toFixed(3)} s.`, violation.what]
     : []

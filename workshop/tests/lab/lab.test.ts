@@ -1,10 +1,9 @@
 import { expect, test } from "vitest"
-import { findBug } from "../../run/load-mutants.ts"
+import { findBug, changedRafts, findChangedRaft } from "../../raft/link/changed-rafts.ts"
 import { reference } from "../../run/code-source.ts"
 import { linkFull, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { withFrozenInput } from "../../raft/link/wrap-raft.ts"
 import { advise } from "../../lab/advice.ts"
-import { changedRafts, findChangedRaft } from "../../raft/link/changed-rafts.ts"
 import { loadRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames, SceneReplayer, isNotable, type ClusterState } from "../../raft/scenes/replay.ts"
 import {
