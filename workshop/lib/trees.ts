@@ -29,10 +29,10 @@ export function removeTree(tree: string): void {
 /** Removes trees left behind by killed processes. */
 function removeOldTrees(): void {
   for (const name of existsSync(trees) ? readdirSync(trees) : [])
-    if (!isAlive(Number(name.split("-").at(-1)))) removeTree(join(trees, name))
+    if (!isRunning(Number(name.split("-").at(-1)))) removeTree(join(trees, name))
 }
 
-function isAlive(pid: number): boolean {
+export function isRunning(pid: number): boolean {
   try {
     return process.kill(pid, 0)
   } catch {

@@ -1,8 +1,7 @@
 /** Draws a log's entries as SVG text, so that they look the same in the pictures, the lab and the game. */
 import type { Entry } from "../../projects/03-planning/contract.ts"
 import { commandName } from "../raft/scenes/scene.ts"
-
-export const escape = (words: string): string => words.replaceAll("&", "&amp;").replaceAll("<", "&lt;")
+import { escape } from "./markup.ts"
 
 export const text = (x: number, y: number, style: string, words: string | number): string =>
   `<text x="${x}" y="${y}" class="${style}">${escape(String(words))}</text>`

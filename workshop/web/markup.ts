@@ -16,5 +16,24 @@ function render(part: Part): string {
   if (part instanceof Markup) return part.text
   if (part === false || part === null || part === undefined) return ""
   if (typeof part === "object") return part.map(render).join("")
-  return String(part).replace(/[&<>"']/g, (each) => `&#${each.charCodeAt(0)};`)
+  return escape(String(part))
 }
+
+/** For SVG and Markdown, which are built as text. For HTML, use `html`. */
+export const escape = (text: string): string => text.replace(/[&<>"']/g, (each) => `&#${each.charCodeAt(0)};`)
+
+/** Formats a whole page. @param head  its styles, and whatever else belongs in the head */
+export const formatDocument = (title: string, head: Markup, body: Part, rootClass = ""): string =>
+  html`<!doctype html>
+    <html lang="en" class="${rootClass}">
+      <head>
+        <meta charset="utf-8" />
+        <meta name="viewport" content="width=device-width, initial-scale=1" />
+        <link rel="icon" href="data:," />
+        <title>${title}</title>
+        ${head}
+      </head>
+      <body>
+        ${body}
+      </body>
+    </html>`.text

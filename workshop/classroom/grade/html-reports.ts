@@ -4,6 +4,7 @@ import { formatPerson } from "./person.ts"
 import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "./record.ts"
 import { describeLimits, formatLimit } from "./safety.ts"
 import { count } from "../../lib/text/style.ts"
+import { formatDocument, html, Markup } from "../../web/markup.ts"
 
 /** Formats the class report as a single file, with a row for each student and a column for each project. */
 export function formatReportPage(
@@ -11,98 +12,135 @@ export function formatReportPage(
   graded: readonly number[],
   isLive = false,
 ): string {
-  const columns = graded.map((n) => ({ title: escapeHtml(headingOf(n)), records: recordsOf(students, n) }))
+  const columns = graded.map((n) => ({ title: headingOf(n), records: recordsOf(students, n) }))
   const means = columns.map(({ records }) => {
-    if (records.length === 0) return "<td>–</td>"
+    if (records.length === 0) return html`<td>–</td>`
     const sum = records.reduce((total, { points, maxPoints }) => total + points / maxPoints, 0)
     return formatCell(sum / records.length, `${records.length} graded`)
   })
   const rows = students.map((student) => {
-    const name = `<a href="#${anchor(student)}">${escapeHtml(formatPerson(student))}</a>`
-    return `<tr><th>${name}</th>${formatCells(student, graded)}<td>${formatTotal(student)}</td></tr>`
+    const name = html`<a href="#${anchor(student)}">${formatPerson(student)}</a>`
+    return html`<tr>
+      <th>${name}</th>
+      ${formatCells(student, graded)}
+      <td>${formatTotal(student)}</td>
+    </tr>`
   })
   return formatPage(
     count(students.length, "student"),
-    `<p><strong>Keep this page to yourself.</strong> It shows everyone's marks, and any private checks and seeds. The students' feedback is in <code>students/</code>.</p>
-${formatNotGraded(students)}<p>✔: the project's core is done. The number is the percentage of the project's points earned, minus the late penalty; optional checks can add to it. Click a name to see what failed.</p>
-<div class="scroll"><table>
-<tr><th>student</th>${formatHeadings(graded)}<th>total</th></tr>
-${rows.join("\n")}
-<tr><th>mean</th>${means.join("")}<td></td></tr>
-</table></div>
-${formatLimits(students)}<h2>Where the class is stuck</h2>
-${columns.map(({ title, records }) => formatCommonFailures(title, records)).join("\n")}
-<h2>Individual results</h2>
-${students.map((student) => `<pre id="${anchor(student)}">${escapeHtml(formatFeedback(student))}</pre>`).join("\n")}`,
+    html`<p>
+        <strong>Keep this page to yourself.</strong> It shows everyone's marks, and any private checks and seeds. The
+        students' feedback is in <code>students/</code>.
+      </p>
+      ${formatNotGraded(students)}
+      <p>
+        ✔: the project's core is done. The number is the percentage of the project's points earned, minus the late
+        penalty; optional checks can add to it. Click a name to see what failed.
+      </p>
+      <div class="scroll">
+        <table>
+          <tr>
+            <th>student</th>
+            ${formatHeadings(graded)}
+            <th>total</th>
+          </tr>
+          ${rows}
+          <tr>
+            <th>mean</th>
+            ${means}
+            <td></td>
+          </tr>
+        </table>
+      </div>
+      ${formatLimits(students)}
+      <h2>Where the class is stuck</h2>
+      ${columns.map(({ title, records }) => formatCommonFailures(title, records))}
+      <h2>Individual results</h2>
+      ${students.map((student) => html`<pre id="${anchor(student)}">${formatFeedback(student)}</pre>`)}`,
     isLive,
   )
 }
 
 /** Formats each student's progress in large type, without failure details, for a screen that everyone can see. */
 export function formatWallPage(students: readonly StudentRecord[], graded: readonly number[]): string {
-  const rows = students.map((each) => `<tr><th>${escapeHtml(each.student)}</th>${formatCells(each, graded)}</tr>`)
-  const table = `<table class="wall"><tr><th></th>${formatHeadings(graded)}</tr>${rows.join("\n")}</table>`
+  const rows = students.map(
+    (each) =>
+      html`<tr>
+        <th>${each.student}</th>
+        ${formatCells(each, graded)}
+      </tr>`,
+  )
+  const table = html`<table class="wall">
+    <tr>
+      <th></th>
+      ${formatHeadings(graded)}
+    </tr>
+    ${rows}
+  </table>`
   return formatPage("Class progress", table, true)
 }
 
-const formatHeadings = (graded: readonly number[]): string => graded.map((n) => `<th>${headingOf(n)}</th>`).join("")
+const formatHeadings = (graded: readonly number[]): readonly Markup[] =>
+  graded.map((n) => html`<th>${headingOf(n)}</th>`)
 
-export function formatPage(title: string, body: string, isLive = false): string {
-  return `<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width">${isLive ? '\n<meta http-equiv="refresh" content="10">' : ""}
-<title>Raft workshop: ${title}</title>
-<style>${style}</style>
-<h1>${title}</h1>
-${body}
-</html>
-`
+export function formatPage(title: string, body: Markup, isLive = false): string {
+  const head = html`${isLive && html`<meta http-equiv="refresh" content="10" />`}${new Markup(`<style>${style}</style>`)}`
+  return formatDocument(`Raft workshop: ${title}`, head, [html`<h1>${title}</h1>`, body])
 }
 
 const recordsOf = (students: readonly StudentRecord[], n: number): readonly StageRecord[] =>
   students.flatMap(({ stages }) => stages.filter(isGraded).filter(({ stage }) => stage === n))
 
-function formatNotGraded(students: readonly StudentRecord[]): string {
+function formatNotGraded(students: readonly StudentRecord[]): Markup {
   const lines = students.flatMap((each) =>
     notGradedIn(each).map(({ stage, notGraded }) => `${formatPerson(each)}, project ${stage}: ${notGraded}`),
   )
-  if (lines.length === 0) return ""
-  const items = lines.map((line) => `<li>${escapeHtml(line)}</li>`).join("")
-  return `<div class="not-graded"><h2>Not graded</h2><p>These projects have no mark. The next run tries again.</p><ul>${items}</ul></div>\n`
+  if (lines.length === 0) return html``
+  const items = lines.map((line) => html`<li>${line}</li>`)
+  return html`<div class="not-graded">
+    <h2>Not graded</h2>
+    <p>These projects have no mark. The next run tries again.</p>
+    <ul>
+      ${items}
+    </ul>
+  </div>`
 }
 
-function formatLimits(students: readonly StudentRecord[]): string {
+function formatLimits(students: readonly StudentRecord[]): Markup {
   const lines = students.flatMap((each) => describeLimits(each.stages).map((line) => `${formatPerson(each)}: ${line}`))
-  if (lines.length === 0) return ""
-  return `<h2>Marks limited for safety</h2><ul>${lines.map((line) => `<li>${escapeHtml(line)}</li>`).join("")}</ul>\n`
+  if (lines.length === 0) return html``
+  return html`<h2>Marks limited for safety</h2>
+    <ul>
+      ${lines.map((line) => html`<li>${line}</li>`)}
+    </ul>`
 }
 
-function formatCells(student: StudentRecord, graded: readonly number[]): string {
-  const cells = graded.map((n) => {
+function formatCells(student: StudentRecord, graded: readonly number[]): readonly Markup[] {
+  return graded.map((n) => {
     const record = student.stages.find(({ stage }) => stage === n)
-    if (!record) return "<td>–</td>"
-    if (!isGraded(record)) return '<td class="not-graded">not graded</td>'
-    if (record.checks.every(({ unwritten }) => unwritten)) return "<td>not started</td>"
+    if (!record) return html`<td>–</td>`
+    if (!isGraded(record)) return html`<td class="not-graded">not graded</td>`
+    if (record.checks.every(({ unwritten }) => unwritten)) return html`<td>not started</td>`
     const share = record.worth === 0 ? record.points / record.maxPoints : record.mark / record.worth
     const parts = partsOf(record)
     const limit = formatLimit(record)
     const hue = record.checks.some(({ unsafe }) => unsafe) ? 0 : 40 // red or orange, however high the limit is
     if (limit !== undefined)
-      return `<td style="--hue:${hue}" title="${formatProgress(parts)}">${Math.round(share * 100)}<small>${limit}</small></td>`
+      return html`<td style="--hue:${hue}" title="${formatProgress(parts)}">
+        ${Math.round(share * 100)}<small>${limit}</small>
+      </td>`
     return formatCell(share, formatProgress(parts), isComplete(parts.core))
   })
-  return cells.join("")
 }
 
 /** Formats a cell, coloured on a scale from red to green. The number conveys the same information without colour. */
-function formatCell(share: number, title: string, isDone = false): string {
+function formatCell(share: number, title: string, isDone = false): Markup {
   const hue = String(Math.round(share * 130))
-  return `<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
+  return html`<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
 }
 
 /** Lists the core checks that the most students fail. Checks for unwritten functions do not count. */
-function formatCommonFailures(title: string, records: readonly StageRecord[]): string {
+function formatCommonFailures(title: string, records: readonly StageRecord[]): Markup {
   const failures = records.flatMap((record) => {
     if (commonFailureOf(record) !== undefined) return []
     const failed = partsOf(record).core.filter(({ passed, unwritten }) => !passed && !unwritten)
@@ -110,15 +148,15 @@ function formatCommonFailures(title: string, records: readonly StageRecord[]): s
   })
   const counts = [...new Set(failures)].map((what) => [what, failures.filter((each) => each === what).length] as const)
   const worst = counts.toSorted(([, a], [, b]) => b - a).slice(0, 5)
-  if (worst.length === 0) return ""
-  const items = worst.map(([what, n]) => `<li>${escapeHtml(what)}: ${n} of ${records.length}</li>`)
-  return `<h3>Project ${title}</h3><ul>${items.join("")}</ul>`
+  if (worst.length === 0) return html``
+  const items = worst.map(([what, n]) => html`<li>${what}: ${n} of ${records.length}</li>`)
+  return html`<h3>Project ${title}</h3>
+    <ul>
+      ${items}
+    </ul>`
 }
 
 const anchor = ({ place }: StudentRecord): string => `student-${Buffer.from(place).toString("hex")}`
-
-export const escapeHtml = (text: string): string =>
-  text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;")
 
 const style = `
 :root { color-scheme: light dark; font: 16px/1.5 system-ui, sans-serif; }
@@ -126,12 +164,12 @@ body { margin: 2rem auto; max-width: 75rem; padding: 0 1rem; }
 .scroll { overflow-x: auto; }
 th { font-weight: 500; text-align: left; vertical-align: bottom; padding: .3rem .6rem; }
 td { text-align: right; white-space: nowrap; padding: .3rem .6rem; border-radius: 4px; }
-td[style] { background: light-dark(hsl(var(--hue) 65% 80%), hsl(var(--hue) 45% 28%)); }
+td[style*="hue"] { background: light-dark(hsl(var(--hue) 65% 80%), hsl(var(--hue) 45% 28%)); }
 td small { display: block; white-space: normal; }
 .not-graded { outline: 3px solid light-dark(#b45309, #fbbf24); outline-offset: -3px; font-weight: 600; }
 div.not-graded { padding: .2rem 1.2rem; font-weight: 400; }
 .wall { font-size: 1.8rem; }
-.wall td:not([style]) { text-align: left; }
+.wall td:not([style*="hue"]) { text-align: left; }
 .sentences :is(th, td) { text-align: left; vertical-align: top; white-space: normal; overflow-wrap: anywhere; }
 .sentences th { width: 25%; }
 pre { white-space: pre-wrap; overflow-wrap: anywhere; font-size: .85rem; border-top: 1px solid; padding-top: 1rem; }

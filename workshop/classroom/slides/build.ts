@@ -4,6 +4,7 @@ import { build } from "esbuild"
 import { filesIn, type Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { stepAttributes } from "./steps.ts"
+import { escape, formatDocument, html } from "../../web/markup.ts"
 
 const docs = join(root, "docs")
 const days = join(docs, "days")
@@ -77,7 +78,7 @@ function stack(paragraph: string, isSheet: boolean): string {
   const isFlat = pictures.every(({ width, height }) => height < width / 3) // leaves room for text below it
   const scale = isSheet ? 0.8 : Math.min(isFlat ? 1.3 : largest, ...fits)
   const images = pictures.map(({ alt, path, width }, i) => {
-    return `<img alt="${alt}" src="${path}" width="${Math.round(width * scale)}" ${stepAttributes(i, pictures.length)}>`
+    return `<img alt="${escape(alt)}" src="${path}" width="${Math.round(width * scale)}" ${stepAttributes(i, pictures.length)}>`
   })
   return `<div class="pictures ${isSheet || isFlat ? "" : "beside"}">${images.join("")}</div>\n`
 }
@@ -89,19 +90,10 @@ function toPage(name: string, text: string): string {
   const markdown = text
     .replace(/^(?:!\[.*\]\(\.\.\/\.\.\/.*\)\n)+/gm, (paragraph) => stack(paragraph, isSheet))
     .replaceAll("](../figures/", "](figures/")
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-  return `<!doctype html>
-<html lang="en" class="${isSheet ? "sheets" : "screens"}">
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width">
-<title>${title}</title>
-<link rel="stylesheet" href="slides.css">
-<div class="reveal"><div class="slides">
-<section data-markdown data-separator-notes="^Note:"><textarea data-template>
-${markdown}</textarea></section>
-</div></div>
-<script src="slides-page.js"></script>
-</html>
-`
+  const source = html`<textarea data-template>${markdown}</textarea>`
+  const body = html`<div class="reveal">
+      <div class="slides"><section data-markdown data-separator-notes="^Note:">${source}</section></div>
+    </div>
+    <script src="slides-page.js"></script>`
+  return formatDocument(title, html`<link rel="stylesheet" href="slides.css" />`, body, isSheet ? "sheets" : "screens")
 }

@@ -1,6 +1,7 @@
 /** The results of `workshop together`, for a projector. */
-import { escapeHtml, formatPage } from "../grade/html-reports.ts"
+import { formatPage } from "../grade/html-reports.ts"
 import type { Outcome } from "./together.ts"
+import { html } from "../../web/markup.ts"
 
 export interface Cluster extends Pick<Outcome, "verdict"> {
   readonly title: string
@@ -26,21 +27,30 @@ export function describeVerdict(cluster: Cluster): string {
 }
 
 /** Each result has a mark as well as a colour. The hues are those of the other pages. */
-const looks = { pass: ["✔", ' style="--hue:130"'], fail: ["✘", ' style="--hue:0"'], todo: ["·", ""] } as const
+const looks = { pass: ["✔", "--hue:130"], fail: ["✘", "--hue:0"], todo: ["·", ""] } as const
 
 export function formatTogetherPage(clusters: readonly Cluster[]): string {
   const rows = clusters.map((cluster) => {
     const [sign, colour] = looks[resultOf(cluster)]
-    return `<tr><th>${escapeHtml(cluster.title)}</th><td${colour}>${sign} ${escapeHtml(describeVerdict(cluster))}</td></tr>`
+    return html`<tr>
+      <th>${cluster.title}</th>
+      <td style="${colour}">${sign} ${describeVerdict(cluster)}</td>
+    </tr>`
   })
   const stories = clusters.flatMap((cluster) => {
     const { verdict, owners } = cluster
     if (typeof verdict !== "object" || verdict === null) return []
     const servers = withOwners(owners.map((_, i) => `n${i + 1}`).join(", "), cluster)
-    return [`<h2>${escapeHtml(servers)}</h2><pre>${escapeHtml(verdict.story)}</pre>`]
+    return [
+      html`<h2>${servers}</h2>
+        <pre>${verdict.story}</pre>`,
+    ]
   })
   return formatPage(
     "The class's cluster",
-    `<table class="wall sentences">${rows.join("\n")}</table>${stories.join("\n")}`,
+    html`<table class="wall sentences">
+        ${rows}
+      </table>
+      ${stories}`,
   )
 }

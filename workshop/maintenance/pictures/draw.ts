@@ -1,6 +1,7 @@
 /** Draws one step of a replayed scene as an SVG file. */
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { escape, group, rect, text } from "../../web/drawing.ts"
+import { group, rect, text } from "../../web/drawing.ts"
+import { escape } from "../../web/markup.ts"
 import { lastIndexOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { isYes } from "../../raft/scenes/scene.ts"
 import { arrow, beliefsRow, centre, heightOf, logX, messageRow, serverRow, shows, widePitch } from "./rows.ts"

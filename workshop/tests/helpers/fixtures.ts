@@ -43,12 +43,3 @@ export function isInstalled(program: string, ...args: readonly string[]): boolea
   if (status !== 0) console.warn(`skipped (not installed): ${[program, ...args].join(" ")}`)
   return status === 0
 }
-
-/** Whether a process exists. */
-export function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0)
-  } catch {
-    return false
-  }
-}

@@ -8,7 +8,8 @@ import { Pipe } from "../../../languages/pipe/pipe.ts"
 import { root } from "../../../lib/root.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { patience, prints, runHere, toEnd } from "../../helpers/clone.ts"
-import { isRunning, makeFolder } from "../../helpers/fixtures.ts"
+import { makeFolder } from "../../helpers/fixtures.ts"
+import { isRunning } from "../../../lib/trees.ts"
 import { etcd, expectSameInLab, inAdapter, inRaft, python, withProgram, type Edit } from "./adapters.ts"
 
 /** `--program`, with the adapters in docs/adapters. Each planted bug has a seed that finds it at once. */
