@@ -2,6 +2,7 @@ import { awaiting, fail, settings, type After } from "#suite"
 import { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
 import { Violation } from "../../../workshop/raft/cluster/violation.ts"
 import { folder } from "../sockets/cluster.ts"
+import { NotImplemented } from "../../../projects/not-implemented.ts"
 
 interface Options {
   /** Additional flags for each server. */
@@ -38,9 +39,9 @@ export function leaderOf(cluster: LocalCluster, among = cluster.ids): Promise<st
   return eventually(`a leader among ${among.join(", ")}`, cluster.leader(among))
 }
 
-/** Fails if a server's output contains "is not written yet". */
+/** Fails if a server's output has the error of a skeleton. */
 export function requireWritten(lines: readonly string[]): void {
-  const unwritten = lines.find((line) => line.includes("is not written yet"))
+  const unwritten = lines.find((line) => line.includes(NotImplemented.phrase))
   if (unwritten !== undefined) fail("not-written", unwritten.trim())
 }
 

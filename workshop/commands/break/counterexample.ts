@@ -5,7 +5,7 @@ import { isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts
 import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
 import { linkTesting } from "../../raft/link/link.ts"
 import { reference } from "../../run/code-source.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { SessionOptions } from "../../run/test-session.ts"
 import { nextToFix, type Outcome } from "../../run/outcome.ts"
 import { isDone, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/stand-ins.ts"
@@ -15,11 +15,13 @@ import { watchForUnwritten } from "../../raft/link/wrap-raft.ts"
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
 const timeLimit = 2_000
 
+const usualSchedules = 2_000
+
 /** The checks whose failures a search can reproduce. */
 const reproducible = /^[5-7]/
 
 /** After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the shortest one. */
-export async function counterexample(outcome: Outcome, on: Whose): Promise<readonly string[]> {
+export async function counterexample(outcome: Outcome, { on, isLight }: SessionOptions): Promise<readonly string[]> {
   const next = nextToFix(outcome)
   if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind))
     return []
@@ -30,11 +32,16 @@ export async function counterexample(outcome: Outcome, on: Whose): Promise<reado
   console.log = () => undefined // the student's code now runs thousands of times in this process
   const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
   const [{ raft }, testing] = [await chooseRaft(choice), await linkTesting(reference)]
-  return searchForScene(testing, raft, choice)
+  return searchForScene(testing, raft, choice, isLight ? usualSchedules / 10 : usualSchedules)
 }
 
 /** Searches for a Figure 3 violation and saves the shortest one as a scene. @returns instructions for viewing the scene, if any */
-export function searchForScene(testing: Testing, chosen: Chosen["raft"], choice: Choice): readonly string[] {
+export function searchForScene(
+  testing: Testing,
+  chosen: Chosen["raft"],
+  choice: Choice,
+  most = usualSchedules,
+): readonly string[] {
   const { raft, unwritten } = watchForUnwritten(chosen)
   const search = (schedules: number): readonly string[] => {
     const { found } = testing.search({ raft, servers: choice.servers, seed: 1, schedules })
@@ -43,5 +50,5 @@ export function searchForScene(testing: Testing, chosen: Chosen["raft"], choice:
     return saveSchedule(testing, raft, testing.shrink(raft, found.schedule), choice)
   }
   if (choosesProgram(choice)) return search(50) // a program must not be interrupted in the middle of a call
-  return runWithin(() => search(2_000), timeLimit)?.value ?? []
+  return runWithin(() => search(most), timeLimit)?.value ?? []
 }

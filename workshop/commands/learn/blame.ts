@@ -50,7 +50,10 @@ async function run(stage: Stage, on: Whose, what: string): Promise<Outcome> {
     progress.show(() => `  … ${count(++done, "check")} so far`)
   }
   const outcome = await withCleanUp((after) =>
-    new Session(after, stage, "mine", on).run({ onCheck }, { seed: null, only: [], isTrial: on === "ours" }),
+    new Session(after, stage, { subject: "mine", on, isLight: false }).run(
+      { onCheck },
+      { seed: null, only: [], isTrial: on === "ours" },
+    ),
   )
   progress.clear()
   const sign = failuresOf(outcome).length === 0 ? mark.pass : mark.fail

@@ -18,7 +18,7 @@ import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
 import { accessibilityProblems, inBrowser, launchBrowser } from "../helpers/browser.ts"
-import { prints } from "../helpers/clone.ts"
+import { prints } from "../helpers/run-here.ts"
 
 /** Tests for making and marking an exam. Those for its questions are in `exam-questions.test.ts`. */
 

@@ -9,7 +9,7 @@ import { withPlaces } from "../../classroom/grade/places.ts"
 import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { root } from "../../lib/root.ts"
-import { makeFolder } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 
 const person = (student: string, id: string | null = null, email: string | null = null) => ({ student, id, email })
 const nothing = { commit: null, submitted: null, remarks: [], stages: [] }

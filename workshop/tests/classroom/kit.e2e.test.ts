@@ -61,7 +61,7 @@ function normal(text: string): readonly string[] {
 describe("a kit", () => {
   test("describes its contents", () => {
     expect(JSON.parse(student.read("kit.json"))).toMatchObject({ suites: true, released: [] })
-    expect(student.read("README.md")).toMatch(/workshop blame 5[^]*test 5 --on reference/)
+    expect(student.read("README.md")).toMatch(/workshop blame 5[^]*test 5 --on ours/)
     expect(student.read("README.md")).not.toContain("<!--")
   })
 
@@ -76,9 +76,10 @@ describe("a kit", () => {
   })
 
   test("contains no line from a solution or a suite", () => {
-    expect(files.filter((path) => /^(solutions|tests|workshop\/(classroom|run\/verify|tests))\//.test(path))).toEqual(
-      [],
-    )
+    expect(
+      files.filter((path) => /^(solutions|tests|workshop\/(classroom|verify|maintenance|tests))\//.test(path)),
+    ).toEqual([])
+    expect(filesIn("workshop/commands/teach", student.path)).toEqual(["workshop/commands/teach/index.ts"])
     const secret = new Set([...linesOf("solutions"), ...linesOf("tests")])
     expect(secret.size).toBeGreaterThan(5000)
     const others = files.filter((path) => !path.startsWith("projects/") && path !== "workshop/lib/skeletons.txt")

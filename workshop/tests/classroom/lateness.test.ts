@@ -4,7 +4,7 @@ import { expect, test } from "vitest"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { checkExtensions, extensionsOf, versionThatCounts, withExtensions } from "../../classroom/grade/lateness.ts"
 import { readScheme } from "../../classroom/grade/marks.ts"
-import { makeFolder } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 
 const due = { 4: "2026-12-03T18:00:00Z", 5: "2026-12-10T18:00:00Z" }
 const schemeWith = (...extensions: readonly object[]) =>

@@ -11,7 +11,8 @@ import { furtherRules } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage, parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { judgeOptions, makeFolder, makeJudge, only } from "../helpers/fixtures.ts"
+import { judgeOptions, makeJudge, only } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 
 /** Tests for grading a class, including the instructor's private folder. */
 

@@ -10,8 +10,9 @@ import { writeFiles } from "../../lib/files.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
 import { parsePs } from "../../run/time/processes.ts"
-import { prints } from "../helpers/clone.ts"
-import { makeFolder, makeJudge, only } from "../helpers/fixtures.ts"
+import { prints } from "../helpers/run-here.ts"
+import { makeJudge, only } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 
 const stage = parseStage("4")
 const index = "projects/04-the-log/index.ts"

@@ -10,7 +10,7 @@ import { tryTogether, type Outcome } from "../../classroom/together/together.ts"
 import { openArchive } from "../../classroom/grade/unpack.ts"
 import { parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { makeFolder } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 import { git as runGit } from "../../lib/git.ts"
 import { withVoteCondition } from "../helpers/election-edits.ts"
 

@@ -5,7 +5,7 @@ import { expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons, recordSkeletons, unrecorded } from "../../course/skeletons.ts"
 import { root } from "../../lib/root.ts"
-import { makeFolder } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 
 const record = "workshop/lib/skeletons.txt"
 

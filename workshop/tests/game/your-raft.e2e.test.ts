@@ -6,7 +6,8 @@ import type { GameRaft } from "../../game/position.ts"
 import { tryOn } from "../../game/trial.ts"
 import { linkMutant } from "../../raft/link/link.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
-import { Clone, prints, Terminal } from "../helpers/clone.ts"
+import { Clone, Terminal } from "../helpers/clone.ts"
+import { prints } from "../helpers/run-here.ts"
 import { levelOf, raftsFor, solutionOf } from "./games.ts"
 
 const clone = new Clone()

@@ -10,23 +10,18 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs"
+import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
 import { join, relative } from "node:path"
-import { stripVTControlCharacters } from "node:util"
 import { afterAll, expect, vi, onTestFinished } from "vitest"
-import { main } from "../../commands/main.ts"
+import type { main } from "../../commands/main.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { root } from "../../lib/root.ts"
+import { capture, prints, type CommandResult } from "./run-here.ts"
 
 /** In milliseconds. Even on a busy machine, only a hung process takes this long. */
 export const patience = 600_000
-
-export interface CommandResult {
-  readonly code: number | null
-  readonly out: string
-  readonly err: string
-}
 
 /** A repository in which a test runs commands. It has its own projects and saved results. */
 export class Repository {
@@ -73,34 +68,6 @@ export class Repository {
   }
 }
 
-/**
- * Runs `workshop …` in this repository, in-process, which is faster than spawning. Only for commands that neither use nor change
- * the student's projects.
- */
-export async function runHere(...args: readonly string[]): Promise<CommandResult> {
-  const [out, err] = ([process.stdout, process.stderr] as const).map((stream) => {
-    const written = vi.spyOn(stream, "write").mockReturnValue(true).mock.calls
-    return () => stripVTControlCharacters(written.map(([text]) => String(text)).join(""))
-  }) as [() => string, () => string]
-  const before = process.exitCode
-  process.exitCode = 0
-  try {
-    await main(args)
-    return { code: Number(process.exitCode), out: out(), err: err() }
-  } finally {
-    process.exitCode = before
-    vi.restoreAllMocks()
-  }
-}
-
-/** Runs `workshop …` and checks its exit code and output, treating any run of whitespace as one space. @returns the output */
-export async function prints(words: string, code: number, output: string | RegExp, run = runHere): Promise<string> {
-  const { code: ended, out, err } = await run(...words.split(" ").filter((word) => word !== ""))
-  const printed: unknown = typeof output === "string" ? expect.stringContaining(output) : expect.stringMatching(output)
-  expect([words, ended, (out + err).replace(/\s+/g, " ")]).toEqual([words, code, printed])
-  return out
-}
-
 const command = "workshop/bin/workshop.js"
 
 function start(cwd: string, program: string, args: readonly string[]): ChildProcess {
@@ -125,7 +92,7 @@ export function environment(): NodeJS.ProcessEnv {
 
 /** From `.workshop`, only bundles are copied, since they are still valid. */
 const leftOut =
-  /^(\.git|node_modules|projects|data|private|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|suites|zod)(\/|$)).*)$/
+  /^(\.git|node_modules|projects|data|private|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|suites|zod|outlines\.bin)(\/|$)).*)$/
 
 /**
  * A copy of this repository, including uncommitted changes, but with the skeletons in place of what a learner has written. Create it at
@@ -148,6 +115,35 @@ export class Clone extends Repository {
     afterAll(() => {
       this.remove()
     })
+  }
+}
+
+/**
+ * A clone whose commands run in this process, with light suites (see `SessionOptions`), at less than half the cost. They must run
+ * one at a time, and paths must be absolute.
+ */
+export class LightClone extends Clone {
+  #main: typeof main | undefined
+
+  /** Runs a command as a user would: in a process of its own, with nothing left out. */
+  readonly inFull = (...args: readonly string[]): Promise<CommandResult> => super.workshop(...args)
+
+  override async workshop(...args: readonly string[]): Promise<CommandResult> {
+    const run = (this.#main ??= await this.#load())
+    return await capture(() => run(args, true))
+  }
+
+  /** Loads the clone's own bundle of the command, since `root` is fixed when a module loads. */
+  async #load(): Promise<typeof main> {
+    await this.inFull("--version") // brings the bundle up to date
+    process.setMaxListeners(process.getMaxListeners() + 1) // each copy cleans up on exit
+    vi.stubEnv("WORKSHOP_ROOT", this.path)
+    try {
+      return (createRequire(import.meta.url)(join(this.path, ".workshop/command/main.mjs")) as { main: typeof main })
+        .main
+    } finally {
+      vi.unstubAllEnvs()
+    }
   }
 }
 

@@ -1,20 +1,8 @@
 import { spawnSync } from "node:child_process"
-import { mkdirSync } from "node:fs"
-import { join } from "node:path"
 import { onTestFinished } from "vitest"
 import { nothingPrivate } from "../../classroom/grade/private.ts"
 import { SubmissionJudge, type JudgeOptions } from "../../classroom/grade/submission-judge.ts"
-import { writeFiles } from "../../lib/files.ts"
-import { makeTree } from "../../lib/trees.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
-
-/** Creates a folder with the given files, keyed by path. It is removed after the tests. */
-export function makeFolder(files: Readonly<Record<string, string | Buffer>> = {}): string {
-  const folder = join(makeTree("test"), "folder")
-  mkdirSync(folder)
-  writeFiles(folder, Object.entries(files))
-  return folder
-}
 
 export const judgeOptions: JudgeOptions = {
   on: "mine",

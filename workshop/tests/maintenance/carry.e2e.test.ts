@@ -8,7 +8,7 @@ import { carry } from "../../maintenance/carry/carry.ts"
 import { allChanges } from "../../verify/changes.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { Clone } from "../helpers/clone.ts"
-import { makeFolder } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 
 const election = "solutions/07-leader-election/index.ts"
 const read = (tree: string, path: string): string => readFileSync(join(tree, path), "utf8")

@@ -12,7 +12,8 @@ import type { CheckOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { makeSkeletonTree } from "../../verify/jobs.ts"
 import { parseMutants, type Edit } from "../../suite/mutants.ts"
-import { makeFolder, only } from "../helpers/fixtures.ts"
+import { only } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 

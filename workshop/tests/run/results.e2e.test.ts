@@ -1,15 +1,12 @@
 import { afterAll, expect, test } from "vitest"
 import { parseStage } from "../../course/stages.ts"
-import { reference } from "../../run/code-source.ts"
 import { codeSourceOf } from "../../run/load-mutants.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
-import { hunt } from "../../verify/prove.ts"
-import { cutShort, usualOptions } from "../../suite/protocol.ts"
-import { Clone } from "../helpers/clone.ts"
+import { cutShort } from "../../suite/protocol.ts"
+import { LightClone } from "../helpers/clone.ts"
 import { only } from "../helpers/fixtures.ts"
 
-const [clone, runner] = [new Clone(), new SuiteRunner()]
+const [clone, runner] = [new LightClone(), new SuiteRunner()]
 afterAll(() => runner.close())
 
 test("the board does not call a project done on the results of other code", async () => {
@@ -31,7 +28,7 @@ test("the board does not call a project done on the results of other code", asyn
 })
 
 test("a failing check prints the fine print of its rule, once there is code that it could be about", async () => {
-  const own = new Clone()
+  const own = new LightClone()
   expect((await own.workshop("test", "4f.3")).out).not.toContain("Fine print")
   own.solve("04-the-log")
   const index = "projects/04-the-log/index.ts"
@@ -62,21 +59,4 @@ test("after an endless loop, only the function that looped gets less time, and i
   })
   const loops = "`entriesFrom` did not return: an infinite loop, or too slow?"
   expect(checks.map(({ failure }) => failure?.summary)).toEqual([loops, loops + cutShort, undefined])
-})
-
-test.each([
-  ["idle", false, "late"],
-  ["busy", true, undefined],
-])("%s machine: a planted bug's timeout is compared with the reference", async (_, isBusy, kind) => {
-  const bug = { ...reference, edits: {} }
-  const check = { id: "1a.1", title: "", group: "", rules: [1], ...usualOptions }
-  const [found] = await hunt(
-    (source, more): Promise<readonly CheckOutcome[]> => {
-      const isLate = more?.config?.timeLimits === undefined && (isBusy || source === bug)
-      return Promise.resolve([{ ...check, failure: isLate ? { kind: "late", summary: "" } : undefined }])
-    },
-    bug,
-    {},
-  )
-  expect(found?.failure?.kind).toBe(kind)
 })

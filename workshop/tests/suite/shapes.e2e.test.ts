@@ -10,7 +10,7 @@ import { withoutOurFrames } from "../../lib/text/stack.ts"
 import { CheckFailure } from "../../suite/failure.ts"
 import { loadProject } from "../../suite/load-project.ts"
 import { defaultConfig } from "../../suite/protocol.ts"
-import { makeFolder } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 
 /** Nothing, a promise, and other types: as source code, and as a message shows them. */
 const oddValues = [

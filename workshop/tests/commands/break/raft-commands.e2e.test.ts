@@ -4,13 +4,14 @@ import { expect, test } from "vitest"
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import { linkRaft, linkTesting } from "../../../raft/link/link.ts"
 import { reference } from "../../../run/code-source.ts"
-import { Clone, prints, runHere } from "../../helpers/clone.ts"
+import { LightClone } from "../../helpers/clone.ts"
+import { prints, runHere } from "../../helpers/run-here.ts"
 import { onVoteRequest, withVoteCondition } from "../../helpers/election-edits.ts"
 
 /** Options for simulations that are short but still long enough to be useful. */
 const short = "--faults many --until-failure --seconds 5"
 
-const clone = new Clone()
+const clone = new LightClone()
 
 /** Returns the printed command that reproduces a failure. */
 function again(out: string): readonly string[] {
@@ -84,7 +85,7 @@ test("a step that mutates its input, is not deterministic, or returns no state i
   const correct = clone.read(path)
   clone.write(path, onVoteRequest(correct, "NODE.votedFor = null"))
   await clone.prints("exhaust --on ours", 1, "`step` must not mutate its input")
-  const once = "const memory = globalThis; if ((memory.calls = (memory.calls ?? 0) + 1) === 30) throw new Error()"
+  const once = "const memory = compose; if ((memory.calls = (memory.calls ?? 0) + 1) === 30) throw new Error()"
   clone.write(path, onVoteRequest(correct, once))
   await clone.prints("search --on ours", 1, "`step` does not always")
   clone.write(path, correct.replace(/^export const step\b.*$/m, "export const step = (): null => null"))
@@ -140,7 +141,7 @@ test("a simulation prints a timeline and the SHA-256 of its trace, which is the 
   expect([code, out]).toEqual([0, expect.stringMatching(/leads term 1[^]*Safe and linearizable/)])
   const hash = createHash("sha256").update(clone.read("trace.jsonl")).digest("hex")
   expect(out).toContain(hash)
-  const second = await clone.workshop(...args)
+  const second = await clone.inFull(...args)
   expect(second.out).toContain(hash)
   const restless = "simulate --bug timer-not-reset-on-ae --faults none --servers 3 --seconds 3"
   await prints(restless, 1, /\d+ elections: the leader changes/)
@@ -152,4 +153,19 @@ test("--until-failure stops at the first failing seed and prints a command that 
   const verdict = (out: string) => out.slice(out.indexOf("✘"), out.indexOf("To reproduce"))
   expect([replayed.code, verdict(replayed.out)]).toEqual([1, verdict(bad)])
   await prints(`simulate --subject ours ${short} --seeds 3`, 0, "3 simulations")
+})
+
+test("code that is not written is recognized, whatever its error says", async () => {
+  const own = new LightClone()
+  const thrower = "projects/not-implemented.ts"
+  own.write(thrower, own.read(thrower).replace("is not written yet", "is missing").replace("see project", "in"))
+  for (const name of ["03-planning", "05-log-replication", "06-consensus", "07-leader-election"]) own.solve(name)
+  for (const words of ["search", "search --keep-going", "exhaust", "simulate"])
+    await own.prints(`${words} --on mine`, 2, /is missing: in 4.* omit --on mine/)
+  const replication = "projects/05-log-replication/index.ts"
+  own.write(
+    replication,
+    `import * as stubs from "../not-implemented.ts"\n${own.read(replication)}\nstubs.notImplemented("f", "4, rule 1")`,
+  )
+  await own.prints("test 5a.2", 1, "needs code that is missing from your project 4")
 })

@@ -5,9 +5,10 @@ import { filesIn } from "../../../lib/files.ts"
 import { readSkeletons, skeletonOf } from "../../../course/skeletons.ts"
 import { root } from "../../../lib/root.ts"
 import type { OutcomeJson } from "../../../run/outcome.ts"
-import { Clone, runHere } from "../../helpers/clone.ts"
+import { LightClone } from "../../helpers/clone.ts"
+import { prints, runHere } from "../../helpers/run-here.ts"
 
-const clone = new Clone()
+const clone = new LightClone()
 const queue = "projects/01-kv-server/queue.ts"
 
 test("in a fresh clone, the progress overview lists all projects, with project 1 next", async () => {
@@ -23,7 +24,7 @@ test("the board offers the introduction and the other route, and follows the rou
   await clone.prints("start --route whole", 0, "Project 1 · Key-value server")
 })
 
-const forVitest = new Clone("my raft") // Vite cannot load files below a folder with # in its name
+const forVitest = new LightClone("my raft") // Vite cannot load files below a folder with # in its name
 
 test("in plain Vitest, as run by an editor, checks for unwritten functions are skipped; a failure shows the rule to read", async () => {
   const clone = forVitest
@@ -54,7 +55,7 @@ test.each([
   "test 4 --check 4a --check 5a",
   "test 4z.1",
   "test 4 --inspect --watch",
-  "run 11 --subject ours",
+  "run 11 --subject theirs",
   "test 7 --seed x",
   "light --port many",
   "light --controller nowhere",
@@ -72,7 +73,7 @@ test.each([
   expect([code, out, err]).toEqual([2, "", expect.stringMatching(/^workshop: .*\n(.*\n)?$/)])
 })
 
-const untouched = new Clone()
+const untouched = new LightClone()
 
 test.each(["cluster", "search", "simulate"])("if no project has been started, %s runs nothing", async (command) => {
   await untouched.prints(command, 1, /^workshop: .*only our code would run.*--subject ours.*start \d+ $/)
@@ -80,7 +81,7 @@ test.each(["cluster", "search", "simulate"])("if no project has been started, %s
 
 test("start lists the earlier projects that are needed", async () => {
   expect((await untouched.workshop("start", "7")).out).toMatch(
-    /This project uses your projects 3, 4, 5 and 6[^]*--on reference/,
+    /This project uses your projects 3, 4, 5 and 6[^]*--on ours/,
   )
   expect((await untouched.workshop("start", "8")).out).not.toContain("This project uses")
 })
@@ -93,7 +94,7 @@ test("the reference solution passes and the skeleton fails; the JSON output is a
   expect(Object.keys(passed)).toEqual(["stage", "subject", "passed", "failed", "points", "maxPoints", "tests"])
   expect(passed).toMatchObject({ stage: 2, subject: "solutions", failed: 0, points: passed.maxPoints })
   // Tools fill in unwritten functions with ours. A suite must not.
-  const skeleton = await clone.workshop("test", "5", "--on", "ours", "--check", "5a", "--json", "result.json")
+  const skeleton = await clone.inFull("test", "5", "--on", "ours", "--check", "5a", "--json", "result.json")
   expect(skeleton.code).toBe(1)
   const failed = JSON.parse(clone.read("result.json")) as OutcomeJson
   expect(failed).toMatchObject({ passed: 0, points: 0 })
@@ -105,7 +106,7 @@ test("an unwritable folder is reported in one line", async () => {
   const kept = `${memory}-kept`
   renameSync(memory, kept)
   clone.write(".workshop", "")
-  await clone.prints("test 4 --json -", 1, /^workshop: .*needs write access to it $/)
+  await prints("test 4 --json -", 1, /^workshop: .*needs write access to it $/, clone.inFull)
   rmSync(memory)
   renameSync(kept, memory)
 })
@@ -115,7 +116,7 @@ test("--check runs one group, and the progress overview counts its checks", asyn
   await clone.prints("test 4 --check 4c", 0, "8 of 8 checks pass")
   await clone.prints("test 4c.1 --check 4c.2 --check 4c.3", 0, "3 of 3 checks pass")
   await clone.prints("test 1b.4 --subject ours", 0, "1 of 1 check passes") // not "core done"
-  await clone.prints("run 11 --subject ours", 2, "npx workshop run 11 --id")
+  await prints("run 11 --subject ours", 2, "npx workshop run 11 --id", clone.inFull)
   await clone.prints("", 0, /4 The log 8 of \d+ checks/)
 })
 
@@ -124,7 +125,7 @@ test("projects in another folder can be tested, regardless of that folder's pack
   cpSync(join(clone.path, "projects"), join(other, "projects"), { recursive: true })
   cpSync(join(root, "solutions/04-the-log"), join(other, "projects/04-the-log"), { recursive: true })
   writeFileSync(join(other, "package.json"), "{ not json")
-  await clone.prints(`test 4 --subject other --check 4c.3`, 0, "1 of 1 check passes")
+  await prints(`test 4 --subject other --check 4c.3`, 0, "1 of 1 check passes", clone.inFull)
 })
 
 test("the student's own earlier projects are used by default, and ours with --on ours; results show printed output and type errors", async () => {
@@ -138,7 +139,7 @@ test("the student's own earlier projects are used by default, and ours with --on
   clone.write(crossing, noisy)
   const shown =
     /printed in 2a\.2[^:]*: │ looking .* 1 type error .* projects\/02-traffic-light\/crossing\.ts:\d+: Type 'number' is/
-  const out = await clone.prints("test 2 --on ours", 0, shown)
+  const out = await prints("test 2 --on ours", 0, shown, clone.inFull)
   expect(out.match(/looking/g)?.length).toBeLessThan(100)
   await clone.prints("", 0, /Traffic light .*done with our earlier projects/)
   clone.write(crossing, `${noisy}\n// more\n`)
@@ -161,12 +162,12 @@ test("reset asks for confirmation, saves the student's work, and removes added f
   await clone.prints(/To get it back: npx workshop (.*)/.exec(out)?.[1] ?? "", 0, "Project 4 is as it was")
   expect(projectFiles()).toEqual(work)
   rmSync(join(clone.path, "projects/04-the-log"), { recursive: true })
-  await clone.prints("hint 4", 2, "npx workshop reset 4 restores it")
+  await prints("hint 4", 2, "npx workshop reset 4 restores it", clone.inFull)
   await clone.prints("reset 4 --yes", 0, "")
   expect(projectFiles()).toEqual(skeleton)
 })
 
-const downloaded = new Clone()
+const downloaded = new LightClone()
 
 test("without git, work that was done before the first command counts as work, and reset removes it", async () => {
   const index = "projects/04-the-log/index.ts"

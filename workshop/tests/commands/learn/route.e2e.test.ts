@@ -9,18 +9,18 @@ import { parseStage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { brokenRules } from "../../../run/outcome.ts"
 import { usualOptions } from "../../../suite/protocol.ts"
-import { Clone } from "../../helpers/clone.ts"
+import { LightClone } from "../../helpers/clone.ts"
 
-function edit(clone: Clone, file: string, find: string | RegExp, replace: string): void {
+function edit(clone: LightClone, file: string, find: string | RegExp, replace: string): void {
   expect(clone.read(file)).toMatch(find)
   clone.write(file, clone.read(file).replace(find, replace))
 }
 
-function solveFile(clone: Clone, file: string): void {
+function solveFile(clone: LightClone, file: string): void {
   clone.write(`projects/${file}`, readFileSync(join(root, "solutions", file), "utf8"))
 }
 
-const raftFirst = new Clone()
+const raftFirst = new LightClone()
 
 test("on the route Raft first, project 7 stays done while project 5 is half written, and uses it once it passes", async () => {
   const clone = raftFirst
@@ -50,7 +50,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   await clone.prints("test 7d.9", 0, /uses our project 6 until yours is done.* my lead/)
 })
 
-const chapters = new Clone()
+const chapters = new LightClone()
 
 test("a chapter stays done while another one is half written or does not load, and the board follows the new one", async () => {
   const clone = chapters
@@ -67,7 +67,7 @@ test("a chapter stays done while another one is half written or does not load, a
   await clone.prints("hint", 0, "Your files do not load")
 })
 
-const hinted = new Clone()
+const hinted = new LightClone()
 
 test("a hint is about the rules of the failing check, or says that there is none", async () => {
   const clone = hinted

@@ -2,9 +2,6 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { stripVTControlCharacters } from "node:util"
 import { expect, onTestFinished, test } from "vitest"
-import { block, fit, gap, hollowBlock, linesOf } from "../../../lib/text/fit.ts"
-import { inRunningOrder } from "../../../run/test-session.ts"
-import { usualOptions, type CheckInfo } from "../../../suite/protocol.ts"
 import { Clone, environment, patience } from "../../helpers/clone.ts"
 
 const [clone, fresh] = [new Clone(), new Clone()]
@@ -77,36 +74,4 @@ test("a single check shows everything that it prints, but none of our frames", a
     /│ line 1 .*│ line 1500 │ Error: here │ at lastIndex \(.*index\.ts:\d+:\d+\) /,
   )
   expect(out).not.toMatch(/suite-04|node:/)
-})
-
-test("the failure that was shown runs first, then other failures, and long checks last", () => {
-  const make = (id: string, more: Partial<CheckInfo> = {}): CheckInfo => ({
-    ...usualOptions,
-    id,
-    title: "",
-    group: "",
-    rules: [],
-    ...more,
-  })
-  const long = { timeFactor: 5 }
-  const checks = [
-    make("long", long),
-    make("passed"),
-    make("its sequel", { afterPrevious: true }),
-    make("quiet"),
-    make("failed"),
-    make("shown", long),
-  ]
-  const order = inRunningOrder(checks, new Set(["long", "passed", "quiet"]), "shown")
-  expect(order.map(({ id }) => id)).toEqual(["shown", "passed", "its sequel", "failed", "quiet", "long"])
-})
-
-test("the longest block is shortened first, and a list of steps keeps its start and end", () => {
-  const steps = Array.from({ length: 40 }, (_, i) => `step ${i + 1}`)
-  const { lines, isShortened } = fit([block(["title"]), gap, hollowBlock(steps, 0, 3), block(["a", "b"], 1)], 10)
-  expect([lines.map((line) => stripVTControlCharacters(line)), isShortened]).toEqual([
-    ["title", "", "step 1", "step 2", "… 35 lines …", "step 38", "step 39", "step 40", "a", "b"],
-    true,
-  ])
-  expect(linesOf("ab cd\x1b[2J efghijkl", 5)).toEqual(["ab cd", "efghi", "jkl"])
 })

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { expect, onTestFinished, test, vi } from "vitest"
 import { addTutorFiles } from "../../../commands/teach/tutor.ts"
 import { filesIn, writeFiles } from "../../../lib/files.ts"
-import { makeFolder } from "../../helpers/fixtures.ts"
+import { makeFolder } from "../../helpers/folder.ts"
 
 test("tutor writes instructions for a full clone, can run twice, and never overwrites a learner's file", () => {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true)

@@ -12,8 +12,9 @@ import { loadProgram } from "../../../raft/scenes/load-raft.ts"
 import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
 import { applyEdits } from "../../../suite/mutants.ts"
-import { prints, runHere } from "../../helpers/clone.ts"
-import { isInstalled, makeFolder } from "../../helpers/fixtures.ts"
+import { prints, runHere } from "../../helpers/run-here.ts"
+import { isInstalled } from "../../helpers/fixtures.ts"
+import { makeFolder } from "../../helpers/folder.ts"
 
 export type Edit = readonly [file: string, find: string, replace: string]
 

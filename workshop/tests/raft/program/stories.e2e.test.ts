@@ -6,7 +6,7 @@ import { root } from "../../../lib/root.ts"
 import { linkTesting } from "../../../raft/link/link.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { reference } from "../../../run/code-source.ts"
-import { prints } from "../../helpers/clone.ts"
+import { prints } from "../../helpers/run-here.ts"
 import { expectSameInLab, inAdapter, inRaft, python, withProgram, type Edit } from "./adapters.ts"
 
 /** What a search tells: hangs and exits, an adapter's choices and notes, warnings, and more than one finding. */

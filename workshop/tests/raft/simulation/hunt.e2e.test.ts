@@ -15,7 +15,8 @@ import { linkHunting, linkMixture, linkRaft, linkSimulation } from "../../../raf
 import { checkLinearizable } from "../../../raft/linearizability/index.ts"
 import { reference } from "../../../run/code-source.ts"
 import { mixtures } from "../../../run/load-mutants.ts"
-import { Clone, prints, runHere } from "../../helpers/clone.ts"
+import { LightClone } from "../../helpers/clone.ts"
+import { prints, runHere } from "../../helpers/run-here.ts"
 
 const correct = await linkRaft(reference)
 const [hunting, solution] = [await linkHunting(correct), await linkSimulation(reference, correct)]
@@ -129,7 +130,7 @@ describe("workshop hunt", () => {
   const page = readFileSync(join(root, "projects/09-simulation/README.md"), "utf8")
 
   test("shows for the page's example what the page says, with a hint, and gives nothing away", async () => {
-    const clone = new Clone()
+    const clone = new LightClone()
     await clone.prints("hunt A", 2, "`nemesisA` is not written yet")
     const [, example = "", output = ""] = /```ts\n([^]*?)```[^]*?\$ npx workshop hunt A\n([^]*?)```/.exec(page) ?? []
     clone.write(file, clone.read(file).replace(/export function nemesisA[^]*?\n\}\n/, example))
@@ -141,7 +142,7 @@ describe("workshop hunt", () => {
   })
 
   test("tells a won hunt, saves it for the lab, and turns the nemesis on another Raft", async () => {
-    const clone = new Clone()
+    const clone = new LightClone()
     clone.solve("09-simulation")
     await clone.prints("hunt a", 0, /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))

@@ -7,7 +7,7 @@ import { root } from "../../../../lib/root.ts"
 import { messageOf } from "../../../../lib/text/style.ts"
 import { findGo } from "../../../../raft/program/mit/go.ts"
 import { applyEdits } from "../../../../suite/mutants.ts"
-import { makeFolder } from "../../../helpers/fixtures.ts"
+import { makeFolder } from "../../../helpers/folder.ts"
 import type { Edit } from "../adapters.ts"
 
 export type Year = 2021 | 2023 | 2026

@@ -1,0 +1,16 @@
+import { describe, expect, test } from "vitest"
+import { isDangerous, setLamp, switchedOff } from "../../../commands/see/light.ts"
+
+describe("the light", () => {
+  test("valid datagrams set lamps, and other text does not", () => {
+    expect(setLamp(switchedOff, "NS-G")).toEqual({ NS: "G", EW: "off" })
+    for (const other of ["", "EW-B", "NS-X", "ns-g", "NS-G\n", "NS-GG", "\u0000"])
+      expect(setLamp(switchedOff, other)).toBe(undefined)
+  })
+
+  test("a state is dangerous if neither direction is red", () => {
+    expect(isDangerous({ NS: "G", EW: "Y" })).toBe(true)
+    expect(isDangerous({ NS: "G", EW: "R" })).toBe(false)
+    expect(isDangerous({ NS: "G", EW: "off" })).toBe(false)
+  })
+})

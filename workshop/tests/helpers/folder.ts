@@ -1,0 +1,12 @@
+import { mkdirSync } from "node:fs"
+import { join } from "node:path"
+import { writeFiles } from "../../lib/files.ts"
+import { makeTree } from "../../lib/trees.ts"
+
+/** Creates a folder with the given files, keyed by path. It is removed after the tests. */
+export function makeFolder(files: Readonly<Record<string, string | Buffer>> = {}): string {
+  const folder = join(makeTree("test"), "folder")
+  mkdirSync(folder)
+  writeFiles(folder, Object.entries(files))
+  return folder
+}

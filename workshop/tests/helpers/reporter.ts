@@ -1,0 +1,22 @@
+import { DefaultReporter, type TestModule, type TestSpecification } from "vitest/node"
+import { count, mark } from "../../lib/text/style.ts"
+
+/** Prints a dot for each file, then Vitest's failures and summary. Vitest's own `dot` prints thousands: one for each test. */
+export default class DotForEachFile extends DefaultReporter {
+  #left = 0
+
+  constructor() {
+    super({ summary: false })
+  }
+
+  override onTestRunStart(files: readonly TestSpecification[]): void {
+    super.onTestRunStart(files)
+    this.#left = files.length
+    this.log(`${count(files.length, "test file")}, a dot for each:`)
+  }
+
+  protected override printTestModule(file: TestModule): void {
+    process.stdout.write(file.ok() ? "·" : mark.fail)
+    if (--this.#left % 20 === 0) this.log(this.#left === 0 ? "" : ` ${this.#left} to go`)
+  }
+}

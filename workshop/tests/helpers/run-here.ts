@@ -1,0 +1,40 @@
+import { stripVTControlCharacters } from "node:util"
+import { expect, vi } from "vitest"
+import { main } from "../../commands/main.ts"
+
+export interface CommandResult {
+  readonly code: number | null
+  readonly out: string
+  readonly err: string
+}
+
+/**
+ * Runs `workshop …` in this repository, in-process, which is faster than spawning. Only for commands that neither use nor change
+ * the student's projects.
+ */
+export const runHere = (...args: readonly string[]): Promise<CommandResult> => capture(() => main(args))
+
+export async function capture(run: () => Promise<void>): Promise<CommandResult> {
+  const [out, err] = ([process.stdout, process.stderr] as const).map((stream) => {
+    const written = vi.spyOn(stream, "write").mockReturnValue(true).mock.calls
+    return () => stripVTControlCharacters(written.map(([text]) => String(text)).join(""))
+  }) as [() => string, () => string]
+  const [before, log] = [process.exitCode, console.log]
+  process.exitCode = 0
+  try {
+    await run()
+    return { code: Number(process.exitCode), out: out(), err: err() }
+  } finally {
+    process.exitCode = before
+    console.log = log // `test` silences it
+    vi.restoreAllMocks()
+  }
+}
+
+/** Runs `workshop …` and checks its exit code and output, treating any run of whitespace as one space. @returns the output */
+export async function prints(words: string, code: number, output: string | RegExp, run = runHere): Promise<string> {
+  const { code: ended, out, err } = await run(...words.split(" ").filter((word) => word !== ""))
+  const printed: unknown = typeof output === "string" ? expect.stringContaining(output) : expect.stringMatching(output)
+  expect([words, ended, (out + err).replace(/\s+/g, " ")]).toEqual([words, code, printed])
+  return out
+}
