@@ -1,4 +1,5 @@
 import { UsageError } from "../lib/usage-error.ts"
+import { formatNumbered } from "../lib/text/list.ts"
 
 /** A file found only at the root of a kit: see `sealed/kit-info.ts`. */
 export const kitFile = "kit.json"
@@ -59,3 +60,5 @@ export function folder(kind: "projects" | "solutions" | "tests", stage: Stage): 
 }
 
 export const titleOf = ({ n, title }: Stage): string => `Project ${n} · ${title}`
+
+export const formatProjects = (some: readonly Stage[]): string => formatNumbered("project", some)

@@ -14,6 +14,7 @@ import type { CodeSource } from "./code-source.ts"
 import { mayFillIn, type FilledIn } from "./compile/fill-in.ts"
 import { partsOf, type Part } from "./compile/parts.ts"
 import { StudentFiles } from "./compile/student-files.ts"
+import { formatNumbered } from "../lib/text/list.ts"
 
 type Checks = readonly Pick<CheckInfo, "id" | "rules">[]
 
@@ -86,6 +87,6 @@ function notWritten({ n }: Stage, untouched: readonly FilledIn[], checked: reado
     stubs.find(({ rules }) => rules.some((rule) => checked.includes(rule))) ?? stubs[0] ?? {}
   const common = rules.filter((rule) => checked.includes(rule))
   const named = common.length > 0 ? common : rules
-  const where = `${named.length === 1 ? "rule" : "rules"} ${named.join(", ")}`
+  const where = formatNumbered("rule", named.map(String))
   return { kind: "not-written", summary: `\`${what}\` is not written yet: see project ${n}, ${where}` }
 }

@@ -5,9 +5,8 @@ import { ownFiles } from "../course/project-files.ts"
 import { stagesOnRoute } from "../course/routes.ts"
 import { readSpec } from "../course/spec.ts"
 import { changedFiles } from "../course/skeletons.ts"
-import { parseStage, stages, type Stage } from "../course/stages.ts"
+import { parseStage, stages, type Stage, formatProjects } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
-import { formatList } from "../lib/text/style.ts"
 
 /** Whether the core has passed with the project's files as they are. Work on other projects and optional parts does not change that. */
 export function isDone(stage: Stage): boolean {
@@ -30,10 +29,9 @@ export class NothingWritten extends UsageError {
   override readonly exitCode = 1
 
   constructor(own: readonly Stage[]) {
-    const which = own.length === 1 ? "project" : "projects"
     const first = String(own[0]?.n ?? 1)
     super(
-      `your ${which} ${formatList(own)} ${own.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject ours. To get started, run npx workshop start ${first}`,
+      `your ${formatProjects(own)} ${own.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject ours. To get started, run npx workshop start ${first}`,
     )
   }
 }

@@ -1,7 +1,7 @@
 /** The limit on the mark of a Raft that is unsafe, and the words for it. `lib/safety.ts` has the checks that decide. See ADR 38. */
 import { isSafetyId, safetyChecks } from "../../course/safety.ts"
-import { formatList } from "../../lib/text/style.ts"
 import type { CheckRecord, Marks, StageRecord, StageResult } from "./record.ts"
+import { formatNumbered } from "../../lib/text/list.ts"
 
 const failedSafetyChecks = (checks: readonly CheckRecord[]) =>
   checks.flatMap((check) => (!check.passed && isSafetyId(check.id) ? [{ ...check, ...safetyChecks[check.id] }] : []))
@@ -25,7 +25,7 @@ export function limitPoints(
 
 const formatRules = (rules: readonly number[]): string => {
   const sorted = [...new Set(rules)].toSorted((a, b) => a - b)
-  return `${sorted.length === 1 ? "rule" : "rules"} ${formatList(sorted.map(String))}`
+  return formatNumbered("rule", sorted.map(String))
 }
 
 /** `unsafe (rules 11 and 14)`, for a table or a line in the terminal. `undefined` if the mark has no limit. */

@@ -10,6 +10,7 @@ import { projectsInUse } from "../../run/stand-ins.ts"
 import { Session } from "../../run/test-session.ts"
 import { formatSummary } from "../results/report.ts"
 import { formatFirstFailure } from "../results/failure.ts"
+import { formatNumbered } from "../../lib/text/list.ts"
 
 /** `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with ours. True if the suite passes. */
 export async function blame(stageText: string): Promise<boolean> {
@@ -82,7 +83,7 @@ async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps
     const wrong = { ...outcome, checks: failuresOf(outcome).filter(isWrong) } // unwritten functions were filled in with ours
     const first = nextToFix(wrong)
     if (!first) continue
-    const rules = `${first.rules.length === 1 ? "rule" : "rules"} ${first.rules.join(", ")}`
+    const rules = formatNumbered("rule", first.rules.map(String))
     const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own check ${first.id} also fails`
     const verdict = `\n${bold(`The bug is in your project ${each.n}.`)} ${helps}`
     return [

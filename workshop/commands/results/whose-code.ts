@@ -4,7 +4,7 @@ import { skippedProjects } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
 import { changedFiles } from "../../course/skeletons.ts"
 import { readSpec } from "../../course/spec.ts"
-import { folder, type Stage } from "../../course/stages.ts"
+import { folder, type Stage, formatProjects } from "../../course/stages.ts"
 import { cyan, dim, formatList, wrap, yellow } from "../../lib/text/style.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { partsOf } from "../../run/compile/parts.ts"
@@ -12,8 +12,6 @@ import { isDone, isStarted } from "../../run/progress.ts"
 import { laterProjects, projectsInUse } from "../../run/stand-ins.ts"
 
 /** `project 5`, `projects 5 and 6` */
-export const formatProjects = (all: readonly Stage[]): string =>
-  `${all.length === 1 ? "project" : "projects"} ${formatList(all)}`
 
 /** Wrapped lines: first the warnings, which have a mark, and then what is as it should be. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {

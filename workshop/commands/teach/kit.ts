@@ -4,11 +4,11 @@ import { join, relative, resolve } from "node:path"
 import { makeKit, release, requireEmptyFolder, updateKit, type KitContents } from "../../classroom/kit/make.ts"
 import { hashSources, requireRecorded } from "../../classroom/kit/up-to-date.ts"
 import { readKit } from "../../course/sealed/kit-info.ts"
-import { kitFile, parseStages, stagesOf, type Stage } from "../../course/stages.ts"
+import { kitFile, parseStages, stagesOf, type Stage, formatProjects } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root, scratch } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, count, cyan, dim, green, formatList, mark, wrap, yellow } from "../../lib/text/style.ts"
+import { bold, count, cyan, dim, green, mark, wrap, yellow } from "../../lib/text/style.ts"
 import { printKept } from "../learn/update.ts"
 
 export interface KitOptions {
@@ -91,7 +91,7 @@ async function make(out: string, order: KitContents): Promise<void> {
       : "no sealed solutions: --on ours works only with released solutions",
     order.released.length === 0
       ? "no readable solutions"
-      : `our solution to ${plural(order.released)}, for students to read`,
+      : `our solution to ${formatProjects(order.released)}, for students to read`,
   ]
   print(`${mark.pass} ${bold(out)} ${dim(`(${count(size, "file")})`)}`)
   for (const fact of facts) print(`  ${wrap(fact, 4)}`)
@@ -115,12 +115,8 @@ function buildSite(out: string): void {
 
 function printRelease(folder: string, asked: readonly Stage[], fresh: readonly Stage[]): void {
   const known = asked.filter((stage) => !fresh.includes(stage))
-  if (known.length > 0) print(`Our solution to ${plural(known)} was already there.`)
+  if (known.length > 0) print(`Our solution to ${formatProjects(known)} was already there.`)
   if (fresh.length === 0) return
-  print(green(`Our solution to ${plural(fresh)} is now in ${folder}/solutions.`))
+  print(green(`Our solution to ${formatProjects(fresh)} is now in ${folder}/solutions.`))
   print(`The only other change is to kit.json. Commit and push both, and ${askStudents}`)
-}
-
-function plural(stages: readonly Stage[]): string {
-  return `${stages.length === 1 ? "project" : "projects"} ${formatList(stages)}`
 }

@@ -1,10 +1,9 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { kitFile, type Stage } from "../stages.ts"
+import { kitFile, type Stage, formatProjects } from "../stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
-import { formatList } from "../../lib/text/style.ts"
 
 const schema = z.object({
   about: z.string(),
@@ -49,9 +48,7 @@ export function hasReference({ n }: Stage): boolean {
 export function requireReference(needed: readonly Stage[]): void {
   const missing = needed.filter((stage) => !hasReference(stage))
   if (missing.length === 0) return
-  throw new UsageError(
-    `not in this kit: our solution to ${missing.length === 1 ? "project" : "projects"} ${formatList(missing)}; your instructor can release it`,
-  )
+  throw new UsageError(`not in this kit: our solution to ${formatProjects(missing)}; your instructor can release it`)
 }
 
 export function requireSuites(): void {
