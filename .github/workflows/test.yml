@@ -14,19 +14,19 @@ concurrency:
 
 jobs:
   linux:
-    name: Linux, Node ${{ matrix.node }}
+    name: Linux, Node ${{ matrix.node }}, ${{ matrix.run }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        # The oldest and newest Node versions run everything. The others only run the suites on our solutions, since the rest
-        # (eslint, types, prettier, planted bugs) barely depends on the Node version and takes most of the time.
+        # The oldest and newest Node versions run everything, in jobs side by side. The others only run `npm test`, since the
+        # rest barely depends on the Node version and takes most of the time.
+        node: [20, 26]
+        run: [npm test, "npm run test:e2e", npm run check]
         include:
-          - { node: 20, run: npm test && npm run check }
-          - { node: 22, run: npx vitest run --project ours }
-          - { node: 24, run: npx vitest run --project ours }
-          - { node: 26, run: npm test && npm run check }
+          - { node: 22, run: npm test }
+          - { node: 24, run: npm test }
     steps:
       - uses: actions/checkout@v7
         with:
@@ -36,6 +36,7 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - uses: actions/setup-go@v6 # for the tests of --mit
+        if: matrix.run == 'npm run test:e2e'
         with:
           go-version: "1.26"
           cache: false

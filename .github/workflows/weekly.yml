@@ -53,7 +53,7 @@ jobs:
         env:
           PROJECT: ${{ matrix.project }}
 
-  # `npm test` runs only a few checks from each suite for these languages.
+  # `npm run test:e2e` runs only a few checks from each suite for these languages.
   languages:
     name: projects in ${{ matrix.language }}
     runs-on: ubuntu-latest

@@ -1,4 +1,4 @@
-/** The order in which a learner who follows the spec can make checks pass. `run/verify/steps.ts` proves it. */
+/** The order in which a learner who follows the spec can make checks pass. `verify/steps.ts` proves it. */
 import { groupOf } from "./core.ts"
 import type { Hint, Spec } from "./spec.ts"
 

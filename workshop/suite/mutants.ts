@@ -22,13 +22,13 @@ export interface Variant {
 
 /** A planted bug: the suite must fail. */
 export interface Bug extends Variant {
-  /** The rules that it breaks. A check for one of them must fail: see `run/verify/catchers.ts`. */
+  /** The rules that it breaks. A check for one of them must fail: see `verify/catchers.ts`. */
   readonly breaks: readonly number[]
   /** Ids of bugs that were merged into this one. They are still accepted. */
   readonly aliases?: readonly string[]
   /** The number of servers needed to violate a property that the lab watches, if the bug can do so. */
   readonly unsafe?: number
-  /** Why it limits a project's mark although it is not marked `unsafe`: see `run/verify/safety.ts`. */
+  /** Why it limits a project's mark although it is not marked `unsafe`: see `verify/safety.ts`. */
   readonly limitsMark?: (typeof reasonsToLimit)[number]
 }
 

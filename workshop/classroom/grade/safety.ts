@@ -1,4 +1,4 @@
-/** The limit on the mark of a Raft that is unsafe, and the words for it. `lib/safety.ts` has the checks that decide. See ADR 38. */
+/** The limit on the mark of a Raft that is unsafe, and the words for it. `course/safety.ts` has the checks that decide. See ADR 38. */
 import { isSafetyId, safetyChecks } from "../../course/safety.ts"
 import type { CheckRecord, Marks, StageRecord, StageResult } from "./record.ts"
 import { formatNumbered } from "../../lib/text/list.ts"

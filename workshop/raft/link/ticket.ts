@@ -9,7 +9,7 @@ export type TicketName = (typeof ticketNames)[number]
 
 /** A Raft with a hidden bug. Until the ticket is won, nothing of this may be shown but the leads that were reached, and the next. */
 export interface Ticket {
-  /** The id of a changed Raft: see `lab/changed-rafts.ts`. */
+  /** The id of a changed Raft: see `changed-rafts.ts`. */
   readonly bug: string
   /** What must happen before the bug can do harm, in order. */
   readonly leads: readonly Lead[]

@@ -20,7 +20,7 @@ import { serve } from "../../web/http-server.ts"
 import { accessibilityProblems, inBrowser, launchBrowser } from "../helpers/browser.ts"
 import { prints } from "../helpers/run-here.ts"
 
-/** Tests for making and marking an exam. Those for its questions are in `exam-questions.test.ts`. */
+/** Tests for making and marking an exam. Those for its questions are in `exam/questions.test.ts`. */
 
 const scratch = makeTree("exam")
 afterAll(() => removeTree(scratch))

@@ -1,4 +1,4 @@
-/** An instructor's corrections in `projects/` are told apart from their own work there. `update.test.ts` follows them into a kit. */
+/** An instructor's corrections in `projects/` are told apart from their own work there. `update.e2e.test.ts` follows them into a kit. */
 import { readFileSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"

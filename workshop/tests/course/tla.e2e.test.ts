@@ -8,7 +8,7 @@ import { initial, lights, step, type CrossingState } from "../../../solutions/02
 import { root } from "../../lib/root.ts"
 import { findDifference } from "../../course/tla/find-difference.ts"
 
-/** `docs.test.ts` also compares our crossing with its specification, as shown on the TLA+ page. */
+/** `examples.e2e.test.ts` also compares our crossing with its specification, as shown on the TLA+ page. */
 
 const read = (file: string): string => readFileSync(join(root, "docs/tla", file), "utf8")
 

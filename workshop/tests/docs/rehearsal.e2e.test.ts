@@ -9,7 +9,7 @@ import { Clone, Terminal } from "../helpers/clone.ts"
 
 /**
  * Tests the slides and those demonstrations in the speaker notes that need input or several terminals. They run in course order,
- * in one repository. Demonstrations with a single command are run by `docs.test.ts`.
+ * in one repository. Demonstrations with a single command are run by `examples.e2e.test.ts`.
  */
 
 const clone = new Clone()
@@ -20,7 +20,7 @@ const decks = deckNames().map((name) => {
   return { name, text, fences: parseDocument(path, text).fences }
 })
 
-/** The commands in the notes, except those that `docs.test.ts` runs. */
+/** The commands in the notes, except those that `examples.e2e.test.ts` runs. */
 const commands = decks.flatMap(({ fences }) => {
   const typed = fences.filter(({ language, comment }) => language === "console" && comment?.startsWith("run") !== true)
   return typed.flatMap(({ lines }) => lines.flatMap(({ text }) => (text.startsWith("$ ") ? [text.slice(2)] : [])))
@@ -113,10 +113,10 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
 
 test("every command in the notes is run by a test", () => {
   const elsewhere = [
-    "npx quint run docs/tla/TrafficLight", // tla.test.ts
-    "npx workshop run --subject ours workshop/course/tla/crossing.ts", // docs.test.ts, on the TLA+ page
-    "npx workshop together ", // submissions.test.ts
-    "npx workshop lab --cluster ", // lab-page.test.ts
+    "npx quint run docs/tla/TrafficLight", // tla.e2e.test.ts
+    "npx workshop run --subject ours workshop/course/tla/crossing.ts", // examples.e2e.test.ts, on the TLA+ page
+    "npx workshop together ", // submissions.e2e.test.ts
+    "npx workshop lab --cluster ", // lab/page.e2e.test.ts
     "npx workshop test 6 --subject ours", // verify, with the planted bug commit-old-term
   ]
   const known = [...typedHere, ...elsewhere]

@@ -198,7 +198,7 @@ test("hints are shown one at a time", async () => {
 })
 
 test("diff and solution ask for confirmation", async () => {
-  for (const command of ["diff", "solution"]) await clone.prints(`${command} 4`, 1, "use --yes") // `kit.test.ts` covers `--yes`
+  for (const command of ["diff", "solution"]) await clone.prints(`${command} 4`, 1, "use --yes") // `kit.e2e.test.ts` covers `--yes`
 })
 
 /** Runs `blame 2` after replacing text in a file. */
