@@ -11,8 +11,6 @@ import { partsOf } from "../../run/compile/parts.ts"
 import { isDone, isStarted } from "../../run/progress.ts"
 import { laterProjects, projectsInUse } from "../../run/stand-ins.ts"
 
-/** `project 5`, `projects 5 and 6` */
-
 /** Wrapped lines: first the warnings, which have a mark, and then what is as it should be. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {
   const warnings = [describeMissing(stage), describeUnfinished(stage)].flat()

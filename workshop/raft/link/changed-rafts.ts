@@ -66,7 +66,7 @@ function changesIn(stage: Stage): readonly Change[] {
 }
 
 /**
- * Finds what `--bug` names, such as `commit-old-term` or `6/commit-old-term`.
+ * Finds what `--bug` names, such as `vote-twice` or `7/vote-twice`.
  * @param among  the projects that the command runs
  * @throws UsageError if there is no such bug, or if it is in another project
  */

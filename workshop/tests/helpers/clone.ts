@@ -136,7 +136,7 @@ export class LightClone extends Clone {
   /** Loads the clone's own bundle of the command, since `root` is fixed when a module loads. */
   async #load(): Promise<typeof main> {
     await this.inFull("--version") // brings the bundle up to date
-    process.setMaxListeners(process.getMaxListeners() + 1) // each copy cleans up on exit
+    process.setMaxListeners(Infinity) // each copy cleans up on exit
     vi.stubEnv("WORKSHOP_ROOT", this.path)
     try {
       return (createRequire(import.meta.url)(join(this.path, ".workshop/command/main.mjs")) as { main: typeof main })
