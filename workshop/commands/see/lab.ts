@@ -11,12 +11,13 @@ import { findChangedRaft } from "../../raft/link/changed-rafts.ts"
 import { newScene, programInScenes, raftForLearner } from "../../raft/scenes/scene.ts"
 import { openProgram, type ProgramChoice } from "../../raft/program/index.ts"
 import { serveCrossing, serveLab, type Lab } from "../../lab/lab-server.ts"
-import { courseScenes, findScene, raftInScenes } from "../../raft/scenes/saved-scenes.ts"
+import { courseScenes, findScene, isKnownRaft, raftInScenes } from "../../raft/scenes/saved-scenes.ts"
 import { serveCluster, type System } from "../../lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../../raft/link/find-code.ts"
 import { servePage, type PageChoice } from "../../web/serve-page.ts"
 import { gameOnServer } from "../../game/server.ts"
 import { refuseOtherSubject } from "../../raft/choose/choose.ts"
+import { findSubject } from "../../run/code-source.ts"
 
 export interface LabOptions extends PageChoice, ProgramChoice {
   readonly subject: string | undefined
@@ -55,6 +56,9 @@ async function serve(after: After, name: string | undefined, options: LabOptions
     const address = await serveCluster(after, options, { ...system, count })
     return { address, title: `The live cluster${filledIn}` }
   }
+  // Reports a wrong folder before the page opens.
+  if (subject !== undefined && !isKnownRaft(subject))
+    findSubject(subject, parseStage(name === "traffic-light" ? "2" : "7"))
   if (name === "traffic-light")
     return { address: await serveCrossing(after, bug ?? subject ?? "mine", options), title: "The traffic light" }
   if (bug !== undefined) findChangedRaft(bug) // reports an unknown id before the page opens

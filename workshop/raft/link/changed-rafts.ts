@@ -110,6 +110,7 @@ function runsInLab({ planted, unsafe }: Change): boolean {
 function commandFor(change: Change): string {
   const n = change.planted?.stage.n ?? 0
   if (runsInLab(change)) return "lab"
+  if (change.planted?.bug.edit.some(({ file }) => file === "crossing.ts")) return "lab traffic-light"
   return n >= 10 ? `lab --cluster --project ${n}` : `verify ${n}`
 }
 

@@ -1,6 +1,10 @@
 import { stripVTControlCharacters } from "node:util"
 import { expect, vi } from "vitest"
 import { main } from "../../commands/main.ts"
+import { saved } from "../../raft/scenes/saved-scenes.ts"
+import { makeFolder } from "./folder.ts"
+
+saved.folder = makeFolder()
 
 export interface CommandResult {
   readonly code: number | null
