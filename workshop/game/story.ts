@@ -6,10 +6,13 @@ import { formatMove } from "./moves.ts"
 import { describeFailure, describeOutcome, describeStep, formatMessage } from "./narration.ts"
 import type { Played, Step } from "./play.ts"
 import { nodeIn, writesIn, type Position } from "./position.ts"
+import { describeRefusal } from "./reasons.ts"
 
 export interface Sentence {
   readonly text: string
   readonly kind: "event" | "flaw" | "near miss" | "failure"
+  /** Set if it says why a server refuses a request. */
+  readonly isRefusal?: true
 }
 
 /** A message on its way. Its ends are servers, `client`, or `network` for one that is held back. */
@@ -50,7 +53,12 @@ export function tell(played: Played, remarks: (step: Step) => readonly Sentence[
     if (step.action.type === "timeout" && steps[i + 1]?.action.type === "timeout") return []
     const earlier = steps[i - 1]?.after ?? before
     const events = [...describeJump(step, played), ...describeStep(step, earlier)]
-    const sentences = [...events.map(asEvent), ...remarks(step)]
+    const refusal = "from" in step.input ? describeRefusal(step.before, step.input) : null
+    const told = events.map((text): Sentence => ({
+      ...asEvent(text),
+      ...(refusal !== null && text.startsWith(refusal) && { isRefusal: true }),
+    }))
+    const sentences = [...told, ...remarks(step)]
     const arrival = {
       flight: flightOf(step, earlier, move.kind === "deliver" && i === 0),
       sentences,

@@ -4,6 +4,7 @@ import { safetyChecks, type SafetyId } from "../../../workshop/course/safety.ts"
 import { exported } from "../../../workshop/suite/load-project.ts"
 import { runWithin } from "../../../workshop/suite/time-limit.ts"
 import { intercept } from "../intercept.ts"
+import { hasCode } from "../../../workshop/lib/files.ts"
 
 /**
  * A safety check fails only for a result that can endanger data. Other checks demand the right result, so they also fail if a server
@@ -66,7 +67,8 @@ function unlessMisshapen<T>(read: () => T): T | undefined {
 const maxLoops = 3
 
 /** The kernel's error for a rule that never ends, and the error for a loop in another language. */
-const loopMessages = /these rules are still firing|TimeoutError/
+const isLoop = ({ cause }: CheckFailure): boolean =>
+  hasCode(cause, ["ENDLESS_RULES"]) || (cause instanceof Error && cause.name === "TimeoutError")
 
 /** Skips the trials that throw or do not return. `obstacle` is the first such failure. */
 function runAll<T>(trials: readonly Trial<T>[]): { results: readonly T[]; obstacle: CheckFailure | undefined } {
@@ -80,7 +82,7 @@ function runAll<T>(trials: readonly Trial<T>[]): { results: readonly T[]; obstac
       } catch (error) {
         if (!(error instanceof CheckFailure)) continue // the trial could not use a result
         obstacles.push(error)
-        if (loopMessages.test(error.message)) loops++
+        if (isLoop(error)) loops++
       }
     }
   }

@@ -25,6 +25,7 @@ import { searchForScene } from "./counterexample.ts"
 import { tellHunt } from "./story.ts"
 import { bold, clip, count, cyan, dim, wrapForTerminal, green, mark, red, wrap } from "../../lib/text/style.ts"
 import { effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning } from "./effort.ts"
+import { isUnwritten } from "../../course/unwritten.ts"
 
 export interface SimulateOptions extends Omit<ToolChoice, "servers">, Asked {
   readonly seed: number
@@ -69,6 +70,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
     line.clear()
     chosen.verify()
     const { found, last, slow } = tried
+    if (found) requireWrittenTools(found)
     if (untilFailure && found === null) {
       print(`${mark.pass} ${formatEffort(tried, started)}: no failures.`)
       if (slow.length > 0)
@@ -91,6 +93,13 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
     if (!found && program) printWarning("This was a single run. `search` finds many bugs that it misses.")
     return found === null
   })
+}
+
+/** The simulator also calls project 8's `restart`, which `Chosen.verify` does not see. Of its error, the name and the text are left. */
+function requireWrittenTools({ result }: Verdict): void {
+  const [name, ...text] = result.violation?.what.split(": ") ?? []
+  const thrown = Object.assign(new Error(text.join(": ")), { name })
+  if (isUnwritten(thrown)) throw thrown
 }
 
 /** @throws UsageError */

@@ -81,7 +81,7 @@ export class GuideScreen implements Screen {
     const shared = { head, brief, board: boardView(now?.position ?? position, options) }
     if (now) return { ...shared, story: sentencesView(now.sentences), dock: skipView }
     // A lesson says in its own words what has happened. Only a refusal is quoted.
-    const refusal = story ? sentencesIn(story).filter(({ text }) => text.includes("refuses")) : []
+    const refusal = story ? sentencesIn(story).filter(({ isRefusal }) => isRefusal) : []
     const buttons =
       this.#chosen === server
         ? controlsView(moves, position, lesson?.move ?? null)

@@ -168,4 +168,17 @@ test("code that is not written is recognized, whatever its error says", async ()
     `import * as stubs from "../not-implemented.ts"\n${own.read(replication)}\nstubs.notImplemented("f", "4, rule 1")`,
   )
   await own.prints("test 5a.2", 1, "needs code that is missing from your project 4")
+  for (const name of [
+    "01-kv-server",
+    "02-traffic-light",
+    "04-the-log",
+    "05-log-replication",
+    "08-testing",
+    "09-simulation",
+  ])
+    own.solve(name)
+  const world = "projects/08-testing/world.ts"
+  const stub = own.read(world).replace(/export function restart.*/, '$& notImplemented("restart", "8, rule 13")')
+  own.write(world, `import { notImplemented } from "../not-implemented.ts"\n${stub}`)
+  await own.prints("simulate --tools mine --on mine --faults many", 2, /`restart` is missing.* omit --on mine/)
 })
