@@ -7,7 +7,7 @@ import { describeFilledIn } from "../../run/compile/fill-in.ts"
 import { makeTree } from "../../lib/trees.ts"
 import type { Whose } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
-import { findChangedRaft } from "../../raft/link/changed-rafts.ts"
+import { findBug, findChangedRaft } from "../../raft/link/changed-rafts.ts"
 import { newScene, programInScenes, raftForLearner } from "../../raft/scenes/scene.ts"
 import { openProgram, type ProgramChoice } from "../../raft/program/index.ts"
 import { serveCrossing, serveLab, type Lab } from "../../lab/lab-server.ts"
@@ -59,9 +59,11 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   // Reports a wrong folder before the page opens.
   if (subject !== undefined && !isKnownRaft(subject))
     findSubject(subject, parseStage(name === "traffic-light" ? "2" : "7"))
-  if (name === "traffic-light")
-    return { address: await serveCrossing(after, bug ?? subject ?? "mine", options), title: "The traffic light" }
-  if (bug !== undefined) findChangedRaft(bug) // reports an unknown id before the page opens
+  if (name === "traffic-light") {
+    const crossing = bug === undefined ? (subject ?? "mine") : findBug(bug, [parseStage("2")]).bug.id
+    return { address: await serveCrossing(after, crossing, options), title: "The traffic light" }
+  }
+  const changed = bug === undefined ? undefined : findChangedRaft(bug).id
   const scene = name === undefined ? newScene(count) : findScene(name)
   if (scene.raft === programInScenes && (bug ?? subject) === undefined)
     throw new UsageError(
@@ -69,7 +71,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
     )
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
   const defaultRaft = isCourse ? raftForLearner(scene) : scene.raft
-  return await show({ scene, on, raft: bug ?? (subject === undefined ? defaultRaft : raftInScenes(subject)) })
+  return await show({ scene, on, raft: changed ?? (subject === undefined ? defaultRaft : raftInScenes(subject)) })
 }
 
 async function bundleSystem({

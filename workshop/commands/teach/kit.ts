@@ -13,6 +13,8 @@ import { printKept } from "../learn/update.ts"
 
 export interface KitOptions {
   readonly without?: string
+  readonly withOurs?: string
+  /** The older name of `withOurs`. */
   readonly withReference?: string
   readonly site?: string
   readonly address?: string
@@ -29,9 +31,9 @@ export async function kit(folder: string, options: KitOptions): Promise<void> {
 
 /** Returns what the options ask for, without doing it yet. @throws UsageError if they do not fit the folder */
 function chooseWork(folder: string, options: KitOptions): () => Promise<void> | void {
-  const { without, withReference, site, address, update = false } = options
+  const { without, withOurs = options.withReference, site, address, update = false } = options
   const out = resolve(folder)
-  const released = withReference === undefined ? [] : parseStages(withReference)
+  const released = withOurs === undefined ? [] : parseStages(withOurs)
   const left = parseWithout(without)
   const there = readKit(out)
   if (!there) {
@@ -52,7 +54,7 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
   }
   if (released.length === 0 || address !== undefined)
     throw new UsageError(
-      `${folder} is already a kit. To add a solution, use --with-reference N. To update it or change its address, add --update`,
+      `${folder} is already a kit. To add a solution, use --with-ours N. To update it or change its address, add --update`,
     )
   return () => {
     printRelease(folder, released, release(out, there, released))

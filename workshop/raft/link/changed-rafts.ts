@@ -45,7 +45,7 @@ const voteNotSaved: Change = {
   link: () => linkedText(reference, "forgetful"),
 }
 
-/** It is not on the list, which would give it away. */
+/** It is only for the scene of a hunt that is won. On the list or in a search, it would be given away. */
 const ticketA: Change = {
   raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
   unsafe: 3,
@@ -74,7 +74,7 @@ export function findChange(id: string, among = raftStages): Change {
   const known = [voteNotSaved.raft.id]
   for (const stage of new Set([...among, ...stages])) {
     const changes = changesIn(stage)
-    const found = [voteNotSaved, ticketA, ...changes].find(({ raft, planted }) =>
+    const found = [voteNotSaved, ...changes].find(({ raft, planted }) =>
       isNamed(planted?.bug ?? raft, id.replace(`${stage.n}/`, "")),
     )
     if (found && among.includes(stage)) return found
@@ -115,7 +115,7 @@ function commandFor(change: Change): string {
 }
 
 function findForLab(id: string): Change {
-  const change = findChange(id, linkableStages)
+  const change = id === ticketA.raft.id ? ticketA : findChange(id, linkableStages)
   if (runsInLab(change)) return change
   throw new UsageError(
     `--bug ${id}: of project 11, the lab runs only snapshots, membership changes and reads. To run real servers with this bug, add --cluster --project 11`,

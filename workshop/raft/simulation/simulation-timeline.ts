@@ -1,6 +1,6 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Fault, Summary, TraceEvent } from "../../../projects/09-simulation/contract.ts"
-import { formatCell, formatTable, type Row, type Trouble } from "./table.ts"
+import { formatCell, formatTable, type Row, type Trouble, describeTrouble } from "./table.ts"
 
 /** Longer timelines omit their first rows, since failures appear at the end. */
 const maxRows = 120
@@ -75,18 +75,18 @@ function describeFault(fault: Fault, begins: boolean): string {
   const list = (ids: readonly ServerId[]) => ids.join(" ")
   switch (fault.kind) {
     case "partition":
-      return begins ? `${list(fault.inside)} cut off` : `${list(fault.inside)} reconnected`
+      return describeTrouble(list(fault.inside), "cut off", begins)
     case "oneWay":
       return begins ? `${list(fault.from)} cannot reach ${list(fault.to)}` : `${list(fault.from)} can send again`
     case "pause":
-      return `${fault.server} ${begins ? "pauses" : "resumes"}`
+      return describeTrouble(fault.server, "paused", begins)
     case "crash":
-      return `${fault.server} ${begins ? "crashes" : "restarts"}`
+      return describeTrouble(fault.server, "down", begins)
     case "slowDisk":
       return begins ? `${fault.server}'s disk is slow` : `${fault.server}'s disk recovers`
     case "drift":
       return begins
         ? `${fault.server}'s clock runs at rate ${fault.rate.toFixed(2)}`
-        : `${fault.server}'s clock is correct again`
+        : describeTrouble(fault.server, "wrong clock", false)
   }
 }

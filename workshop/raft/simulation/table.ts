@@ -13,6 +13,16 @@ const roleLetters = { leader: "L", candidate: "c", follower: "f" } as const
 /** What can be wrong with a server. */
 export type Trouble = "down" | "paused" | "cut off" | "wrong clock"
 
+const troubleWords: Readonly<Record<Trouble, readonly [begins: string, ends: string]>> = {
+  down: ["crashes", "restarts"],
+  paused: ["pauses", "resumes"],
+  "cut off": ["cut off", "reconnected"],
+  "wrong clock": ["gets a wrong clock", "has a correct clock again"],
+}
+
+export const describeTrouble = (who: string, trouble: Trouble, begins: boolean): string =>
+  `${who} ${troubleWords[trouble][begins ? 0 : 1]}`
+
 export function formatCell(node: Omit<Summary, "votedFor"> | undefined, troubles: readonly Trouble[]): string {
   if (troubles.includes("down")) return "down"
   const entries = node && node.lastIndex > 0 ? `${node.lastIndex}@${node.lastTerm}/${node.commitIndex}` : "empty"

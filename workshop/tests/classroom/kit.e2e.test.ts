@@ -239,7 +239,7 @@ describe("a release", () => {
   test("adds the solution and changes nothing else", async () => {
     student.write("projects/04-the-log/index.ts", "// mine\n")
     student.write("README.md", "# My own notes\n")
-    await instructor.prints(`kit ${student.path} --with-reference 4`, 0, "project 4")
+    await instructor.prints(`kit ${student.path} --with-ours 4`, 0, "project 4")
     expect(filesIn("solutions", student.path)).toEqual(["solutions/04-the-log/index.ts"])
     expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
     expect(student.read("README.md")).toBe("# My own notes\n")
@@ -249,16 +249,16 @@ describe("a release", () => {
   })
 
   test("reports a solution that was already released, and does not overwrite other files", async () => {
-    await instructor.prints(`kit ${student.path} --with-reference 4`, 0, "already there")
+    await instructor.prints(`kit ${student.path} --with-ours 4`, 0, "already there")
     mkdirSync(join(student.path, "solutions/05-log-replication"))
     student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
-    await instructor.prints(`kit ${student.path} --with-reference 5`, 2, "was not created by this command")
+    await instructor.prints(`kit ${student.path} --with-ours 5`, 2, "was not created by this command")
   })
 })
 
 test("a kit without suites or solutions explains that the instructor has them", async () => {
   const path = join(scratch, "bare")
-  await instructor.prints(`kit ${path} --without tests,solutions --with-reference 1-2`, 0, "")
+  await instructor.prints(`kit ${path} --without tests,solutions --with-ours 1-2`, 0, "")
   expect(filesIn("sealed", path)).toEqual([])
   student = new Repository(path)
   expect(student.read("README.md")).toMatch(/runs them on what you push/)
@@ -276,8 +276,8 @@ test.each([
   [scratch, {}, "not empty"],
   [join(root, "inside"), {}, "inside this repository"],
   [join(scratch, "new"), { without: "hints" }, "--without hints"],
-  [join(scratch, "new"), { withReference: "4-2" }, "4 comes after 2"],
-  [join(scratch, "new"), { withReference: "12" }, "unknown project"],
+  [join(scratch, "new"), { withOurs: "4-2" }, "4 comes after 2"],
+  [join(scratch, "new"), { withOurs: "12" }, "unknown project"],
   [join(scratch, "new"), { update: true }, "not a kit"],
   [join(scratch, "kit"), {}, "already a kit"],
   [join(scratch, "kit"), { without: "tests" }, "already a kit"],

@@ -20,7 +20,7 @@ test("every option for whose code it is takes mine and ours, and the older words
     expect(parsed).toEqual(["mine", "mine", "ours", "ours", "ours"])
   }
   for (const command of program.commands)
-    expect(command.helpInformation()).not.toMatch(/"(projects|solutions)"|[ "]reference/)
+    expect(command.helpInformation()).not.toMatch(/"(projects|solutions)"|reference/)
 })
 
 test("a command that was given the older words prints the new ones", async () => {
@@ -34,6 +34,7 @@ test.each<readonly [string, number, string]>([
   ["simulate --bug vote-not-saved --seconds 1 --faults none --tools ours", 0, "a planted bug in its disk"],
   ["search --bug silent-to-the-past --schedules 1 --tools ours", 0, "a harmless change"],
   ["search --bug vote-not-saved --tools mine", 2, "Omit --tools"],
+  ["search --bug ticket-a", 2, "unknown bug"],
   ["search --bug vote-not-save", 2, "did you mean vote-not-saved"],
   ["test 8 --bug vote-not-saved", 2, "To see it: npx workshop search --bug vote-not-saved"],
   ...changedRafts()

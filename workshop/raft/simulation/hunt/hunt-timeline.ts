@@ -5,7 +5,7 @@ import type { Happening, Hunted } from "../../../../projects/09-simulation/given
 import { cyan, red, yellow } from "../../../lib/text/style.ts"
 import { isSnapshotCall } from "../../program/program-node.ts"
 import { isAboutProgress } from "../runs.ts"
-import { formatCell, formatTable, legend, type Row, type Trouble } from "../table.ts"
+import { formatCell, formatTable, legend, type Row, type Trouble, describeTrouble } from "../table.ts"
 import type { Run } from "./trial.ts"
 import { lastIndexOf, lastTermOf } from "../../scenes/replay.ts"
 
@@ -80,16 +80,13 @@ function describe(happening: Happening, isWanted: boolean): string | undefined {
       )
     }
     case "begins": // the attack has its own row
-      return isWanted ? `${happening.server} ${beginnings[happening.kind]}` : undefined
+      return isWanted ? describeTrouble(happening.server, troubles[happening.kind], true) : undefined
     case "ends":
-      return `${happening.server} ${endings[happening.kind]}`
+      return describeTrouble(happening.server, troubles[happening.kind], false)
     case "truce":
       return "the nemesis has to stop"
   }
 }
-
-const beginnings = { crash: "crashes", isolate: "is cut off", hurry: "gets a fast clock" }
-const endings = { crash: "restarts", isolate: "is connected again", hurry: "has a correct clock again" }
 
 function describeElection({ before, after, sent }: Seen): string | undefined {
   const { id, role, currentTerm } = after
