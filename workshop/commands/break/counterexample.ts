@@ -10,7 +10,6 @@ import { nextToFix, type Outcome } from "../../run/outcome.ts"
 import { isDone, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/stand-ins.ts"
 import { runWithin } from "../../suite/time-limit.ts"
-import { watchForUnwritten } from "../../raft/link/wrap-raft.ts"
 
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
 const timeLimit = 2_000
@@ -31,18 +30,17 @@ export async function counterexample(outcome: Outcome, { on, isLight }: SessionO
   if (stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !isDone(stage) && !isUsed(stage))) return []
   console.log = () => undefined // the student's code now runs thousands of times in this process
   const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
-  const [{ raft }, testing] = [await chooseRaft(choice), await linkTesting(reference)]
-  return searchForScene(testing, raft, choice, isLight ? usualSchedules / 10 : usualSchedules)
+  const [chosen, testing] = [await chooseRaft(choice), await linkTesting(reference)]
+  return searchForScene(testing, chosen, choice, isLight ? usualSchedules / 10 : usualSchedules)
 }
 
 /** Searches for a Figure 3 violation and saves the shortest one as a scene. @returns instructions for viewing the scene, if any */
 export function searchForScene(
   testing: Testing,
-  chosen: Chosen["raft"],
+  { raft, unwritten }: Chosen,
   choice: Choice,
   most = usualSchedules,
 ): readonly string[] {
-  const { raft, unwritten } = watchForUnwritten(chosen)
   const search = (schedules: number): readonly string[] => {
     const { found } = testing.search({ raft, servers: choice.servers, seed: 1, schedules })
     if (!found || unwritten()) return []

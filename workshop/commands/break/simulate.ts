@@ -170,7 +170,7 @@ function show(verdict: Verdict, trace: string | undefined): void {
 function tell({ result, hunted }: Verdict, testing: TestingWithLaws, chosen: Chosen, choice: Choice): void {
   if (!result.violation || (hunted && tellHunt(testing, chosen, hunted, choice))) return
   if (isAboutProgress(result.violation)) return // a search has no clock
-  const scene = searchForScene(testing, chosen.raft, choice)
+  const scene = searchForScene(testing, chosen, choice)
   if (scene.length > 0) print("A search also finds a violation, which may have another cause.")
   scene.forEach(print)
 }

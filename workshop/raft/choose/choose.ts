@@ -33,6 +33,8 @@ export interface Chosen {
   readonly advice?: string
   /** With `--program`. It must be closed. */
   readonly program?: Program
+  /** The error of a function that is not written yet, if the Raft has called one. */
+  readonly unwritten: () => Error | undefined
   /** Call this before a verdict. It throws if the Raft is not to blame: a function is not written yet, or an adapter is at fault. */
   readonly verify: () => void
 }
@@ -44,10 +46,10 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
     chosen.program?.verify()
     if (unwritten()) throw unwritten()
   }
-  return { ...chosen, raft, verify }
+  return { ...chosen, raft, unwritten, verify }
 }
 
-async function load(choice: Choice): Promise<Omit<Chosen, "verify">> {
+async function load(choice: Choice): Promise<Omit<Chosen, "unwritten" | "verify">> {
   const { subject, on, bug, servers } = choice
   const program = openProgram(choice)
   if (program) {
