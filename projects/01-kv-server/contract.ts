@@ -1,5 +1,35 @@
 /** Types for project 1. */
 
+/** A client's command for the state machine. */
+// eslint-disable-next-line @typescript-eslint/consistent-type-definitions -- project 10 needs this to be assignable to `Json`, and an interface is not
+export type Command = {
+  /** Case-insensitive: `get` means `GET`. */
+  readonly name: ByteString
+  readonly args: readonly ByteString[]
+}
+
+export interface Applied<State> {
+  readonly state: State
+  /** The reply for the client. */
+  readonly result: RespValue
+}
+
+export interface ServerOptions {
+  /** 0 means any free port. */
+  readonly port: number
+  /** Default `127.0.0.1`, which is not reachable from other computers. */
+  readonly host?: string
+}
+
+export interface Server {
+  /** The port the server listens on. */
+  readonly port: number
+  /** Resolves when the port is free and every connection has ended. */
+  close(): Promise<void>
+}
+
+// ---- You can stop reading here: the core needs none of the rest. ----
+
 /** Plain JSON data. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
@@ -57,33 +87,6 @@ export interface AsyncQueue<T> extends AsyncIterable<T> {
   /** Removes the oldest item, waiting for one if necessary. Rejects with `QueueClosed` once the queue is closed and empty. */
   shift(): Promise<T>
   close(): void
-}
-
-/** A client's command for the state machine. */
-// eslint-disable-next-line @typescript-eslint/consistent-type-definitions -- project 10 needs this to be assignable to `Json`, and an interface is not
-export type Command = {
-  /** Case-insensitive: `get` means `GET`. */
-  readonly name: ByteString
-  readonly args: readonly ByteString[]
-}
-
-export interface Applied<State> {
-  readonly state: State
-  readonly result: RespValue
-}
-
-export interface ServerOptions {
-  /** 0 means any free port. */
-  readonly port: number
-  /** Default `127.0.0.1`, which is not reachable from other computers. */
-  readonly host?: string
-}
-
-export interface Server {
-  /** The port the server listens on. */
-  readonly port: number
-  /** Resolves when the port is free and every connection has ended. */
-  close(): Promise<void>
 }
 
 export interface ClientOptions {

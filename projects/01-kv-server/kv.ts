@@ -2,12 +2,16 @@
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Applied, Command } from "./contract.ts"
+import { array, bulk, dispatch, error, integer, ok, read } from "./given/commands.ts"
 
-/** Change this type as you like, as long as the state is plain JSON. Only `apply` looks inside it. */
+/** The values, by key. Only `apply` looks inside, so any plain JSON would do. */
 export type KvState = Readonly<Record<string, string>>
 
 export const emptyState: KvState = {}
 
 export function apply(state: KvState, command: Command): Applied<KvState> {
-  return notImplemented("apply", "1, rules 18 to 27")
+  notImplemented("apply", "1, rules 18 to 27") // Delete this line first.
+  return dispatch(state, command, {
+    GET: (key) => bulk(read(state, key)),
+  })
 }

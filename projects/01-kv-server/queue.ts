@@ -9,25 +9,38 @@ export class QueueClosed extends Error {
 }
 
 export class AsyncQueue<T> implements Contract<T> {
-  // Later: what does `shift` do when there is no item yet?
-
-  get size(): number {
-    return notImplemented("AsyncQueue.size", "1, rule 12")
-  }
+  readonly #items: T[] = []
+  /** The `shift` calls that are waiting for an item, oldest first. */
+  readonly #waiters: { resolve(item: T): void; reject(error: Error): void }[] = []
+  #closed = false
 
   push(item: T): void {
-    notImplemented("AsyncQueue.push", "1, rules 12 to 16")
+    // Is anybody waiting for this item?
+    notImplemented("AsyncQueue.push", "1, rules 12 and 14 to 16")
   }
 
-  shift(): Promise<T> {
-    return notImplemented("AsyncQueue.shift", "1, rules 12 to 16")
+  async shift(): Promise<T> {
+    // There is an item, or the queue is closed, or the caller has to wait.
+    return notImplemented("AsyncQueue.shift", "1, rules 12 to 17")
+  }
+
+  // ---- The rest is given. ----
+
+  get size(): number {
+    return this.#items.length
   }
 
   close(): void {
-    notImplemented("AsyncQueue.close", "1, rule 16")
+    this.#closed = true
+    for (const waiter of this.#waiters.splice(0)) waiter.reject(new QueueClosed("the queue was closed"))
   }
 
-  [Symbol.asyncIterator](): AsyncIterator<T> {
-    return notImplemented("AsyncQueue's async iterator", "1, rule 17")
+  /** For `for await (const item of queue)`. */
+  async *[Symbol.asyncIterator](): AsyncIterator<T> {
+    try {
+      for (;;) yield await this.shift()
+    } catch (error) {
+      if (!(error instanceof QueueClosed)) throw error
+    }
   }
 }

@@ -1,9 +1,13 @@
 // 1d. The server: the socket layer around `apply`.
 
+import { once } from "node:events"
+import { createServer, type AddressInfo, type Socket } from "node:net"
 import { notImplemented } from "../not-implemented.ts"
 import type { Server, ServerOptions } from "./contract.ts"
+import { Conversation } from "./given/conversation.ts"
+import { apply, emptyState } from "./kv.ts"
 
 export async function startServer(options: ServerOptions): Promise<Server> {
   // Which state is shared by the whole server, and which belongs to a single connection?
-  return await Promise.resolve(notImplemented("startServer", "1, rules 28 to 34 and 41"))
+  return notImplemented("startServer", "1, rules 28 to 34 and 40 to 42")
 }

@@ -23,6 +23,28 @@ export interface Stepped<State, Effect> {
   readonly effects: readonly Effect[]
 }
 
+export interface Clock {
+  /** Calls `callback` every `milliseconds`. @returns a function that stops the calls */
+  every(milliseconds: number, callback: () => void): () => void
+}
+
+export interface ControllerOptions {
+  readonly clock: Clock
+  /** UDP port for button presses, on 127.0.0.1; 0 means any free port. */
+  readonly port: number
+  /** The UDP address of the lights. */
+  readonly hardware: { readonly host: string; readonly port: number }
+}
+
+export interface Controller {
+  /** The UDP port the controller listens on. */
+  readonly port: number
+  /** Stops the clock and frees the port. Nothing is sent after the promise resolves. */
+  close(): Promise<void>
+}
+
+// ---- You can stop reading here: the rest is for the explorer (2c). ----
+
 /** The state machine to explore. Its `step` must be pure. In project 8, the state machine is a whole Raft cluster. */
 export interface Exploration<State, Event> {
   readonly initial: State
@@ -69,26 +91,6 @@ export interface Explored<State, Event> {
   readonly deadlocks: readonly Path<State, Event>[]
   /** The nearest state that violates an invariant, or `null` if there is none. A violation ends the search. */
   readonly violation: Violation<State, Event> | null
-}
-
-export interface Clock {
-  /** Calls `callback` every `milliseconds`. @returns a function that stops the calls */
-  every(milliseconds: number, callback: () => void): () => void
-}
-
-export interface ControllerOptions {
-  readonly clock: Clock
-  /** UDP port for button presses, on 127.0.0.1; 0 means any free port. */
-  readonly port: number
-  /** The UDP address of the lights. */
-  readonly hardware: { readonly host: string; readonly port: number }
-}
-
-export interface Controller {
-  /** The UDP port the controller listens on. */
-  readonly port: number
-  /** Stops the clock and frees the port. Nothing is sent after the promise resolves. */
-  close(): Promise<void>
 }
 
 /** What `projects/02-traffic-light/index.ts` exports. The `State` type is up to you; it is opaque to all other code. */

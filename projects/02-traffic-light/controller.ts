@@ -3,9 +3,11 @@
 import { AsyncQueue } from "#01-kv-server"
 import { notImplemented } from "../not-implemented.ts"
 import type { Controller, ControllerOptions, CrossingEvent } from "./contract.ts"
+import { initial, step } from "./crossing.ts"
+import { openHardware } from "./given/hardware.ts"
 
 export async function startController(options: ControllerOptions): Promise<Controller> {
   // Clock ticks and button presses from the network can arrive at any time. Where are the two streams merged?
   const events = new AsyncQueue<CrossingEvent>()
-  return await Promise.resolve(notImplemented("startController", "2, rules 21 to 25"))
+  return notImplemented("startController", "2, rules 21 to 25")
 }

@@ -1,13 +1,14 @@
-// 3d. Converts packets to bytes and back. The `zod` package is installed, and you may use it.
+// 3d. Converts packets to bytes and back.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Packet } from "./contract.ts"
 
 export function encodeMessage(packet: Packet): Uint8Array {
-  return notImplemented("encodeMessage", "3, rules 19 and 20")
+  return notImplemented("encodeMessage", "3, rule 20")
 }
 
+/** Further: until you write this, ours is used. You may use the `zod` package. */
 export function decodeMessage(bytes: Uint8Array): Packet {
   // Any program that can reach the port can send arbitrary bytes. What do you need to validate?
-  return notImplemented("decodeMessage", "3, rules 19 to 24")
+  return notImplemented("decodeMessage", "3, rules 19 and 21 to 24")
 }

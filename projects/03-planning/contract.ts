@@ -12,6 +12,38 @@ export type { Entry, Index, Log, Term } from "../04-the-log/contract.ts"
 /** A server's name, such as `n1`. */
 export type ServerId = string
 
+// ---- One server's state. ----------------------------------------------------------------------------------------------
+
+export type Role = "follower" | "candidate" | "leader"
+
+export interface RaftNode {
+  readonly id: ServerId
+  /** All voting servers, including this server. */
+  readonly voters: readonly ServerId[]
+  /** The previous voters during a membership change (project 11). Otherwise empty. */
+  readonly oldVoters: readonly ServerId[]
+
+  // Persistent: survives a crash.
+  readonly currentTerm: Term
+  /** The candidate that this server voted for in `currentTerm`. */
+  readonly votedFor: ServerId | null
+  readonly log: Log
+
+  // Volatile, on all servers.
+  readonly commitIndex: Index
+  readonly lastApplied: Index
+  readonly role: Role
+  /** The leader of `currentTerm`, if this server knows it. */
+  readonly leader: ServerId | null
+
+  // Volatile, on candidates: the servers that granted a vote in `currentTerm`.
+  readonly votesGranted: readonly ServerId[]
+
+  // Volatile, on leaders, for each server that the log is replicated to.
+  readonly nextIndex: Readonly<Record<ServerId, Index>>
+  readonly matchIndex: Readonly<Record<ServerId, Index>>
+}
+
 // ---- Messages. Each contains its sender, its receiver, and the sender's current term. ---------------------------------
 
 export interface Envelope {
@@ -75,6 +107,8 @@ export interface Ping {
 /** Anything that one server can send to another. */
 export type Packet = Message | Ping
 
+// ---- You can stop reading here: the rest is for later projects, and for further parts. ----
+
 // ---- Events and effects: what goes into `step`, and what comes out. --------------------------------------------------
 
 /** A client's request to append `command` to the log. The command is never `null`. */
@@ -108,38 +142,6 @@ export type Effect =
   | { readonly type: "resetElectionTimer" }
   /** The entries that server `to` needs are no longer in the log. That server needs a snapshot instead (project 11). */
   | { readonly type: "needSnapshot"; readonly to: ServerId }
-
-// ---- One server's state. ----------------------------------------------------------------------------------------------
-
-export type Role = "follower" | "candidate" | "leader"
-
-export interface RaftNode {
-  readonly id: ServerId
-  /** All voting servers, including this server. */
-  readonly voters: readonly ServerId[]
-  /** The previous voters during a membership change (project 11). Otherwise empty. */
-  readonly oldVoters: readonly ServerId[]
-
-  // Persistent: survives a crash.
-  readonly currentTerm: Term
-  /** The candidate that this server voted for in `currentTerm`. */
-  readonly votedFor: ServerId | null
-  readonly log: Log
-
-  // Volatile, on all servers.
-  readonly commitIndex: Index
-  readonly lastApplied: Index
-  readonly role: Role
-  /** The leader of `currentTerm`, if this server knows it. */
-  readonly leader: ServerId | null
-
-  // Volatile, on candidates: the servers that granted a vote in `currentTerm`.
-  readonly votesGranted: readonly ServerId[]
-
-  // Volatile, on leaders, for each server that the log is replicated to.
-  readonly nextIndex: Readonly<Record<ServerId, Index>>
-  readonly matchIndex: Readonly<Record<ServerId, Index>>
-}
 
 // ---- Features. --------------------------------------------------------------------------------------------------------
 

@@ -4,7 +4,7 @@ import { notImplemented } from "../not-implemented.ts"
 import type { RaftNode, ServerId } from "./contract.ts"
 
 export function initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode {
-  // Figure 2, "State": what is the initial value of each field?
+  // What is the initial value of each field?
   return notImplemented("initialNode", "3, rules 1 and 2")
 }
 
@@ -17,6 +17,7 @@ export function others(node: RaftNode): readonly ServerId[] {
   return notImplemented("others", "3, rule 5")
 }
 
+/** Further: until you write this, ours is used. */
 export function describe(node: RaftNode): string {
   // Suppose three servers disagree and you have to find out why. What do you want to see first?
   return notImplemented("describe", "3, rule 6")

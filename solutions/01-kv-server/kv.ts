@@ -1,4 +1,5 @@
 import type { Applied, Command, RespValue } from "../../projects/01-kv-server/contract.ts"
+import { array, bulk, dispatch, error, integer, ok } from "../../projects/01-kv-server/given/commands.ts"
 
 /** A list of key-value pairs. Copying an array is much faster than copying an object with the same number of keys. */
 type Bucket = readonly (readonly [key: string, value: string])[]
@@ -11,49 +12,18 @@ export type KvState = readonly (readonly Bucket[])[]
 
 export const emptyState: KvState = Array.from({ length: 64 }, () => Array.from({ length: 64 }, () => []))
 
-type Handler = (state: KvState, args: readonly string[]) => Applied<KvState> | RespValue
-
-interface CommandRow {
-  /** The minimum and maximum number of arguments. */
-  readonly arity: readonly [min: number, max: number]
-  readonly run: Handler
-}
-
-const many = Number.POSITIVE_INFINITY
-
-const commands: Readonly<Record<string, CommandRow>> = {
-  PING: { arity: [0, 1], run: (_, [text]) => (text === undefined ? simple("PONG") : bulk(text)) },
-  ECHO: { arity: [1, 1], run: (_, [text = ""]) => bulk(text) },
-  GET: { arity: [1, 1], run: (state, [key = ""]) => bulkOrNull(read(state, key)) },
-  SET: {
-    arity: [2, 2],
-    run: (state, [key = "", value = ""]) => ({ state: write(state, key, value), result: simple("OK") }),
-  },
-  DEL: { arity: [1, many], run: del },
-  EXISTS: {
-    arity: [1, many],
-    run: (state, keys) => integer(keys.filter((key) => read(state, key) !== undefined).length),
-  },
-  INCR: { arity: [1, 1], run: (state, [key = ""]) => increment(state, key, "1") },
-  INCRBY: { arity: [2, 2], run: (state, [key = "", by = ""]) => increment(state, key, by) },
-  CAS: {
-    arity: [3, 3],
-    run: (state, [key = "", expected, value = ""]) =>
+export function apply(state: KvState, command: Command): Applied<KvState> {
+  return dispatch(state, command, {
+    GET: (key) => bulk(read(state, key)),
+    SET: (key, value) => ({ state: write(state, key, value), result: ok }),
+    DEL: (...keys) => del(state, keys),
+    EXISTS: (...keys) => integer(keys.filter((key) => read(state, key) !== undefined).length),
+    INCR: (key) => increment(state, key, "1"),
+    INCRBY: (key, by) => increment(state, key, by),
+    CAS: (key, expected, value) =>
       read(state, key) === expected ? { state: write(state, key, value), result: integer(1) } : integer(0),
-  },
-  KEYS: { arity: [1, 1], run: (state, [pattern = ""]) => matchingKeys(state, pattern) },
-}
-
-export function apply(state: KvState, { name, args }: Command): Applied<KvState> {
-  const upper = name.toUpperCase()
-  const command = Object.hasOwn(commands, upper) ? commands[upper] : undefined
-  if (!command) return { state, result: error(`ERR unknown command '${name}'`) }
-  const [min, max] = command.arity
-  if (args.length < min || args.length > max) {
-    return { state, result: error(`ERR wrong number of arguments for '${name.toLowerCase()}' command`) }
-  }
-  const answer = command.run(state, args)
-  return "result" in answer ? answer : { state, result: answer }
+    KEYS: (pattern) => matchingKeys(state, pattern),
+  })
 }
 
 function read(state: KvState, key: string): string | undefined {
@@ -98,14 +68,14 @@ function increment(state: KvState, key: string, by: string): Applied<KvState> | 
   if (before === null || step === null) return error("ERR value is not an integer or out of range")
   const after = before + step
   if (!isInt64(after)) return error("ERR increment or decrement would overflow")
-  return { state: write(state, key, after.toString()), result: { type: "integer", value: after.toString() } }
+  return { state: write(state, key, after.toString()), result: integer(after) }
 }
 
 /** Sorts the keys: replicas with the same keys must give the same reply, regardless of insertion order. */
 function matchingKeys(state: KvState, pattern: string): RespValue {
   const all = state.flat(2).map(([key]) => key)
   const keys = all.filter((key) => matches(pattern, key))
-  return { type: "array", items: keys.toSorted().map(bulk) }
+  return array(keys.toSorted().map(bulk))
 }
 
 /**
@@ -142,9 +112,3 @@ function toInt64(text: string): bigint | null {
 function isInt64(value: bigint): boolean {
   return BigInt.asIntN(64, value) === value
 }
-
-const simple = (value: string): RespValue => ({ type: "simple", value })
-const error = (value: string): RespValue => ({ type: "error", value })
-const bulk = (value: string): RespValue => ({ type: "bulk", value })
-const integer = (value: number): RespValue => ({ type: "integer", value: String(value) })
-const bulkOrNull = (value: string | undefined): RespValue => (value === undefined ? { type: "null" } : bulk(value))

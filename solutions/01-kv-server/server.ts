@@ -1,9 +1,8 @@
 import { once } from "node:events"
 import { createServer, type AddressInfo, type Socket } from "node:net"
 import type { Command, RespValue, Server, ServerOptions } from "../../projects/01-kv-server/contract.ts"
-import { Handshake } from "../../projects/01-kv-server/given/handshake.ts"
+import { Conversation } from "../../projects/01-kv-server/given/conversation.ts"
 import { apply, emptyState, type KvState } from "./kv.ts"
-import { encode, RespDecoder } from "./resp.ts"
 
 /** Executes a command. This is all the server knows about the state machine. */
 type Execute = (command: Command) => RespValue
@@ -57,21 +56,16 @@ function isOfTheNetwork(error: unknown): boolean {
 
 /**
  * Handles one connection in a single loop: read, execute, write. While a client is not reading its replies, `send`
- * does not return and no further requests are read, so a slow client cannot fill the server's memory.
+ * does not return and no further requests are read, so a slow client cannot fill the server's memory (rule 32).
  */
 async function serve(socket: Socket, execute: Execute): Promise<void> {
-  const decoder = new RespDecoder()
-  const handshake = new Handshake()
+  const conversation = new Conversation(execute)
   // When the client closes its side, replies may still be in flight, so ending the loop must not destroy the socket.
   const chunks: AsyncIterable<Uint8Array> = socket.iterator({ destroyOnReturn: false })
   for await (const chunk of chunks) {
-    const { values, error } = decoder.push(chunk)
     let batch: Uint8Array[] = []
     let bytes = 0
-    for (const value of values) {
-      if (value.type === "array" && value.items.length === 0) continue // Redis does not reply to an empty command either
-      if (handshake.isOver) break
-      const reply = answer(value, handshake, execute)
+    for (const reply of conversation.replies(chunk)) {
       batch.push(reply)
       bytes += reply.length
       if (bytes < batchBytes) continue
@@ -80,30 +74,19 @@ async function serve(socket: Socket, execute: Execute): Promise<void> {
       bytes = 0
     }
     await send(socket, batch)
-    if (handshake.isOver) hangUp(socket)
-    else if (error !== null) hangUp(socket, encode({ type: "error", value: `ERR ${error}` }))
+    if (conversation.isOver) hangUp(socket)
   }
   socket.end()
 }
 
 /**
- * Sends a final reply and ends the connection. Later input is read and discarded, because closing a socket with unread
- * bytes resets the connection, and the client might never see the reply.
+ * Ends the connection (rule 42). Later input is read and discarded, because closing a socket with unread
+ * bytes resets the connection, and the client might never see the last reply.
  */
-function hangUp(socket: Socket, last: Uint8Array = new Uint8Array()): void {
+function hangUp(socket: Socket): void {
   if (!socket.writable) return
-  socket.end(last)
+  socket.end()
   socket.once("finish", () => setTimeout(() => socket.destroy(), lingerMs).unref()) // a slow reader gets every reply first
-}
-
-function answer(value: RespValue, handshake: Handshake, execute: Execute): Uint8Array {
-  const words = value.type === "array" ? value.items.map((item) => (item.type === "bulk" ? item.value : null)) : []
-  const [name, ...args] = words
-  if (name === undefined || words.includes(null)) {
-    return encode({ type: "error", value: "ERR Protocol error: a command must be an array of bulk strings" })
-  }
-  const command = { name: name ?? "", args: args.map((arg) => arg ?? "") }
-  return handshake.answer(command) ?? handshake.encode(execute(command))
 }
 
 async function send(socket: Socket, batch: readonly Uint8Array[]): Promise<void> {

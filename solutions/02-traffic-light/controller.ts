@@ -1,6 +1,4 @@
 import { AsyncQueue } from "#01-kv-server"
-import { createSocket } from "node:dgram"
-import { once } from "node:events"
 import type {
   Controller,
   ControllerOptions,
@@ -8,52 +6,38 @@ import type {
   Direction,
   SetLight,
 } from "../../projects/02-traffic-light/contract.ts"
+import { openHardware } from "../../projects/02-traffic-light/given/hardware.ts"
 import { initial, lights, step } from "./crossing.ts"
 
 const directions: readonly Direction[] = ["NS", "EW"]
 
 /** The clock and the network only push events; a single loop handles them one at a time and executes the effects. */
-export async function startController({ clock, port, hardware }: ControllerOptions): Promise<Controller> {
+export async function startController(options: ControllerOptions): Promise<Controller> {
   const queue = new AsyncQueue<CrossingEvent>()
-  const socket = createSocket("udp4")
-  socket.on("message", (data) => {
-    const event = parseButton(data.toString())
-    if (event) queue.push(event)
+  const hardware = await openHardware(options, (direction) => {
+    queue.push({ type: "button", direction })
   })
-  socket.bind(port, "127.0.0.1")
-  await once(socket, "listening")
-  socket.on("error", () => undefined) // keep running even if the lights are switched off
-
-  const send = (effect: SetLight): Promise<void> =>
-    new Promise((resolve) => {
-      socket.send(datagram(effect), hardware.port, hardware.host, () => {
-        resolve()
-      })
-    })
   const run = async (): Promise<void> => {
     let state = initial
-    for (const effect of allLights()) await send(effect)
+    for (const effect of allLights()) await hardware.send(effect)
     for await (const event of queue) {
       const stepped = step(state, event)
       state = stepped.state
-      for (const effect of stepped.effects) await send(effect)
+      for (const effect of stepped.effects) await hardware.send(effect)
     }
   }
   const running = run()
-  const stopClock = clock.every(1000, () => {
+  const stopClock = options.clock.every(1000, () => {
     queue.push({ type: "tick" })
   })
 
   return {
-    port: socket.address().port,
+    port: hardware.port,
     close: async () => {
       stopClock()
-      socket.removeAllListeners("message")
-      queue.close()
+      await hardware.close()
+      queue.close() // only now, when nothing can push any more
       await running
-      const closed = once(socket, "close")
-      socket.close()
-      await closed
     },
   }
 }
@@ -63,15 +47,4 @@ function allLights(): readonly SetLight[] {
   const shown = lights(initial)
   const all = directions.map((direction): SetLight => ({ type: "set", direction, colour: shown[direction] }))
   return all.toSorted((a, b) => Number(b.colour === "red") - Number(a.colour === "red"))
-}
-
-/** Encodes an effect as the direction and the first letter of the colour, for example `NS-G`. */
-function datagram({ direction, colour }: SetLight): string {
-  return `${direction}-${colour.charAt(0).toUpperCase()}`
-}
-
-/** Parses `NS-B` and `EW-B`; anything else is ignored. */
-function parseButton(text: string): CrossingEvent | undefined {
-  const direction = directions.find((each) => text === `${each}-B`)
-  return direction && { type: "button", direction }
 }

@@ -1,16 +1,9 @@
 import { awaiting, check, group, holds, refuses, rejects, same, show, turn } from "#suite"
 import { project } from "./project.ts"
 
-/** Whether the promise has settled by the time all pending callbacks have run. */
-async function settled(promise: Promise<unknown>): Promise<boolean> {
-  let done = false
-  promise.then(
-    () => (done = true),
-    () => (done = true),
-  )
-  await turn()
-  return done
-}
+/** Whether the promise has resolved by the time all pending callbacks have run. A rejection fails the check. */
+const settled = (promise: Promise<unknown>): Promise<boolean> =>
+  Promise.race([promise.then(() => true), turn().then(() => false)])
 
 /** Takes `count` items, one after another. */
 async function take<T>(queue: InstanceType<typeof project.AsyncQueue<T>>, count: number): Promise<readonly T[]> {

@@ -48,7 +48,7 @@ function holdWrites(after: After): () => void {
 }
 
 group("1d", "The server", () => {
-  check("1d.20", [30, 41], "after its last reply, the server keeps reading for a short time", async ({ after }) => {
+  check("1d.20", [42], "after its last reply, the server keeps reading for a short time", async ({ after }) => {
     const { port } = await startServer(after)
     const other = await Wire.open(port, after)
     const wait = hurryTimers(after, 250)
@@ -65,7 +65,7 @@ group("1d", "The server", () => {
     for (const last of lastLines) await listensAfter(last)
   })
 
-  check("1d.25", [30, 41], "about a second after its last reply, the server destroys the socket", async ({ after }) => {
+  check("1d.25", [42], "about a second after its last reply, the server destroys the socket", async ({ after }) => {
     const { port } = await startServer(after)
     const other = await Wire.open(port, after)
     const wait = hurryTimers(after, 3_000)
@@ -82,7 +82,7 @@ group("1d", "The server", () => {
     }
   })
 
-  check("1d.26", [30, 41], "that second begins only when the last reply has been sent", async ({ after }) => {
+  check("1d.26", [42], "that second begins only when the last reply has been sent", async ({ after }) => {
     const { port } = await startServer(after)
     const other = await Wire.open(port, after)
     await other.ask("PING")

@@ -84,6 +84,8 @@ group("3d", "Packets as bytes", () => {
   check("3d.1", [19], "an encoded packet decodes to the same packet", () => {
     for (const packet of packets)
       same(project.decodeMessage(project.encodeMessage(packet)), packet, `${packet.type}, encoded and decoded`)
+    const spaced = bytes(JSON.stringify({ ...packets[2], v: 1 }, null, 2))
+    same(project.decodeMessage(spaced), packets[2], "a RequestVote with whitespace, and with “v” at the end")
   })
 
   check("3d.2", [19], "a missing optional field stays missing; an empty list stays empty", () => {
@@ -107,8 +109,7 @@ group("3d", "Packets as bytes", () => {
 
   check("3d.4", [20], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', () => {
     for (const packet of packets) matches(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
-    const spaced = bytes(JSON.stringify({ ...packets[2], v: 1 }, null, 2))
-    same(project.decodeMessage(spaced), packets[2], "a RequestVote with whitespace, and with “v” at the end")
+    forAll(anyPacket, (packet) => matches(wireOf(packet), { v: 1, ...packet }, "encoded"), show, 100)
   })
 
   check("3d.5", [21], "a packet with a different version is rejected; the error mentions both versions", () => {

@@ -34,7 +34,9 @@ const nameOf = ({ stage, first }: Omit<Step, "edits">): string => `${stage.n}/${
 /** The steps of a core that ask for code, except its first. */
 export function stepsOf(core: Core): readonly Step[] {
   const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
-  const firsts = rulesOfCore(core).filter((rule, i, all) => i > 0 && rule.step !== all[i - 1]?.step)
+  const firsts = rulesOfCore(core).filter(
+    (rule, i, all) => i > 0 && all.find(({ step }) => step === rule.step) === rule,
+  )
   const removals = firsts.map((first) => written.find(({ id }) => id === nameOf({ ...core, first })))
   return firsts.flatMap((first, i) => {
     if (removals[i]?.what.startsWith("nothing to write") === true) return []
