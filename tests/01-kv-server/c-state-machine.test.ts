@@ -75,7 +75,7 @@ group("1c", "The state machine", () => {
     for (const text of ["abc", "12abc", "abc12", "1.5", "1 2", "1-2", "-", "", " ", "NaN", "Infinity"]) {
       const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
       for (const each of [command("INCR n"), command("INCRBY n 2"), { name: "INCRBY", args: ["m", text] }])
-        requireReply(project.apply(state, each).result, error(notInteger), `SET n ${show(text)}; ${show(each)}`)
+        matches(project.apply(state, each).result, error(notInteger), `SET n ${show(text)}; ${show(each)}`)
     }
   })
 
@@ -87,18 +87,18 @@ group("1c", "The state machine", () => {
     for (const text of ["", " 1", "1 ", "1\n"]) {
       const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
       const { result } = project.apply(state, command("INCR n"))
-      requireReply(result, error(notInteger), `INCR of a key that holds ${show(text)}`)
+      matches(result, error(notInteger), `INCR of a key that holds ${show(text)}`)
     }
   })
 
-  rows(`
-    1c.6 [20] integers are exactly 64 bits wide
-      SET n 9007199254740993 | INCR n = 9007199254740994
-      SET n ${max} | INCRBY n -1 = 9223372036854775806 | INCR n = ${max} | INCR n = ${overflow} | GET n = "${max}"
-      SET n ${min} | INCR n = -9223372036854775807 | INCRBY n -1 = ${min} | INCRBY n -1 = ${overflow}
-      SET n -1 | INCRBY n 9223372036854775808 = ${notInteger}
-      SET n 9223372036854775808 | INCR n = ${notInteger}
-  `)
+  check("1c.6", [20], "integers are exactly 64 bits wide", () => {
+    row("SET n 9007199254740993 | INCR n = 9007199254740994")
+    row(`SET n ${max} | INCRBY n -1 = 9223372036854775806 | INCR n = ${max} | INCR n = ${overflow} | GET n = "${max}"`)
+    row(`SET n ${min} | INCR n = -9223372036854775807 | INCRBY n -1 = ${min} | INCRBY n -1 = ${overflow}`)
+    row(`SET n -1 | INCRBY n 9223372036854775808 = ${notInteger}`)
+    row(`SET n 9223372036854775808 | INCR n = ${notInteger}`)
+    matches(run(`SET n ${max}`, "INCR n"), error(overflow), `SET n ${max}; INCR n`)
+  })
 
   check("1c.17", [18, 21], "the empty string is a valid value", () => {
     const { state } = project.apply(project.emptyState, { name: "SET", args: ["k", ""] })

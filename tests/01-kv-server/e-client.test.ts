@@ -1,9 +1,15 @@
-import { awaiting, check, group, matches, rejects, same, turn, turns, until } from "#suite"
+import { awaiting, check, group, matches, rejects, same, turns, until } from "#suite"
 import { bulk, integer, nothing, project, simple } from "./project.ts"
-import { listen, secondHost } from "./sockets.ts"
+import { listen, secondHost, type Listener } from "./sockets.ts"
 import { connect, fakeServer, request, startServer } from "./wire.ts"
 
 const ok = simple("OK")
+
+/** Lets a stuck server read. Until then, it keeps its half of a connection open, even if the client has closed the other. */
+async function readToEnd({ sockets }: Listener, what: string): Promise<void> {
+  for (const socket of sockets) socket.resume()
+  await until(what, () => sockets.every(({ closed }) => closed))
+}
 
 group("1e", "The client", () => {
   check("1e.1", [35], "a command resolves to its reply", async ({ after }) => {
@@ -116,22 +122,21 @@ group("1e", "The client", () => {
   })
 
   check("1e.10", [39], "`close`: sent commands get ConnectionLost, later ones NotConnected", async ({ after }) => {
-    const server = await fakeServer(after, () => undefined)
+    const server = await listen(after, 0)
     const client = await connect(server.port, after)
-    const waiting = rejects(client.command("A"), "ConnectionLost", [], "A, which gets no reply; close")
-    await turn()
-    await awaiting("`client.close` to resolve", client.close())
-    await waiting
-    await until("the connection to end after close", server.isAlone)
+    const waiting = rejects(client.command("A"), "ConnectionLost", [], "A, to a server that is stuck; close")
+    await until("the command A to arrive", () => server.sockets.some(({ bytesRead }) => bytesRead > 0))
+    const ended = waiting.then(() => readToEnd(server, "the connection to end after close"))
+    await Promise.all([client.close(), ended])
     await rejects(client.command("B"), "NotConnected", [], "close; B")
     await awaiting("the second `client.close` to resolve", client.close())
   })
 
   check("1e.11", [37], "the client closes the connection when the server sends garbage", async ({ after }) => {
-    const server = await fakeServer(after, (socket) => socket.write("$oops\r\n"))
+    const server = await listen(after, 0, (socket) => socket.once("readable", () => socket.write("$oops\r\n")))
     const client = await connect(server.port, after)
-    await rejects(client.command("A"), "ConnectionLost", [], "A; the server replies with garbage")
-    await until("the client to close the connection after garbage", server.isAlone)
+    await rejects(client.command("A"), "ConnectionLost", [], "A; the server replies with garbage, and is then stuck")
+    await readToEnd(server, "the client to close the connection after garbage")
   })
 
   check("1e.12", [35], "an empty command rejects immediately, and the client keeps working", async ({ after }) => {

@@ -1,7 +1,8 @@
 import fc from "fast-check"
-import { check, cpuTime, fail, forAll, group, holds, matches, same, settings, show } from "#suite"
+import { check, cpuTime, fail, forAll, group, holds, matches, same, settings } from "#suite"
 import type { Exploration, Progress } from "../../projects/02-traffic-light/contract.ts"
 import { brokenLight, counter, distances, graph, jugs, locks } from "./machines.ts"
+import { countStates } from "./model.ts"
 import { allEvents, project, sameData } from "./project.ts"
 
 /** The state after `events`, computed without the explorer. */
@@ -70,6 +71,8 @@ group("2c", "The explorer", () => {
 
   check("2c.19", [13], "nested data: the order of list items matters, but the order of properties does not", () => {
     same(distinct([{ a: 1, b: 2 }], [{ b: 2, a: 1 }]), 1, "[{ a: 1, b: 2 }] and [{ b: 2, a: 1 }]")
+    same(distinct({ a: { b: 1 } }, { a: { b: 2 } }), 2, "{ a: { b: 1 } } and { a: { b: 2 } }")
+    same(distinct([{ a: 1 }], [{ a: 2 }]), 2, "[{ a: 1 }] and [{ a: 2 }]")
     same(distinct({}, []), 2, "{} and []")
     same(distinct([1, [2]], [[1], 2]), 2, "[1, [2]] and [[1], 2]")
     same(distinct(["a,b"], ["a", "b"]), 2, '["a,b"] and ["a", "b"]')
@@ -84,6 +87,8 @@ group("2c", "The explorer", () => {
     same(violation.state.large, 4, "two jugs: litres in the large jug in the reported state")
     same(follow(jugs, violation.events), violation.state, "two jugs: the state that the violation's events lead to")
     same(complete, false, "two jugs: `complete`, after the search has stopped at a violation")
+    const { states } = project.explore({ ...counter(8), invariants: { "not 7": (n) => n !== 7 } })
+    same(states, 8, "a counter from 0 to 7; invariant: not 7: the number of states found")
   })
 
   check("2c.5", [15], "a violation is reported with a shortest path", () => {
@@ -114,6 +119,8 @@ group("2c", "The explorer", () => {
     sameData(deadlocks[0]?.state, { x: "a", y: "b", a: 1, b: 1 }, "the deadlock: each holds the lock the other needs")
     same(deadlocks[0]?.events.length, 2, "the deadlock: events that lead to it")
     same(follow(locks, deadlocks[0]?.events ?? []), deadlocks[0]?.state, "the state that the deadlock's events lead to")
+    const chain = project.explore(graph([[1], [2], [3], []]))
+    sameData(chain.deadlocks[0]?.events, [1, 2, 3], "a chain 0→1→2→3: the events that lead to its deadlock")
   })
 
   check("2c.9", [17], "a state is also a deadlock if every event leads back to it", () => {
@@ -208,8 +215,8 @@ group("2c", "The explorer", () => {
       },
     })
     matches(explored, { violation: null, deadlocks: [], complete: true }, "all states of your crossing")
-    const enough = "at least one state for each second of the 100-second cycle"
-    holds(explored.states >= 100, "all states of your crossing", enough, show(explored.states))
+    const states = countStates(project.initial, (state, event) => project.step(state, event).state)
+    same(explored.states, states, "the number of states of your crossing")
   })
 
   check("2c.18", [20], "`explore` does not modify its arguments", () => {

@@ -99,6 +99,17 @@ function changes(datagrams: readonly string[]): readonly string[] {
   })
 }
 
+async function requireFree(after: After, port: number, scenario: string): Promise<void> {
+  const again = createSocket("udp4")
+  after(() => again.close())
+  const free = once(again, "listening").then(
+    () => "free",
+    (error: unknown) => String(error),
+  )
+  again.bind(port, "127.0.0.1")
+  same(await free, "free", scenario)
+}
+
 group("2d", "The controller", () => {
   check("2d.1", [21], "on startup, the controller sets both lights, the red one first", async ({ after }) => {
     const { hardware } = await startFixture(after)
@@ -204,23 +215,18 @@ group("2d", "The controller", () => {
     hardware.send("NS-B", controller.port)
     await turns()
     same(hardware.datagrams.length, before, "close, then 100 seconds and a press: number of datagrams")
-    const again = createSocket("udp4")
-    after(() => again.close())
-    const free = once(again, "listening").then(
-      () => "free",
-      (error: unknown) => String(error),
-    )
-    again.bind(controller.port, "127.0.0.1")
-    same(await free, "free", "the controller's port after close")
+    await requireFree(after, controller.port, "the controller's port after close")
   })
 
   check("2d.11", [25], "presses that arrive while the controller is closing are harmless", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
+    const { port } = controller
     clock.seconds(500)
     for (let i = 0; i < 20; i++) hardware.send("NS-B", controller.port)
     const closing = controller.close()
     for (let i = 0; i < 20; i++) hardware.send("EW-B", controller.port)
     await awaiting("`controller.close` to resolve, with 500 ticks still in the queue", closing)
+    await requireFree(after, port, "500 ticks, then close: the controller's port, as soon as `close` has resolved")
     await turns()
     const before = hardware.datagrams.length
     await turns()

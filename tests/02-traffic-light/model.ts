@@ -74,14 +74,21 @@ export function walk(start: unknown, step: Step, visit: (pair: Pair) => void): v
   }
 }
 
+/** A state as JSON, with every object's properties sorted by name. */
+const keyOf = (state: unknown): string =>
+  JSON.stringify(state, (_, part: unknown) => {
+    if (typeof part !== "object" || part === null || Array.isArray(part)) return part
+    return Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => (a < b ? -1 : 1)))
+  })
+
 /** Counts the states of the crossing under test. The search stops at `tooMany`. */
 export function countStates(start: unknown, step: Step): number {
-  const seen = new Set([JSON.stringify(start)])
+  const seen = new Set([keyOf(start)])
   const queue = [start]
   for (const state of queue) {
     for (const event of allEvents) {
       const next = step(state, event)
-      const id = JSON.stringify(next)
+      const id = keyOf(next)
       if (seen.has(id)) continue
       if (seen.size >= tooMany) return tooMany
       seen.add(id)

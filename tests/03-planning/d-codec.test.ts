@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { check, forAll, group, matches, same, show } from "#suite"
+import { check, forAll, group, same, show } from "#suite"
 import type { Entry, Json, Packet } from "../../projects/03-planning/contract.ts"
 import { append, bytes, packets, project, refusal, refuses, success, wireOf } from "./project.ts"
 
@@ -108,8 +108,8 @@ group("3d", "Packets as bytes", () => {
   })
 
   check("3d.4", [20], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', () => {
-    for (const packet of packets) matches(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
-    forAll(anyPacket, (packet) => matches(wireOf(packet), { v: 1, ...packet }, "encoded"), show, 100)
+    for (const packet of packets) same(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
+    forAll(anyPacket, (packet) => same(wireOf(packet), { v: 1, ...packet }, "encoded"), show, 100)
   })
 
   check("3d.5", [21], "a packet with a different version is rejected; the error mentions both versions", () => {

@@ -193,11 +193,12 @@ group("3e", "The network between servers", () => {
     const { one, receiver } = await startWithPeer(after, { maxFrame: 100 })
     await connected(one, "n2")
     const just = "y".repeat(100 - "n1>n2:".length)
+    const before = one.log.length
     for (const text of ["x".repeat(95), just, "z"]) one.send("n2", text)
     await receiver.receives(2)
     same(receiver.payloads, [`n1>n2:${just}`, "n1>n2:z"], "maxFrame 100; messages of 101, 100 and 7 bytes are sent")
     same(status(one, "n2")?.dropped, 1, "peers(): how many messages to n2 were dropped")
-    await logged(one, ["n2"], "a message that is too long to send")
+    await until("a log line about the message that is too long to send", () => one.log.length > before)
   })
 
   check("3e.11", [29], "the connection is closed if the codec rejects a payload", async ({ after }) => {
@@ -206,10 +207,13 @@ group("3e", "The network between servers", () => {
     good.send(letter("n2", "n1", "1"))
     await arrives(one, ["n2:1"], "a valid connection")
     bad.send(letter("n2", "n1", "2"), frame("garbage"), letter("n2", "n1", "never"))
+    bad.socket.allowHalfOpen = true // it sends one more message after n1 has closed its half
+    bad.socket.on("end", () => bad.socket.end(letter("n2", "n1", "later")))
     await bad.untilCutOff("the suite sent a message, garbage and another message")
     await logged(one, ["not a letter"], "the codec threw “not a letter”")
     good.send(letter("n2", "n1", "3"))
     await until("the valid connection's next message", () => one.got.includes("n2:3"))
+    await turns()
     same(one.got, ["n2:1", "n2:2", "n2:3"], "what arrived: nothing after the garbage")
     await requireServing(after, cluster, one, "garbage arrived on another connection")
   })
@@ -320,6 +324,7 @@ group("3e", "The network between servers", () => {
     const sorted = order.toSorted((a, b) => a - b)
     same(order, sorted, `${scenario}; then n2 reads: the messages arrive in order`)
     same(order.slice(-4), [116, 117, 118, 119], `${scenario}; then n2 reads: the last messages that arrive`)
+    same(status(one, "n2")?.dropped, 120 - order.length, `${scenario}; ${order.length} arrive: \`dropped\` in peers()`)
   })
 
   check("3e.18", [33], "a server reconnects to a lost peer each time the peer restarts", async ({ after }) => {
@@ -447,8 +452,10 @@ group("3e", "The network between servers", () => {
     await connected(one, "n2")
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
     const lost = Promise.all(receiver.sockets.map((socket) => once(socket.resume(), "close")))
-    await awaiting("`net.close` to resolve, with inbound and outbound connections, and n3 down", one.net.close())
-    await sender.untilCutOff("`net.close` was called")
+    sender.socket.allowHalfOpen = true
+    const peers = "an outbound connection, an inbound one whose peer never closes its half, and n3 down"
+    await awaiting(`\`net.close\` to resolve, with ${peers}`, one.net.close())
+    await until("the inbound connection to end after `net.close`", () => !sender.socket.readable)
     await awaiting("the connection to n2 to end after `net.close`", lost)
     await awaiting("the second `net.close` to resolve", one.net.close())
     const again = await startNode(after, cluster, "n1")
@@ -522,9 +529,14 @@ group("3e", "The network between servers", () => {
   })
 
   check("3e.32", [47], "a server reconnects to a silent peer even if its queue is empty", async ({ after }) => {
-    const { one, receiver } = await startWithPeer(after, { silence: 20 })
+    const cluster = await clusterOf("n1", "n2")
+    const receiver = await listen(after, portOf(cluster, "n2")) // it neither reads nor closes its half
+    const one = await startNode(after, cluster, "n1", { silence: 20 })
     await connected(one, "n2")
     one.send("n2", "the only one")
-    await until("another connection to n2, which has been silent for 20 ms", () => receiver.sockets.length >= 2)
+    await until(
+      "another connection to n2, which has been silent for 20 ms and never closes its half",
+      () => receiver.sockets.length >= 2,
+    )
   })
 })

@@ -182,8 +182,16 @@ group("3f", "The console", () => {
     for (const line of ["ping", "ping n9", "ping constructor", "ping N2"]) {
       mentions(await console.ask(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
     }
-    mentions(await console.ask("ping n9"), ["n9"], "“ping n9”")
-    mentions(await console.ask("ping n1"), ["n1"], "“ping n1” at n1 itself")
+    const [unknown, itself] = [await console.ask("ping n9"), await console.ask("ping n1")]
+    mentions(unknown, ["n9"], "“ping n9”")
+    mentions(itself, ["n1"], "“ping n1” at n1 itself")
+    const differs = itself !== unknown.replaceAll("n9", "n1")
+    holds(
+      differs,
+      "“ping n1” at n1 itself",
+      "output that says that n1 is this server, not an unknown one",
+      show(itself),
+    )
     same(console.sent, [], "what these commands sent")
   })
 
@@ -251,7 +259,8 @@ group("3f", "The console", () => {
     const lines = (await answers("help")).split("\n")
     for (const { usage, help } of Object.values(echo)) {
       const line = lines.find((each) => each.includes(usage) && each.includes(help))
-      holds(line !== undefined, "“help”", `a line with “${usage}” and “${help}”`, show(lines))
+      const isOwn = Object.values(echo).filter((each) => line?.includes(each.help)).length === 1
+      holds(isOwn, "“help”", `a separate line with “${usage}” and “${help}”`, show(lines))
     }
     mentions(await answers("help"), ["help"], "“help” itself is a command")
     mentions(await fakeConsole().ask("help"), ["ping <server>", "peers"], "“help” with the commands from netCommands")
@@ -262,9 +271,7 @@ group("3f", "The console", () => {
       ["fail", "the disk is full"],
       ["reject", "the disk is still full"],
     ] as const) {
-      const answer = await answers(line)
-      mentions(answer, [message], `“${line}”, a command that ${line}s`)
-      holds(!/\n\s+at /.test(answer), `“${line}”`, "the message without a stack trace", show(answer))
+      same(await answers(line), message, `“${line}”, a command that ${line}s`)
     }
   })
 
@@ -273,7 +280,9 @@ group("3f", "The console", () => {
     const one = await startConsole("n1", after, cluster)
     await startConsole("n2", after, cluster)
     requireAlive(await answers("ping n2", one.commands), "n2", "“ping n2”, while n2 is running")
-    mentions(await project.runLine(one.commands, "peers"), ["n2", "connected"], "“peers” after the ping")
+    const peers = await answers("peers", one.commands)
+    mentions(peers, ["n2", "connected"], "“peers” after the ping")
+    holds(!peers.includes("not connected"), "“peers” after the ping", "n2 to be connected", show(peers))
   })
 })
 
@@ -291,6 +300,7 @@ async function startConsole(id: string, after: After, cluster: Cluster): Promise
       if (packet.type === "Ping" || packet.type === "Pong") made.console?.onPing(packet)
     },
     backoff: { first: 1, max: 4 },
+    silence: 3_600_000, // a busy machine may be slow
   })
   after(() => net.close())
   return (made.console = project.netCommands({ id, net, patience: 3000 }))
