@@ -14,8 +14,13 @@ concurrency:
   group: pages
 
 jobs:
-  publish:
+  whose:
     if: github.event.repository.has_pages
+    uses: ./.github/workflows/whose.yml
+
+  publish:
+    needs: whose
+    if: needs.whose.outputs.ours == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 15
     environment:

@@ -13,7 +13,12 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  whose:
+    uses: ./.github/workflows/whose.yml
+
   linux:
+    needs: whose
+    if: needs.whose.outputs.ours == 'true'
     name: Linux, Node ${{ matrix.node }}, ${{ matrix.run }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
@@ -46,6 +51,8 @@ jobs:
   # Untested: this job has never run on GitHub; its commands have only been tried under Wine and on Linux. So a failure here does
   # not fail the workflow. Once the job passes, remove `continue-on-error`.
   others:
+    needs: whose
+    if: needs.whose.outputs.ours == 'true'
     name: ${{ matrix.os }}, all projects
     runs-on: ${{ matrix.os }}
     continue-on-error: true

@@ -9,7 +9,12 @@ permissions:
   contents: read
 
 jobs:
+  whose:
+    uses: ./.github/workflows/whose.yml
+
   soak:
+    needs: whose
+    if: needs.whose.outputs.ours == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -25,6 +30,8 @@ jobs:
 
   # See docs/contributing/testing.md for details of this job.
   mutants:
+    needs: whose
+    if: needs.whose.outputs.ours == 'true'
     name: mutants of ${{ matrix.project }}
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -55,6 +62,8 @@ jobs:
 
   # `npm run test:e2e` runs only a few checks from each suite for these languages.
   languages:
+    needs: whose
+    if: needs.whose.outputs.ours == 'true'
     name: projects in ${{ matrix.language }}
     runs-on: ubuntu-latest
     timeout-minutes: 15
@@ -78,6 +87,8 @@ jobs:
       - run: for n in ${{ matrix.projects }}; do npx workshop test $n || exit 1; done
 
   kit-and-types:
+    needs: whose
+    if: needs.whose.outputs.ours == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:

@@ -53,7 +53,8 @@ const apply: Part = {
   },
 }
 
-group("3b", "The kernel", () => {
+// Given code earns no points.
+group("3b", "The kernel (given)", { points: 0 }, () => {
   check("3b.1", [7, 9], "all guards run before any handler, and each part sees what earlier parts changed", () => {
     const node = fresh()
     const step = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), reporting("b"))

@@ -21,6 +21,8 @@ export function stepOf({ rules }: Rules, check: Cites): number {
   return Math.max(steps.at(check.timeFactor > 1 ? -1 : 0) ?? 0, ...cited.map(({ step }) => step))
 }
 
+export const firstStepOf = (spec: Rules, group: string): number => stepsOfGroup(spec, group)[0] ?? 0
+
 /** A group that has no rules of its own, such as one of corner cases, follows the groups with earlier letters. */
 function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
   const own = rules.filter((rule) => rule.group === group)
@@ -48,7 +50,7 @@ export function inPageOrder<C extends Cites>(spec: Rules, checks: readonly C[]):
 /** If a check needs a later step than the one in which its group begins, returns the first of `others` that comes before that step. */
 export function waitsFor<C extends Cites>(spec: Rules, check: Cites, others: readonly C[]): C | undefined {
   const step = stepOf(spec, check)
-  if (step === stepsOfGroup(spec, groupOf(check))[0]) return undefined
+  if (step === firstStepOf(spec, groupOf(check))) return undefined
   return inPageOrder(spec, others).find((other) => stepOf(spec, other) < step)
 }
 

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { writeAtomically } from "../lib/files.ts"
 import { languageOf } from "./project-files.ts"
 import { stages, stagesOf, type Stage } from "./stages.ts"
-import { scratch } from "../lib/root.ts"
+import { root, scratch } from "../lib/root.ts"
 
 /**
  * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own code elects a
@@ -18,16 +18,21 @@ export type Route = keyof typeof orders
 
 export const routes: readonly Route[] = ["whole", "raft-first"]
 
-const file = join(scratch, "route.txt")
+/** Shipped without a choice, so that git knows the file, and the learner's next commit has theirs. */
+export const routeFile = {
+  path: "projects/route.txt",
+  shipped: "# npx workshop start --route NAME writes your choice below: whole or raft-first.\n",
+} as const
 
-/** The route that the learner has chosen, if any. */
+/** The route that the learner has chosen, if any. Version 3 kept it in `.workshop`. */
 export function chosenRoute(): Route | undefined {
-  const saved = existsSync(file) ? readFileSync(file, "utf8").trim() : ""
-  return routes.find((route) => route === saved)
+  const files = [join(root, routeFile.path), join(scratch, "route.txt")].filter(existsSync)
+  const lines = files.flatMap((file) => readFileSync(file, "utf8").split("\n"))
+  return lines.flatMap((line) => routes.filter((route) => route === line.trim()))[0]
 }
 
 export function chooseRoute(route: Route): void {
-  writeAtomically(file, route)
+  writeAtomically(join(root, routeFile.path), `${routeFile.shipped}${route}\n`)
 }
 
 /** All projects, in the order of a route. Default: the learner's. */
@@ -43,8 +48,8 @@ export function skippedProjects(): readonly number[] {
   return order.slice(order.indexOf(stages.length) + 1)
 }
 
-/** A page to read before a project, if the learner's route has skipped something that the project's spec assumes. */
+/** A page to read before the first project on the learner's route that has a feature. */
 export function preparationFor(stage: Stage): { readonly path: string; readonly why: string } | undefined {
-  if (chosenRoute() !== "raft-first" || stage.n !== 7 || languageOf(stage) !== undefined) return undefined
+  if (stage.n !== (chosenRoute() === "raft-first" ? 7 : 5) || languageOf(stage) !== undefined) return undefined
   return { path: "docs/raft-first.md", why: "it shows, by one example, how this project is written" }
 }

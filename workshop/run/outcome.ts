@@ -7,6 +7,8 @@ import { asStored } from "../course/whose.ts"
 
 export interface CheckOutcome extends CheckInfo {
   readonly failure: Failure | undefined
+  /** Whether it is known to fail only after other checks: see `alone.ts`. */
+  readonly passesAlone?: boolean
 }
 
 /** The result of running a suite, or part of it. */
@@ -54,7 +56,7 @@ export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   const spec = readSpec(outcome.stage)
   const failed = (checks: readonly CheckOutcome[]): readonly CheckOutcome[] => {
     const placed = checks.flatMap((check) =>
-      check.failure ? [{ ...check, check, rules: [...check.rules, ...brokenRules(outcome.stage, check)] }] : [],
+      check.failure ? [{ ...check, check, rules: [...check.rules, ...brokenRules(outcome, check)] }] : [],
     )
     return inPageOrder(spec, placed).map(({ check }) => check)
   }
@@ -72,8 +74,15 @@ export const isFromKernel = ({ at }: Failure): boolean => /^\S*given\/kernel\.ts
  * The rules that a failure is about. Usually they are the check's. Some mistakes fail whichever check runs first, and break none of its
  * rules. And a check that compares every step with all the rules ends its message with those that were broken.
  */
-export function brokenRules(stage: Stage, { rules, failure }: CheckOutcome): readonly number[] {
-  if (failure && (failure.kind === "shape" || failure.kind === "missing" || isFromKernel(failure))) return []
+export function brokenRules(
+  { stage, checks }: Pick<Outcome, "stage" | "checks">,
+  check: CheckOutcome,
+): readonly number[] {
+  const { rules, failure } = check
+  if (failure && (failure.kind === "missing" || isFromKernel(failure))) return []
+  // A result that has the wrong shape only in some cases is a mistake about those cases.
+  const others = checks.filter((other) => other.id !== check.id && groupOf(other) === groupOf(check))
+  if (failure?.kind === "shape" && others.length > 0 && others.every((other) => other.failure)) return []
   if (failure?.kind === "mutated")
     return readSpec(stage).rules.flatMap(({ number, text }) => (/^(Pure|Plain data)/.test(text) ? [number] : []))
   const named = new RegExp(`\\((?:project ${stage.n}, )?(rules? \\d[^()]*)\\)$`)
@@ -108,12 +117,13 @@ export type OutcomeJson = ReturnType<typeof toJson>
 /** The format of `--json`. In `tests`, `points` is what a check is worth, whether or not it passes. */
 export function toJson(outcome: Outcome) {
   const further = new Set(splitOutcome(outcome).further.map(({ id }) => id))
-  const tests = outcome.checks.map(({ id, title, points, failure }) => ({
+  const tests = outcome.checks.map(({ id, title, points, failure, passesAlone }) => ({
     id,
     title,
     status: failure ? ("failed" as const) : ("passed" as const),
     points,
     ...(further.has(id) && { further: true as const }),
+    ...(passesAlone && { passesAlone }),
     ...(failure && {
       message: failure.scenario === undefined ? failure.summary : `${failure.scenario}: ${failure.summary}`,
     }),

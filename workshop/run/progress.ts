@@ -58,9 +58,22 @@ export function stageAfter(done: Stage | undefined): Stage | undefined {
   return later.find(isInProgress) ?? [...later, ...route].find((stage) => stage !== done && !isDone(stage))
 }
 
+/** The only project that a path, the name of a file, or the id of a check belongs to. */
+function stageMeantBy(text: string): Stage | undefined {
+  const words = text.replace(/(:\d+)+$/, "").split(/[\\/]/)
+  const named = stages.find(
+    ({ n, name }) =>
+      words.includes(name) || text === name.slice(3) || /^(\d+)[a-z](\.\d+)?$/.exec(text)?.[1] === String(n),
+  )
+  if (named ?? !text.includes(".")) return named
+  const owners = stages.filter((stage) => ownFiles(stage).some((path) => path.endsWith(`/${words.at(-1) ?? ""}`)))
+  if (owners.length > 1) throw new UsageError(`${text}: ${formatProjects(owners)} have such a file; give the number`)
+  return owners[0]
+}
+
 /** The stage specified by a command's argument. Defaults to the current one. */
 export function namedStage(text: string | undefined): Stage {
-  if (text !== undefined) return parseStage(text)
+  if (text !== undefined) return stageMeantBy(text) ?? parseStage(text)
   const stage = currentStage() ?? stages.at(-1)
   if (!stage) throw new UsageError("this version has no projects")
   return stage

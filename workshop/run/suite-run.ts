@@ -85,10 +85,7 @@ export class SuiteRun {
       this.#end(new NotGraded("time ran out, and `ps` is needed to tell whether the machine was busy"))
     const timer = seconds === undefined || this.#keepsTime ? undefined : setTimeout(giveUp, 1000 * seconds)
     const queue = shuffle === undefined ? inBatches(checks) : shuffled(inBatches(checks), shuffle)
-    // The longest checks are last, so half of the processes start from the end.
-    const lanes = Array.from({ length: Math.min(width, checks.length) }, (_, i) =>
-      this.#work(() => (i % 2 === 0 ? queue.shift() : queue.pop())),
-    )
+    const lanes = inLanes(queue, width).map((lane) => this.#work(lane))
     try {
       await Promise.all(lanes)
     } finally {
@@ -98,18 +95,17 @@ export class SuiteRun {
     return [...this.#results.values()].toSorted(byId)
   }
 
-  async #work(next: () => readonly CheckInfo[] | undefined): Promise<void> {
+  async #work(checks: readonly CheckInfo[]): Promise<void> {
     let process: SuiteProcess | undefined
-    for (let checks = next(); checks; checks = next())
-      for (const check of checks)
-        while (!this.#isOver && !this.#results.has(check.id)) {
-          if (!this.#unloadable) process ??= await this.#load(check)
-          if (this.#unloadable) this.#record({ ...check, failure: this.#unloadable }, 0)
-          else if (process && !(await this.#try(process, check))) {
-            this.#close(process)
-            process = undefined
-          }
+    for (const check of checks)
+      while (!this.#isOver && !this.#results.has(check.id)) {
+        if (!this.#unloadable) process ??= await this.#load(check)
+        if (this.#unloadable) this.#record({ ...check, failure: this.#unloadable }, 0)
+        else if (process && !(await this.#try(process, check))) {
+          this.#close(process)
+          process = undefined
         }
+      }
     if (process) this.#close(process)
   }
 
@@ -203,18 +199,25 @@ export class SuiteRun {
 }
 
 /** Shuffles the checks within each group. The groups keep their order, so that the first ones run even if time runs out. */
-function shuffled(batches: readonly (readonly CheckInfo[])[], seed: number): (readonly CheckInfo[])[] {
+function shuffled(batches: readonly Batch[], seed: number): readonly Batch[] {
   const random = new Random(seed)
   const places = batches.map((batch) => {
-    const group = batches.findIndex(([first]) => first?.group === batch[0]?.group)
+    const group = batches.findIndex(([first]) => first.group === batch[0].group)
     return { batch, place: group + random.next() }
   })
   return places.toSorted((a, b) => a.place - b.place).map(({ batch }) => batch)
 }
 
-/** Groups each check with those that must follow it in the same process. */
-export function inBatches(checks: readonly CheckInfo[]): (readonly CheckInfo[])[] {
-  const batches: CheckInfo[][] = []
+/** Deals the checks out in advance, so that which of them share a process does not depend on how fast the machine is. */
+function inLanes(batches: readonly Batch[], width: number): readonly (readonly CheckInfo[])[] {
+  return Array.from({ length: width }, (_, lane) => batches.filter((_, i) => i % width === lane).flat())
+}
+
+/** A check, and those that must follow it in the same process. */
+type Batch = [CheckInfo, ...CheckInfo[]]
+
+export function inBatches(checks: readonly CheckInfo[]): readonly Batch[] {
+  const batches: Batch[] = []
   for (const check of checks) {
     const last = batches.at(-1)
     if (check.afterPrevious && last) last.push(check)

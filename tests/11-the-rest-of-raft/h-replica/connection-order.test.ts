@@ -141,6 +141,8 @@ group("11h", "Limits", () => {
     inputs.push(`e: KEYS *${end}`, `f: 1.1 keys *${end}`, `g: KEYS ${end}*`)
     for (const input of inputs) n1.take([input, "heartbeatTimeout"])
     const scenario = `maxState ${maxState}; … is 1,000 characters\n${inputs.join("\n").replaceAll(key, "…")}\nthe replies`
-    same(n1.answers.slice(1), ["a OK", "b []", "c 1", "d OK", "e ERR", "f ERR", "g []"], scenario)
+    // Which keys match is an optional rule of project 1.
+    const answers = n1.answers.slice(1).map((answer) => answer.replace(/\[.*/, "a list"))
+    same(answers, ["a OK", "b a list", "c 1", "d OK", "e ERR", "f ERR", "g a list"], scenario)
   })
 })

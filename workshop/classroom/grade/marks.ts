@@ -73,6 +73,7 @@ function requireLaterDeadlines({ due, extensions }: Scheme, context: z.Refinemen
 
 /** Checks that pass even if functions do nothing useful, for example if they refuse every message or always throw the same error. */
 export const trivialChecks: ReadonlySet<string> = new Set([
+  ...["1c.1", "1c.14", "1c.15", "1c.24"],
   ...["4a.1", "4a.6", "4a.9", "4a.10"],
   ...["4b.5"],
   ...["4c.2", "4c.3", "4c.4", "4c.5", "4c.7", "4c.8"],
@@ -132,7 +133,8 @@ function withoutAccidents(checks: readonly CheckRecord[]): readonly CheckRecord[
   return checks.map((check) => (isAccident(check) ? { ...check, passed: false } : check))
 }
 
-export const worthOf = ({ n }: Stage, scheme: Scheme): number => scheme.worth[n] ?? 10
+/** The cores of the warm-up, projects 1 to 3, are about half the work of those that follow. */
+export const worthOf = ({ n }: Stage, scheme: Scheme): number => scheme.worth[n] ?? (n <= 3 ? 5 : 10)
 
 /** Computes the marks for a project. `submitted` is in milliseconds since 1970, or `null` if unknown. */
 export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: number | null, scheme: Scheme): Marks {

@@ -131,7 +131,7 @@ async function onTicket(name: TicketName, contest: Contest, options: HuntOptions
   if (!isWon(trial) || !trial.hit) {
     // A misspelled field or message type makes a nemesis miss its moment without a word.
     const typeProblems = await checkTypes(stage, learnersCode)
-    if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems, stage).join("\n")}`)
+    if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems).join("\n")}`)
     print(`\n${mark.fail} ${red(`Ticket ${name} is still open:`)} the Raft must break in ${runsToWin} runs.`)
     if (options.hint) printHint(hintFor(trial))
     else print(`${dim("For a hint:")} ${cyan(`npx workshop hunt ${name} --hint`)}`)

@@ -1,7 +1,7 @@
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { importedStages, languageOf } from "../../course/project-files.ts"
 import { requireReference, requireSuites } from "../../course/sealed/kit-info.ts"
-import { folder, parseStage, stages, type Stage, titleOf } from "../../course/stages.ts"
+import { folder, stages, type Stage, titleOf } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../../lib/text/style.ts"
 import type { Whose } from "../../course/whose.ts"
@@ -11,10 +11,11 @@ import { Session } from "../../run/test-session.ts"
 import { formatSummary } from "../results/report.ts"
 import { formatFirstFailure } from "../results/failure.ts"
 import { formatNumbered } from "../../lib/text/list.ts"
+import { namedStage } from "../../run/progress.ts"
 
 /** `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with ours. True if the suite passes. */
 export async function blame(stageText: string): Promise<boolean> {
-  const stage = parseStage(stageText)
+  const stage = namedStage(stageText)
   const language = languageOf(stage)
   requireSuites()
   requireReference(importedStages(stage))

@@ -23,8 +23,7 @@ export function board(): string {
   })
   const started = current !== undefined && isStarted(current)
   const title = bold("Raft, in eleven projects") + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
-  const isNew = !stages.some((stage) => isStarted(stage))
-  const below = ["", formatNextStep(current, started), "", ...(isNew ? welcome() : [])]
+  const below = ["", formatNextStep(current, started), "", ...offers()]
   const whole = ["", title, "", ...lines, ...below].join("\n")
   const fits = !process.stdout.isTTY || whole.split("\n").length < (process.stdout.rows || Infinity)
   return fits ? whole : ["", title, "", ...withoutUnstarted(lines, current), ...below].join("\n")
@@ -38,13 +37,20 @@ function withoutUnstarted(lines: readonly string[], current: Stage | undefined):
   return later.length === 0 ? kept : [...kept, dim(`      not started: ${formatList(later)}`)]
 }
 
-/** Shown until the learner has written something. It comes after the first step, which needs none of it. */
-function welcome(): readonly string[] {
-  const other =
-    chosenRoute() === "raft-first"
-      ? `Prefer the whole course?  ${cyan("npx workshop start --route whole")}`
-      : `Want to build Raft first? ${cyan("npx workshop start --route raft-first")}`
-  return [`New to Raft?              ${cyan("docs/introduction.md")} ${dim("takes twenty minutes")}`, other, ""]
+/** They come after the next step, which needs none of them. "Raft first" is on offer until Raft is begun. */
+function offers(): readonly string[] {
+  const started = stages.filter((stage) => isStarted(stage))
+  const [isNew, isRaftFirst] = [started.length === 0, chosenRoute() === "raft-first"]
+  const all = [
+    [isNew, "New to Raft?", `${cyan("docs/introduction.md")} ${dim("takes twenty minutes")}`],
+    [isNew && isRaftFirst, "Prefer the whole course?", cyan("npx workshop start --route whole")],
+    [
+      !isRaftFirst && started.every(({ n }) => n < 4),
+      "Want to build Raft first?",
+      cyan("npx workshop start --route raft-first"),
+    ],
+  ] as const
+  return all.filter(([applies]) => applies).map(([, question, answer]) => `${question.padEnd(25)} ${answer}`)
 }
 
 function formatState(stage: Stage, started: boolean): string {
@@ -74,7 +80,7 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   // After a run of some checks, their failure is still the next thing to mend.
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
   if (!isCurrent || !result.next) return `Next: ${cyan(`npx workshop test ${n}`)} ${dim("shows your progress")}`
-  const { id, title, doesNotLoad } = result.next
+  const { id, title, doesNotLoad, place = `${placeOf(stage)}/` } = result.next
   const task = doesNotLoad ? "make your files load" : `make this check pass: ${bold(clip(`${id} ${title}`, 90))}`
-  return wrap(`Next: ${task}`, 6) + `\n      in ${placeOf(stage)}/, with ${cyan(`npx workshop test ${n} --watch`)}`
+  return wrap(`Next: ${task}`, 6) + `\n      in ${place}\n      with ${cyan(`npx workshop test ${n} --watch`)}`
 }

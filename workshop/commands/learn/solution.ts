@@ -4,14 +4,15 @@ import { join } from "node:path"
 import { sourcesIn } from "../../lib/files.ts"
 import { ownFileOf } from "../../course/project-files.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
-import { folder, parseStage, type Stage } from "../../course/stages.ts"
+import { folder, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { confirm, type Consent } from "../../lib/text/ask.ts"
 import { bold, cyan, dim } from "../../lib/text/style.ts"
+import { namedStage } from "../../run/progress.ts"
 
 export async function solution(n: string, { yes }: Consent): Promise<boolean> {
-  const stage = parseStage(n)
+  const stage = namedStage(n)
   requireReleased(stage)
   if (!(await confirm(`Look at our solution for project ${n}? A hint may be enough.`, yes))) return false
   const [, ours] = counterparts(stage)
@@ -27,7 +28,7 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
 }
 
 export async function diff(n: string, { yes }: Consent): Promise<boolean> {
-  const stage = parseStage(n)
+  const stage = namedStage(n)
   requireReleased(stage)
   if (!(await confirm(`Compare your project ${n} with ours? This reveals the solution.`, yes))) return false
   const folders = counterparts(stage)

@@ -26,7 +26,8 @@ export function formatFirstStep(stage: Stage, spec = readSpec(stage)): string {
   const step = spec.firstStep
     .replace(/^(Open \S+ and ).*/, (all, open: string) => (translated === undefined ? all : open + translated))
     .replace(/\[`[^`]*`\]\(([^)]*)\)/g, (_, file: string) => cyan(own ?? `${place}/${file}`))
-    .replace(/```console\n\$ (.*)\n```/g, (_, command: string) => `  ${cyan(command)}`)
+    .replace(/\n*```(console)?/g, "")
+    .replace(/^\$ (.*)/gm, (_, command: string) => `  ${cyan(command)}`)
     .replaceAll("`", "")
     .split("\n")
     .map((line) => wrap(line, 0))
@@ -49,6 +50,7 @@ export async function start(stageText: string | undefined, { language, route }: 
   const n = String(stage.n)
   const spec = readSpec(stage)
   const { path, rules, hints } = spec
+  const toRead = spec.isChoice ? rules : rules.filter((rule) => !rule.isFurther && !rule.isGiven)
   const whole = spec.pages.map((page) => page.text).join("\n")
   const text = whole.slice(whole.indexOf("\n## Build\n") + 1)
   const own = ownFileOf(stage)
@@ -65,7 +67,7 @@ export async function start(stageText: string | undefined, { language, route }: 
     formatFirstStep(stage, spec),
     "",
     `The spec       ${cyan(path)}`,
-    `               ${dim(`${count(rules.length, "rule")}, ${count(hints.length, "hint")}`)}`,
+    `               ${dim(`${count(toRead.length, "rule")}, ${count(hints.length, "hint")}`)}`,
     `The types      ${cyan(`${folder("projects", stage)}/contract.ts`)}`,
     `You write      ${own === undefined ? (core ?? []).join("\n               ") : cyan(own)}`,
     ...(own === undefined

@@ -19,24 +19,31 @@ export function update(typed: string | undefined): void {
   const address = addressToFetch(known)
   const course = fetchMain(address)
   if (typed !== undefined) git(root, ["config", "--", setting, absolute(typed)])
-  const { changes, kept } = takeUpdate(root, course)
+  const { changes, kept, keptWork } = takeUpdate(root, course)
   rmSync(join(scratch, "reference"), { recursive: true, force: true }) // earlier kits unpacked unreleased solutions here
   if (changes.size > 0)
     print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Your own work is unchanged.`)
-  else print(`Nothing new in ${address}.`)
-  if (changes.size === 0 && known === undefined)
+  const isNothingNew = changes.size + kept.length + keptWork.length === 0
+  if (isNothingNew) print(`Nothing new in ${address}.`)
+  if (isNothingNew && known === undefined)
     print(`If that is your own copy, give the course's address once: ${cyan("npx workshop update ADDRESS")}`)
   const released = stagesOf(readKit(root)?.released ?? []).filter(({ n }) => kit?.released.includes(n) !== true)
   if (released.length > 0) print(`Newly released: our solution to ${formatList(released)}, in solutions/.`)
   printKept(kept, course)
+  if (keptWork.length > 0) {
+    print(yellow("The course has a new skeleton for these files. Your work in them was kept:"))
+    for (const path of keptWork) print(`  ${path}`)
+    print(`To read a new skeleton: ${cyan(`git show ${course.slice(0, 12)}:FILE`)}`)
+  }
   if (changes.has("package-lock.json")) print(`The packages have changed. Now run: ${cyan("npm ci")}`)
 }
 
 /** Lists the files that were not updated, and says how to replace them after all. */
 export function printKept(kept: readonly string[], course: string): void {
   if (kept.length === 0) return
-  print(yellow("These files have a newer version, but you have changed them, so yours were kept:"))
+  print(yellow("The course has corrected or added these files, but yours differ and were kept:"))
   for (const path of kept) print(`  ${path}`)
+  print(`To compare (an editor may only have reformatted it): ${cyan(`git diff -w ${course.slice(0, 12)} -- FILE`)}`)
   print(`To replace one, and lose your changes to it: ${cyan(`git checkout ${course.slice(0, 12)} -- FILE`)}`)
 }
 

@@ -76,7 +76,8 @@ export class RunRecord {
         checkTypes().catch(() => undefined) // not earlier, since it would delay the first result; awaited below
       },
     }
-    await this.session.run(recording, this.part)
+    const { checks } = await this.session.run(recording, this.part)
+    for (const check of checks) this.decided.set(check.id, check) // now with `passesAlone`
     await checkTypes()
     this.isOver = true
   }

@@ -1,28 +1,45 @@
 /** What a run comes down to, for one screen: what has changed, the first failure, what it printed, progress and the next step. */
 import { passedOf } from "../../course/core.ts"
-import { folder, type Stage } from "../../course/stages.ts"
 import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
-import { bold, clip, columns, count, cyan, dim, formatSome, green, mark, red, yellow } from "../../lib/text/style.ts"
+import {
+  bold,
+  clip,
+  columns,
+  count,
+  cyan,
+  dim,
+  formatSome,
+  green,
+  mark,
+  red,
+  yellow,
+  wrap,
+} from "../../lib/text/style.ts"
 import { doesNotLoad, isWrong, splitOutcome, type CheckOutcome } from "../../run/outcome.ts"
-import type { TypeProblem } from "../../run/type-check.ts"
+import { type TypeProblem, explains } from "../../run/type-check.ts"
 import { formatShare, formatSummary } from "./report.ts"
 import { failureBlocks } from "./failure.ts"
 import type { Printed, RunRecord } from "./run-record.ts"
+import { stateInModules } from "../../run/places.ts"
+import { projectsInUse } from "../../run/stand-ins.ts"
 
 /** The failure to show, if there is one that the learner can fix now. */
 export function firstFailure({ next }: RunRecord): CheckOutcome | undefined {
   return next.kind === "fix" ? next.check : undefined
 }
 
+/** Whether to list all type errors, or else how the learner can ask for them. */
+type TypeErrors = "all" | "press f" | "add --types"
+
 /** The summary up to the progress bar. @param maxPrinted  the most lines of the student's output to show */
-export function summaryBlocks(record: RunRecord, maxPrinted: number): readonly Block[] {
+export function summaryBlocks(record: RunRecord, maxPrinted: number, types: TypeErrors): readonly Block[] {
   const { outcome } = record
   const first = firstFailure(record)
   const loads = !doesNotLoad(outcome)
   const sections = [
     loads ? changeBlocks(record) : [],
     [...(first ? failureBlocks(first, outcome) : []), ...printedBlocks(record, first, maxPrinted)],
-    loads ? typeBlocks(record) : [],
+    loads ? [...aloneBlocks(record), ...typeBlocks(record, types)] : [],
   ]
   const shown = sections.filter((blocks) => blocks.length > 0).flatMap((blocks) => [...blocks, gap])
   return [...shown, ...(loads ? [block([record.isOver ? formatProgressBar(record) : formatRunning(record)])] : [])]
@@ -75,17 +92,38 @@ function printedBlocks(
   return [{ size: 1 + Math.min(rows.length, most), least: 3, weight: 2, shortenedTo }]
 }
 
-function typeBlocks({ typeProblems, session }: RunRecord): readonly Block[] {
-  return typeProblems.length === 0 ? [] : [block(formatTypeProblems(typeProblems, session.stage), 3)]
+function aloneBlocks(record: RunRecord): readonly Block[] {
+  const { stage, subject, checks } = record.outcome
+  const shown = firstFailure(record)?.id
+  const ids = checks.filter(({ passesAlone }) => passesAlone).map(({ id }) => id)
+  if (ids.length === 0) return []
+  const which = formatSome(ids.toSorted((a, b) => Number(b === shown) - Number(a === shown)))
+  const found = subject === "mine" ? [stage, ...projectsInUse(stage)].flatMap(stateInModules) : []
+  const names = found.slice(0, 2).map(({ name, place }) => `\`${name}\` at ${place}`)
+  const text =
+    `${which} ${ids.length === 1 ? "fails here, but passes" : "fail here, but pass"} alone. ` +
+    `Your module seems to keep state between checks, in a variable outside any function${names.length > 0 ? `: see ${names.join(" and ")}` : "."}`
+  return [block(`${yellow("!")} ${wrap(text, 2)}`.split("\n"))]
 }
 
-export function formatTypeProblems(typeProblems: readonly TypeProblem[], stage: Stage): readonly string[] {
-  const types = `${folder("projects", stage)}/contract.ts`
-  const title = clip(`${count(typeProblems.length, "type error")} (the types are in ${types})`, columns() - 2)
-  const lines = typeProblems.slice(0, 5).flatMap(({ file, line, message }) => {
-    return linesOf(`${file}:${line}: ${message}`, columns() - 4).map((text, i) => (i === 0 ? "  " : "    ") + text)
-  })
-  return [`${yellow("!")} ${title}`, ...lines]
+/** Code with type errors may well be right, so they take one line, unless they are asked for or explain the failure. */
+function typeBlocks(record: RunRecord, types: TypeErrors): readonly Block[] {
+  const { typeProblems } = record
+  const { failure } = firstFailure(record) ?? {}
+  if (typeProblems.length === 0) return []
+  if (types === "all") return [block(formatTypeProblems(typeProblems))]
+  const causes = typeProblems.filter((problem) => failure && explains(problem, failure)).slice(0, 2)
+  const note = causes.length > 0 ? ". This may be the cause:" : "; the checks run all the same"
+  const title = `${yellow("!")} ${count(typeProblems.length, "type error")} (${types} for a list)${note}`
+  return [block([title, ...causes.flatMap(formatTypeProblem)], 3)]
+}
+
+export function formatTypeProblems(problems: readonly TypeProblem[]): readonly string[] {
+  return [`${yellow("!")} ${count(problems.length, "type error")}`, ...problems.flatMap(formatTypeProblem)]
+}
+
+function formatTypeProblem({ file, line, message }: TypeProblem): readonly string[] {
+  return linesOf(`${file}:${line}: ${message}`, columns() - 4).map((text, i) => (i === 0 ? "  " : "    ") + text)
 }
 
 function formatBar(share: number, width: number): string {

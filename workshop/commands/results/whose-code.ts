@@ -1,20 +1,28 @@
 /** Tells a learner whose code a project's checks use besides the project itself. `run/stand-ins.ts` decides that. */
-import { posix } from "node:path"
 import { skippedProjects } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
-import { changedFiles } from "../../course/skeletons.ts"
 import { readSpec } from "../../course/spec.ts"
-import { folder, type Stage, formatProjects } from "../../course/stages.ts"
+import { type Stage, formatProjects } from "../../course/stages.ts"
 import { cyan, dim, formatList, wrap, yellow } from "../../lib/text/style.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { partsOf } from "../../run/compile/parts.ts"
 import { isDone, isStarted } from "../../run/progress.ts"
 import { laterProjects, projectsInUse } from "../../run/stand-ins.ts"
+import { describeBegun, toReplace } from "../../run/compile/fill-in.ts"
+import { StudentFiles, type Attempt } from "../../run/compile/student-files.ts"
+import { languageOf } from "../../course/project-files.ts"
 
 /** Wrapped lines: first the warnings, which have a mark, and then what is as it should be. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {
-  const warnings = [describeMissing(stage), describeUnfinished(stage)].flat()
-  const notes = [describeLater(stage), describeHeldBack(source), await describeParts(stage)].flat()
+  const files = new StudentFiles(source.tree)
+  const replaced = await begunButReplaced({ ...source, fillIn: stage.n }, stage, files)
+  const stubbed = replaced.filter(({ state }) => state === "unfinished")
+  const warnings = [
+    describeMissing(stage),
+    stubbed.length > 0 ? [`${describeBegun(stubbed)}.`] : [],
+    describeUnfinished(stage),
+  ].flat()
+  const notes = [describeLater(stage), describeHeldBack(replaced), await describeParts(stage, files)].flat()
   return [...warnings.map((text) => `${yellow("!")} ${wrap(text, 2)}`), ...notes.map((text) => dim(wrap(text, 0)))]
 }
 
@@ -50,22 +58,32 @@ function describeLater(stage: Stage): readonly string[] {
 export const describeOurs = (ours: readonly Stage[]): string =>
   `This project uses our ${formatProjects(ours)} until ${ours.length === 1 ? "yours is" : "yours are"} done.`
 
-function describeHeldBack({ heldBack = [] }: CodeSource): readonly string[] {
-  const files = heldBack.map((path) => posix.relative("projects", path))
-  return files.length === 0
-    ? []
-    : [`This project uses our code for what is optional in ${formatList(files)} until yours passes.`]
+type Replaced = Attempt & { readonly project: number }
+
+/** What the learner has begun in the projects that `stage` uses, and for which ours runs all the same. */
+async function begunButReplaced(source: CodeSource, stage: Stage, files: StudentFiles): Promise<readonly Replaced[]> {
+  const started = projectsInUse(stage).filter((each) => isStarted(each))
+  const all = started.map(async (each) =>
+    toReplace(source, each, await files.attempts(each)).map((attempt) => ({ ...attempt, project: each.n })),
+  )
+  return (await Promise.all(all)).flat().filter(({ isBegun, stubs }) => isBegun && stubs.length > 0)
+}
+
+function describeHeldBack(replaced: readonly Replaced[]): readonly string[] {
+  const finished = replaced.filter(({ state }) => state === "finished")
+  const names = finished.map(({ name, project }) => `\`${name}\` (project ${project})`)
+  return names.length === 0 ? [] : [`This project uses our ${formatList(names)} until yours passes its checks.`]
 }
 
 /** Only for a learner who has begun something that the checks of a core leave out. */
-async function describeParts(stage: Stage): Promise<readonly string[]> {
+async function describeParts(stage: Stage, files: StudentFiles): Promise<readonly string[]> {
+  if (languageOf(stage) !== undefined) return []
   const { isChoice } = readSpec(stage)
-  const changed = changedFiles(stage)
-  const begun = (await partsOf(stage)).filter(
-    ({ file, isWholeFile }) => isWholeFile && changed.includes(`${folder("projects", stage)}/${file}`),
-  )
-  if (new Set(begun.map(({ group }) => group)).size < (isChoice ? 2 : 1)) return []
-  const [checks, others] = isChoice ? ["Each chapter's", "the other chapters"] : ["The core's", "the optional parts"]
+  const begun = (await files.attempts(stage)).filter(({ isOptional, isBegun }) => isOptional && isBegun)
+  const parts = (await partsOf(stage)).filter((part) => begun.some(({ file }) => file === part.file))
+  if (new Set(parts.map(({ group }) => group)).size < (isChoice ? 2 : 1)) return []
+  const optional = `the optional ${formatList(begun.map(({ name }) => `\`${name}\``))}`
+  const [checks, others] = isChoice ? ["Each chapter's", "the other chapters"] : ["The core's", optional]
   return hasReference(stage)
     ? [`${checks} checks use our code for ${others}.`]
     : [`This kit does not have our code for ${others}, so a mistake there can also fail other checks.`]

@@ -19,8 +19,10 @@ type History = ReadonlyMap<string, ReadonlySet<string>>
 export interface Plan {
   /** By path. `undefined` means that the file is removed. */
   readonly changes: ReadonlyMap<string, Version | undefined>
-  /** Files that both the course and this repository have changed. */
+  /** Files that both the course and this repository have changed, or added. */
   readonly kept: readonly string[]
+  /** The same for skeletons. Students are meant to change those, so only the update that brings a new version lists it. */
+  readonly keptWork: readonly string[]
 }
 
 /**
@@ -34,7 +36,13 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   const copies = [committed, stagedIn(repository), onDisk(repository, [...history.keys()])]
   const once = historyOf(repository, ["--first-parent", "HEAD", "--"])
   const changes = new Map<string, Version | undefined>()
+  const first = withLanguages(repository, historyOf(repository, ["--max-parents=0", course, "--"]))
+  const fetched = withLanguages(
+    repository,
+    historyOf(repository, ["--full-history", "HEAD", "--", "projects", "workshop/languages"]),
+  )
   const kept: string[] = []
+  const keptWork: string[] = []
   for (const [path, known] of history) {
     const wanted = latest.get(path)
     const own = copies.map((copy) => copy.get(path)?.hash)
@@ -42,10 +50,14 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
     const isChanged = own.some((hash) => hash !== undefined && hash !== wanted?.hash && !known.has(hash))
     const isDeleted = own.at(-1) === undefined && once.has(path) && !isNeeded(path)
     if (isGenerated(path) || !(isChanged || isDeleted)) changes.set(path, wanted)
-    else if (wanted && known.size > 1 && !isSkeleton(path) && once.get(path)?.has(wanted.hash) !== true) kept.push(path)
+    else if (!wanted || has(first, path, wanted) || has(once, path, wanted)) continue
+    else if (!isSkeleton(path)) kept.push(path)
+    else if (!has(fetched, path, wanted)) keptWork.push(path)
   }
-  return { changes, kept }
+  return { changes, kept, keptWork }
 }
+
+const has = (history: History, path: string, { hash }: Version): boolean => history.get(path)?.has(hash) === true
 
 /** Whether students write in this file. In another language, a project is one file with its name, such as `the_log.py`. */
 function isSkeleton(path: string): boolean {

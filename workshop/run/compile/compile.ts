@@ -1,4 +1,5 @@
 /** Turns "whose code, with which edits, filled in how" into JavaScript, for suites, tools, the lab, servers, grading and kits. */
+import { join } from "node:path"
 import type * as esbuild from "esbuild"
 import { createQueue } from "../../lib/concurrency.ts"
 import type { CodeSource } from "../code-source.ts"
@@ -7,6 +8,8 @@ import type { FilledIn } from "./fill-in.ts"
 import { Imports } from "./imports.ts"
 import { saveOutlines } from "./outline-cache.ts"
 import { readFiles, type FormatPath } from "./read-files.ts"
+import { findUnmatched } from "./brackets.ts"
+import { StudentFiles } from "./student-files.ts"
 
 export const bundleDefaults = {
   bundle: true,
@@ -54,8 +57,24 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       metafile: true,
       write: false,
     })
-    const built = await (hasLimits ? withinLimits(building) : orRestart(building))
+    const built = await (hasLimits ? withinLimits(building) : orRestart(building)).catch(async (error: unknown) => {
+      await pointToBracket(source, firstErrorOf(error))
+      throw error
+    })
     saveOutlines()
     return { ...built, filledIn: imports.filledIn(built.metafile) }
   })
+}
+
+export const firstErrorOf = (error: unknown): esbuild.Message | undefined =>
+  (error as Partial<esbuild.BuildFailure>).errors?.[0]
+
+/** If a syntax error comes from a bracket further up, moves the error there. */
+async function pointToBracket({ tree, edits }: CodeSource, error: esbuild.Message | undefined): Promise<void> {
+  if (!error?.location || error.pluginName !== "") return
+  const { file, line } = error.location
+  const bracket = await findUnmatched(new StudentFiles(tree, edits).text(join(tree, file)))
+  if (!bracket || bracket.line >= line) return
+  error.text = `${bracket.advice}. In line ${line}: ${error.text}`
+  error.location.line = bracket.line
 }

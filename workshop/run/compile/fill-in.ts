@@ -6,9 +6,10 @@ import { folder, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { Promised } from "./promises.ts"
 import type { Attempt } from "./student-files.ts"
+import { formatList } from "../../lib/text/list.ts"
 
 /** One of our exports that stands in for a student's. */
-export interface FilledIn extends Promised {
+export interface FilledIn extends Promised, Pick<Attempt, "isBegun"> {
   readonly project: number
   /** Whether the file that declares the student's version is still the skeleton. */
   readonly isUntouched: boolean
@@ -46,10 +47,12 @@ export function describeFilledIn(all: readonly FilledIn[]): string {
   const skipped = skippedProjects()
   const filledIn = all.filter(({ project, isUntouched }) => !isUntouched || !skipped.includes(project))
   const own = filledIn.filter(({ language, isUntouched }) => language === undefined || isUntouched)
-  const projects = [...new Set(own.map(({ project }) => project))].toSorted((a, b) => a - b)
+  const unwritten = own.filter(({ isBegun }) => !isBegun)
+  const begun = own.filter(({ isBegun }) => isBegun)
+  const projects = [...new Set(unwritten.map(({ project }) => project))].toSorted((a, b) => a - b)
   const parts = projects.map((project) => {
-    const names = [...new Set(own.filter((each) => each.project === project).map(({ name }) => name))]
-    return `${names.length > 2 ? `${names.length} functions` : names.join(" and ")} in project ${project}`
+    const names = [...new Set(unwritten.filter((each) => each.project === project).map(({ name }) => name))]
+    return `${names.length > 4 ? `${names.length} functions` : formatList(names)} in project ${project}`
   })
   const foreign = filledIn
     .filter((each) => !own.includes(each))
@@ -57,7 +60,15 @@ export function describeFilledIn(all: readonly FilledIn[]): string {
       ({ name, project, language = "" }) =>
         `; ${name} in project ${project} is ours, since only later projects in ${language} can build on yours`,
     )
-  return (
-    (parts.length === 0 ? "" : `; not written yet, so taken from our solution: ${parts.join(", ")}`) + foreign.join("")
-  )
+  return [
+    ...(parts.length === 0 ? [] : [`; not written yet, so taken from our solution: ${parts.join(", ")}`]),
+    ...foreign,
+    ...(begun.length === 0 ? [] : [`. ${describeBegun(begun)}`]),
+  ].join("")
+}
+
+/** Someone who has begun a function takes its answers for their own, so each is named. */
+export function describeBegun(begun: readonly Pick<FilledIn, "name" | "file" | "project">[]): string {
+  const names = [...new Set(begun.map(({ name, file, project }) => `\`${name}\` (project ${project}, ${file})`))]
+  return `Our code runs in place of your ${formatList(names)}, because yours still calls notImplemented`
 }

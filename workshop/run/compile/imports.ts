@@ -85,11 +85,13 @@ export class Imports {
     const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs))
     const used = new Set(inputs.filter(([, input]) => input.bytesInOutput > 0).map(([path]) => resolve(tree, path)))
     const all = [...this.#taken].flatMap(([attempt, stage]): FilledIn[] => {
-      const { name, file, stubs, isOptional } = attempt
+      const { name, file, stubs, isOptional, isBegun } = attempt
       if (stubs.length === 0 || !used.has(ourPath({ stage, file }))) return []
       const text = attempt.state === "missing" ? "" : this.#files.text(attempt.at.path)
       const isUntouched = isShipped(`${folder("projects", stage)}/${file}`, text)
-      return [{ name, file, stubs, isOptional, project: stage.n, isUntouched, language: languageOf(stage, tree) }]
+      return [
+        { name, file, stubs, isOptional, isBegun, project: stage.n, isUntouched, language: languageOf(stage, tree) },
+      ]
     })
     return all.toSorted((a, b) => a.project - b.project || a.name.localeCompare(b.name, "en"))
   }

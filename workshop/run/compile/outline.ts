@@ -24,6 +24,8 @@ export interface Declaration {
   /** The local names that its code mentions. */
   readonly uses: Set<string>
   readonly stubs: Stub[]
+  /** Its size in nodes of the syntax tree, which comments, types and layout do not change. */
+  size: number
 }
 
 /** The arguments of a call to `notImplemented` in a skeleton. */
@@ -48,6 +50,13 @@ export async function parseOutline(text: string): Promise<Outline | undefined> {
 /** The names that a file imports from `path`. */
 export function namesFrom(file: Outline | undefined, path: string): readonly string[] {
   return [...(file?.imports.values() ?? [])].flatMap((each) => (each.path === path ? [each.name] : []))
+}
+
+/** The declaration behind an export, and those in the same file that it uses. */
+export function codeOf(file: Outline | undefined, exported: string): readonly Declaration[] {
+  const used = new Set([file?.exports.get(exported) ?? ""])
+  for (const name of used) for (const next of file?.declarations.get(name)?.uses ?? []) used.add(next)
+  return [...used].flatMap((name) => file?.declarations.get(name) ?? [])
 }
 
 /** The top-level variables of a bundle that start as an object or an array. */
@@ -79,15 +88,17 @@ function outline({ body }: Program): Outline {
     } else if (statement.type === "ExportAllDeclaration") stars.push(nameOf(statement.source))
     else code.push(...(statement.type === "VariableDeclaration" ? statement.declarations : [statement]))
   }
-  for (const name of code.flatMap(declaredBy)) declarations.set(name, { uses: new Set(), stubs: [] })
+  for (const name of code.flatMap(declaredBy)) declarations.set(name, { uses: new Set(), stubs: [], size: 0 })
   for (const node of code) {
-    const { uses, stubs } = read(node, imports)
+    const { uses, stubs, size } = read(node, imports)
     // A statement such as `table.put = …` may change anything that it mentions.
     const declared = declaredBy(node)
     for (const name of declared.length > 0 ? declared : uses) {
       const declaration = declarations.get(name)
-      if (declaration) for (const used of uses) declaration.uses.add(used)
-      declaration?.stubs.push(...stubs)
+      if (!declaration) continue
+      for (const used of uses) declaration.uses.add(used)
+      declaration.stubs.push(...stubs)
+      declaration.size += size
     }
   }
   return { exports, stars, imports, bare, declarations }
@@ -100,12 +111,13 @@ function declaredBy(node: AnyNode): readonly string[] {
 
 /** Finds what a piece of code mentions. What it takes from a whole module is added to `imports`. */
 function read(top: AnyNode, imports: Map<string, Import>): Declaration {
-  const found: Declaration = { uses: new Set(), stubs: [] }
+  const found: Declaration = { uses: new Set(), stubs: [], size: 0 }
   const useImport = (local: string, imported: Import): void => {
     imports.set(local, imported)
     found.uses.add(local)
   }
   const visit = (node: AnyNode): void => {
+    found.size++
     if (node.type === "MemberExpression" && node.object.type === "Identifier" && !node.computed) {
       const [module, name] = [imports.get(node.object.name), nameOf(node.property)]
       if (module?.name === "*") {

@@ -4,7 +4,7 @@ import { skeletonFiles, skeletonOf } from "../../course/skeletons.ts"
 import { readSpec, rulesIn } from "../../course/spec.ts"
 import { folder, type Stage } from "../../course/stages.ts"
 import { outlineOf } from "./outline-cache.ts"
-import type { Outline, Stub } from "./outline.ts"
+import { codeOf } from "./outline.ts"
 
 /** An export that a skeleton declares. Our solution has an export with the same name in the same file. */
 export interface Promised {
@@ -24,7 +24,9 @@ export const promisedBy = memoize(async (stage: Stage): Promise<readonly Promise
     const outline = file === "contract.ts" ? undefined : await outlineOf(skeletonText(stage, file))
     return [...(outline?.exports ?? [])].flatMap(([name, local]): Promised[] => {
       if (!outline?.declarations.has(local)) return [] // it is exported again from another file
-      const stubs = stubsOf(outline, local).map(({ what = name, where }) => ({ what, rules: rulesIn(where) }))
+      const stubs = codeOf(outline, name)
+        .flatMap(({ stubs }) => stubs)
+        .map(({ what = name, where }) => ({ what, rules: rulesIn(where) }))
       const isOptional = stubs.length > 0 && rulesOf({ stubs }).every((rule) => optional.has(rule))
       return [{ name, file, stubs, isOptional }]
     })
@@ -39,11 +41,4 @@ export const rulesOf = ({ stubs }: Pick<Promised, "stubs">): readonly number[] =
 export function optionalRules(stage: Stage): ReadonlySet<number> {
   const { rules, isChoice } = readSpec(stage)
   return new Set(rules.filter(({ isFurther }) => isChoice || isFurther).map(({ number }) => number))
-}
-
-/** The stubs in a declaration and in those that it uses. */
-function stubsOf({ declarations }: Outline, local: string): readonly Stub[] {
-  const used = new Set([local])
-  for (const name of used) for (const next of declarations.get(name)?.uses ?? []) used.add(next)
-  return [...used].flatMap((name) => declarations.get(name)?.stubs ?? [])
 }

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
-import { furtherRules } from "../../course/core.ts"
+import { afterAll, expect, onTestFinished, test } from "vitest"
+import { furtherRules, isFurther } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
-import { folder, parseStage } from "../../course/stages.ts"
+import { folder, parseStage, stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { editsIn } from "../../run/code-source.ts"
 import { codeSourceOf } from "../../run/load-mutants.ts"
@@ -54,7 +54,7 @@ test.concurrent.each([
   expect(checks.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
 })
 
-test("a process in which a project left a timer is not reused for the next project", async ({ onTestFinished }) => {
+test("a process in which a project left a timer is not reused for the next project", async () => {
   const own = new SuiteRunner({ reuse: true }) // has only one process, so the next project would get the same one
   onTestFinished(() => own.close())
   const replace = "Array.prototype.map = () => []; setInterval(() => undefined, 1e9); return 7"
@@ -117,5 +117,30 @@ test("project 9's simulator passes the core with a list for a clock, and without
     },
   )
   expect(checks.length).toBeGreaterThan(40)
+  expect(checks.filter(({ failure }) => failure)).toEqual([])
+})
+
+test.each([
+  [1, /./],
+  [2, /./],
+  [3, /./],
+  [10, /^10a/],
+  [11, /^11h\.(39|88)$/], // these are optional, but must not need anything optional of project 1
+])("project %i passes on the smallest cores of projects 1 to 3", async (n, wanted) => {
+  const stage = parseStage(String(n))
+  const edits = stages.slice(0, 3).flatMap((each) => {
+    const edit = changesIn(`${folder("tests", each)}/smallest-core.diff`).flatMap(({ edit }) => edit)
+    return Object.entries(editsIn(() => folder("projects", each), edit))
+  })
+  const ours = stages.slice(3).map((each) => each.n)
+  const source = { tree: makeSkeletonTree(), reference: ours, fillIn: n, edits: Object.fromEntries(edits) }
+  const own = new SuiteRunner() // the shared one would use our earlier projects
+  onTestFinished(() => own.close())
+  const checks = await own.test(stage, n > 3 ? { ...source, fillIn: "all" } : source, {
+    retries: "all",
+    select: (all) => all.filter((check) => wanted.test(check.id) && (n > 3 || !isFurther(readSpec(stage), check))),
+    config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
+  })
+  expect(checks.length).toBeGreaterThan(1)
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })

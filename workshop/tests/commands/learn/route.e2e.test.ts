@@ -113,7 +113,10 @@ test("a run of one group does not send a learner to a later step, or into option
 test("a failure that names a rule is about that rule, whichever its check cites", () => {
   const check = { ...usualOptions, id: "11c.45", title: "", group: "", rules: [10, 13] }
   const about = (expected: string) =>
-    brokenRules(parseStage("11"), { ...check, failure: { kind: "broken", summary: "", expected } })
+    brokenRules(
+      { stage: parseStage("11"), checks: [] },
+      { ...check, failure: { kind: "broken", summary: "", expected } },
+    )
   expect(["no change (rules 15 and 16)", "a reply (project 5, rules 10)", "8"].map(about)).toEqual([
     [15, 16],
     [10, 13],
