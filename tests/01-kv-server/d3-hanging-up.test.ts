@@ -1,7 +1,7 @@
 /** The second between the server's last reply and the end of the connection. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel"
 import { Socket } from "node:net"
-import { awaiting, check, group, holds, hurryTimers, same, show, type After } from "#suite"
+import { awaiting, check, group, holds, hurryTimers, isNothingPending, same, show, type After } from "#suite"
 import { endOf, openHalves } from "./sockets.ts"
 import { startServer, Wire } from "./wire.ts"
 
@@ -73,12 +73,13 @@ group("1d", "The server", () => {
     for (const last of lastLines) open.set(last, await provoke(after, port, last))
     // The longer pauses are for a server whose timers cannot be hurried. Its second may start again with each write.
     for (const pause of [2, 20, 1_200, 2_500]) {
+      if (pause > 20 && isNothingPending()) break // a server that does only the core must not wait for this in every run
       if (open.size > 0) await awaiting("the server to destroy its socket", wait(pause))
       for (const [last, socket] of open) if (await isReset(socket, other)) open.delete(last)
     }
     for (const last of open.keys()) {
       const scenario = `a client sends ${last}, reads the reply, and never closes its half of the connection`
-      holds(false, scenario, "the server to destroy its socket after about a second", "it is still open after three")
+      holds(false, scenario, "the server to destroy its socket after about a second", "it stays open")
     }
   })
 

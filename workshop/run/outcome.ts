@@ -82,7 +82,8 @@ export function brokenRules(
   if (failure && (failure.kind === "missing" || isFromKernel(failure))) return []
   // A result that has the wrong shape only in some cases is a mistake about those cases.
   const others = checks.filter((other) => other.id !== check.id && groupOf(other) === groupOf(check))
-  if (failure?.kind === "shape" && others.length > 0 && others.every((other) => other.failure)) return []
+  const isAlways = others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")
+  if (failure?.kind === "shape" && isAlways) return []
   if (failure?.kind === "mutated")
     return readSpec(stage).rules.flatMap(({ number, text }) => (/^(Pure|Plain data)/.test(text) ? [number] : []))
   const named = new RegExp(`\\((?:project ${stage.n}, )?(rules? \\d[^()]*)\\)$`)

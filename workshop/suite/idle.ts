@@ -32,11 +32,15 @@ export function every(milliseconds: number, tick: () => void): NodeJS.Timeout {
   return unref.call(setInterval(tick, milliseconds))
 }
 
-/** Whether there are no pending timers or I/O, and no socket has received anything since the last call. */
+/** Whether nothing is pending, and no socket has received anything since the last call. */
 export function isIdle(): boolean {
   const wasActive = hasReceived
   hasReceived = false
-  if (wasActive) return false
+  return !wasActive && isNothingPending()
+}
+
+/** Whether there are no pending timers or I/O. */
+export function isNothingPending(): boolean {
   for (const timer of unlisted) if (Reflect.get(timer, "_destroyed") === true) unlisted.delete(timer)
   return unlisted.size === 0 && process.getActiveResourcesInfo().every((name) => passive.test(name))
 }

@@ -91,6 +91,7 @@ function describeData(schema: z.core.$ZodType): string {
 }
 
 const words: Readonly<Record<string, string>> = {
+  unknown: "there",
   array: "an array",
   tuple: "an array",
   record: "an object",

@@ -26,6 +26,7 @@ export function formatFirstStep(stage: Stage, spec = readSpec(stage)): string {
   const step = spec.firstStep
     .replace(/^(Open \S+ and ).*/, (all, open: string) => (translated === undefined ? all : open + translated))
     .replace(/\[`[^`]*`\]\(([^)]*)\)/g, (_, file: string) => cyan(own ?? `${place}/${file}`))
+    .replace(/```ts\n/g, "```\n  ")
     .replace(/\n*```(console)?/g, "")
     .replace(/^\$ (.*)/gm, (_, command: string) => `  ${cyan(command)}`)
     .replaceAll("`", "")

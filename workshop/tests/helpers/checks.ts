@@ -15,4 +15,5 @@ export const rule = (number: number, isFurther = false) => ({
   line: 1,
   isFurther,
   isInCore: false,
+  isGiven: false,
 })
