@@ -18,7 +18,8 @@ async function drain<T>(queue: AsyncIterable<T>, got: T[]): Promise<void> {
 }
 
 const upTo = (n: number): readonly number[] => Array.from({ length: n }, (_, i) => i)
-const sorted = (items: readonly number[]): readonly number[] => items.toSorted((a, b) => a - b)
+const sorted = (items: readonly number[]): readonly number[] =>
+  items.toSorted((a, b) => (typeof a === "number" && typeof b === "number" ? a - b : 0))
 
 /** Makes the calls on a new queue, and checks `size` after each. `got` is filled in as the shifts settle. */
 function play(calls: readonly string[]) {

@@ -52,7 +52,7 @@ export function describeFilledIn(all: readonly FilledIn[]): string {
   const projects = [...new Set(unwritten.map(({ project }) => project))].toSorted((a, b) => a - b)
   const parts = projects.map((project) => {
     const names = [...new Set(unwritten.filter((each) => each.project === project).map(({ name }) => name))]
-    return `${names.length > 4 ? `${names.length} functions` : formatList(names)} in project ${project}`
+    return `${names.length > (projects.length === 1 ? 4 : 2) ? `${names.length} functions` : formatList(names)} in project ${project}`
   })
   const foreign = filledIn
     .filter((each) => !own.includes(each))

@@ -21,6 +21,7 @@ import { hasCurrentGo, makeCourse } from "../raft/program/mit/course.ts"
 import { documents } from "../../../docs/.vitepress/pages.ts"
 import { tickets } from "../../../tests/09-simulation/tickets.ts"
 import { git } from "../../lib/git.ts"
+import { routeFile } from "../../course/routes.ts"
 
 /** The repository of an instructor who has worked in `projects/`, and the kits made from it. */
 const scratch = mkdtempSync(join(tmpdir(), "workshop-kits-"))
@@ -72,7 +73,10 @@ describe("a kit", () => {
 
   test("has the original skeletons and none of the instructor's work", () => {
     const projects = filesIn("projects", student.path)
-    expect(Object.fromEntries(projects.map((path) => [path, student.read(path)]))).toEqual(skeletons)
+    expect(Object.fromEntries(projects.map((path) => [path, student.read(path)]))).toEqual({
+      ...skeletons,
+      [routeFile.path]: routeFile.shipped,
+    })
   })
 
   test("contains no line from a solution or a suite", () => {
@@ -163,7 +167,7 @@ describe("a student", () => {
     const skeleton = student.read(framing)
     student.solve("01-kv-server")
     student.write(framing, skeleton)
-    await student.prints("test 1", 0, /core done · further 22 of 42.*Project 1 is done/)
+    await student.prints("test 1", 0, /core done · further 28 of 48.*Project 1 is done/)
     await student.prints("", 0, /✔ 1 .*core done/)
   })
 

@@ -109,7 +109,7 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
   rmSync(join(scratch, "class/solutions/projects/04-the-log/index.ts"))
   expect(await marks("2", 10, submissions.slice(0, 1))).toEqual([
     ["projects", 0],
-    ["solutions", 10, 20],
+    ["solutions", 12, 20],
   ])
 })
 
@@ -140,8 +140,8 @@ test("the core earns full marks, optional rules earn a bonus, and each day late 
     const scheme = { ...readScheme(), due: { 3: "2026-12-03T18:00:00Z" } }
     return markOf(planning, checks, submitted === null ? null : Date.parse(submitted), scheme).mark
   }
-  expect([marks(() => true), marks(isCore), marks((rule) => !isCore(rule)), marks(() => false)]).toEqual([12, 10, 2, 0])
-  expect(marks(isCore, "2026-12-03T18:00:00Z")).toBe(10)
-  expect(marks(isCore, "2026-12-04T18:00:01Z")).toBe(8)
-  expect(marks(isCore, "2027-12-04T18:00:00Z")).toBe(5)
+  expect([marks(() => true), marks(isCore), marks((rule) => !isCore(rule)), marks(() => false)]).toEqual([6, 5, 1, 0])
+  expect(marks(isCore, "2026-12-03T18:00:00Z")).toBe(5)
+  expect(marks(isCore, "2026-12-04T18:00:01Z")).toBe(4)
+  expect(marks(isCore, "2027-12-04T18:00:00Z")).toBe(2.5)
 })

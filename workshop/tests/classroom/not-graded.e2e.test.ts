@@ -117,12 +117,12 @@ test("a result for Classroom 50 has whole numbers, none above its maximum", () =
       schema: "classroom50/result/v1",
       review: "COMMIT_URL",
       datetime: "1970-01-01T00:00:00Z",
-      score: 1200,
-      "max-score": 1200,
+      score: 600,
+      "max-score": 600,
     },
     tests: [
-      { "test-name": "Project 3 Planning", passed: true, score: 1000, "max-score": 1000 },
-      { "test-name": "Project 3 Planning: bonus", score: 200, "max-score": 200 },
+      { "test-name": "Project 3 Planning", passed: true, score: 500, "max-score": 500 },
+      { "test-name": "Project 3 Planning: bonus", score: 100, "max-score": 100 },
     ],
   })
   expect(() => readIdentity({})).toThrow("CLASSROOM is not set")

@@ -116,7 +116,7 @@ test("an update brings specs, contracts and given files, and keeps what people w
   commitAll(course)
 
   expect(await follow("Update a kit", instructor)).toMatch(
-    /yours were kept:\s+\S+service.ts\n[^]*own work.*\s+\S+07-leader/,
+    /yours differ and were kept:\s+\S+service.ts\n[^]*own work.*\s+\S+07-leader/,
   )
   writeFiles(course, [["projects/06-consensus/service.ts", instructor.read("projects/06-consensus/service.ts")]])
   commitAll(course)
@@ -128,7 +128,8 @@ test("an update brings specs, contracts and given files, and keeps what people w
     for (const path of ["notes.md", "projects/04-the-log/HINTS.md"]) expect(student.read(path)).toBe("the instructor's")
     expect(existsSync(join(student.path, "docs/scenes/matching.json"))).toBe(false)
     expect(student.read("kit.json")).toMatch(/"released": \[\s*4\s*\]/)
-    expect(/yours were kept:\s+README.md/.test(output)).toBe(student === onBranch)
+    expect(/yours differ and were kept:\s+README.md/.test(output)).toBe(student === onBranch)
+    expect(/new skeleton.*\s+projects\/04-the-log\/index.ts/.test(output)).toBe(student !== onMain)
   }
   expect([onBranch.read(log), onBranch.read("README.md")]).toEqual(["// committed\n", "not committed\n"])
   expect(fromTemplate.read("projects/python/the_log.py")).toBe("# staged\n")
@@ -148,4 +149,19 @@ test("the board shows only the projects that a student has started, in a new clo
 test("a second update changes nothing; a wrong address is reported and not remembered", async () => {
   await onMain.prints("update nowhere", 1, /cannot fetch the branch main of nowhere.*Nothing was changed/)
   await onMain.prints("update", 0, "Nothing new")
+})
+
+test("a correction that cannot be applied is named, and so is a new file whose name is taken", async () => {
+  const teacher = cloneOf(address, "another course")
+  const student = cloneOf(teacher.path, "with an editor")
+  const contract = "projects/04-the-log/contract.ts"
+  student.write(contract, student.read(contract).replaceAll("  ", "\t"))
+  student.write("questions.md", "the student's")
+  teacher.write(contract, `${teacher.read(contract)}// corrected again\n`)
+  teacher.write("questions.md", "the teacher's")
+  commitAll(teacher.path)
+  const { out } = await student.workshop("update", teacher.path)
+  expect(out).toMatch(/were kept:\s+projects\/04-the-log\/contract.ts\s+questions.md\n/)
+  expect(out).not.toContain("Nothing new")
+  expect(student.read("questions.md")).toBe("the student's")
 })

@@ -203,7 +203,10 @@ describe("what is done stays done", () => {
       /export class RespDecoder.*\n/,
       "$&  static ready() {}\n",
     ])
-    const files = edited(more, "server.ts", [/export (async )?function startServer.*\n/, "$&  RespDecoder.ready()\n"])
+    const files = edited(more, "server.ts", [
+      /export (async )?function startServer.*\n/,
+      'import { RespDecoder } from "./resp.ts"\n$&  RespDecoder.ready()\n',
+    ])
     await expectResults(files, { "1d.1": "passes" })
   })
 

@@ -77,7 +77,7 @@ test("a hint is about the rules of the failing check, or says that there is none
   for (let i = 0; i < 2; i++) await clone.prints("hint 6", 0, /Did the message match\? \(hint 1 of 1 for 6b\.6\)/)
   edit(clone, "projects/06-consensus/commitment.ts", "if (commitIndex <= lastApplied) return undefined", "")
   expect(await clone.prints("test 6a.1", 1, "these rules are still firing")).not.toMatch(/kernel|Majority commit/)
-  await clone.prints("hint 6", 0, "It is not about a rule of the spec")
+  await clone.prints("hint 6", 0, "There is no hint for this failure")
   await clone.prints("test 3a.11", 1, "")
   await clone.prints(
     "hint 3",

@@ -46,7 +46,7 @@ test("--watch shows what has changed, the first failure and its output on one sc
   child.stdin.write("h")
   await shows(/hint \d of \d/)
   writeLastIndex("return log.entries.length +")
-  await shows(/a syntax error[^]*Next: fix that/)
+  await shows(/a syntax error[^]*Next: fix projects\/04-the-log\/index\.ts:\d+/)
   writeLastIndex("return 7")
   await shows(/✘ 4a\.1 and 4a\.2 no longer pass[^]*Next: make 4a\.1/)
   clone.solve("04-the-log")
