@@ -78,7 +78,7 @@ test("a hint is about the rules of the failing check, or says that there is none
   edit(clone, "projects/06-consensus/commitment.ts", "if (commitIndex <= lastApplied) return undefined", "")
   expect(await clone.prints("test 6a.1", 1, "these rules are still firing")).not.toMatch(/kernel|Majority commit/)
   await clone.prints("hint 6", 0, "There is no hint for this failure")
-  await clone.prints("test 3a.11", 1, "")
+  await clone.prints("test 3a.11", 0, "")
   await clone.prints(
     "hint 3",
     0,
