@@ -62,7 +62,7 @@ group("3a", "One server", () => {
       const voters = servers(size)
       const node = project.initialNode("n1", voters)
       for (let agreeing = 0; agreeing <= size; agreeing++) {
-        const scenario = `${agreeing} of ${size} voters agree: isQuorum`
+        const scenario = `${agreeing} of ${size} voters agree, and oldVoters is empty: isQuorum`
         same(isQuorum(node, ...voters.slice(0, agreeing)), agreeing > size / 2, scenario)
       }
     }

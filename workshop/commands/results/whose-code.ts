@@ -6,7 +6,7 @@ import { type Stage, formatProjects } from "../../course/stages.ts"
 import { cyan, dim, formatList, wrap, yellow } from "../../lib/text/style.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { partsOf } from "../../run/compile/parts.ts"
-import { isDone, isStarted } from "../../run/progress.ts"
+import { isDone, isStarted, wasDone } from "../../run/progress.ts"
 import { laterProjects, projectsInUse } from "../../run/stand-ins.ts"
 import { describeBegun, toReplace } from "../../run/compile/fill-in.ts"
 import { StudentFiles, type Attempt } from "../../run/compile/student-files.ts"
@@ -42,6 +42,10 @@ function describeUnfinished(stage: Stage): readonly string[] {
   const [are, them] = unfinished.length === 1 ? ["is", "it"] : ["are", "them"]
   const uses = `This project uses your ${formatProjects(unfinished)}`
   if (kit?.suites === false) return [`${uses}.`]
+  if (unfinished.every(wasDone))
+    return [
+      `You have edited ${formatProjects(unfinished)} since the last test: ${cyan(`npx workshop test ${unfinished[0]?.n ?? ""}`)}`,
+    ]
   if (!unfinished.every(hasReference)) return [`${uses}, which ${are} not done yet.`]
   const command = cyan(`npx workshop test ${stage.n} --on ours`)
   return [

@@ -48,6 +48,7 @@ export async function light(options: { readonly port: number; readonly controlle
   socket.on("message", (data) => {
     const datagram = data.toString("latin1")
     const changed = setLamp(lights, datagram)
+    if (changed?.NS === lights.NS && changed.EW === lights.EW) return // a controller may repeat the colours with every tick
     if (changed) print(describeLights((lights = changed)))
     else if (/^(NS|EW)-B$/.test(datagram)) press(datagram)
     else print(`invalid datagram ${JSON.stringify(datagram.slice(0, 40))}: expected NS- or EW-, then G, Y, R or B`)
