@@ -2,7 +2,7 @@ import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../course/cor
 import { inPageOrder, waitsFor } from "../course/page-order.ts"
 import { readSpec, rulesIn } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
-import type { CheckInfo, Failure } from "../suite/protocol.ts"
+import { type CheckInfo, type Failure, isUndecided } from "../suite/protocol.ts"
 import { asStored } from "../course/whose.ts"
 
 export interface CheckOutcome extends CheckInfo {
@@ -19,7 +19,8 @@ export interface Outcome {
 }
 
 /** Whether a check failed even though the code it tests is written. */
-export const isWrong = ({ failure }: CheckOutcome): boolean => failure !== undefined && failure.kind !== "not-written"
+export const isWrong = ({ failure }: CheckOutcome): boolean =>
+  failure !== undefined && failure.kind !== "not-written" && !isUndecided(failure)
 
 /** Whether no check could run. */
 export const doesNotLoad = ({ checks }: Outcome): boolean =>
@@ -56,7 +57,9 @@ export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   const spec = readSpec(outcome.stage)
   const failed = (checks: readonly CheckOutcome[]): readonly CheckOutcome[] => {
     const placed = checks.flatMap((check) =>
-      check.failure ? [{ ...check, check, rules: [...check.rules, ...brokenRules(outcome, check)] }] : [],
+      check.failure && !isUndecided(check.failure)
+        ? [{ ...check, check, rules: [...check.rules, ...brokenRules(outcome, check)] }]
+        : [],
     )
     return inPageOrder(spec, placed).map(({ check }) => check)
   }
@@ -64,7 +67,11 @@ export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   if (first) return first
   const begun = new Set(failuresOf(outcome).map(groupOf))
   const optional = failed(further)
-  return optional.find((check) => begun.has(groupOf(check)) && isDue(outcome, check)) ?? optional[0]
+  return (
+    optional.find((check) => begun.has(groupOf(check)) && isDue(outcome, check)) ??
+    optional[0] ??
+    failuresOf(outcome)[0]
+  )
 }
 
 /** Whether `compose` has refused a feature, such as one whose rule never ends. */
@@ -124,6 +131,7 @@ export function toJson(outcome: Outcome) {
     status: failure ? ("failed" as const) : ("passed" as const),
     points,
     ...(further.has(id) && { further: true as const }),
+    ...(isUndecided(failure) && { undecided: true as const }),
     ...(passesAlone && { passesAlone }),
     ...(failure && {
       message: failure.scenario === undefined ? failure.summary : `${failure.scenario}: ${failure.summary}`,

@@ -17,6 +17,8 @@ interface Running {
   check: { readonly id: string }
   /** The active calls, outermost first. */
   calls: readonly Call[]
+  /** When the outermost call began, by `now`. */
+  since: number
   /** The last call that returned, if the shape of its result was not examined: see `returns`. */
   unexamined: { readonly call: Call; readonly answer: unknown; readonly shape: Shape } | undefined
   /** Whether a call is being repeated, so that its output would only confuse. */
@@ -25,10 +27,14 @@ interface Running {
   awaited: Set<{ readonly what: Call | string }>
 }
 
+/** In milliseconds. Some checks replace `performance.now`. */
+export const now = performance.now.bind(performance)
+
 /** What the current check is doing. */
 export const running: Running = {
   check: { id: "" },
   calls: [],
+  since: 0,
   unexamined: undefined,
   isMuted: false,
   awaited: new Set(),

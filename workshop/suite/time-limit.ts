@@ -1,6 +1,6 @@
 import { types } from "node:util"
 import { createContext, Script, type RunningScriptOptions } from "node:vm"
-import { running } from "./calls.ts"
+import { now, running } from "./calls.ts"
 import { fail } from "./failure.ts"
 import { cutShort } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
@@ -16,8 +16,8 @@ const context = createContext({
 })
 
 /**
- * What has timed out so far. One endless loop may be reached by forty checks, so later limits are shorter, and a failure says so.
- * Grading never shortens a limit.
+ * What has timed out so far. One endless loop may be reached by forty checks, so later limits are shorter. A check that
+ * reaches such a limit is undecided. Grading never shortens a limit.
  */
 export const timeouts = perProject(() => ({ waits: 0, loops: 0, looping: new Set<string>() }))
 
@@ -28,6 +28,15 @@ export function countLateWait(): void {
 /** Whether correct code may have been interrupted in this process. If so, the surrounding code may be in an invalid state. */
 export const interrupted = { ever: false }
 
+/** No rule says how fast most code must be. So if its calls keep returning, it gets this many times the limit. */
+const slowness = 5
+
+/** When the body was last started. */
+let started = 0
+
+/** After a timeout: whether one call has taken most of the time, as an endless loop does. */
+const isInOneCall = (): boolean => running.calls.length > 0 && now() - running.since > running.since - started
+
 /** Runs `body` and fails the check if it does not return. A function that has looped before gets less time. */
 export function bounded<T>(body: () => T, timeFactor = 1): T {
   if (settings().inspect) return body()
@@ -35,17 +44,21 @@ export function bounded<T>(body: () => T, timeFactor = 1): T {
   const { loops, looping } = timeouts()
   const scale = timeFactor * Math.max(1, settings().thoroughness)
   const culprit = (): string => running.calls[0]?.name ?? "the check"
-  const short = loops === 0 ? computing : Math.min(computing, loops < 3 ? 300 : 100)
+  const short = looping.size === 0 ? computing : Math.min(computing, loops < 3 ? 300 : 100)
   let end = runWithin(body, scale * short)
   const wasCut = short < computing && looping.has(culprit())
   if (!end && short < computing && !wasCut) {
     interrupted.ever = true
     end = runWithin(body, scale * computing) // this function has done nothing wrong so far
   }
+  if (!end && !wasCut && !isInOneCall()) {
+    interrupted.ever = true
+    end = runWithin(body, slowness * scale * computing)
+  }
   if (end) return end.value
   if (usedTime() === undefined) {
     timeouts().loops++
-    looping.add(culprit())
+    if (isInOneCall() || loops >= 2) looping.add(culprit())
   }
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the check"
@@ -77,6 +90,7 @@ export function runWithin<T>(body: () => T, usual: number): { readonly value: T 
 function runUntil<T>(stop: RunningScriptOptions, limit: number, toRun: () => T): { readonly value: T } | null {
   body = toRun
   running.calls = []
+  started = now()
   try {
     return { value: guarded(limit, () => script.runInContext(context, { ...stop, displayErrors: false }) as T) }
   } catch (error) {

@@ -3,7 +3,7 @@ import { groupOf, isFurther } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, isDue, isWrong, type CheckOutcome } from "../../run/outcome.ts"
-import type { CheckInfo, Failure } from "../../suite/protocol.ts"
+import { type CheckInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
 
 /** Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more. */
@@ -29,6 +29,8 @@ export function formatGroups({ checks, decided, session, outcome, part }: RunRec
       const what = isOptional ? "optional. Until you write this part, our code is used" : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
     }
+    if (groups.length > 1 && heading.includes("(given)") && group.every(({ failure }) => !failure))
+      return `${heading}\n  ${mark.pass} ${count(group.length, "check")}`
     const lines = group
       .filter((check) => !isLeftForLater(check))
       .map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
@@ -59,6 +61,7 @@ function formatLine({ id, title, failure }: CheckOutcome, note: string, wrong: r
   const line = (sign: string, more = ""): string => `  ${sign} ${id.padEnd(7)}${wrap(title + note + more, 11)}`
   if (!failure) return line(mark.pass)
   if (failure.kind === "not-written") return line(mark.todo)
+  if (isUndecided(failure)) return line(mark.todo, dim(" (undecided: stopped early, after another check's timeout)"))
   const first = wrong.find((other) => other.failure && reasonOf(other.failure) === reasonOf(failure))
   if (first && first.id !== id) return line(mark.fail, dim(` (same as ${first.id})`))
   return `${line(mark.fail)}\n${dim(" ".repeat(11) + wrap(clip(formatOneLine(failure), 3 * columns() - 38), 11))}`

@@ -22,6 +22,7 @@ import { failureBlocks } from "./failure.ts"
 import type { Printed, RunRecord } from "./run-record.ts"
 import { stateInModules } from "../../run/places.ts"
 import { projectsInUse } from "../../run/stand-ins.ts"
+import { isUndecided } from "../../suite/protocol.ts"
 
 /** The failure to show, if there is one that the learner can fix now. */
 export function firstFailure({ next }: RunRecord): CheckOutcome | undefined {
@@ -48,7 +49,7 @@ export function summaryBlocks(record: RunRecord, maxPrinted: number, types: Type
 function changeBlocks({ outcome, passedBefore }: RunRecord): readonly Block[] {
   if (!passedBefore) return []
   const mended = outcome.checks.filter(({ id, failure }) => !failure && !passedBefore.has(id))
-  const broken = outcome.checks.filter(({ id, failure }) => failure && passedBefore.has(id))
+  const broken = outcome.checks.filter(({ id, failure }) => failure && !isUndecided(failure) && passedBefore.has(id))
   const describe = (checks: readonly CheckOutcome[], one: string, many: string): string => {
     const [{ id, title } = { id: "", title: "" }] = checks
     const text = checks.length === 1 ? `${id} ${one}: ${title}` : `${formatSome(checks.map(({ id }) => id))} ${many}`

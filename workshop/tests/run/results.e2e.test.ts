@@ -5,6 +5,7 @@ import { SuiteRunner } from "../../run/suite-runner.ts"
 import { cutShort } from "../../suite/protocol.ts"
 import { LightClone } from "../helpers/clone.ts"
 import { only } from "../helpers/fixtures.ts"
+import { isWrong } from "../../run/outcome.ts"
 
 const [clone, runner] = [new LightClone(), new SuiteRunner()]
 afterAll(() => runner.close())
@@ -44,7 +45,7 @@ test("a failing check prints the fine print of its rule, once there is code that
   await own.prints("test 4f.3", 1, /rule 17\. A message .* Fine print of rule 17: A message starts below the base if/)
 })
 
-test("after an endless loop, only the function that looped gets less time, and its failures say so", async () => {
+test("after an endless loop, only the function that looped gets less time, and its other checks are undecided", async () => {
   const stage = parseStage("4")
   const slow = `const used = () => process.cpuUsage().user + process.cpuUsage().system
     for (const start = used(); !globalThis.hasSpun && used() - start < 400_000; );
@@ -59,4 +60,18 @@ test("after an endless loop, only the function that looped gets less time, and i
   })
   const loops = "`entriesFrom` did not return: an infinite loop, or too slow?"
   expect(checks.map(({ failure }) => failure?.summary)).toEqual([loops, loops + cutShort, undefined])
+  expect(checks.map(isWrong)).toEqual([true, false, false])
+})
+
+test("slow code whose calls keep returning passes", async () => {
+  const stage = parseStage("4")
+  const find = "  return base.index + entries.length\n"
+  // The first 150 calls take 10 ms each, which is more than the limit.
+  const replace = `const used = () => process.cpuUsage().user + process.cpuUsage().system
+    if ((globalThis.slowCalls = (globalThis.slowCalls ?? 0) + 1) <= 150) for (const start = used(); used() - start < 10_000; );\n${find}`
+  const [check] = await runner.test(stage, codeSourceOf(stage, { edit: [{ find, replace }] }), {
+    select: only("4g.1"),
+    config: { timeLimits: { computing: 1000, waiting: 4000 } },
+  })
+  expect(check).toMatchObject({ timeFactor: 1, failure: undefined })
 })
