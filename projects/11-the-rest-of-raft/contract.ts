@@ -94,7 +94,7 @@ export interface FullNode extends RaftNode {
   /** Chapters 5 and 6: the last term in which this server sent `TimeoutNow`, or 0. The server holds no lease in that term. */
   readonly toldIn: Term
 
-  /** Chapter 7, on leaders: the followers whose last reply in `term` was a success. */
+  /** Chapter 7, on leaders: the followers that are flowing in `term`. Use `given/flowing.ts`. */
   readonly flowing: { readonly term: Term; readonly peers: readonly ServerId[] }
 }
 
@@ -110,6 +110,8 @@ export interface Installing {
   readonly lastIncludedIndex: Index
   /** The offset of the current part in `data`, in characters. */
   readonly offset: number
+  /** Further (rule 76): how many parts have been sent, including repeats. */
+  readonly sent?: number
 }
 
 export interface PendingChange {
@@ -147,6 +149,11 @@ export interface FullRequestVote extends RequestVote {
   readonly leadershipTransfer?: true
 }
 
+/** Chapter 7: in a refusal, `refusedIndex` is the `prevLogIndex` of the message that was refused. Given code adds it. */
+export interface FullAppendEntriesResponse extends AppendEntriesResponse {
+  readonly refusedIndex?: Index
+}
+
 /** Chapter 3 (Figure 13): one part of a snapshot. */
 export interface InstallSnapshot extends Envelope {
   readonly type: "InstallSnapshot"
@@ -158,6 +165,8 @@ export interface InstallSnapshot extends Envelope {
   readonly data: string
   /** Whether this is the last part. */
   readonly done: boolean
+  /** Further (rule 76): marks a message without data, which asks whether the part with this number has arrived. */
+  readonly probe?: number
 }
 
 export interface InstallSnapshotResponse extends Envelope {
@@ -167,6 +176,8 @@ export interface InstallSnapshotResponse extends Envelope {
   readonly received: number
   /** Whether this server has everything up to `lastIncludedIndex`. */
   readonly installed: boolean
+  /** Further (rule 76): the `probe` of the message that this answers, if it had one. */
+  readonly probe?: number
 }
 
 /** Chapter 5: a leader asks whether it is still the leader. */
@@ -202,7 +213,7 @@ export interface TimeoutNow extends Envelope {
 
 export type FullMessage =
   | AppendEntries
-  | AppendEntriesResponse
+  | FullAppendEntriesResponse
   | FullRequestVote
   | RequestVoteResponse
   | InstallSnapshot

@@ -1,22 +1,33 @@
+import { entriesFrom, lastIndex, termAt } from "#04-the-log"
 import { notImplemented } from "../not-implemented.ts"
 import type { AppendEntriesResponse, HeartbeatTimeout } from "../03-planning/contract.ts"
-import type { Part } from "./given/parts.ts"
+import { flowingWith, isFlowing, refusalIn } from "./given/flowing.ts"
+import { send, type Part } from "./given/parts.ts"
+import { batchTo } from "./given/retry.ts"
+import { entryText } from "./given/text.ts"
 
 /** The maximum length of the entries in flight to one follower, in characters of JSON. */
 export const maxInFlight = 1_048_576
 
-// 11g: sends a leader's entries and heartbeats in place of project 5, and keeps several messages in flight, up to a limit.
+// 11g: sends a leader's heartbeats and entries in place of project 5.
 
 export const flow: Part<AppendEntriesResponse | HeartbeatTimeout> = {
   name: "flow",
+  guards: {
+    // Return `{ stop: true }` for a stale refusal, and otherwise `undefined`.
+    stale: (node, event) => {
+      const refusal = refusalIn(event)
+      if (node.role !== "leader" || !refusal) return undefined
+      return notImplemented("flow: stale", "11, rule 48")
+    },
+  },
   handlers: {
-    heartbeatTimeout: () => notImplemented("flow: heartbeatTimeout", "11, rules 49, 72 and 75"),
-    // Project 5's handler has already run, so `matchIndex` is up to date.
-    AppendEntriesResponse: () => notImplemented("flow: AppendEntriesResponse", "11, rules 48, 64 and 74"),
+    heartbeatTimeout: (node) => notImplemented("flow: heartbeatTimeout", "11, rule 72"),
+    // Project 5's handler has already updated `node.matchIndex`. Nothing has moved `node.nextIndex` forward yet.
+    AppendEntriesResponse: (node, reply) => notImplemented("flow: AppendEntriesResponse", "11, rules 73 and 74"),
   },
   // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
   rules: {
-    sendMore: ({ role }) =>
-      role === "leader" ? notImplemented("flow: sendMore", "11, rules 47 to 49, 64 and 73") : undefined,
+    sendMore: (node) => (node.role === "leader" ? notImplemented("flow: sendMore", "11, rules 47 and 49") : undefined),
   },
 }

@@ -22,7 +22,7 @@ export const snapshots: Part<Compact | InstallSnapshot | InstallSnapshotResponse
     compact: () => notImplemented("snapshots: compact", "11, rules 10 and 11"),
     InstallSnapshot: () => notImplemented("snapshots: InstallSnapshot", "11, rules 13 to 16"),
     InstallSnapshotResponse: () => notImplemented("snapshots: InstallSnapshotResponse", "11, rules 12 and 17"),
-    heartbeatTimeout: () => notImplemented("snapshots: heartbeatTimeout", "11, rules 12 and 17"),
+    heartbeatTimeout: () => notImplemented("snapshots: heartbeatTimeout", "11, rules 12 and 17 (rule 76 is optional)"),
   },
   // A rule runs in every step. Start with `() => undefined` and test your handlers before you write the rule.
   rules: {

@@ -9,44 +9,47 @@ import type {
   ServerId,
 } from "../../projects/03-planning/contract.ts"
 import type { FullNode } from "../../projects/11-the-rest-of-raft/contract.ts"
+import { flowingWith, isFlowing, refusalIn, type Refusal } from "../../projects/11-the-rest-of-raft/given/flowing.ts"
 import { send, type Part } from "../../projects/11-the-rest-of-raft/given/parts.ts"
 import { batchTo } from "../../projects/11-the-rest-of-raft/given/retry.ts"
 import { entryText } from "../../projects/11-the-rest-of-raft/given/text.ts"
 
 /** The maximum amount of data in flight to one follower, in characters of JSON. */
 export const maxInFlight = 1_048_576
-/**
- * The minimum batch size that justifies a separate message. A smaller batch waits for the next reply and is sent
- * together with any entries added in the meantime.
- */
+/** A batch is full at this many characters, or at `maxBatch` entries. Longer messages would hold up the heartbeats. */
 const worthSending = 65_536
-/** The maximum number of entries in one message. */
 const maxBatch = 500
-/** The maximum size of a message with several entries, which must fit in a frame. */
-const maxMessage = 4 * 1_048_576
 
-/** Section 10.2.1 of the dissertation: a leader need not wait for a reply before sending more entries. */
+/**
+ * Section 10.2 of the dissertation, with the two states of etcd's `tracker/progress.go`. A follower is probed until the leader
+ * knows where its log ends. It is then flowing, and is sent entries without waiting for each reply.
+ */
 export const flow: Part<AppendEntriesResponse | HeartbeatTimeout> = {
   name: "flow",
+  guards: {
+    stale: (node, event) => {
+      const refusal = refusalIn(event)
+      return node.role === "leader" && refusal && isStale(node, refusal) ? { stop: true } : undefined
+    },
+  },
   handlers: {
-    /** Heartbeats carry no entries. Otherwise, a stopped server would be sent the same entries every time. */
+    /** A heartbeat is a probe, so a lost message is noticed, and a stopped server is not sent the same entries every time. */
     heartbeatTimeout: (node) => {
       if (node.role !== "leader") return undefined
       const heartbeats = Object.entries(node.nextIndex).flatMap(([to, next]) => messageTo(node, to, next, []) ?? [])
       return { effects: heartbeats.map(send) }
     },
 
-    /** After a refusal, the follower's state is unknown, so send one message at a time until the follower accepts one. */
-    AppendEntriesResponse: (node, { from, success }) => {
+    AppendEntriesResponse: (node, reply) => {
+      const { from, success } = reply
       if (node.role !== "leader" || !Object.hasOwn(node.nextIndex, from)) return undefined
-      const others = node.flowing.term === node.currentTerm ? node.flowing.peers.filter((peer) => peer !== from) : []
-      const flowing = { term: node.currentTerm, peers: success ? [...others, from] : others }
       const [before, match] = [node.nextIndex[from] ?? 1, node.matchIndex[from] ?? 0]
       const next = Math.max(success ? before : before - 1, match + 1)
-      // A retry that starts right after `matchIndex` is left to the rule, which also moves `nextIndex` past it.
-      const isGuess = !success && next > match + 1
-      const retry = isGuess ? messageTo(node, from, next, batchAt(node.log, next, maxInFlight)) : undefined
-      return { set: { flowing, nextIndex: { ...node.nextIndex, [from]: next } }, effects: retry ? [send(retry)] : [] }
+      // Any other success answers an earlier message, and more of those may be on their way.
+      const acceptsProbe = reply.matchIndex === before - 1
+      const flowing = flowingWith(node, from, success && (acceptsProbe || isFlowing(node, from)))
+      const probe = success ? undefined : messageTo(node, from, next, [])
+      return { set: { flowing, nextIndex: { ...node.nextIndex, [from]: next } }, effects: probe ? [send(probe)] : [] }
     },
   },
   rules: {
@@ -61,22 +64,24 @@ export const flow: Part<AppendEntriesResponse | HeartbeatTimeout> = {
   },
 }
 
-/** A follower with nothing in flight is sent whatever there is. One that is flowing is also sent full batches, up to the limit. */
+/** One lost message makes a follower refuse all that follow it. Only the first of those refusals is news. */
+function isStale(node: FullNode, { from, refusedIndex }: Refusal): boolean {
+  if (refusedIndex <= (node.matchIndex[from] ?? 0)) return true
+  return !isFlowing(node, from) && refusedIndex !== (node.nextIndex[from] ?? 1) - 1
+}
+
+/** A batch that is not full waits until nothing is in flight, so that it can grow meanwhile. */
 function nextMessage(node: FullNode, to: ServerId): AppendEntries | undefined {
   const { log, nextIndex, matchIndex } = node
   const next = nextIndex[to] ?? 1
   if (next > lastIndex(log)) return undefined
-  const isIdle = next === (matchIndex[to] ?? 0) + 1
-  if (isIdle) return messageTo(node, to, next, batchAt(log, next, maxInFlight))
   if (!isFlowing(node, to)) return undefined
-  const entries = batchAt(log, next, worthSending)
+  const entries = batchAt(log, next)
+  const isIdle = next === (matchIndex[to] ?? 0) + 1
+  if (isIdle) return messageTo(node, to, next, entries)
   if (bytesOf(entries) < worthSending && entries.length < maxBatch) return undefined
   if (inFlight(node, to) >= maxInFlight) return undefined
   return messageTo(node, to, next, entries)
-}
-
-function isFlowing({ flowing, currentTerm }: FullNode, peer: ServerId): boolean {
-  return flowing.term === currentTerm && flowing.peers.includes(peer)
 }
 
 /** There is no message if the entry at `next` has been compacted. Chapter 3 then sends the snapshot. */
@@ -85,13 +90,12 @@ function messageTo(node: FullNode, to: ServerId, next: Index, entries: readonly 
   return prevLogTerm === null ? undefined : batchTo(node, to, next, prevLogTerm, entries)
 }
 
-/** Takes entries from `next` on until they total `enough` characters, but no more than fit in a message. The first always fits. */
-function batchAt(log: Log, next: Index, enough: number): readonly Entry[] {
+/** Takes entries from `next` on, until the batch is full. */
+function batchAt(log: Log, next: Index): readonly Entry[] {
   const entries = next > log.base.index ? entriesFrom(log, next, maxBatch) : []
   let bytes = 0
-  const end = entries.findIndex((entry) => (bytes += bytesOf([entry])) >= enough)
-  if (end === -1) return entries
-  return entries.slice(0, end > 0 && bytes > maxMessage ? end : end + 1)
+  const end = entries.findIndex((entry) => (bytes += bytesOf([entry])) >= worthSending)
+  return end === -1 ? entries : entries.slice(0, end + 1)
 }
 
 /** The size, in characters, of the entries sent to `peer` but not yet acknowledged. */

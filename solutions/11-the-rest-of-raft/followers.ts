@@ -20,6 +20,8 @@ export function notice<C>(replica: FullReplica<C>, event: FullEvent): FullReplic
   const heard = heardAt[event.from] === beats ? replica : { ...replica, heardAt: { ...heardAt, [event.from]: beats } }
   const isRefusal = event.type === "AppendEntriesResponse" && !event.success && event.term === node.currentTerm
   if (!isRefusal || !Object.hasOwn(node.matchIndex, event.from)) return heard
+  // A refusal of an earlier message may be older than the follower's last success (rule 48).
+  if (event.refusedIndex !== undefined && event.refusedIndex + 1 !== node.nextIndex[event.from]) return heard
   // The follower may have lost entries that it acknowledged. Raft would never go back far enough to resend them.
   return { ...heard, node: { ...node, matchIndex: { ...node.matchIndex, [event.from]: 0 } } }
 }

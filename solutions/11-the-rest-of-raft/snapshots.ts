@@ -45,15 +45,18 @@ export const snapshots: Part<SnapshotEvent> = {
       const installing = node.installing[answer.from]
       if (!isUnderWay(node, installing, answer.lastIncludedIndex)) return undefined
       if (answer.installed) return installed(node, answer.from, answer.lastIncludedIndex)
-      if (answer.received === installing.offset) return undefined // the current part was lost or has yet to arrive
+      // A probe travels behind its part. So if its reply says that the part is missing, the part was lost (rule 76).
+      const isNews =
+        answer.probe === undefined ? answer.received !== installing.offset : answer.probe === installing.sent
+      if (!isNews) return undefined
       return sendPart(node, answer.from, answer.received)
     },
 
-    /** Resends the current part, since the part or its reply may have been lost. */
+    /** Asks whether the current part has arrived. To send it again would fill a slow link with copies (rule 76). */
     heartbeatTimeout: (node) => {
       const again = Object.entries(node.installing).filter(([peer]) => lacks(node, peer))
       return node.role === "leader" && again.length > 0
-        ? { effects: again.map(([peer, { offset }]) => part(node, peer, offset)) }
+        ? { effects: again.map(([peer, installing]) => probe(node, peer, installing)) }
         : undefined
     },
   },
@@ -92,7 +95,8 @@ function isUnderWay(
 
 function sendPart(node: FullNode, to: ServerId, offset: number): Change<FullNode, FullEffect> {
   const { lastIncludedIndex } = node.snapshot
-  const installing = { term: node.currentTerm, lastIncludedIndex, offset }
+  const sent = (node.installing[to]?.sent ?? 0) + 1
+  const installing = { term: node.currentTerm, lastIncludedIndex, offset, sent }
   return { set: { installing: { ...node.installing, [to]: installing } }, effects: [part(node, to, offset)] }
 }
 
@@ -101,6 +105,11 @@ function part({ id, currentTerm, snapshot }: FullNode, to: ServerId, offset: num
   const data = all.slice(offset, offset + maxPart)
   const done = offset + data.length === all.length
   return send({ type: "InstallSnapshot", from: id, to, term: currentTerm, ...which, offset, data, done })
+}
+
+function probe({ id, currentTerm, snapshot }: FullNode, to: ServerId, { offset, sent = 0 }: Installing): FullEffect {
+  const empty = { ...snapshot, offset, data: "", done: false }
+  return send({ type: "InstallSnapshot", from: id, to, term: currentTerm, ...empty, probe: sent })
 }
 
 /** The follower has the whole snapshot. From now on, it receives entries again. */
@@ -155,7 +164,8 @@ function isPart(event: Typed): event is InstallSnapshot {
 function answerTo(node: FullNode, part: InstallSnapshot, received: number, installed: boolean): FullEffect {
   const { from: to, lastIncludedIndex } = part
   const { id: from, currentTerm: term } = node
-  return send({ type: "InstallSnapshotResponse", from, to, term, lastIncludedIndex, received, installed })
+  const echo = part.probe === undefined ? {} : { probe: part.probe }
+  return send({ type: "InstallSnapshotResponse", from, to, term, lastIncludedIndex, received, installed, ...echo })
 }
 
 /**

@@ -33,6 +33,7 @@ import type {
   TimeoutNow,
   TransferLeadership,
 } from "../contract.ts"
+import { isRefusal, withRefusedIndex } from "./flowing.ts"
 import { ownEntry, type Part } from "./parts.ts"
 import { replicationWithRetry } from "./retry.ts"
 import { withoutSending } from "./without-sending.ts"
@@ -65,24 +66,37 @@ type ToLeader = AppendEntriesResponse | InstallSnapshotResponse | ConfirmRespons
 /** Given. Returns the `step` of projects 4 to 7, extended with the `wanted` chapters. */
 export function combine(parts: ChapterParts, wanted: readonly Chapter[], lease: number | null): FullStep {
   const has = (...any: readonly Chapter[]): boolean => any.some((chapter) => wanted.includes(chapter))
-  // The order matters in two places. The guards of `membership` and `prevote` must run before project 7's, which react to every
-  // message's term. The voters must also be known before any rule counts votes.
+  // The order matters in three places. The guards of `membership` and `prevote` must run before project 7's, which react to every
+  // message's term. The voters must also be known before any rule counts votes. And `flow` must stop a stale refusal before
+  // `backtracking` acts on it.
   const features = compose<FullNode, FullEffect, Events>(
     only(has("membership"), parts.membership),
     only(has("prevote"), parts.prevote),
     only(has("transfer"), parts.transfer),
     only(has("snapshots"), parts.snapshots),
     election,
-    only(has("backtracking"), parts.backtracking),
     only(has("membership", "reads"), ownEntry),
     has("flow") ? withoutSending : has("backtracking") ? replicationWithRetry : replication,
     batches,
+    only(has("flow") && has("prevote"), hearingRefusals(parts.prevote)),
     only(has("flow"), parts.flow),
+    only(has("backtracking"), parts.backtracking),
     commitment,
     only(has("reads"), parts.reads(lease)),
   )
-  const step = withBatches(features)
-  return has("backtracking") ? parts.withConflicts(step) : step
+  const step = has("backtracking") ? parts.withConflicts(withBatches(features)) : withBatches(features)
+  return has("flow") ? withRefusedIndex(step) : step
+}
+
+/** A stale refusal still shows that the follower is there (rule 41), so chapter 6 sees it before chapter 7 stops it. */
+function hearingRefusals({ name, handlers }: ChapterParts["prevote"]): Part<never> {
+  return {
+    name,
+    guards: {
+      refusal: (node, event) => (isRefusal(event) ? handlers.AppendEntriesResponse?.(node, event) : undefined),
+    },
+    handlers: {},
+  }
 }
 
 /** Turns `proposeAll` into a `ProposeMore`, and a refusal into one for each command. */
@@ -104,10 +118,11 @@ type Events = readonly [
   EventOf<ChapterParts["snapshots"]>,
   ElectionEvent,
   never,
-  never,
   ReplicationEvent,
   ProposeMore,
+  never,
   EventOf<ChapterParts["flow"]>,
+  never,
   AppendEntries,
   EventOf<ReturnType<ChapterParts["reads"]>>,
 ]

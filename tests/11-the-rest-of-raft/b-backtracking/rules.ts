@@ -8,7 +8,10 @@ export function checkBacktracking(step: FullStepped): void {
   const { before, event } = step
   if (event.type === "AppendEntries" && event.term >= before.currentTerm) checkConflict(step, event)
   const isCurrent = event.type === "AppendEntriesResponse" && event.term === before.currentTerm
-  if (isCurrent && event.conflict && before.role === "leader") checkAttempt(step, event.from, event.conflict)
+  if (!isCurrent || !event.conflict || before.role !== "leader") return
+  // Chapter 7 may find any other refusal stale.
+  if (event.refusedIndex === undefined || event.refusedIndex + 1 === before.nextIndex[event.from])
+    checkAttempt(step, event.from, event.conflict)
 }
 
 function checkConflict({ before: { id, log }, effects }: FullStepped, { prevLogIndex }: AppendEntries): void {

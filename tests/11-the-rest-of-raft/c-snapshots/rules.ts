@@ -191,7 +191,8 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
   }
   // A late `installed` may count, and may make the leader start again.
   if (isReply && event.installed) return offsets.at(-1) ?? (position === undefined ? undefined : "open")
-  if (typeof position !== "number") return offsets.at(-1) ?? position
+  // The reply to a probe is rule 76's.
+  if (typeof position !== "number" || reply?.probe !== undefined) return offsets.at(-1) ?? position
   if (reply && reply.received !== position) expect([reply.received], "its reply changes the position (rule 17)")
   else if (isDue) expect([position], "every heartbeat resends the part in progress (rule 17)")
   else expect([], "this is neither a heartbeat nor a reply that changes its position (rule 17)")

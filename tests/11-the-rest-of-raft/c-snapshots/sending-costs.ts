@@ -19,7 +19,7 @@ export function partsSent(): { scenario: string; offsets: readonly number[]; hea
   let heartbeats = 0
   for (let turn = 1; turn < 600 && cluster.node("n2").log.base.index === 0; turn++) {
     const [message] = cluster.inFlight
-    if (message?.type === "InstallSnapshot") offsets.push(message.offset)
+    if (message?.type === "InstallSnapshot" && message.probe === undefined) offsets.push(message.offset)
     cluster.deliver(0, { keep: true })
     cluster.deliver()
     if (message && turn % 20 !== 0) continue

@@ -57,7 +57,7 @@ group("11c", "Sending a snapshot", () => {
         | heartbeatTimeout                                            | offset n2 1000, offset n3 0
         | received 2000 then installed then heartbeatTimeout          | offset n3 0
 
-    11c.32 [17] the current part is resent with every heartbeat
+    11c.32 [17] every heartbeat resends the current part, or asks for it
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                            | offset n2 0
         | 3x heartbeatTimeout                 | offset n2 0

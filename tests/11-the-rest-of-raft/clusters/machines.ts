@@ -182,6 +182,7 @@ export function checkPart({ data, configuration, ...place }: Snapshot, message: 
     data.slice(offset, end) !== part && "its data differs from the snapshot at this offset",
     part.length > maxPart && `it has more than ${maxPart} characters`,
     part.length < maxPart / 4 &&
+      message.probe === undefined &&
       end < data.length &&
       `it has fewer than ${maxPart / 4} characters, although more are left`,
     done && end !== data.length && "it has `done` set but is not the last part",

@@ -19,14 +19,14 @@ group("11g", "Bounds", () => {
     holds(size > 900_000 && size < 1_200_000, scenario, "about maxInFlight characters are sent", String(size))
   })
 
-  check("11g.31", [47, 64, 73], "entries that are just too long for one message are divided, and all are sent", () => {
+  check("11g.31", [47], "entries that are just too long for one message are divided, and all are sent", () => {
     // JSON needs six characters for a control character.
     for (const commands of [copies(5, "x".repeat(839_000)), ["x".repeat(900_000), "\u0001".repeat(549_200)]]) {
       const cluster = startOf(["flow"], "log 1 2, voters n1 n2 n3, flowing n2 n3")
       handleText(cluster, "n1", "success all, from n2 n3")
       const effects = [...cluster.handle("n1", { type: "proposeAll", commands })]
       const end = endOf(cluster.node("n1").log)
-      const scenario = `nothing is in flight; a proposeAll appends ${commands.length} entries, with a little over 4 Mi characters`
+      const scenario = `nothing is in flight; a proposeAll appends ${commands.length} entries, with a little over 4,194,304 characters`
       for (const id of ["n2", "n3"]) {
         let has = 3
         for (let replies = 0; replies < commands.length && has < end; replies++) {
@@ -37,7 +37,7 @@ group("11g", "Bounds", () => {
         same(has, end, `${scenario}\n${id} keeps acknowledging what it has been sent: the end of its log`)
       }
       const isWhole = sentOf(effects, "AppendEntries").some(({ entries }) => entries.length >= commands.length)
-      holds(!isWhole, scenario, "at most 4 Mi characters in a message", "all of them in one message")
+      holds(!isWhole, scenario, "at most 4,194,304 characters in a message", "all of them in one message")
     }
   })
 
@@ -58,6 +58,6 @@ group("11g", "Pipelining", () => {
   rowsWith(["flow", "reads"])(`
     11g.33 [47] reads and their rounds do not affect pipelining
       log 1 2, voters n1 n2 n3 n4 n5, flowing n2 | read then heartbeatTimeout then ConfirmResponse, from n3 |
-                                                 | 5x propose 70000 | sent n2 = 9, loaded n3 <= 1
+                                                 | 5x propose 70000 | sent n2 = 9, loaded n3 = 0
   `)
 })

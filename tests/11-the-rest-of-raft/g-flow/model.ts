@@ -1,5 +1,5 @@
 import type { AppendEntries, Entry, Index, ServerId } from "../../../projects/03-planning/contract.ts"
-import type { FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import type { FullAppendEntriesResponse, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { endOf, sentOf } from "../../raft/build.ts"
 import type { Taken, Walk } from "../walks/walk.ts"
 
@@ -7,118 +7,101 @@ import type { Taken, Walk } from "../walks/walk.ts"
 
 const [worthSending, maxInFlight, maxMessage] = [65_536, 1_048_576, 4 * 1_048_576]
 
-interface Follower {
-  /** Its last reply in this term. The rules leave it open after a reply to a snapshot, and for a server that is added. */
-  reply: "none" | "success" | "refusal" | "open"
-  /** Whether all its replies were successes, so that nothing had to be sent again. */
-  isSteady: boolean
-  /** The last entry that it has been sent, with no gap before. */
-  sent: Index
-  /** The messages with entries since its last reply, apart from heartbeats. */
-  loaded: number
-}
+/** The rules leave it open for a server that is added, since it may have been flowing before it was removed. */
+type State = "probed" | "flowing" | "open"
 
-/** Rules 47 to 49, 64, and 72 to 74. */
+/** Rules 47 to 49, and 72 to 74. */
 export class FlowModel {
   readonly #walk: Walk
-  readonly #followers = new Map<ServerId, Follower>()
+  readonly #states = new Map<ServerId, State>()
 
   constructor(walk: Walk) {
     this.#walk = walk
   }
 
   observe(taken: Taken): void {
-    const { before, after, effects } = taken
+    const { before, event, after } = taken
     const peers = after.role === "leader" ? Object.keys(after.nextIndex) : []
-    for (const peer of this.#followers.keys())
-      if (after.currentTerm !== before.currentTerm || !peers.includes(peer)) this.#followers.delete(peer)
+    for (const peer of this.#states.keys())
+      if (after.currentTerm !== before.currentTerm || !peers.includes(peer)) this.#states.delete(peer)
     for (const peer of peers) {
-      const messages = sentOf(effects, "AppendEntries", peer)
+      const was = this.#states.get(peer)
       // A new leader's first messages come from project 5's `lead`.
-      for (const { entries } of before.role === "leader" ? messages : [])
-        this.#walk.require(
-          entries.length <= 1 || sizeOf(entries) <= maxMessage,
-          `at most 4 Mi characters in a message to ${peer} (rule 64)`,
-        )
-      const follower = this.#followers.get(peer)
-      if (follower) this.#follow(taken, peer, follower, messages)
+      if (was === undefined) this.#states.set(peer, before.role === "leader" ? "open" : "probed")
       else {
-        const sent = Math.max((after.nextIndex[peer] ?? 1) - 1, ...messages.map(lastIn))
-        this.#followers.set(peer, {
-          reply: before.role === "leader" ? "open" : "none",
-          isSteady: true,
-          sent,
-          loaded: 0,
-        })
+        const isReply =
+          event.type === "AppendEntriesResponse" && event.from === peer && event.term === after.currentTerm
+        const state = isReply ? this.#afterReply(taken, event, was) : was
+        this.#states.set(peer, state)
+        this.#requireSent(taken, peer, state)
       }
-      if (follower) this.#requireDue(taken, peer, messages)
     }
   }
 
-  /** The messages that do not depend on sizes. */
-  #requireDue({ before, event, after }: Taken, peer: ServerId, [first]: readonly AppendEntries[]): void {
+  #afterReply({ before, after, effects }: Taken, reply: FullAppendEntriesResponse, state: State): State {
+    const { from, refusedIndex = 0 } = reply
+    const [was, next, match] = [before.nextIndex[from] ?? 0, after.nextIndex[from] ?? 0, after.matchIndex[from] ?? 0]
+    const walk = this.#walk
+    const least = Math.max(match + 1, reply.success ? was : 0)
+    walk.require(next >= least, `a nextIndex of at least ${least} for ${from} (rule 73)`)
+    if (reply.success) return reply.matchIndex === was - 1 ? "flowing" : state
+    const starts = sentOf(effects, "AppendEntries", from).map(({ prevLogIndex }) => prevLogIndex + 1)
+    if (refusedIndex <= match || (state === "probed" && refusedIndex !== was - 1)) {
+      walk.require(next === was && starts.length === 0, `no change for ${from}: its refusal is stale (rule 48)`)
+      return state
+    }
+    if (state === "open" || reply.conflict) return "probed"
+    const back = Math.max(was - 1, match + 1)
+    const probes = back > after.log.base.index ? [back] : []
+    walk.require(
+      next === back && starts.join() === probes.join(),
+      `nextIndex ${back} for ${from}, and ${probes.length === 0 ? "no probe" : "one probe from there"} (rule 74)`,
+    )
+    return "probed"
+  }
+
+  #requireSent({ before, event, after, effects }: Taken, peer: ServerId, state: State): void {
     const walk = this.#walk
     const [was, next, match] = [before.nextIndex[peer] ?? 0, after.nextIndex[peer] ?? 0, after.matchIndex[peer] ?? 0]
-    const base = after.log.base.index
-    if (event.type === "heartbeatTimeout" && was > base)
-      walk.require(first?.prevLogIndex === was - 1, `a heartbeat to ${peer} with prevLogIndex ${was - 1} (rule 72)`)
-    walk.require(
-      next !== match + 1 || next <= base || next > endOf(after.log),
-      `the entries after ${match} are sent to ${peer}, which has nothing in flight (rule 73)`,
-    )
-    if (event.type !== "AppendEntriesResponse" || event.from !== peer || event.term !== after.currentTerm) return
-    if (!event.success && !event.conflict && was - 1 > Math.max(match, base))
-      walk.require(first?.prevLogIndex === was - 2, `a retry for ${peer} with prevLogIndex ${was - 2} (rule 74)`)
-  }
-
-  #follow(taken: Taken, peer: ServerId, follower: Follower, messages: readonly AppendEntries[]): void {
-    const { event, after } = taken
-    const walk = this.#walk
-    const isReply = event.type === "AppendEntriesResponse" || event.type === "InstallSnapshotResponse"
-    if (isReply && event.from === peer && event.term === after.currentTerm) {
-      follower.reply = "success" in event ? (event.success ? "success" : "refusal") : "open"
-      follower.isSteady &&= follower.reply === "success"
-      follower.loaded = 0
-    }
-    const match = after.matchIndex[peer] ?? 0
+    const [base, end] = [after.log.base.index, endOf(after.log)]
+    const messages = sentOf(effects, "AppendEntries", peer)
     const loaded = messages.filter(({ entries }) => entries.length > 0)
+    if (event.type === "heartbeatTimeout" && was > base)
+      walk.require(
+        messages[0]?.prevLogIndex === was - 1 && messages[0].entries.length === 0,
+        `a probe for ${peer} with prevLogIndex ${was - 1} (rule 72)`,
+      )
+    if (state === "probed")
+      walk.require(loaded.length === 0, `no entries for ${peer}, which is probed (rules 47 and 73)`)
+    if (state !== "flowing") return
     const [first] = loaded
-    const wasSent = Math.max(follower.sent, match)
-    follower.sent = messages.reduce(
-      (sent, message) => (message.prevLogIndex <= sent || !follower.isSteady ? Math.max(sent, lastIn(message)) : sent),
-      wasSent,
-    )
-    if (event.type !== "heartbeatTimeout") follower.loaded += new Set(loaded.map(lastIn)).size
-    if (follower.reply === "none" || follower.reply === "refusal")
-      walk.require(follower.loaded <= 1, `one message at a time for ${peer}, until one succeeds (rules 47 and 48)`)
-    if (follower.reply !== "success") return
-    if (first)
+    if (first) {
+      walk.require(loaded.every(fitsInFrame), `at most ${maxMessage} characters in a message to ${peer} (rule 47)`)
       walk.require(
         sizeOf(between(after, match, first.prevLogIndex)) <= 1.1 * maxInFlight,
         `no entries for ${peer}, which has maxInFlight characters in flight (rule 49)`,
       )
-    const end = endOf(after.log)
-    if (first && event.type === "proposeAll" && follower.isSteady && wasSent > match)
       walk.require(
-        isMuch(between(after, wasSent, end), 0.9),
-        `no entries for ${peer}: a small amount waits for its reply (rule 47)`,
+        event.type !== "proposeAll" || was === match + 1 || isFull(between(after, was - 1, end), 0.9),
+        `no entries for ${peer}: a batch that is not full waits (rule 47)`,
       )
+    }
+    if (next <= base || next > end) return
     const hasRoom = sizeOf(between(after, match, end)) <= 0.9 * maxInFlight
-    if (hasRoom && (after.nextIndex[peer] ?? 0) > after.log.base.index)
-      walk.require(
-        !isMuch(between(after, follower.sent, end), 1),
-        `the entries after ${follower.sent} are sent to ${peer}: there are many, and its last reply was a success (rule 47)`,
-      )
+    walk.require(
+      next > match + 1 && !(hasRoom && isFull(between(after, next - 1, end), 1)),
+      `the entries from ${next} on are sent to ${peer}, which is flowing (rules 47 and 73)`,
+    )
   }
 }
 
-const lastIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
+const fitsInFrame = ({ entries }: AppendEntries): boolean => entries.length <= 1 || sizeOf(entries) <= maxMessage
 
 /** The entries after `from`, up to `to`, that are still in the log. */
 const between = ({ log: { base, entries } }: FullNode, from: Index, to: Index): readonly Entry[] =>
   entries.slice(Math.max(0, from - base.index), Math.max(0, to - base.index))
 
-const isMuch = (entries: readonly Entry[], share: number): boolean =>
+const isFull = (entries: readonly Entry[], share: number): boolean =>
   entries.length >= 500 || sizeOf(entries) >= share * worthSending
 
 /** A walk's long commands are strings that need no escapes, so they are measured without writing them as JSON. */

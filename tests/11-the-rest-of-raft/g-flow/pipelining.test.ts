@@ -14,7 +14,7 @@ import { led, savedAs, startOf } from "../rows/starts.ts"
 
 group("11g", "Pipelining", () => {
   rowsWith(["flow"])(`
-    11g.1 [47] a batch of 64 Ki characters is sent immediately, even if the previous message has no reply yet
+    11g.1 [47] a batch of 65,536 characters is sent immediately, even if the previous message has no reply yet
       log 1 2, flowing n2 n3 | propose 65536                    | sent n2 = 4
                              | propose 40000 then propose 40000 | sent n2 = 6
 
@@ -29,28 +29,29 @@ group("11g", "Pipelining", () => {
       log 1 2, flowing n2 n3 | propose 65000 | loaded n2 = 0
 
     11g.4 [47] each follower is treated separately: one is sent several messages while another waits
-      log 1 2, flowing n2 | 5x propose 70000                                            | sent n2 = 8, loaded n3 <= 1
-                          | success 3, from n3 then heartbeatTimeout then propose 70000 | sent n3 = 9
+      log 1 2, flowing n2 | 5x propose 70000                                            | sent n2 = 8, loaded n3 = 0
+                          | success 2, from n3 then heartbeatTimeout then propose 70000 | sent n3 = 9
       voters n1 n2 n3, elected | propose then success 0 then 3x propose 70000 | sent n2 = 4
 
     11g.5 [47] a reply from an earlier term does not count
       log 1 2, flowing n2 n3 | deposed then lose then electionTimeout then voteGranted, from n2 n3 | leader
-                             | success 3, from n3 then 5x propose 70000                            | loaded n2 <= 1
+                             | success 3, from n3 then 5x propose 70000                            | loaded n2 = 0
                              | success 3 then propose 70000                                        | sent n2 = 9
 
-    11g.6 [48] after a refusal, the follower is sent one message at a time
+    11g.6 [47 74] after a refusal, the follower is sent no entries
       log 1 2, flowing n2 n3 | propose 70000                       |
-                             | success false then 5x propose 70000 | loaded n2 <= 1
+                             | success false then 5x propose 70000 | loaded n2 = 0
                              | propose 70000                       | sent n3 = 10
       log 1 2, voters n1 n2 n3, flowing n2 n3 | propose 70000 then success false, conflict 3/null |
-                                              | 3x propose 70000                                  | loaded n2 <= 1
+                                              | 3x propose 70000                                  | loaded n2 = 0
 
-    11g.19 [48] each refusal is answered with at most one message
-      log 1 2, flowing n2 n3 | 5x propose 70000 |
-                             | success false    | loaded n2 <= 1
-                             | 4x success false | loaded n2 <= 4
+    11g.19 [47 48 74] when a message is lost, the refusals of those behind it are answered with one probe
+      log 1 2, flowing n2 n3 | 5x propose 70000                                                 |
+                             | success false, refusedIndex 3                                    | messages n2 = 1, loaded n2 = 0
+                             | success false, refusedIndex 4 then success false, refusedIndex 5 | messages n2 = 0
+      log 1 2, flowing n2 n3 | success false | messages n2 = 1, loaded n2 = 0
 
-    11g.7 [48] after a successful reply, a follower is sent several messages at a time again
+    11g.7 [47 73] once it accepts a probe, a follower is sent several messages at a time again
       log 1 2, flowing n2 n3 | propose 70000 then success false then heartbeatTimeout |
                              | success 3 then 4x propose 70000 then heartbeatTimeout  | loaded n2 >= 3, sent n2 = 8
   `)
@@ -92,11 +93,11 @@ group("11g", "Bounds", () => {
         | propose then heartbeatTimeout then success 24, from n3 then heartbeatTimeout | sent n3 = 25
         | 5x propose 100000                                                            | sent n3 = 30
 
-    11g.17 [49] a server that is down is not sent the same entries with every heartbeat
+    11g.17 [47 72] heartbeats carry no entries, so a server that is down is not sent the same ones again and again
       voters n1 n2 n3, elected | 80x propose 30000     |
-                               | 100x heartbeatTimeout | messages n2 >= 100, characters n2 <= 2162688
+                               | 100x heartbeatTimeout | messages n2 >= 100, loaded n2 = 0
       log 1 2, flowing n2 n3 | propose 70000 then propose 30000 or propose 70000 then success false |
-                             | 20x heartbeatTimeout | messages n2 >= 20, loaded n2 <= 10
+                             | 20x heartbeatTimeout | messages n2 >= 20, loaded n2 = 0
 
     11g.12 [49] after an acknowledgement, more entries are sent
       log 1 2, flowing n2 n3 | 20x propose 100000                                 | sent n2 <= 15
@@ -109,21 +110,21 @@ group("11g", "Bounds", () => {
               | heal then 20x beat              | all end 15, all commitIndex 15
   `)
 
-  check("11g.18", [64], "every message fits in a frame, however long the entries are", () => {
+  check("11g.18", [47], "every message fits in a frame, however long the entries are", () => {
     same(project.maxInFlight, 1_048_576, "maxInFlight")
     const cluster = led(["flow"])
-    for (let i = 0; i < 130; i++) cluster.propose("n1", commandOf(100_000))
-    for (let rounds = 0; rounds < 40; rounds++) {
+    for (let i = 0; i < 14; i++) cluster.propose("n1", commandOf(500_000))
+    for (let rounds = 0; rounds < 20; rounds++) {
       cluster.heartbeat("n1")
       const several = cluster.inFlight.filter(
         (message) => message.type === "AppendEntries" && message.entries.length > 1,
       )
       const longest = Math.max(0, ...several.map(sizeOf))
-      const scenario = "130 entries of 100,000 characters; each follower sends one reply for everything it receives"
+      const scenario = "14 entries of 500,000 characters; each follower sends one reply for everything it receives"
       holds(
         longest <= 4 * 1_048_576,
         scenario,
-        "at most 4 Mi characters in a message with several entries",
+        "at most 4,194,304 characters in a message with several entries",
         String(longest),
       )
       cluster.deliverWhere(({ type }) => type === "AppendEntries")
@@ -132,7 +133,7 @@ group("11g", "Bounds", () => {
       cluster.deliverWhere(({ type }) => type === "AppendEntriesResponse")
     }
     const ends = cluster.nodes.map(({ log }) => endOf(log))
-    same(ends, [131, 131, 131], `${cluster.story()}\nthe ends of all logs`)
+    same(ends, [15, 15, 15], `${cluster.story()}\nthe ends of all logs`)
   })
 
   check("11g.21", [47, 49], "sizes are in characters of JSON, whatever the commands are", () => {
@@ -167,7 +168,7 @@ group("11g", "Bounds", () => {
     }
   })
 
-  check("11g.23", [49, 64], "an entry of any length is sent, and messages after a refusal also fit in a frame", () => {
+  check("11g.23", [47, 49], "an entry of any length is sent, and messages after a refusal also fit in a frame", () => {
     // JSON needs six characters for a control character.
     const [long, longest] = ["x".repeat(900_000), "\u0001".repeat(750_000)]
     const entries = [long, longest, long, long, long, long, long].map((command) => ({ term: 1, command }))
@@ -176,14 +177,19 @@ group("11g", "Bounds", () => {
     const scenario = "a new leader has six entries of 900,000 characters and, as entry 2, one of 4,500,000; n2 has none"
     cluster.timeout("n1")
     cluster.deliverWhere(({ type }) => type !== "AppendEntries")
-    cluster.loseAll() // project 5's `lead` has sent these, and rule 64 does not bind it
+    cluster.loseAll() // project 5's `lead` has sent these, and rule 47 does not bind it
     for (let turn = 0; turn < 200 && endOf(cluster.node("n2").log) < entries.length; turn++) {
       const [message] = cluster.inFlight
       if (!message) cluster.heartbeat("n1")
       const sizes =
         message?.type === "AppendEntries" ? message.entries.map(({ command }) => (command === long ? 0.9 : 4.5)) : []
       const fits = sizes.length === 1 || sizes.reduce((sum, size) => sum + size, 0) < 4.1
-      holds(fits, scenario, "at most 4 Mi characters in a message with several entries", `${sizes.join(" + ")} million`)
+      holds(
+        fits,
+        scenario,
+        "at most 4,194,304 characters in a message with several entries",
+        `${sizes.join(" + ")} million`,
+      )
       cluster.deliver()
     }
     same(endOf(cluster.node("n2").log), entries.length, `${scenario}\nthe end of n2's log, after many heartbeats`)
@@ -207,7 +213,7 @@ group("11g", "Bounds", () => {
                                    | 3x propose 70000 then heartbeatTimeout then success 9 then heartbeatTimeout | sent n2 = 12
   `)
 
-  check("11g.25", [47, 48, 49, 64, 72, 73, 74, 75], "random events on one server", { timeFactor: 3 }, () => {
+  check("11g.25", [47, 48, 49, 72, 73, 74], "random events on one server", { timeFactor: 3 }, () => {
     walksInReplication(["flow"], 12)
     walksInReplication(["flow", "snapshots"], 8)
     walksInReplication(["flow", "membership", "transfer"], 8)
@@ -217,17 +223,18 @@ group("11g", "Bounds", () => {
     overlaps("pipeline", followReplication)
   })
 
-  check("11g.26", [64], "a message fits in a frame, whichever event makes the leader send it", () => {
+  check("11g.26", [47], "a message fits in a frame, whichever event makes the leader send it", () => {
     const commands = Array.from({ length: 5 }, () => commandOf(900_000))
     const cluster = startOf(["flow", "snapshots"], "log (5/2), servers 5, elected")
     for (const event of ["success all, from n2 n3", "success false, from n4"]) handleText(cluster, "n1", event)
     cluster.heartbeat("n1")
     cluster.handle("n1", { type: "proposeAll", commands })
-    for (const event of ["installed, from n4", "success 5, from n5"]) handleText(cluster, "n1", event)
+    for (const event of ["installed, from n4", "success 5, from n4", "success 5, from n5"])
+      handleText(cluster, "n1", event)
     cluster.heartbeat("n1")
     const most = Math.max(...cluster.inFlight.map((message) => ("entries" in message ? message.entries.length : 0)))
     const scenario = `each entry has 900,000 characters\n${cluster.story()}`
-    holds(most <= 4, scenario, "at most 4 Mi characters in a message", `a message with ${most} entries`)
+    holds(most <= 4, scenario, "at most 4,194,304 characters in a message", `a message with ${most} entries`)
   })
 
   schedules(`

@@ -1,6 +1,12 @@
 import { fail, same } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
-import type { FullEffect, FullEvent, FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import type {
+  FullEffect,
+  FullEvent,
+  FullMessage,
+  FullNode,
+  InstallSnapshot,
+} from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { accepted, rejected, sentOf, vote } from "../../raft/build.ts"
 import { natural } from "../../raft/notation.ts"
 import { configurationsIn } from "./configurations.ts"
@@ -128,7 +134,8 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
     if (message?.type === "InstallSnapshot") return effects
     if (message?.type !== "AppendEntries") continue
     const { prevLogIndex, entries } = message
-    if (prevLogIndex > end) effects.push(...cluster.handle("n1", rejected(id, "n1", currentTerm)))
+    if (prevLogIndex > end)
+      effects.push(...cluster.handle("n1", { ...rejected(id, "n1", currentTerm), refusedIndex: prevLogIndex }))
     else return [...effects, ...cluster.handle("n1", accepted(id, "n1", currentTerm, prevLogIndex + entries.length))]
   }
   return fail("broken", `${id} has n1's log up to ${end}, but never receives the entries after that`, {
@@ -138,10 +145,20 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
   })
 }
 
+/** What the next heartbeat sends. If that is a probe (rule 76), the server replies that the part is missing. */
+function partInProgress(cluster: FullCluster, id: ServerId): InstallSnapshot | undefined {
+  const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
+  if (message?.probe === undefined) return message
+  const { term, lastIncludedIndex, offset, probe } = message
+  const missing = { term, lastIncludedIndex, received: offset, installed: false, probe }
+  const effects = cluster.handle("n1", { type: "InstallSnapshotResponse", from: id, to: "n1", ...missing })
+  return sentOf(effects, "InstallSnapshot", id)[0]
+}
+
 function collect(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
   cluster.loseAll()
   for (let parts = 0, end = 0; parts < 40; parts++) {
-    const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
+    const message = partInProgress(cluster, id)
     if (!message) break
     same(message.offset, end, `${cluster.story()}\nwhere the next part for ${id} starts`)
     if (message.done) return []

@@ -28,6 +28,7 @@ export function formatFullNode(node: FullNode): string {
 export function formatFullEvent(event: FullEvent): string {
   if (isOld(event)) {
     const flag = "leadershipTransfer" in event && event.leadershipTransfer
+    if ("refusedIndex" in event) return `${formatEvent(event)}, refusedIndex ${event.refusedIndex}`
     return formatEvent(event) + (flag ? ", at the leader's request" : "")
   }
   const { type, ...fields } = event

@@ -29,11 +29,17 @@ export function eventsOf(text: string, cluster: Context, id: ServerId): readonly
   return (given.get("from") ?? ["n2"]).map((from) => {
     const event = newEvents({ values, given, from, node, cluster })[name]?.()
     if (event) return event
-    const own = fields.filter(([field]) => !["from", "conflict", "leadershipTransfer"].includes(field))
+    const own = fields.filter(([field]) => !["from", "conflict", "refusedIndex", "leadershipTransfer"].includes(field))
     const phrases = [[name, values] as const, ...own, ["from", [from]] as const].map(([field, more]) =>
       [field, ...more].join(" "),
     )
-    return { ...eventOf(/^[a-z]+Timeout$|^propose$/.test(name) ? text : phrases.join(", "), node), ...added(given) }
+    const old = {
+      ...eventOf(/^[a-z]+Timeout$|^propose$/.test(name) ? text : phrases.join(", "), node),
+      ...added(given),
+    }
+    if (old.type !== "AppendEntriesResponse" || old.success) return old
+    // Unless the row says otherwise, it refuses what a heartbeat would ask now.
+    return { ...old, refusedIndex: natural(given.get("refusedIndex")?.[0] ?? String((node.nextIndex[from] ?? 1) - 1)) }
   })
 }
 

@@ -57,7 +57,7 @@ class Followers {
     const has = this.#has.get(from) ?? 0
     if (message?.type === "AppendEntries") {
       const { term, prevLogIndex, entries } = message
-      if (prevLogIndex > has) return this.#walk.handle(rejected(from, "n1", term))
+      if (prevLogIndex > has) return this.#walk.handle({ ...rejected(from, "n1", term), refusedIndex: prevLogIndex })
       this.#has.set(from, Math.max(has, prevLogIndex + entries.length))
       this.#walk.handle(accepted(from, "n1", term, prevLogIndex + entries.length))
     }

@@ -1,6 +1,6 @@
 import type { Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { logOf, servers, termIn, vote } from "../../raft/build.ts"
+import { endOf, logOf, servers, termIn, vote } from "../../raft/build.ts"
 import { fieldOf, natural, phrasesOf } from "../../raft/notation.ts"
 import type { Kind } from "./every-configuration.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
@@ -116,7 +116,12 @@ function voteFor(cluster: FullCluster): void {
 
 /** Has the given followers acknowledge n1's whole log, then sends them one more entry, which stays unacknowledged. */
 function flow(cluster: FullCluster, followers: readonly ServerId[]): void {
-  for (const id of followers) handleText(cluster, "n1", `success all, from ${id}`)
+  for (const id of followers) {
+    const { nextIndex, log } = cluster.node("n1")
+    // The probe comes before the leader's own entry, if it has one.
+    for (const index of new Set([(nextIndex[id] ?? 1) - 1, endOf(log)]))
+      handleText(cluster, "n1", `success ${index}, from ${id}`)
+  }
   cluster.propose("n1", "first")
   cluster.heartbeat("n1")
 }

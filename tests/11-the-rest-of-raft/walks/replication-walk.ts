@@ -107,7 +107,8 @@ class Others {
     if (message.type === "AppendEntries") {
       const isRefused = random.chance(from === "n3" ? 0.6 : 0.1)
       const end = message.prevLogIndex + message.entries.length
-      this.#walk.handle(isRefused ? rejected(from, "n1", term) : accepted(from, "n1", term, end))
+      const refusal = { ...rejected(from, "n1", term), refusedIndex: message.prevLogIndex }
+      this.#walk.handle(isRefused ? refusal : accepted(from, "n1", term, end))
     }
     if (message.type !== "InstallSnapshot") return
     const { lastIncludedIndex, offset, data, done } = message

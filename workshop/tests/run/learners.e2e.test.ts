@@ -85,15 +85,16 @@ test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with a
 })
 
 // `verify` proves that the core needs no optional export. These rules are optional parts of exports that the core does need.
-test("project 10's servers pass the core without rules 48 and 50", async () => {
-  const stage = parseStage("10")
+test.each([
+  ["10", /^10[bd]/, ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"]],
+  ["11", /^11c/, ["snap-resends-every-heartbeat"]],
+])("project %s passes the core's checks %s without their optional rules", async (n, groups, bugs) => {
+  const stage = parseStage(n)
   const further = furtherRules(readSpec(stage))
-  const edit = ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"].flatMap(
-    (id) => findBug(id, [stage]).bug.edit,
-  )
+  const edit = bugs.flatMap((id) => findBug(id, [stage]).bug.edit)
   const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
     retries: "all",
-    select: (all) => all.filter(({ id, rules }) => /^10[bd]/.test(id) && !rules.some((rule) => further.has(rule))),
+    select: (all) => all.filter(({ id, rules }) => groups.test(id) && !rules.some((rule) => further.has(rule))),
     config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
   })
   expect(checks.length).toBeGreaterThan(40)

@@ -42,6 +42,7 @@ const packet: z.ZodType<FullPacket> = z.discriminatedUnion("type", [
     success: z.boolean(),
     matchIndex: natural,
     conflict: z.object({ term: natural.nullable(), index: natural }).exactOptional(),
+    refusedIndex: natural.exactOptional(),
   }),
   z.object({
     type: z.literal("RequestVote"),
@@ -59,6 +60,7 @@ const packet: z.ZodType<FullPacket> = z.discriminatedUnion("type", [
     offset: natural,
     data: z.string(),
     done: z.boolean(),
+    probe: natural.exactOptional(),
   }),
   z.object({
     type: z.literal("InstallSnapshotResponse"),
@@ -66,6 +68,7 @@ const packet: z.ZodType<FullPacket> = z.discriminatedUnion("type", [
     lastIncludedIndex: natural,
     received: natural,
     installed: z.boolean(),
+    probe: natural.exactOptional(),
   }),
   z.object({ type: z.enum(["Confirm", "ConfirmResponse"]), ...envelope, round: natural }),
   z.object({ type: z.literal("PreVote"), ...envelope, proposedTerm: natural, ...last }),

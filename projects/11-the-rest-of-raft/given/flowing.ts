@@ -1,0 +1,45 @@
+/** Given, for chapter 7: a follower's two states, and refusals that say what they refuse. */
+import type { Index, ServerId, Typed } from "../../03-planning/contract.ts"
+import type { FullAppendEntriesResponse, FullEffect, FullNode, FullStep } from "../contract.ts"
+
+/** A follower that is not flowing is probed. In a new term, all are. */
+export function isFlowing({ flowing, currentTerm }: FullNode, peer: ServerId): boolean {
+  return flowing.term === currentTerm && flowing.peers.includes(peer)
+}
+
+/** Returns the node's `flowing`, changed so that `peer` is flowing, or probed. */
+export function flowingWith(node: FullNode, peer: ServerId, flows: boolean): FullNode["flowing"] {
+  const others = node.flowing.peers.filter((other) => other !== peer && isFlowing(node, other))
+  return { term: node.currentTerm, peers: flows ? [...others, peer] : others }
+}
+
+export interface Refusal {
+  readonly from: ServerId
+  /** The `prevLogIndex` of the message that was refused. It is 0 if the message was refused for its old term. */
+  readonly refusedIndex: Index
+}
+
+/** For a guard, which sees events of every type. @returns `undefined` unless the event refuses an AppendEntries */
+export function refusalIn(event: Typed): Refusal | undefined {
+  return isRefusal(event) ? { from: event.from, refusedIndex: event.refusedIndex ?? 0 } : undefined
+}
+
+// ---- You can stop reading here. ----
+
+export function isRefusal(event: Typed): event is FullAppendEntriesResponse {
+  return event.type === "AppendEntriesResponse" && "success" in event && event.success === false
+}
+
+/** Adds `refusedIndex` to project 5's refusals. */
+export function withRefusedIndex(step: FullStep): FullStep {
+  return (node, event) => {
+    const stepped = step(node, event)
+    if (event.type !== "AppendEntries" || event.term < node.currentTerm) return stepped
+    const effects = stepped.effects.map((effect): FullEffect =>
+      effect.type === "send" && isRefusal(effect.message)
+        ? { ...effect, message: { ...effect.message, refusedIndex: event.prevLogIndex } }
+        : effect,
+    )
+    return { ...stepped, effects }
+  }
+}

@@ -1,0 +1,158 @@
+import { holds } from "#suite"
+import type { Entry, Json, ServerId } from "../../../projects/03-planning/contract.ts"
+import type {
+  Chapter,
+  FullEvent,
+  FullMessage,
+  FullNode,
+  FullStep,
+} from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { sent, servers } from "../../raft/build.ts"
+import { createClock } from "../../raft/reference.ts"
+import { project, stepWith } from "../project.ts"
+
+/** As on real servers: the milliseconds between heartbeats, and how many messages wait for a peer before the oldest is dropped. */
+const [heartbeat, maxQueue] = [50, 1_000]
+/** In milliseconds. */
+const latency = 2
+/** About the length of a message without entries or data. */
+const envelope = 150
+
+/** Commands are strings that need no escapes, or too short to matter. */
+export const sizeOf = (entries: readonly Entry[]): number =>
+  entries.reduce((size, { command }) => size + 23 + (typeof command === "string" ? command.length : 0), 0)
+
+const payloadOf = (message: FullMessage): number =>
+  "entries" in message ? sizeOf(message.entries) : "data" in message ? message.data.length : 0
+
+/**
+ * A cluster in simulated time, for measuring waste. Each server has one link, which brings it one message after another at a limited
+ * speed. Only a check starts an election.
+ */
+export class SlowLinks {
+  /** In characters a second. */
+  speed = 10_000_000
+  /** The further delay of each copy of a message that arrives, in milliseconds: none if it is lost, two if it is duplicated. */
+  copies: (message: FullMessage) => readonly number[] = () => [0]
+  readonly #clock = createClock()
+  readonly #step: FullStep
+  readonly #nodes = new Map<ServerId, FullNode>()
+  readonly #links = new Map<ServerId, Link>()
+
+  /** n1 leads when this returns. */
+  constructor(chapters: readonly Chapter[], n = 3, voters = servers(n)) {
+    this.#step = stepWith(chapters)
+    for (const id of servers(n)) this.#nodes.set(id, project.startNode(id, project.firstSaved(voters)))
+    this.#beat()
+    this.elect("n1")
+  }
+
+  node(id: ServerId): FullNode {
+    const node = this.#nodes.get(id)
+    if (!node) throw new Error(`there is no server ${id}`)
+    return node
+  }
+
+  handle(id: ServerId, event: FullEvent): void {
+    const { state, effects } = this.#step(this.node(id), event)
+    this.#nodes.set(id, state)
+    for (const message of sent(effects)) {
+      const link = this.#linkTo(message.to)
+      link.sent += envelope + payloadOf(message)
+      if (link.queue.push(message) > maxQueue) link.queue.shift()
+      this.#carry(link)
+    }
+  }
+
+  run(milliseconds: number): void {
+    this.#clock.run(this.#clock.now + milliseconds)
+  }
+
+  elect(id: ServerId): void {
+    for (const each of this.#nodes.keys()) this.handle(each, { type: "minimumElectionTimeout" })
+    this.handle(id, { type: "electionTimeout" })
+    this.run(2 * heartbeat)
+  }
+
+  /** Proposes commands, while the servers in `cutOff` can neither send nor receive. */
+  write(id: ServerId, commands: readonly Json[], cutOff: readonly ServerId[] = []): void {
+    this.copies = ({ from, to }) => (cutOff.includes(from) || cutOff.includes(to) ? [] : [0])
+    this.handle(id, { type: "proposeAll", commands })
+    this.run(10 * heartbeat)
+  }
+
+  /** Lets the messages for a server queue up, until `catchUp`. */
+  hold(id: ServerId): void {
+    this.#linkTo(id).isHeld = true
+  }
+
+  /** Fails unless `isDone` holds in about the time that the link needs, and the server is sent at most twice what it lacks, plus one batch. */
+  catchUp(id: ServerId, lacks: number, scenario: string, isDone: () => boolean): void {
+    const link = this.#linkTo(id)
+    const most = 2 * lacks + 65_536
+    const seconds = Math.ceil((2 * lacks) / this.speed + 2)
+    Object.assign(link, { isHeld: false, sent: 0 })
+    this.#carry(link)
+    for (let ms = 0; ms < 1_000 * seconds && link.sent <= most && !isDone(); ms += heartbeat) this.run(heartbeat)
+    const isInTime = isDone()
+    for (let i = 0; i < 10 && link.sent <= most; i++) this.run(heartbeat) // late replies may still start something
+    const story = `${scenario}\n${id} lacks ${formatSize(lacks)}, and its link carries ${formatSize(this.speed)} a second`
+    holds(link.sent <= most, story, `it is sent at most ${formatSize(most)}`, `${formatSize(link.sent)} so far`)
+    holds(
+      isInTime,
+      story,
+      `it catches up within ${seconds} simulated seconds`,
+      `it has not, after ${formatSize(link.sent)}`,
+    )
+  }
+
+  #linkTo(id: ServerId): Link {
+    const link = this.#links.get(id) ?? { queue: [], isBusy: false, isHeld: false, sent: 0 }
+    this.#links.set(id, link)
+    return link
+  }
+
+  #carry(link: Link): void {
+    const message = link.isBusy || link.isHeld ? undefined : link.queue.shift()
+    if (!message) return
+    link.isBusy = true
+    this.#after((1_000 * (envelope + payloadOf(message))) / this.speed, () => {
+      for (const delay of this.copies(message)) this.#after(latency + delay, () => this.handle(message.to, message))
+      link.isBusy = false
+      this.#carry(link)
+    })
+  }
+
+  #beat(): void {
+    for (const { id, role } of this.#nodes.values())
+      if (role === "leader") this.handle(id, { type: "heartbeatTimeout" })
+    this.#after(heartbeat, () => this.#beat())
+  }
+
+  #after(delay: number, what: () => void): void {
+    this.#clock.at(this.#clock.now + delay, what)
+  }
+}
+
+interface Link {
+  readonly queue: FullMessage[]
+  isBusy: boolean
+  isHeld: boolean
+  /** In characters. */
+  sent: number
+}
+
+const formatSize = (characters: number): string => `${Math.round(characters / 1_000).toLocaleString("en-US")} kB`
+
+/** What may happen to replies, by its description. Each call begins anew. */
+export function fatesOfReplies(): Readonly<Record<string, SlowLinks["copies"]>> {
+  const fate = (copies: (count: number) => readonly number[]): SlowLinks["copies"] => {
+    let count = 0
+    return ({ type }) => (type.endsWith("Response") ? copies(++count) : [0])
+  }
+  return {
+    "every reply arrives twice": fate(() => [0, 1]),
+    "every reply takes a tenth of a second": fate(() => [100]),
+    "every third reply is up to a second late": fate((count) => [count % 3 === 0 ? (37 * count) % 1_000 : 0]),
+  }
+}

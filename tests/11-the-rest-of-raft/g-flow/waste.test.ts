@@ -1,0 +1,100 @@
+/** A leader can keep every safety rule and still drown a follower. These checks compare what is sent with what is lacking. */
+import { check, group } from "#suite"
+import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { servers, termIn } from "../../raft/build.ts"
+import { fatesOfReplies, sizeOf, SlowLinks } from "../clusters/slow-links.ts"
+
+const commands = (count: number, length = 20_000): readonly string[] => Array<string>(count).fill("x".repeat(length))
+
+/** Tries a situation with and without chapter 2, on a slow link and on a fast one. `prepare` leaves n3 or a new server behind. */
+function measure(
+  story: string,
+  prepare: (chapters: readonly Chapter[]) => SlowLinks,
+  { leader = "n1", id = "n3", copies = (): readonly number[] => [0] }: Measured = {},
+): void {
+  for (const chapters of [["flow"], ["flow", "backtracking"]] as const)
+    for (const speed of [500_000, 20_000_000]) {
+      const cluster = Object.assign(prepare(chapters), { speed, copies })
+      const lacking = () =>
+        cluster.node(leader).log.entries.filter(({ term }, i) => termIn(cluster.node(id).log, i + 1) !== term)
+      const scenario = `with the chapters ${chapters.join(" and ")}: ${story}`
+      cluster.catchUp(id, sizeOf(lacking()), scenario, () => lacking().length === 0)
+    }
+}
+
+interface Measured {
+  readonly leader?: ServerId
+  readonly id?: ServerId
+  readonly copies?: SlowLinks["copies"]
+}
+
+/** All three have 2 MB, so that going back too far shows. */
+function begun(chapters: readonly Chapter[]): SlowLinks {
+  const cluster = new SlowLinks(chapters)
+  cluster.write("n1", commands(20, 100_000))
+  return cluster
+}
+
+function absent(chapters: readonly Chapter[], missed = commands(60)): SlowLinks {
+  const cluster = begun(chapters)
+  cluster.write("n1", missed, ["n3"])
+  cluster.hold("n3")
+  cluster.run(5_000)
+  return cluster
+}
+
+const absence = "n3 misses some entries, and 100 heartbeats queue up for it; then it returns"
+const rules = [47, 48, 49, 72, 73, 74]
+
+group("11g", "Waste", { timeFactor: 5 }, () => {
+  check("11g.47", rules, "a follower that returns is not flooded", () => {
+    measure(absence, absent)
+  })
+
+  check("11g.52", rules, "a new leader sends a follower little more than it lacks", () => {
+    const prepare = (chapters: readonly Chapter[]): SlowLinks => {
+      const cluster = absent(chapters)
+      cluster.elect("n2")
+      cluster.run(5_000)
+      return cluster
+    }
+    measure("n3 misses some entries; n2 is elected; the heartbeats of both leaders queue up for n3", prepare, {
+      leader: "n2",
+    })
+  })
+
+  check("11g.53", rules, "a long conflict is repaired with little more than the new entries", () => {
+    const prepare = (chapters: readonly Chapter[]): SlowLinks => {
+      const cluster = begun(chapters)
+      cluster.write("n1", commands(200, 10), ["n1"])
+      cluster.elect("n2")
+      cluster.write("n2", commands(100, 10_000), ["n1"])
+      cluster.hold("n1")
+      cluster.elect("n3")
+      cluster.run(2_000)
+      return cluster
+    }
+    measure("n1 is cut off with 200 entries that nobody else has; n2 leads, then n3; n1 returns", prepare, {
+      leader: "n3",
+      id: "n1",
+    })
+  })
+
+  check("11g.54", rules, "a new member is sent the log about once", () => {
+    const prepare = (chapters: readonly Chapter[]): SlowLinks => {
+      const cluster = new SlowLinks([...chapters, "membership"], 4, servers(3))
+      cluster.write("n1", commands(60))
+      cluster.hold("n4")
+      cluster.handle("n1", { type: "changeMembership", voters: servers(4) })
+      cluster.run(2_000)
+      return cluster
+    }
+    measure("n4 is added, and starts two seconds later", prepare, { id: "n4" })
+  })
+
+  check("11g.55", rules, "replies that are duplicated or late waste little", () => {
+    for (const [fate, copies] of Object.entries(fatesOfReplies()))
+      measure(`${absence}; ${fate}`, (chapters) => absent(chapters, commands(12, 100_000)), { copies })
+  })
+})
