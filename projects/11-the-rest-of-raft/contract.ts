@@ -405,6 +405,8 @@ export interface FullServerOptions extends ServerOptions {
   readonly secret?: string
   /** A backup file. The server starts with its state, as the only voter of another cluster. */
   readonly restore?: string
+  /** Whether this server's addresses have changed since it last ran. Default false: its folder refuses other addresses. */
+  readonly hasMoved?: boolean
 }
 
 /** The parts of this project that a running server needs. */

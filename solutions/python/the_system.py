@@ -207,6 +207,9 @@ if __name__ == "__main__":
     path = os.path.join(options.data, f"{options.id}.journal")
     if options.id not in cluster:
         parser.error(f"{options.id} is not in the cluster")
-    if not options.new and not (os.path.exists(path) and os.path.getsize(path) > 0):
+    is_used = os.path.exists(path) and os.path.getsize(path) > 0
+    if options.new and is_used:
+        parser.error(f"--new is only for the first start, and {path} has been used. To go on with it, start without --new")
+    if not options.new and not is_used:
         parser.error(f'{path} is missing or empty. Only a new cluster starts with --new: see "Project 10" in docs/operating.md')
     Server(options.id, cluster, path).run()

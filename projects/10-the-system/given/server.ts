@@ -1,7 +1,22 @@
 /** Given: runs one of the cluster's servers as a process. */
 import { startServer } from "#10-the-system"
+import { existsSync, statSync } from "node:fs"
+import { join } from "node:path"
+import type { ServerOptions } from "../contract.ts"
 import { runServer } from "./internal/program.ts"
 
 const usage = "npx workshop run 10 --id <server> [--cluster <file>] [--data <folder>] [--new]"
 
-await runServer(usage, {}, (options) => startServer(options))
+await runServer(usage, {}, (options) => {
+  if (options.isNew) requireNoJournal(options)
+  return startServer(options)
+})
+
+/** `startServer` keeps a journal that is there (rule 42), so whoever expects an empty store would get the old one. */
+function requireNoJournal({ data, id }: ServerOptions): void {
+  const file = join(data, `${id}.journal`)
+  if (existsSync(file) && statSync(file).size > 0)
+    throw new Error(
+      `--new is only for the first start, and ${file} has been used. To go on with it, start ${id} without --new. For a new cluster, give all servers another --data`,
+    )
+}

@@ -1,15 +1,16 @@
 /** Given: runs one of the cluster's servers as a process. */
 import * as code from "#11-the-rest-of-raft"
-import { UsageError } from "../../03-planning/given/terminal.ts"
+import { UsageError, type Flags } from "../../03-planning/given/terminal.ts"
 import { runServer } from "../../10-the-system/given/internal/program.ts"
 import { backUp } from "./internal/folder/backup.ts"
 import { readText } from "./internal/folder/files.ts"
 
 const usage =
-  "npx workshop run 11 --id <server> [--cluster <file>] [--data <folder>] [--new | --join | --restore <file> | --backup <file>] [--voters <server>,...] [--lease] [--secret-file <file>] [--compact-at <entries>]"
+  "npx workshop run 11 --id <server> [--cluster <file>] [--data <folder>] [--new [--voters <server>,...] | --join | --moved | --restore <file> | --backup <file>] [--lease] [--secret-file <file>] [--compact-at <entries>]"
 
 const more = {
   join: { type: "boolean" },
+  moved: { type: "boolean" },
   restore: { type: "string" },
   backup: { type: "string" },
   voters: { type: "string" },
@@ -19,19 +20,17 @@ const more = {
 } as const
 
 await runServer(usage, more, async (options, typed) => {
-  const { join, restore, backup, voters, lease, "secret-file": file, "compact-at": compactAt } = typed
+  const { join, moved, restore, backup, voters, lease, "secret-file": file, "compact-at": compactAt } = typed
   if (typeof compactAt === "string" && !/^[1-9]\d{0,8}$/.test(compactAt))
     throw new UsageError(`--compact-at ${compactAt}: expected a positive number of entries`)
-  if ([options.isNew, join, restore, backup].filter(Boolean).length > 1)
-    throw new UsageError("--new, --join, --restore and --backup exclude each other: pass at most one")
-  if (voters !== undefined && (join === true || restore !== undefined))
-    throw new UsageError("--voters is for the first start with --new: it cannot be used with --join or --restore")
+  requireEffect({ ...typed, new: options.isNew })
   if (typeof backup === "string") {
     await backUp(code, options, backup)
     return null
   }
   return await code.startFullServer({
     ...options,
+    hasMoved: moved === true,
     lease: lease === true,
     ...(join === true ? { voters: [] } : typeof voters === "string" && { voters: voters.split(",") }),
     ...(typeof restore === "string" && { restore }),
@@ -39,6 +38,21 @@ await runServer(usage, more, async (options, typed) => {
     ...(typeof file === "string" && { secret: readSecret(file) }),
   })
 })
+
+/** Refuses an option that would be ignored next to the others. `openOwnDisk` refuses those that do not fit the folder. */
+function requireEffect(flags: Flags["more"]): void {
+  const passed = (...names: readonly string[]): readonly string[] =>
+    names.filter((name) => (flags[name] ?? false) !== false).map((name) => `--${name}`)
+  const modes = passed("new", "join", "moved", "restore", "backup")
+  if (modes.length > 1) throw new UsageError(`${modes.join(" and ")} exclude each other: pass only one`)
+  if (passed("voters").length > 0 && !modes.includes("--new"))
+    throw new UsageError(
+      "--voters is only for the first start, with --new. Leave it out, and change the voters with RAFT members",
+    )
+  const settings = passed("lease", "secret-file", "compact-at")
+  if (modes.includes("--backup") && settings.length > 0)
+    throw new UsageError(`--backup starts no server: leave out ${settings.join(" and ")}`)
+}
 
 /** The secret is read from a file because anyone on the machine can see a command line. */
 function readSecret(file: string): string {

@@ -4,7 +4,7 @@ import { load } from "./operator.ts"
 
 group("11i", "Everything at once", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
   check("11i.30", [59], "kill -9 on one server, then on all, while logs are being compacted", async ({ after }) => {
-    const cluster = await startProcesses(after, { flags: ["--compact-at", "40", "--voters", "n1,n2,n3"] })
+    const cluster = await startProcesses(after, { flags: ["--compact-at", "40"] })
     const clients = load(after, cluster)
     await clients.progress(80)
     const first = await leaderOf(cluster)

@@ -1,5 +1,6 @@
 import { execFile } from "node:child_process"
 import { join } from "node:path"
+import { setTimeout as wait } from "node:timers/promises"
 import { promisify } from "node:util"
 import { withCleanUp, type After } from "../../lib/clean-up.ts"
 import { print } from "../../lib/text/output.ts"
@@ -8,8 +9,9 @@ import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline, type Status } from "../../raft/cluster/status.ts"
 import { until } from "../../raft/cluster/violation.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
+import { stop } from "../soak/recipes.ts"
 
-/** Runs `redis-benchmark` against a local three-server cluster, first for project 10 and then for project 11. */
+/** Runs `redis-benchmark` against a local three-server cluster, first for project 10 and then for project 11. Then a follower returns to each. */
 export async function measureServers(): Promise<void> {
   for (const project of [10, 11])
     await withCleanUp(async (after) => {
@@ -19,6 +21,57 @@ export async function measureServers(): Promise<void> {
         for (const line of lines) print(`project ${project}, clients: ${clients}, ${line}`)
       }
     })
+  for (const project of [10, 11]) await withCleanUp((after) => measureReturn(after, project))
+}
+
+/** Measures what it costs to bring a follower up to date that was away while 2 MB were written. */
+async function measureReturn(after: After, project: number): Promise<void> {
+  const cluster = await startCluster(after, project, { isWatched: true })
+  const received = countBytes(cluster)
+  const leader = await cluster.leader()
+  const follower = cluster.ids.find((id) => id !== leader) ?? ""
+  cluster.pause(follower)
+  cluster.isolate([follower])
+  await fill(cluster.port(leader), 500, 4_000)
+  await wait(1_000) // the entries that wait for a connection are lost too
+  cluster.isolate([])
+  await wait(5_000) // heartbeats pile up, and the follower will refuse each
+  cluster.start(follower)
+  await catchUp(cluster, follower, leader)
+  // Copies may still be on their way. A later write arrives behind them.
+  const current = await cluster.leader()
+  await pipeline(cluster.port(current), [["SET", "last", "1"]])
+  await catchUp(cluster, follower, current)
+  await stop(cluster, leader)
+  const peak = 1_024 * Number(/maxRSS (\d+)/.exec(cluster.linesOf(leader).join())?.[1])
+  const sent = received.get(follower) ?? 0
+  print(
+    `project ${project}, a follower misses 2 MB and 6 s: sent to it: ${inMB(sent)}, the leader's peak memory: ${inMB(peak)}`,
+  )
+}
+
+const inMB = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`
+
+/** Keeps count of the bytes that each server is sent. Call it before the servers connect. */
+function countBytes(cluster: LocalCluster): ReadonlyMap<string, number> {
+  const received = new Map<string, number>()
+  for (const to of cluster.ids)
+    for (const from of cluster.ids.filter((id) => id !== to))
+      cluster.connection(from, to).onData = ({ length }) => received.set(to, (received.get(to) ?? 0) + length)
+  return received
+}
+
+function statusOf(cluster: LocalCluster, id: string): Promise<Status> {
+  return until(`${id}'s status`, async () => (await cluster.inspect([id]))[0]?.status)
+}
+
+/** Waits until a follower has applied what the leader has committed now. */
+async function catchUp(cluster: LocalCluster, follower: string, leader: string): Promise<void> {
+  const { commitIndex } = await statusOf(cluster, leader)
+  await until(
+    `${follower} to catch up`,
+    async () => (await statusOf(cluster, follower)).lastApplied >= commitIndex || null,
+  )
 }
 
 /** Measures what a large state costs project 11 under load: a follower needs a snapshot of over 20 MB, and more are written meanwhile. */
@@ -27,29 +80,33 @@ export async function measureSnapshots(): Promise<void> {
     const cluster = await startCluster(after, 11)
     const leader = await cluster.leader()
     const [port, follower = ""] = [cluster.port(leader), ...cluster.ids.filter((id) => id !== leader)] as const
-    const statusOf = (id: string): Promise<Status> =>
-      until(`${id}'s status`, async () => (await cluster.inspect([id]))[0]?.status)
-    const { currentTerm } = await statusOf(leader)
+    const { currentTerm } = await statusOf(cluster, leader)
     cluster.kill(follower)
     await fill(port, 42_000, 500)
     await load(port, 64, "set", 50_000) // a log is compacted after 20,000 entries at the latest, so the snapshot has every key
 
-    const [start, { commitIndex }] = [performance.now(), await statusOf(leader)]
-    const catchUp = async (): Promise<void> => {
+    const start = performance.now()
+    const bringBack = async (): Promise<void> => {
       cluster.start(follower)
-      await until(`${follower} to catch up`, async () => (await statusOf(follower)).lastApplied >= commitIndex || null)
+      await catchUp(cluster, follower, leader)
       print(`snapshots: a follower has 21 MB of values after ${((performance.now() - start) / 1000).toFixed(1)} s`)
     }
-    const [lines] = await Promise.all([load(port, 64, "set", 150_000), catchUp()])
+    const [lines] = await Promise.all([load(port, 64, "set", 150_000), bringBack()])
     for (const line of lines) print(`snapshots: meanwhile, clients: 64, ${line}`)
-    print(`snapshots: elections: ${(await statusOf(leader)).currentTerm - currentTerm}`)
+    print(`snapshots: elections: ${(await statusOf(cluster, leader)).currentTerm - currentTerm}`)
   })
 }
 
-async function startCluster(after: After, project: number): Promise<LocalCluster> {
+/** Makes Node print its peak memory, in KiB, when it exits. Unlike `ps` or `/proc`, this works on every system. */
+const printPeak =
+  "--import=data:text/javascript,process.on('exit',()=>console.log('maxRSS '+process.resourceUsage().maxRSS))"
+
+/** @param isWatched  whether bytes and memory can be measured, which is slower */
+async function startCluster(after: After, project: number, { isWatched = false } = {}): Promise<LocalCluster> {
   const folder = makeTree("bench")
   const server = await bundleReference(project, undefined, join(folder, "program"))
-  const cluster = await LocalCluster.open(after, server, join(folder, "data"))
+  const command = isWatched ? server.toSpliced(1, 0, printPeak) : server
+  const cluster = await LocalCluster.open(after, command, join(folder, "data"), { canBeCut: isWatched })
   cluster.heal()
   return cluster
 }

@@ -59,7 +59,9 @@ export const faults = {
   silence: (context) => cut(context, "isSilent"),
   "second start": each(async (id, context) => {
     await context.cluster.ready(id) // after a restart, the server may not have locked its files yet
-    await mustRefuse(id, context, `${id} is running`)
+    const said = await mustRefuse(id, context, `${id} is running`)
+    // The second server has other ports, which project 11 would refuse even without a lock.
+    if (!said.includes("in use")) throw new Violation(`${id} is running, but its files are not locked:\n${said}`)
   }),
   /** A follower misses thousands of entries. */
   "long absence": async ({ cluster, victims, lasting }) => {
@@ -146,8 +148,8 @@ async function failDisk(id: string, signal: "SIGXFSZ" | "SIGIO", { cluster, last
   cluster.start(id)
 }
 
-/** Starts a second server that uses `id`'s files. @throws Violation unless it refuses to start */
-async function mustRefuse(id: string, { cluster, after }: Context, why: string): Promise<void> {
+/** Starts a second server that uses `id`'s files. @returns what it printed  @throws Violation unless it refuses to start */
+async function mustRefuse(id: string, { cluster, after }: Context, why: string): Promise<string> {
   const { server, folder } = cluster.options
   const another = new LocalCluster({ server, folder, ids: [id], ports: [await otherPorts(cluster)], fresh: false })
   after(() => another.close())
@@ -155,6 +157,7 @@ async function mustRefuse(id: string, { cluster, after }: Context, why: string):
   const hasRefused = async (): Promise<boolean> => (await another.exited(id)) === 1
   if (!(await another.ready(id).then(() => false, hasRefused)))
     throw new Violation(`${why}, but another server with this id started`)
+  return another.linesOf(id).join("\n")
 }
 
 /** In a long soak, `freePorts` comes round again, and the ports of a server that is down look free. */

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
 import fc from "fast-check"
-import { withCleanUp } from "../../lib/clean-up.ts"
+import { withCleanUp, type After } from "../../lib/clean-up.ts"
 import { reference } from "../../run/code-source.ts"
 import { clients, Load } from "../../raft/cluster/load.ts"
 import { LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
@@ -10,7 +10,7 @@ import { Violation } from "../../raft/cluster/violation.ts"
 import { linkClient } from "../../raft/link/link.ts"
 import { allFaults, faults } from "./faults.ts"
 import { Pipelines } from "./pipelines.ts"
-import { backUp, restore } from "./recipes.ts"
+import { backUp, restore, stop } from "./recipes.ts"
 import { root } from "../../lib/root.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
 
@@ -130,7 +130,7 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcom
       const injected = injectAll(soak.faults).then(() => pipelines.stop())
       const ports = ids.map((id) => cluster.port(id))
       await load.checkDuring(Promise.all([injected, pipelines.run(ports, seed)]))
-      await startAgain(cluster, soak)
+      await startAgain(after, cluster, soak)
       await load.check()
       return { violation: null, load, pipelines }
     } catch (violation) {
@@ -141,10 +141,15 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcom
   })
 }
 
-async function startAgain(cluster: LocalCluster, { project, folder }: Soak): Promise<void> {
+async function startAgain(after: After, cluster: LocalCluster, { project, folder, bug }: Soak): Promise<void> {
   const leader = await cluster.leader()
   if (project === 11) {
-    await backUp(cluster, leader, join(folder, "backup"))
+    await stop(cluster, leader)
+    // `--backup` refuses a server's settings, such as `--lease`.
+    const server = await bundleReference(project, bug, join(folder, "backup-program"))
+    const plain = new LocalCluster({ ...cluster.options, server, fresh: false })
+    after(() => plain.close())
+    await backUp(plain, leader, join(folder, "backup"))
     await restore(cluster, join(folder, "backup"))
   } else {
     for (const id of cluster.ids) cluster.kill(id)

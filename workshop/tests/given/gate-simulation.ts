@@ -158,7 +158,7 @@ export class GateSimulation {
     return {
       identity: {
         member: `${name}@foreign`,
-        cluster: { founder: "n1@foreign", begunAt: 0, isRestored: false },
+        cluster: { founder: "n1@foreign" },
         founders: names,
       },
       saved: { ...empty, currentTerm: 2, log: { ...empty.log, entries } },
@@ -240,7 +240,7 @@ export class GateSimulation {
 
   #put(server: Server, input: FullInput<number>): void {
     const { folder, gate, directory } = server
-    const first = found(gate, directory, server.replica.node, this.#now)
+    const first = found(gate, directory, server.replica.node)
     if (first) {
       folder.saved = first
       server.replica = this.#replicaOn(folder)

@@ -36,7 +36,7 @@ test("the same runs lose an entry if a new folder keeps the old id", () => {
 })
 
 const names = ["n1", "n2", "n3"]
-const ours = { founder: "n2@b", begunAt: 5, isRestored: false }
+const ours = { founder: "n2@b" }
 
 function serverOf(name: string, cluster: ClusterId | null, voters: readonly string[] = []) {
   const [sent, lines]: [Stamped[], string[]] = [[], []]
@@ -57,7 +57,7 @@ test("only a packet for this member, from its cluster, reaches Raft", () => {
   const passed = (cluster: ClusterId, to: string) =>
     gate.receive({ type: "TimeoutNow", from: "n2", to: "n1", term: 1, stamp: { cluster, from: "n2@b", to } })
   expect(passed(ours, "n1@a")).toEqual({ type: "TimeoutNow", from: "n2@b", to: "n1@a", term: 1 })
-  expect([passed(ours, "n1@former"), passed({ ...ours, founder: "n2@c" }, "n1@a")]).toEqual([null, null])
+  expect([passed(ours, "n1@former"), passed({ founder: "n2@c" }, "n1@a")]).toEqual([null, null])
 })
 
 test("nothing is sent to the member that this one replaces", () => {
@@ -69,7 +69,7 @@ test("nothing is sent to the member that this one replaces", () => {
 test("a cluster begins when all founders are in none, and until then they say for whom they wait", () => {
   const [n1, n2] = [serverOf("n1", null), serverOf("n2", null)]
   const tryToBegin = ({ gate, directory, node }: typeof n1) =>
-    found(gate, directory, node, 5)?.log.entries ?? describeWait(gate, directory, node)
+    found(gate, directory, node)?.log.entries ?? describeWait(gate, directory, node)
   expect(tryToBegin(n1)).toContain("n1 is waiting for n2, n3:")
   n1.hear("n2", null)
   n2.hear("n1", null)
@@ -86,19 +86,22 @@ test("a cluster begins when all founders are in none, and until then they say fo
 test("a name stands for the member that runs under it, or else for the voter, and an id for itself", () => {
   const { directory, hear } = serverOf("n1", ours, ["n1@a", "n2@a", "n3@a"])
   hear("n2", null)
-  hear("n3", { ...ours, founder: "n3@b" })
+  hear("n3", { founder: "n3@b" })
   const words = ["n1", "n2", "n2@a", "n3", "n3@b", "constructor"]
   expect(words.map((word) => directory.find(word))).toEqual(["n1@a", "n2@b", "n2@a", "n3@a", undefined, undefined])
 })
 
-test("a server of another cluster is reported, and one that is left over from before a restore stops", () => {
+test("a server of another cluster is reported once", () => {
   const { hear, lines } = serverOf("n1", ours)
-  hear("n3", { founder: "n3@b", begunAt: 6, isRestored: false })
-  hear("n3", { founder: "n3@d", begunAt: 4, isRestored: true }) // a folder from before the cluster was started over
+  for (const founder of ["n3@b", "n3@c"]) hear("n3", { founder })
   expect(lines).toEqual([expect.stringContaining("n1 and n3 are from different clusters")])
-  expect(() => hear("n3", { founder: "n3@c", begunAt: 6, isRestored: true })).toThrow(
-    "n1 is not part of the cluster of n3",
-  )
+})
+
+test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused", async (words) => {
+  const { directory, node, hear } = serverOf("n1", ours, ["n1@a", "n2@a"])
+  hear("n2", null)
+  const { members } = fullCommands({ node, request: () => expect.unreachable() }, directory)
+  expect(await members?.run(["n1", ...words.split(" ")])).toContain("refused: n2 is listed twice")
 })
 
 test("the console does not call an order refused if it may still take effect", async () => {

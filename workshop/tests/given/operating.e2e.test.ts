@@ -67,7 +67,7 @@ test(
     expect(await refusal(cluster, "n1")).toContain(advice)
     writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, 200, 210))
     expect(await refusal(cluster, "n1")).toMatch(/n1.wal is damaged at byte \d+/)
-    expect(await refusal(cluster, "n1", "--new")).toContain(advice)
+    expect(await refusal(cluster, "n1", "--new")).toContain("has been used")
     writeFileSync(join(folder, ".identity"), "{")
     expect(await refusal(cluster, "n1")).toContain(`${join(folder, ".identity")} is damaged. ${advice}`)
     rmSync(join(folder, ".identity")) // `cp n1/* elsewhere` leaves it behind
@@ -121,7 +121,9 @@ test("backup and restore: every write is there, and no session's name is given o
   rmSync(pathIn(cluster, "n3"), { recursive: true })
   expect(await refusal(cluster, "n3", "--restore", file)).toContain(`do not restore. ${adviceFor("n3")}`)
   renameSync(pathIn(cluster, "away-n3", "n3"), pathIn(cluster, "n3"))
-  expect(await refusal(cluster, "n3")).toContain(`start n3 again as it is. Otherwise: ${adviceFor("n3")}`)
+  cluster.start("n3") // on its folder from before the restore
+  for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
+  await expectAllWrites(cluster)
 
   for (const id of cluster.ids) await stop(cluster, id)
   expect(await refusal(cluster, "n1", "--restore", pathIn(cluster, "n2"))).toContain(pathIn(cluster, "n2"))

@@ -1,10 +1,10 @@
-import { renameSync } from "node:fs"
+import { readFileSync, renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { makeTree } from "../../lib/trees.ts"
 import { freePorts, LocalCluster, serverNames, type Ports } from "../../raft/cluster/local-cluster.ts"
 import { until } from "../../raft/cluster/violation.ts"
-import { hideFiles, rejoin, setMembers, stop } from "../../maintenance/soak/recipes.ts"
+import { backUp, hideFiles, rejoin, setMembers, stop } from "../../maintenance/soak/recipes.ts"
 import {
   afterTest,
   ask,
@@ -13,7 +13,9 @@ import {
   followRecipe,
   makeLeader,
   programOf,
+  refusal,
   startCluster,
+  waitForLine,
   write,
 } from "./operator.ts"
 
@@ -29,10 +31,15 @@ function withPorts(old: LocalCluster, ports: readonly Ports[]): LocalCluster {
 }
 
 /** Restarts servers one at a time, with another cluster file. */
-async function restart(ids: readonly string[], from: LocalCluster, to: LocalCluster): Promise<void> {
+async function restart(
+  ids: readonly string[],
+  from: LocalCluster,
+  to: LocalCluster,
+  ...flags: readonly string[]
+): Promise<void> {
   for (const id of ids) {
     await stop(from, id)
-    to.start(id)
+    to.start(id, flags)
     await to.ready(id)
   }
 }
@@ -101,6 +108,43 @@ test("a server that is started on its former folder does not elect a log without
   await expectAllWrites(cluster)
 })
 
+test("the folder of a trial restore is refused, and stops nobody if the operator insists", long, async () => {
+  const cluster = await startCluster(11)
+  await write(cluster)
+  await catchUp(cluster, "n3")
+  const file = join(cluster.options.folder, "store.backup")
+  await stop(cluster, "n3")
+  const trial = withPorts(cluster, await Promise.all(cluster.ids.map(freePorts)))
+  await backUp(trial, "n3", file) // a backup works at any address
+  hideFiles(cluster, "n3")
+  trial.start("n3", ["--restore", file])
+  await stop(trial, "n3")
+  expect(await refusal(cluster, "n3")).toContain("may be from another cluster")
+  cluster.start("n3", ["--moved"])
+  for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
+  await stop(cluster, "n3")
+  await expectAllWrites(cluster)
+})
+
+test("a folder of release 3.0.0 adopts its addresses, and then refuses a change of either", long, async () => {
+  const old = await startCluster(11, 1)
+  await write(old)
+  await stop(old, "n1")
+  const file = join(old.options.folder, "n1", ".identity")
+  const member = /n1@\w+/.exec(readFileSync(file, "utf8"))?.[0]
+  writeFileSync(
+    file,
+    JSON.stringify({ member, cluster: { founder: member, begunAt: 5, isRestored: false }, founders: ["n1"] }),
+  )
+  const [own, other] = [await freePorts(), await freePorts()]
+  const cluster = withPorts(old, [own])
+  cluster.start("n1")
+  await expectAllWrites(cluster)
+  await stop(cluster, "n1")
+  for (const change of [{ raft: other.raft }, { client: other.client }])
+    expect(await refusal(withPorts(old, [{ ...own, ...change }]), "n1")).toContain("start it once with --moved")
+})
+
 test(
   "a server changes its address and another is added: the cluster survives the loss of its leader",
   long,
@@ -108,7 +152,10 @@ test(
     const old = await startCluster(11)
     await write(old)
     const three = withPorts(old, old.options.ports.with(2, await freePorts()))
-    await followRecipe(three, "Changing an address", () => restart(["n3", "n1", "n2"], old, three))
+    await followRecipe(three, "Changing an address", async () => {
+      await restart(["n3"], old, three, "--moved")
+      await restart(["n1", "n2"], old, three)
+    })
     await makeLeader(three, "n3")
     const cluster = withPorts(three, [...three.options.ports, await freePorts()])
     expect((await ask(three, ["RAFT", "members", ...cluster.ids]))[0]).toContain("restart every server")

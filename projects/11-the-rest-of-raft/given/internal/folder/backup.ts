@@ -57,8 +57,7 @@ export async function restoreFrom(file: string, { cluster, id }: ServerOptions):
   const machine = read(state)
   // Clients may still use sessions that were opened after the backup. No such name may be given out again, and only the clock
   // knows how much has happened since.
-  const now = Date.now()
-  const data = write({ ...machine, sessions: {}, opened: Math.max(machine.opened, 1_000 * now) })
+  const data = write({ ...machine, sessions: {}, opened: Math.max(machine.opened, 1_000 * Date.now()) })
   const member = newMember(id)
   const { snapshot } = firstSaved([member])
   const restored = {
@@ -67,7 +66,7 @@ export async function restoreFrom(file: string, { cluster, id }: ServerOptions):
     log: { base: { index: 1, term: 1 }, entries: [] },
     snapshot: { ...snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1, data },
   }
-  return { identity: { member, cluster: { founder: member, begunAt: now, isRestored: true }, founders: [] }, restored }
+  return { option: "--restore", identity: { member, cluster: { founder: member }, founders: [] }, restored }
 }
 
 async function isListening(address: Address): Promise<boolean> {

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { openLocked } from "../../../../10-the-system/given/lock.ts"
 import type { Folder, Project, Saved, Storage } from "../../../contract.ts"
+import { withAddresses, type Place } from "./addresses.ts"
 import { adviceFor } from "./advice.ts"
 import { openFolder } from "../../folder.ts"
 import { readIdentity, writeIdentity, type Identity, type OldIdentity } from "../members/identity.ts"
@@ -10,6 +11,8 @@ import { nameOf } from "../members/names.ts"
 
 /** How a server begins if its folder has never been used. */
 export interface Beginning {
+  /** How the operator has asked for it. */
+  readonly option: "--new" | "--join" | "--restore"
   readonly identity: Identity
   /** The state from a backup. */
   readonly restored?: Saved
@@ -32,23 +35,27 @@ export interface OwnDisk extends Storage {
 /**
  * Given. Locks and opens a server's folder, `data/id`. A server that lacks the votes and entries that others rely on must not
  * start, so the folder must hold this server's own log, unless there is a `beginning`.
- * @throws Error if the folder is in use, lost or damaged, or is another server's. The message says what to do.
+ * @throws Error if the folder is in use, lost or damaged, is another server's, belongs at other addresses, or has been used
+ * although there is a `beginning`. The message says what to do.
  */
 export async function openOwnDisk(
-  options: OwnDiskOptions,
+  options: OwnDiskOptions & Place,
   beginning: Beginning | null,
 ): ReturnType<typeof openLocked<OwnDisk>> {
   const where = join(options.data, options.id)
   if (!beginning && !existsSync(where)) throw noLog(options)
-  return await withLock(options, (folder, identity) => {
-    if (!identity) {
+  return await withLock(options, (folder, found) => {
+    if (!found) {
       if (!beginning) throw noOwner(options, folder)
-      return { ...begin(options, folder, beginning), where, identity: beginning.identity }
+      const identity = withAddresses(beginning.identity, where, options)
+      return { ...begin(options, folder, { ...beginning, identity }), where, identity }
     }
-    if (!("member" in identity)) throw tooOld(options)
-    if (beginning?.restored)
-      throw new Error(`${where} already has a log. Move the folder out of the way, or start without --restore`)
-    return { ...reopen(options, folder), where, identity }
+    if (!("member" in found)) throw tooOld(options)
+    if (beginning) throw alreadyUsed(options, beginning)
+    const identity = withAddresses(found, where, options)
+    const storage = reopen(options, folder)
+    if (identity !== found) writeIdentity(where, identity)
+    return { ...storage, where, identity }
   })
 }
 
@@ -154,6 +161,12 @@ function noLog({ data, id }: OwnDiskOptions): Error {
 function noIdentity({ data, id }: OwnDiskOptions): Error {
   return new Error(
     `${join(data, id)} has files, but no .identity that says whose they are. If you have moved the folder, move its hidden files too. Otherwise: ${adviceFor(id)}`,
+  )
+}
+
+function alreadyUsed({ data, id }: OwnDiskOptions, { option }: Beginning): Error {
+  return new Error(
+    `${option} is only for a folder's first start, and ${join(data, id)} has been used. To go on with this folder, start ${id} without ${option}. To replace it, follow a recipe in docs/operating.md.`,
   )
 }
 

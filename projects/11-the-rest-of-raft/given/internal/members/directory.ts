@@ -1,6 +1,5 @@
 import type { Cluster, ServerId } from "../../../../03-planning/contract.ts"
 import type { FullNode } from "../../../contract.ts"
-import { adviceFor } from "../folder/advice.ts"
 import type { Gate, Stamp, Stamped } from "./gate.ts"
 import { areStrangers } from "./identity.ts"
 import { nameOf } from "./names.ts"
@@ -69,17 +68,14 @@ export class Directory {
       )
   }
 
-  /** Call this with every packet. @throws Error if this server is left over from before a restore */
+  /** Call this with every packet. */
   hear(packet: Stamped): void {
     const { member, cluster } = this.#options.gate.identity
     const { from, to, stamp } = packet
     this.#heard.set(from, stamp)
     this.#locate(stamp.from)
-    if (areStrangers(cluster, stamp.cluster)) {
-      // The servers that are left over may be a majority of the old cluster. If they kept running, they would acknowledge writes.
-      if (cluster && stamp.cluster?.isRestored && stamp.cluster.begunAt > cluster.begunAt) throw leftOver(to, from)
-      this.report(`${to} and ${from} are from different clusters, so they ignore each other. Check the --data of both`)
-    } else if (packet.type === "Hello" && packet.voters.length > 0 && !packet.voters.includes(member))
+    if (areStrangers(cluster, stamp.cluster)) this.report(describeStrangers(to, from))
+    else if (packet.type === "Hello" && packet.voters.length > 0 && !packet.voters.includes(member))
       this.report(describeNonVoter(to, packet.voters.map(nameOf)))
   }
 
@@ -104,8 +100,7 @@ function describeNonVoter(name: string, voters: readonly string[]): string {
     : `${name} is not a voter. To make it one, send this to the leader: RAFT members ${[...voters, name].join(" ")}`
 }
 
-/** A server that stops prints the error's stack, in which the advice would get lost. */
-function leftOver(name: string, restored: string): Error {
-  const why = `${name} is not part of the cluster of ${restored}, which was restored from a backup. If you did not mean to restore, check the --data of ${restored}, and start ${name} again as it is. Otherwise: ${adviceFor(name)}`
-  return Object.assign(new Error(why), { stack: why })
+/** Only the operator knows which of the two clusters is the right one, so neither server stops. */
+function describeStrangers(name: string, other: string): string {
+  return `${name} and ${other} are from different clusters, so they ignore each other, but clients can reach both. Check the --data of both, and stop the one on the wrong folder. If that folder is from before a restore, move it out of the way, and start its server with --join`
 }

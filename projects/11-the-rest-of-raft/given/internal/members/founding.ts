@@ -14,14 +14,13 @@ import { nameOf } from "./names.ts"
 
 /**
  * Begins a cluster, if that is up to this server and the time has come.
- * @param now  in milliseconds since 1970
  * @returns what it must save, and then start from
  */
-export function found(gate: Gate, directory: Directory, node: FullNode, now: number): Saved | null {
+export function found(gate: Gate, directory: Directory, node: FullNode): Saved | null {
   const { member, founders } = gate.identity
   if (!isWaiting(gate.identity, node) || firstOf(founders) !== nameOf(member)) return null
   if (othersOf(gate.identity).some((name) => directory.lastHeardFrom(name)?.cluster !== null)) return null
-  gate.enter({ founder: member, begunAt: now, isRestored: false })
+  gate.enter({ founder: member })
   const voters = founders.flatMap((name) => directory.find(name) ?? [])
   const term = node.currentTerm + 1
   const entries = [{ term, command: { type: "configuration", voters, oldVoters: [] } }]

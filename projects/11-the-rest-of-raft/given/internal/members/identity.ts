@@ -12,15 +12,13 @@ export interface Identity {
   readonly cluster: ClusterId | null
   /** The names of the first voters, if the folder was made with `--new`. */
   readonly founders: readonly string[]
+  /** Where its server listens (see `addresses.ts`). Release 3.0.0 did not record this. */
+  readonly addresses?: { readonly raft: string; readonly client: string }
 }
 
 export interface ClusterId {
   /** The member that began the cluster. No member begins two. */
   readonly founder: ServerId
-  /** In milliseconds since 1970. */
-  readonly begunAt: number
-  /** Whether it began with the data of a backup. */
-  readonly isRestored: boolean
 }
 
 /** Whether two servers are in different clusters. One that is in none yet may join any. */
@@ -37,10 +35,15 @@ const name = ".identity"
 
 export const isIdentity = (file: string): boolean => file.startsWith(name)
 
-export const clusterShape = z.object({ founder: z.string(), begunAt: z.int(), isRestored: z.boolean() })
+export const clusterShape = z.object({ founder: z.string() })
 
 const shape = z.union([
-  z.object({ member: z.string(), cluster: clusterShape.nullable(), founders: z.array(z.string()) }),
+  z.object({
+    member: z.string(),
+    cluster: clusterShape.nullable(),
+    founders: z.array(z.string()),
+    addresses: z.object({ raft: z.string(), client: z.string() }).exactOptional(),
+  }),
   z.object({ id: z.string(), folder: z.string() }),
 ])
 

@@ -9,6 +9,10 @@ export const newMember = (name: string): ServerId => `${name}@${randomBytes(4).t
 
 export const nameOf = (member: ServerId): string => member.slice(0, member.lastIndexOf("@"))
 
+/** Returns a name that occurs more than once, if there is one. */
+export const repeatedIn = (names: readonly string[]): string | undefined =>
+  names.find((name, i) => names.indexOf(name) < i)
+
 /** Returns a member's name, or its whole id if another member in `among` has the same name. */
 export function formatMember(member: ServerId, among: readonly ServerId[]): string {
   const name = nameOf(member)

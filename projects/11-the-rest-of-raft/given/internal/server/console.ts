@@ -2,7 +2,7 @@ import type { ConsoleCommands, ServerId } from "../../../../03-planning/contract
 import type { Request, RespValue } from "../../../../10-the-system/contract.ts"
 import type { FullNode } from "../../../contract.ts"
 import type { Directory } from "../members/directory.ts"
-import { formatMember, nameOf, withNames } from "../members/names.ts"
+import { formatMember, nameOf, repeatedIn, withNames } from "../members/names.ts"
 
 /** The part of an engine used by the console. */
 export interface Operated {
@@ -15,7 +15,11 @@ export function fullCommands(engine: Operated, directory: Directory): ConsoleCom
   const order = (what: string, ...words: readonly string[]): Promise<string> | string => {
     const unknown = words.find((word) => directory.find(word) === undefined)
     if (unknown !== undefined) return `refused: ${describeUnknown(unknown, engine.node, directory)}`
-    const args = [what, ...words.flatMap((word) => directory.find(word) ?? [])]
+    const members = words.flatMap((word) => directory.find(word) ?? [])
+    // Only one member can run under a name, so a second one would be a voter that is always down.
+    const twice = repeatedIn(members.map(nameOf))
+    if (twice !== undefined) return `refused: ${twice} is listed twice. List each server once`
+    const args = [what, ...members]
     return new Promise((resolve) => {
       engine.request({ type: "plain", command: { name: "RAFT", args } }, (reply) => {
         const text = withNames("value" in reply ? reply.value : "")
