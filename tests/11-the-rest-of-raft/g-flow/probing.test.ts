@@ -86,7 +86,7 @@ group("11g", "Probing", () => {
   `)
 
   rowsWith(["flow", "membership"])(`
-    11g.46 [72] a server that is not yet a voter also gets heartbeats
+    11g.46 [47 72] a server that is not yet a voter also gets heartbeats
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n4 |
                                | heartbeatTimeout          | messages n4 >= 1
   `)
