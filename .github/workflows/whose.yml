@@ -24,5 +24,6 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+      - run: npm ci --no-fund --no-audit
       - id: projects
         run: node workshop/maintenance/whose-repository.ts >> "$GITHUB_OUTPUT"

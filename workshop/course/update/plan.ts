@@ -61,7 +61,7 @@ const has = (history: History, path: string, { hash }: Version): boolean => hist
 
 /** Whether students write in this file. In another language, a project is one file with its name, such as `the_log.py`. */
 function isSkeleton(path: string): boolean {
-  if (/^projects\/\d\d-/.test(path)) return path.endsWith(".ts") && !isNeeded(path)
+  if (/^projects\/\d\d-/.test(path)) return /(\.ts|\/PLAN\.md)$/.test(path) && !isNeeded(path)
   return stages.some(
     ({ name }) => path.startsWith("projects/") && parse(path).name === name.slice(3).replaceAll("-", "_"),
   )
