@@ -32,6 +32,7 @@ export class AsyncQueue<T> implements Contract<T> {
   }
 
   close(): void {
+    if (this.#closed) return
     this.#closed = true
     for (const waiter of this.#waiters.splice(0)) waiter.reject(new QueueClosed("the queue was closed"))
   }
