@@ -82,7 +82,7 @@ test("a hint is about the rules of the failing check, or says that there is none
   await clone.prints(
     "hint 3",
     0,
-    /There is no hint for 3a\.11\. It checks rule 6, at projects\/03-planning\/README\.md:\d+/,
+    /There is no hint for 3a\.11\. It checks rule 6, at projects\/03-planning\/further\.md:\d+/,
   )
 })
 
