@@ -61,7 +61,9 @@ function details(message: Message): string {
 export function formatEvent(event: RaftEvent): string {
   switch (event.type) {
     case "propose":
-      return `propose ${show(event.command)}`
+      return typeof event.command === "string" && event.command.length > 60
+        ? `propose a string of ${event.command.length} characters`
+        : `propose ${show(event.command)}`
     case "heartbeatTimeout":
       return "heartbeatTimeout"
     case "electionTimeout":

@@ -87,10 +87,11 @@ export function brokenRules(
 ): readonly number[] {
   const { rules, failure } = check
   if (failure && (failure.kind === "missing" || isFromKernel(failure))) return []
-  // A result that has the wrong shape only in some cases is a mistake about those cases.
-  const others = checks.filter((other) => other.id !== check.id && groupOf(other) === groupOf(check))
-  const isAlways = others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")
-  if (failure?.kind === "shape" && isAlways) return []
+  if (failure?.kind === "shape") {
+    // A result that has the wrong shape only in some cases is a mistake about those cases.
+    const others = checks.filter((other) => other.id !== check.id && groupOf(other) === groupOf(check))
+    if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")) return []
+  }
   if (failure?.kind === "mutated")
     return readSpec(stage).rules.flatMap(({ number, text }) => (/^(Pure|Plain data)/.test(text) ? [number] : []))
   const named = new RegExp(`\\((?:project ${stage.n}, )?(rules? \\d[^()]*)\\)$`)

@@ -58,7 +58,7 @@ function tasksOf(stage: Stage): readonly Task[] {
   })
 }
 
-/** The functions that a failure may be about, the likeliest first. */
+/** The functions that a failure is most likely about. There are several if nothing tells them apart. */
 function suspectsOf(outcome: Outcome, check: CheckOutcome): readonly Task[] {
   const { rules } = readSpec(outcome.stage)
   const broken = brokenRules(outcome, check)
@@ -73,9 +73,14 @@ function suspectsOf(outcome: Outcome, check: CheckOutcome): readonly Task[] {
   ]
   // Each sign counts for more than all those after it.
   const scoreOf = (task: Task): number => signs(task).reduce((score, sign) => 2 * score + Number(sign), 0)
-  return tasksOf(outcome.stage)
+  const covered = (task: Task): readonly number[] => task.rules.filter((rule) => broken.includes(rule))
+  const [first, ...rest] = tasksOf(outcome.stage)
     .filter((task) => scoreOf(task) > 0)
     .toSorted((a, b) => scoreOf(b) - scoreOf(a) || a.rules.length - b.rules.length)
+  if (!first) return []
+  const isRival = (task: Task): boolean =>
+    scoreOf(task) === scoreOf(first) && covered(task).some((rule) => !first.rules.includes(rule))
+  return [first, ...rest.filter(isRival)]
 }
 
 /** Where the code threw, or the stub that it reached, or the function for the broken rule. Failing that, a file or the folder. */
@@ -86,29 +91,33 @@ export function placeToFix(outcome: Outcome, check: CheckOutcome): string {
   if (state) return state.place
   const thrown = /^projects\/\S+:\d+/.exec(at)?.[0]
   if (thrown !== undefined && (kind === "load" || !isGiven(thrown))) return thrown
-  const [task] = kind === "load" ? [] : suspectsOf(outcome, check)
+  const [task, rival] = kind === "load" ? [] : suspectsOf(outcome, check)
   const lines = ownLines(stage).toSorted((a, b) => Number(b.file === task?.file) - Number(a.file === task?.file))
   const stub = `notImplemented("${summary.split("`")[1] ?? ""}"`
+  const name = rival ? undefined : task?.name
   const line =
     lines.find(({ text }) => kind === "not-written" && text.includes(stub)) ??
-    (task && lines.find((each) => declaredIn(each) === task.name)) ??
-    (task && lines.find(({ text }) => new RegExp(`^\\s+${task.name}[:,(]`).test(text)))
+    lines.find((each) => name !== undefined && declaredIn(each) === name) ??
+    lines.find(({ text }) => name !== undefined && new RegExp(`^\\s+${name}[:,(]`).test(text))
   return line?.place ?? lines.find(({ file }) => file === task?.file)?.file ?? `${placeOf(stage)}/`
 }
 
 /** What looks like state that outlives a call: a `let`, an object that starts empty or comes from `new`, or a static field. */
 const stateful = [
   /^(?:export )?(?:let|var) (\w+)/,
+  /^\s+global (\w+)/, // Python
   /^(?:export )?const (\w+)\b.*? = (?:new |\[\]|\{\})/,
   /^\s+(?:private )?static (?:readonly )?(#?\w+)\s*[:=]/,
   /^(\w+) = (?:\[\]|\{\}|set\(|dict\()/, // Python
-  /^\s+global (\w+)/,
 ]
 
-/** The variables that the learner has added outside any function. */
+/** The variables that the learner has added outside any function. Those that can be assigned come first. */
 export function stateInModules(stage: Stage): readonly { readonly name: string; readonly place: string }[] {
-  return ownLines(stage).flatMap(({ file, text, place }) => {
-    const name = stateful.map((pattern) => pattern.exec(text)?.[1]).find(Boolean)
-    return name === undefined || skeletonOf(file).includes(text) ? [] : [{ name, place }]
-  })
+  const lines = ownLines(stage)
+  return stateful.flatMap((pattern) =>
+    lines.flatMap(({ file, text, place }) => {
+      const name = pattern.exec(text)?.[1]
+      return name === undefined || skeletonOf(file).includes(text) ? [] : [{ name, place }]
+    }),
+  )
 }

@@ -56,7 +56,7 @@ group("11g", "Pipelining", () => {
                              | success 3 then 4x propose 70000 then heartbeatTimeout  | loaded n2 >= 3, sent n2 = 8
   `)
 
-  check("11g.20", [47], "a success does not make the leader resend the entries that are still in flight", () => {
+  check("11g.20", [47, 73], "a success does not make the leader resend the entries that are still in flight", () => {
     const cluster = startOf(["flow"], "log 1 2, flowing n2 n3")
     for (let i = 0; i < 4; i++) cluster.propose("n1", commandOf(70_000))
     for (const matchIndex of [4, 5, 5, 3]) {
@@ -99,7 +99,7 @@ group("11g", "Bounds", () => {
       log 1 2, flowing n2 n3 | propose 70000 then propose 30000 or propose 70000 then success false |
                              | 20x heartbeatTimeout | messages n2 >= 20, loaded n2 = 0
 
-    11g.12 [49] after an acknowledgement, more entries are sent
+    11g.12 [49 73] after an acknowledgement, more entries are sent
       log 1 2, flowing n2 n3 | 20x propose 100000                                 | sent n2 <= 15
                              | success 8                                          | sent n2 >= 17, prevLogIndex n2 <= 19
                              | success 18 then success all then 8x propose 100000 | sent n2 = 31

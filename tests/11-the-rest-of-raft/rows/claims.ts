@@ -141,7 +141,7 @@ const measure =
     const isTrue = got.every((each) => {
       return sign === "<=" ? each <= natural(limit) : sign === ">=" ? each >= natural(limit) : each === natural(limit)
     })
-    return fact(`${what} ${id}`, isTrue, `${what} ${id}: ${sign} ${limit}`, got)
+    return fact(`${what} ${id}`, isTrue, `${sign} ${limit}`, got.join(", "))
   }
 
 /** The length of a message's entries as JSON, in characters. */

@@ -1,6 +1,7 @@
 import { show } from "#suite"
 import type { RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { FullEvent, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { isFlowing } from "../../../projects/11-the-rest-of-raft/given/flowing.ts"
 import { formatEvent, formatNode, hasUsualVoters } from "../../raft/format.ts"
 
 /** Formats servers and events for failure messages. */
@@ -22,7 +23,9 @@ export function isOld<E extends FullEvent>(event: E): event is E & RaftEvent {
 
 export function formatFullNode(node: FullNode): string {
   const voters = hasUsualVoters(node) ? `, voters ${node.voters.join(" ")}` : "" // they can change, so they are always shown
-  return `${formatNode(node)}${voters}${node.heard ? ", hears from a leader" : ""}`
+  const peers = node.role === "leader" ? Object.keys(node.nextIndex).filter((peer) => isFlowing(node, peer)) : []
+  const flowing = peers.length > 0 ? `, flowing: ${peers.join(" ")}` : ""
+  return `${formatNode(node)}${voters}${flowing}${node.heard ? ", hears from a leader" : ""}`
 }
 
 export function formatFullEvent(event: FullEvent): string {

@@ -12,7 +12,7 @@ import { blackBoxGroups } from "../../run/test-session.ts"
 import { addShared, firstStepIn, languageFor, skeletonIn } from "../../run/language.ts"
 import { withStandIns } from "../../run/stand-ins.ts"
 import { putSkeleton } from "./reset.ts"
-import { describeWhoseCode } from "../results/whose-code.ts"
+import { describeWhoseCode, untilWritten } from "../results/whose-code.ts"
 
 const hasSuites = kit?.suites !== false
 
@@ -78,7 +78,7 @@ export async function start(stageText: string | undefined, { language, route }: 
     ...(further?.length
       ? [
           `Further        ${further.join("\n               ")}`,
-          `               ${dim("optional: until you write it, our code is used")}`,
+          `               ${dim(`optional: ${untilWritten(stage)}`)}`,
         ]
       : []),
     ...(hasSuites ? [] : ["The suite      your instructor runs it on what you push"]),

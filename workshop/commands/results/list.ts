@@ -5,6 +5,7 @@ import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/styl
 import { doesNotLoad, isDue, isWrong, type CheckOutcome } from "../../run/outcome.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
+import { untilWritten } from "./whose-code.ts"
 
 /** Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more. */
 export function formatGroups({ checks, decided, session, outcome, part }: RunRecord, from = 0): readonly string[] {
@@ -26,7 +27,7 @@ export function formatGroups({ checks, decided, session, outcome, part }: RunRec
     const isOptional = group.every(goesFurther)
     const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (further)" : ""}`
     if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
-      const what = isOptional ? "optional. Until you write this part, our code is used" : "not written yet"
+      const what = isOptional ? `optional: ${untilWritten(session.stage)}` : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
     }
     if (groups.length > 1 && heading.includes("(given)") && group.every(({ failure }) => !failure))

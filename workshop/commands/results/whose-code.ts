@@ -62,6 +62,10 @@ function describeLater(stage: Stage): readonly string[] {
 export const describeOurs = (ours: readonly Stage[]): string =>
   `This project uses our ${formatProjects(ours)} until ${ours.length === 1 ? "yours is" : "yours are"} done.`
 
+/** What takes the place of an optional part that is not written. */
+export const untilWritten = (stage: Stage): string =>
+  hasReference(stage) ? "until you write it, our code is used" : "unless a check of the core asks for it"
+
 type Replaced = Attempt & { readonly project: number }
 
 /** What the learner has begun in the projects that `stage` uses, and for which ours runs all the same. */
