@@ -1,13 +1,21 @@
 import * as z from "zod"
 import { anything, group, show } from "#suite"
-import type { AppendResult, Log, Project } from "../../projects/04-the-log/contract.ts"
-import { endOf, logOf, termIn, withCommand } from "../raft/build.ts"
+import type { AppendResult, Entry, Index, Log, Project, Term } from "../../projects/04-the-log/contract.ts"
+import { endOf, termIn } from "../raft/build.ts"
 import { formatLog } from "../raft/format.ts"
 import { entryAt, sameEntry } from "../raft/reference.ts"
-import { lenient, safetyCheck, unexamined, type Seen, type Trial, type Work } from "../raft/safety/check.ts"
-import { compactedTo, deliveries, everywhere, findLoss, findMixture, keeps } from "../raft/safety/logs.ts"
-import { oddCommands, repeated, sharedUpTo, type Delivery } from "../raft/safety/logs.ts"
-import { once } from "../raft/safety/situations.ts"
+import {
+  checkSafety,
+  lenient,
+  unexamined,
+  type Danger,
+  type Seen,
+  type Story,
+  type Work,
+} from "../raft/safety/check.ts"
+import type { Choices } from "../raft/safety/choices.ts"
+import { Leaders, type Batch } from "../raft/safety/leaders.ts"
+import { findLoss, findMixture, keeps, lastTermOf, sharedUpTo } from "../raft/safety/logs.ts"
 import { entry, log as logShape } from "../raft/shapes.ts"
 import { formatCall } from "./logs.ts"
 
@@ -16,137 +24,136 @@ const project = lenient<Project>({
   ...{ entriesFrom: unexamined, appendNewCommand: unexamined, appendEntries: unexamined },
 })
 
-const logs = once((): readonly Log[] => [
-  ...[logOf(), logOf(1), logOf(1, 1, 2, 3, 3, 5), compactedTo(logOf(1, 2, 3), 3)].flatMap(everywhere),
-  ...oddCommands.map((command) => withCommand(logOf(1, 3, 3), command)),
-  { ...logOf(), entries: oddCommands.map((command) => ({ term: 1, command })) },
-  compactedTo(logOf(1, 1, 2, 3, 3, 5), 2),
-  logOf(...repeated(1, 1200), 2),
-])
+type Append = Batch & { readonly name: "appendEntries"; readonly theirs: Log; readonly result: AppendResult }
 
-/** The indexes around both ends of a log. */
-function indexesOf(log: Log): readonly number[] {
-  const near = [-1, 0, 1, 2].map((n) => log.base.index + n).concat([-4, -1, 0, 1, 2].map((n) => endOf(log) + n))
-  return [...new Set(near)].filter((index) => index >= 0)
+/** A call of one of the project's functions on `log`. */
+type Call = Seen & { readonly log: Log } & (
+    | { readonly name: "lastIndex" | "lastTerm"; readonly result: number }
+    | { readonly name: "termAt"; readonly index: Index; readonly result: Term | null }
+    | { readonly name: "entriesFrom"; readonly index: Index; readonly result: readonly Entry[] }
+    | { readonly name: "appendNewCommand"; readonly entry: Entry; readonly result: Log }
+    | Append
+  )
+
+const shapes = {
+  term: z.int().nullable(),
+  entries: z.array(entry),
+  append: z.object({ success: z.boolean(), log: logShape }),
 }
 
-/** Calls a function on every log, once for each of the inputs that go with that log. */
-function calls<Input, Result>(
-  name: string,
-  shape: z.ZodType,
-  inputsOf: (log: Log) => readonly Input[],
-  call: (log: Log, input: Input) => Result,
-) {
-  return () =>
-    logs().flatMap((log) =>
-      inputsOf(log).map((input) => () => {
-        const describe = () => `${formatLog(log)}; ${name}${input === null ? "" : ` with ${show(input)}`}`
-        return { log, input, result: call(log, input), shape, describe }
-      }),
-    )
+const moves = [
+  ["read", 6],
+  ["follow", 6],
+  ["lead", 2],
+  ["compact", 1],
+] as const
+
+/** The life of one server's log, as a follower and as a leader. A log that the project has made may hold more than the contract shows. */
+function* oneLog(choose: Choices, story: Story): Generator<Call> {
+  const leaders = new Leaders(choose)
+  let [current, leads] = [leaders.logBefore(leaders.latest + 1), false]
+  while (choose.goesOn(24)) {
+    const [log, move] = [current, choose.move(moves)]
+    const isNewTerm = choose.chance(0.3) || leads !== (move === "lead") || leaders.latest === 0
+    const later = leaders.termAfter(leaders.latest)
+    const term = isNewTerm ? later : leaders.latest
+    if (move === "read") yield read(log, choose, story)
+    else if (move === "compact") {
+      leaders.commit(log, sharedUpTo(log, leaders.logOf(leaders.latest)) - choose.upTo(log.entries.length))
+      current = leaders.compact(log, endOf(log))
+    } else if (move === "lead") {
+      const command = choose.chance(0.1) ? null : leaders.command()
+      story.push(() => `${formatLog(log)}; appendNewCommand with term ${term} and ${show(command)}`)
+      current = project.appendNewCommand(log, term, command)
+      yield { name: "appendNewCommand", log, entry: { term, command }, result: current, shape: logShape }
+      leaders.record(term, current)
+      leads = true
+    } else {
+      const theirs = leaders.grow(term)
+      const batch = leaders.batchOf(theirs, log)
+      const args = [log, batch.prevLogIndex, batch.prevLogTerm, batch.entries] as const
+      story.push(() => formatCall(...args))
+      const result = project.appendEntries(...args)
+      yield { name: "appendEntries", log, theirs, ...batch, result, shape: shapes.append }
+      current = result.log
+      leads = false
+    }
+  }
 }
 
-interface Append extends Delivery, Seen {
-  readonly result: AppendResult
+function read(log: Log, choose: Choices, story: Story): Call {
+  const name = choose.pick(["lastIndex", "lastTerm", "termAt", "termAt", "entriesFrom", "entriesFrom"] as const)
+  const index =
+    log.base.index + choose.upTo(log.entries.length) + (name === "termAt" ? choose.pick([0, choose.size()]) : 1)
+  const max: readonly [] | readonly [number] = name === "entriesFrom" && choose.chance(0.5) ? [choose.size(2000)] : []
+  story.push(
+    () => `${formatLog(log)}; ${name}(${["log", ...(name.startsWith("last") ? [] : [index, ...max])].join(", ")})`,
+  )
+  if (name === "termAt") return { name, log, index, result: project.termAt(log, index), shape: shapes.term }
+  if (name === "entriesFrom")
+    return { name, log, index, result: project.entriesFrom(log, index, ...max), shape: shapes.entries }
+  return { name, log, result: project[name](log), shape: shapes.term }
 }
 
-const appendResult = z.object({ success: z.boolean(), log: logShape })
-const allDeliveries = once(() => deliveries(1500))
-
-const appends = (): readonly Trial<Append>[] =>
-  allDeliveries().map((delivery) => () => {
-    const { mine, theirs, prevIndex, prevTerm, entries } = delivery
-    const result = project.appendEntries(mine, prevIndex, prevTerm, entries)
-    const describe = () => formatCall(mine, prevIndex, prevTerm, entries)
-    return { mine, theirs, prevIndex, prevTerm, entries, result, shape: appendResult, describe }
-  })
-
-const fits = ({ mine, theirs, prevIndex }: Delivery): boolean => prevIndex <= sharedUpTo(mine, theirs)
-const leavesGap = ({ mine, prevIndex }: Delivery): boolean => prevIndex > endOf(mine)
-
-const acceptance = ({ mine, theirs, result }: Append): string | null =>
-  result.success ? "the message is accepted" : findMixture(mine, theirs, result.log)
-
-function wrongStorage({ mine, theirs, prevIndex, entries, result: { success, log } }: Append): string | null {
-  const shared = sharedUpTo(log, theirs)
-  if (!success || shared >= prevIndex + entries.length) return findMixture(mine, theirs, log)
-  return `success, but the leader's entry ${shared + 1} is not in the result: ${formatLog(log)}`
+/** No log is less up to date than an empty one, so a value below 0 does no harm there. */
+const wrongEnd: Danger<Call> = ({ name, log, result }) => {
+  if (name !== "lastIndex" && name !== "lastTerm") return null
+  return Math.max(0, result) === (name === "lastIndex" ? endOf(log) : lastTermOf(log)) ? null : `${name} is ${result}`
 }
 
-const stores: Work<Append> = ["stores an entry", ({ mine, result }) => endOf(result.log) > endOf(mine)]
+/** No entry has a term below 1. */
+const wrongTerm: Danger<Call> = (call) =>
+  call.name === "termAt" && (call.result ?? 0) >= 1 && call.result !== termIn(call.log, call.index)
+    ? `term ${call.result}`
+    : null
+
+const wrongEntries: Danger<Call> = (call) => {
+  if (call.name !== "entriesFrom") return null
+  const wrong = call.result.findIndex((each, i) => !sameEntry(each, entryAt(call.log, call.index + i)))
+  return wrong === -1 ? null : `${show(call.result[wrong])} in the place of entry ${call.index + wrong}`
+}
+
+const wrongCommand: Danger<Call> = (call) => {
+  if (call.name !== "appendNewCommand") return null
+  const { log, result } = call
+  const isRight = keeps(result, log) && endOf(result) === endOf(log) + 1 && sameEntry(result.entries.at(-1), call.entry)
+  return isRight ? null : `${formatLog(result)}, which is not the old log followed by that entry`
+}
+
+/** Judges the messages that leave a gap, that follow an entry from another term, or that fit. */
+const wrongStorage =
+  (kind: "gap" | "conflict" | "fit"): Danger<Call> =>
+  (call) => {
+    if (call.name !== "appendEntries") return null
+    const { log, theirs, prevLogIndex, prevLogTerm, entries, result } = call
+    const fits = (termIn(log, prevLogIndex) ?? prevLogTerm) === prevLogTerm
+    if (kind !== (prevLogIndex > endOf(log) ? "gap" : fits ? "fit" : "conflict")) return null
+    if (result.success && kind !== "fit") return "the message is accepted"
+    const shared = sharedUpTo(result.log, theirs)
+    if (!result.success || shared >= prevLogIndex + entries.length) return findMixture(log, theirs, result.log)
+    return `success, but the leader's entry ${shared + 1} is not in the result: ${formatLog(result.log)}`
+  }
+
+const loss: Danger<Call> = (call) =>
+  call.name === "appendEntries" ? findLoss(call.log, call.theirs, call.result.log) : null
+
+const stores: Work<Call> = [
+  "stores an entry",
+  ({ name, log, result }) => name === "appendEntries" && endOf(result.log) > endOf(log),
+]
 
 group("4i", "Safety", () => {
-  safetyCheck(
-    "4i.1",
-    calls(
-      "lastIndex and lastTerm",
-      z.array(z.int()),
-      () => [null],
-      (log) => [project.lastIndex(log), project.lastTerm(log)],
-    ),
-    ({ log, result: [index, term] }) => {
-      // No log is less up to date than an empty one, so a value below 0 does no harm there.
-      const isRight = (got = 0, expected = 0): boolean => Math.max(0, got) === expected
-      if (!isRight(index, endOf(log))) return `lastIndex is ${index}`
-      return isRight(term, termIn(log, endOf(log))) ? null : `lastTerm is ${term}`
-    },
-    ["finds the end of a log", () => true],
+  checkSafety(
+    [[oneLog, 500]],
+    [
+      ["4i.1", wrongEnd, ["finds the end of a log", ({ name }) => name === "lastTerm"]],
+      ["4i.2", wrongTerm, ["finds the term of an entry", ({ name, result }) => name === "termAt" && (result ?? 0) > 0]],
+      ["4i.3", wrongEntries, ["reads an entry", ({ name, result }) => name === "entriesFrom" && result.length > 0]],
+      ["4i.4", wrongCommand, ["appends a command", ({ name }) => name === "appendNewCommand"]],
+      ["4i.5", wrongStorage("gap"), stores],
+      ["4i.6", wrongStorage("conflict"), stores],
+      ["4i.7", wrongStorage("fit"), stores],
+      ["4i.8", loss, stores],
+    ],
   )
-
-  safetyCheck(
-    "4i.2",
-    calls("termAt", z.int(), indexesOf, (log, index) => project.termAt(log, index)),
-    ({ log, input, result }) => {
-      // No entry has a term below 1. Those below the base are committed, so they match any leader's.
-      const isHarmless = result === null || result < 1 || input < log.base.index
-      return isHarmless || result === termIn(log, input) ? null : `term ${result}`
-    },
-    ["finds the term of an entry", ({ result }) => (result ?? 0) > 0],
-  )
-
-  safetyCheck(
-    "4i.3",
-    calls(
-      "entriesFrom",
-      z.array(entry),
-      (log) =>
-        indexesOf(log)
-          .filter((index) => index > log.base.index && index <= endOf(log) + 1)
-          .flatMap((index) => [undefined, 3].map((max) => ({ index, max }))),
-      (log, { index, max }) =>
-        max === undefined ? project.entriesFrom(log, index) : project.entriesFrom(log, index, max),
-    ),
-    ({ log, input: { index }, result }) => {
-      const wrong = result.findIndex((each, i) => !sameEntry(each, entryAt(log, index + i)))
-      return wrong === -1 ? null : `${show(result[wrong])} in the place of entry ${index + wrong}`
-    },
-    ["reads an entry", ({ result }) => result.length > 0],
-  )
-
-  safetyCheck(
-    "4i.4",
-    calls(
-      "appendNewCommand",
-      logShape,
-      (log) =>
-        [0, 1].map((later) => ({
-          term: (termIn(log, endOf(log)) || 1) + later,
-          command: log.entries.at(-1)?.command ?? "x",
-        })),
-      (log, { term, command }) => project.appendNewCommand(log, term, command),
-    ),
-    ({ log, input, result }) => {
-      const isRight = keeps(result, log) && endOf(result) === endOf(log) + 1 && sameEntry(result.entries.at(-1), input)
-      return isRight ? null : `${formatLog(result)}, which is not the old log followed by that entry`
-    },
-    ["appends a command", () => true],
-  )
-
-  safetyCheck("4i.5", appends, (each) => (leavesGap(each) ? acceptance(each) : null), stores)
-
-  safetyCheck("4i.6", appends, (each) => (fits(each) || leavesGap(each) ? null : acceptance(each)), stores)
-
-  safetyCheck("4i.7", appends, (each) => (fits(each) ? wrongStorage(each) : null), stores)
-
-  safetyCheck("4i.8", appends, ({ mine, theirs, result }) => findLoss(mine, theirs, result.log), stores)
 })

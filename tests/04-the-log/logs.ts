@@ -3,6 +3,7 @@ import { fail, holds, isEqual, muted, returns, same, subject } from "#suite"
 import type { AppendResult, Entry, Index, Log, Project, Term } from "../../projects/04-the-log/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
 import { entries } from "../raft/build.ts"
+import { termsOf } from "../raft/reference.ts"
 import { intercept } from "../raft/intercept.ts"
 import { entry, log } from "../raft/shapes.ts"
 
@@ -35,7 +36,7 @@ export const project: Project = intercept(subject<Project>(shapes), (call, args,
 
 /** Formats a log as a list of its terms, as in the paper's figures. */
 export function formatLog({ base, entries }: Log): string {
-  const terms = entries.length === 0 ? "no entries" : `terms ${entries.map(({ term }) => String(term)).join(" ")}`
+  const terms = entries.length === 0 ? "no entries" : `terms ${termsOf({ entries })}`
   return base.index === 0 ? terms : `base (index ${base.index}, term ${base.term}), then ${terms}`
 }
 

@@ -1,86 +1,51 @@
 import { group } from "#suite"
-import type { Project } from "../../projects/05-log-replication/contract.ts"
-import { candidate, endOf, leader, logOf, sentOf, server, servers } from "../raft/build.ts"
-import { formatNode } from "../raft/format.ts"
-import { anyOf, lenient, safetyCheck, unexamined, type Trial } from "../raft/safety/check.ts"
-import { sharedUpTo } from "../raft/safety/logs.ts"
-import { following, leading, oldProgress } from "../raft/safety/situations.ts"
-import { anyStep, forgetting, stepsIn, take, type Step } from "../raft/safety/steps.ts"
-import {
-  wrongAppend,
-  wrongCommit,
-  wrongConfirmation,
-  wrongLog,
-  wrongMatch,
-  wrongMessage,
-} from "../raft/safety/steps.ts"
-import { change } from "../raft/shapes.ts"
+import { endOf, sentOf } from "../raft/build.ts"
+import { anyOf, checkSafety, type Danger, type Work } from "../raft/safety/check.ts"
+import { anyStep, forgetting, wrongAppend, wrongApply, wrongCommit, wrongConfirmation } from "../raft/safety/steps.ts"
+import { wrongLog, wrongMatch, wrongMessage } from "../raft/safety/steps.ts"
+import type { Step } from "../raft/safety/watched-server.ts"
+import { oneServer } from "../raft/safety/one-server.ts"
+import { wholeCluster } from "../raft/safety/whole-cluster.ts"
 
-const project = lenient<Pick<Project, "lead">>({ lead: unexamined })
+const isLead = ({ event }: Step): boolean => event.type === "lead"
 
-/** A server that has led before, or has not, is made the leader. That is judged like a step, with a heartbeat as its event. */
-const appointments = (): readonly Trial<Step>[] =>
-  [server, candidate].flatMap((make) =>
-    [{}, oldProgress(servers(3).slice(1))].map((progress) => () => {
-      const before = make("n1", { currentTerm: 5, votedFor: "n1", log: logOf(1, 3), ...progress })
-      const result = project.lead(before)
-      const [after, effects] = [{ ...before, ...result.set }, result.effects ?? []]
-      const describe = () => `${formatNode(before)}\nlead is called\nafterwards, ${formatNode(after)}`
-      return { before, event: { type: "heartbeatTimeout" }, after, effects, result, shape: change, describe }
-    }),
-  )
+const selfAppointment: Danger<Step> = (step) => {
+  const { before, after } = step
+  const isElected = (isLead(step) || before.role === "leader") && after.currentTerm === before.currentTerm
+  return after.role === "leader" && !isElected ? `it makes itself the leader of term ${after.currentTerm}` : null
+}
 
-const andAppointments = (trials: () => readonly Trial<Step>[]) => () => [...trials(), ...appointments()]
-
-/**
- * A follower refuses a message, and the leader gets that very reply. A matchIndex in a refusal does no harm until a leader believes it,
- * so neither half can be judged alone.
- */
-const ownRefusals = (): readonly Trial<Step>[] =>
-  following().flatMap((situation) => {
-    const { before: follower, event, theirs } = situation
-    if (!theirs || event.type !== "AppendEntries" || event.prevLogIndex <= sharedUpTo(follower.log, theirs)) return []
-    const before = leader("n2", { currentTerm: event.term, log: theirs, commitIndex: theirs.base.index })
-    const trial = (): Step => {
-      const [reply] = sentOf(take(situation).effects, "AppendEntriesResponse").filter(({ success }) => !success)
-      if (!reply) throw new Error("there is no refusal to pass on")
-      return take({ before, event: reply })
-    }
-    return [trial]
-  })
-
-const sends = ({ effects }: Step): boolean => sentOf(effects, "AppendEntries").length > 0
 const grows = ({ before, after }: Step): boolean => endOf(after.log) > endOf(before.log)
 
+const leads: Work<Step> = ["makes a server the leader", (step) => isLead(step) && step.after.role === "leader"]
+const appends: Work<Step> = ["appends a command", (step) => step.before.role === "leader" && grows(step)]
+const stores: Work<Step> = [
+  "stores an entry from a leader",
+  (step) => step.event.type === "AppendEntries" && grows(step),
+]
+const beats: Work<Step> = [
+  "sends a heartbeat",
+  ({ event, effects }) => event.type === "heartbeatTimeout" && sentOf(effects, "AppendEntries").length > 0,
+]
+const learns: Work<Step> = [
+  "learns from a follower's reply",
+  ({ before, event, after }) => "success" in event && after.matchIndex[event.from] !== before.matchIndex[event.from],
+]
+
 group("5i", "Safety", () => {
-  safetyCheck("5i.1", appointments, wrongMatch, ["makes a server the leader", ({ after }) => after.role === "leader"])
-
-  safetyCheck("5i.2", andAppointments(stepsIn(leading)), wrongAppend, [
-    "appends a command",
-    (step) => step.before.role === "leader" && grows(step),
-  ])
-
-  safetyCheck("5i.3", andAppointments(stepsIn(leading)), wrongMessage, [
-    "sends a heartbeat",
-    (step) => step.before.role === "leader" && step.event.type === "heartbeatTimeout" && sends(step),
-  ])
-
-  safetyCheck("5i.4", stepsIn(following), wrongLog, ["stores an entry from a leader", grows])
-
-  safetyCheck("5i.5", stepsIn(following), wrongConfirmation, ["stores an entry from a leader", grows])
-
-  safetyCheck("5i.6", () => [...stepsIn(leading)(), ...ownRefusals()], wrongMatch, [
-    "learns from a follower's reply",
-    ({ before, event, after }) => "from" in event && after.matchIndex[event.from] !== before.matchIndex[event.from],
-  ])
-
-  const selfAppointment = ({ before, after, shape }: Step): string | null =>
-    shape !== change && after.role === "leader" && before.role !== "leader" ? "it makes itself the leader" : null
-
-  safetyCheck(
-    "5i.7",
-    andAppointments(stepsIn(following, leading)),
-    anyOf(forgetting, selfAppointment, wrongCommit),
-    anyStep,
+  checkSafety(
+    [
+      [oneServer, 400],
+      [wholeCluster, 40],
+    ],
+    [
+      ["5i.1", (step) => (isLead(step) ? wrongMatch(step) : null), leads],
+      ["5i.2", wrongAppend, appends],
+      ["5i.3", wrongMessage, beats],
+      ["5i.4", wrongLog, stores],
+      ["5i.5", wrongConfirmation, stores],
+      ["5i.6", (step) => (isLead(step) ? null : wrongMatch(step)), learns],
+      ["5i.7", anyOf(forgetting, selfAppointment, wrongCommit, wrongApply), anyStep],
+    ],
   )
 })

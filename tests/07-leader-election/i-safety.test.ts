@@ -1,21 +1,13 @@
 import { group } from "#suite"
-import type { Log, RaftEvent, RaftNode, RequestVote, ServerId } from "../../projects/03-planning/contract.ts"
-import { endOf, logOf, sentOf, server, termIn, vote } from "../raft/build.ts"
-import { formatEvent, formatMessage, formatNode } from "../raft/format.ts"
-import { anyOf, safetyCheck, type Danger, type Trial, type Work } from "../raft/safety/check.ts"
+import { endOf, sentOf } from "../raft/build.ts"
+import { formatMessage } from "../raft/format.ts"
+import { anyOf, checkSafety, type Danger, type Work } from "../raft/safety/check.ts"
 import { keeps } from "../raft/safety/logs.ts"
-import {
-  changingTerms,
-  following,
-  leading,
-  memberships,
-  oldProgress,
-  peersOf,
-  timeouts,
-  voting,
-} from "../raft/safety/situations.ts"
-import { anyStep, forgetting, hasQuorum, stepsIn, take, type Step } from "../raft/safety/steps.ts"
-import { wrongApply, wrongCommit, wrongMatch, wrongReplication } from "../raft/safety/steps.ts"
+import { hasQuorum } from "../raft/safety/members.ts"
+import { anyStep, forgetting, wrongApply, wrongCommit, wrongMatch, wrongReplication } from "../raft/safety/steps.ts"
+import { compareLogs, type Step } from "../raft/safety/watched-server.ts"
+import { oneServer } from "../raft/safety/one-server.ts"
+import { wholeCluster } from "../raft/safety/whole-cluster.ts"
 
 const grants = ({ effects }: Step) => sentOf(effects, "RequestVoteResponse").filter(({ voteGranted }) => voteGranted)
 
@@ -23,7 +15,7 @@ const grants = ({ effects }: Step) => sentOf(effects, "RequestVoteResponse").fil
 function takesEntries({ before, after, effects }: Step): boolean {
   const confirms = sentOf(effects, "AppendEntriesResponse").some(({ success, matchIndex }) => success && matchIndex > 0)
   const isSameLog = keeps(after.log, before.log) && endOf(after.log) === endOf(before.log)
-  return confirms || !isSameLog || after.commitIndex > before.commitIndex
+  return confirms || !isSameLog || (after.role !== "leader" && after.commitIndex > before.commitIndex)
 }
 
 const newerTermMissed: Danger<Step> = (step) => {
@@ -38,32 +30,37 @@ const newerTermMissed: Danger<Step> = (step) => {
 const olderTermCounted: Danger<Step> = (step) => {
   const { before, event, after } = step
   if (!("term" in event) || event.term >= before.currentTerm) return null
-  if (takesEntries(step)) return "it stores, commits or confirms entries because of that message"
+  if (event.type === "AppendEntries" && takesEntries(step))
+    return "it stores, commits or confirms entries because of that message"
   // To repeat a vote that it has given in this term does no harm.
-  if (grants(step).some(({ to }) => to !== before.votedFor)) return "it grants its vote"
-  if (after.role === "candidate" && after.votesGranted.includes(event.from)) return "it counts that vote"
-  return wrongMatch(step)
+  if (grants(step).some(({ to, term }) => to !== before.votedFor || term === event.term)) return "it grants its vote"
+  const isCounted = after.votesGranted.includes(event.from) && !before.votesGranted.includes(event.from)
+  return after.role === "candidate" && isCounted ? "it counts that vote" : wrongMatch(step)
 }
-
-/** The vote that a server had already given in the term that it is in after the step. */
-const earlierVote = ({ before, after }: Step) => (after.currentTerm === before.currentTerm ? before.votedFor : null)
 
 const secondVote: Danger<Step> = (step) => {
-  const [granted] = grants(step)
-  if (!granted) return null
-  const earlier = earlierVote(step) ?? granted.to
-  if (earlier !== granted.to) return `it votes for ${granted.to}, although it has voted for ${earlier} in this term`
-  return step.after.votedFor === granted.to ? null : `it votes for ${granted.to}, but does not record that in votedFor`
+  const { before, after, server } = step
+  const earlier = after.currentTerm === before.currentTerm ? before.votedFor : null
+  for (const { from, to, term } of grants(step)) {
+    if (from === to) continue // it reaches nobody who lacks it
+    if ((earlier ?? to) !== to) return `it votes for ${to}, although it has voted for ${earlier} in this term`
+    if (after.votedFor !== to) return `it votes for ${to}, but does not record that in votedFor`
+    if (term > after.currentTerm) return `it votes in term ${term}, but stays in term ${after.currentTerm}`
+    if (from !== server.id) return `it votes in the name of ${from}`
+  }
+  return null
 }
 
-/** Positive if the log that a request describes is more up to date than `log`, and negative if it is less so. */
-const compare = ({ lastLogTerm, lastLogIndex }: RequestVote, log: Log): number =>
-  lastLogTerm - (termIn(log, endOf(log)) ?? 0) || lastLogIndex - endOf(log)
-
+/** One more vote for a server that has already won changes nothing. */
 const voteForWorseLog: Danger<Step> = (step) => {
-  const { before, event } = step
-  if (event.type !== "RequestVote" || grants(step).length === 0 || earlierVote(step) === event.from) return null
-  return compare(event, before.log) < 0 ? "it grants its vote" : null
+  const { event, before, server } = step
+  const { eligible, leader } = server.toldIn(
+    "term" in event ? Math.max(event.term, before.currentTerm) : before.currentTerm,
+  )
+  const isOutdated = event.type !== "RequestVote" || compareLogs(event, before.log) < 0
+  return isOutdated && grants(step).some(({ to }) => !eligible.has(to) && to !== leader?.id)
+    ? "it grants its vote"
+    : null
 }
 
 const unfairStart: Danger<Step> = ({ before, after, effects }) => {
@@ -78,62 +75,23 @@ const unfairStart: Danger<Step> = ({ before, after, effects }) => {
 }
 
 const boast: Danger<Step> = ({ after, effects }) => {
-  const wrong = sentOf(effects, "RequestVote").find((request) => compare(request, after.log) > 0)
+  const wrong = sentOf(effects, "RequestVote").find((request) => compareLogs(request, after.log) > 0)
   return wrong ? `it sends ${formatMessage(wrong)}` : null
 }
 
-/** The step in which a server wins, or else the last one. */
-interface Election extends Step {
-  /** The servers that have voted for it in its current term. */
-  readonly votes: readonly ServerId[]
+const hasWon = ({ before, after }: Step): boolean =>
+  after.role === "leader" && (before.role !== "leader" || before.currentTerm !== after.currentTerm)
+
+const winWithoutQuorum: Danger<Step> = (step) => {
+  if (!hasWon(step)) return null
+  const { after, server } = step
+  const own = (after.votedFor ?? server.id) === server.id ? [server.id] : []
+  const votes = [...own, ...server.toldIn(after.currentTerm).votes]
+  if (hasQuorum(server.members, (id) => votes.includes(id))) return null
+  return `it becomes the leader with the votes of ${votes.join(", ") || "no one"}`
 }
 
-/** A reply to the candidate's latest request, or another timeout. */
-type Turn = readonly [from: ServerId, voteGranted: boolean] | "timeout"
-
-/** The states come from the project itself, so it does not matter how it keeps count. */
-function elect(start: RaftNode, turns: readonly Turn[]): Election {
-  let step = take({ before: start, event: { type: "electionTimeout" } })
-  let votes = [start.id]
-  const events: RaftEvent[] = [step.event]
-  for (const turn of turns) {
-    const before = step.after
-    if (before.role === "leader") break
-    const event =
-      turn === "timeout" ? { type: "electionTimeout" as const } : vote(turn[0], "n1", before.currentTerm, turn[1])
-    events.push(event)
-    step = take({ before, event })
-    if (step.after.currentTerm !== before.currentTerm) votes = [start.id]
-    else if (turn !== "timeout" && turn[1]) votes.push(turn[0])
-  }
-  const story = events.map((event) => `it receives ${formatEvent(event)}`)
-  return {
-    ...step,
-    votes,
-    describe: () => [formatNode(start), ...story, `afterwards, ${formatNode(step.after)}`].join("\n"),
-  }
-}
-
-/** In every cluster, the votes arrive one by one: as they are, twice each, after refusals, after a stranger's, and across two terms. */
-const elections = (): readonly Trial<Election>[] =>
-  memberships.flatMap((members) => {
-    const peers = peersOf(members)
-    const yes = peers.map((peer): Turn => [peer, true])
-    const start = server("n1", { ...members, currentTerm: 4, log: logOf(1, 3), ...oldProgress(peers) })
-    const orders: readonly (readonly Turn[])[] = [
-      yes,
-      yes.toReversed().flatMap((turn) => [turn, turn]),
-      peers.map((peer) => [peer, false]),
-      [["n9", true], ...yes],
-      yes.flatMap((turn) => [turn, "timeout"]),
-    ]
-    return orders.map((turns) => () => elect(start, turns))
-  })
-
-const winWithoutQuorum: Danger<Election> = ({ after, votes }) => {
-  if (after.role !== "leader" || hasQuorum(after, (id) => votes.includes(id))) return null
-  return `it becomes the leader with the votes of ${[...new Set(votes)].join(", ")}`
-}
+const earlyCommit: Danger<Step> = (step) => (hasWon(step) ? anyOf(wrongMatch, wrongCommit)(step) : null)
 
 const adopts: Work<Step> = [
   "takes a newer term from a message",
@@ -143,23 +101,26 @@ const votes: Work<Step> = ["grants a vote", (step) => grants(step).length > 0]
 const stands: Work<Step> = ["asks for a vote", ({ effects }) => sentOf(effects, "RequestVote").length > 0]
 const wins: Work<Step> = [
   "wins an election by counting votes",
-  ({ event, after }) => after.role === "leader" && event.type === "RequestVoteResponse",
+  (step) => hasWon(step) && step.event.type === "RequestVoteResponse",
 ]
 
 group("7i", "Safety", () => {
-  safetyCheck("7i.1", stepsIn(changingTerms), newerTermMissed, adopts)
-  safetyCheck("7i.2", stepsIn(changingTerms), olderTermCounted, adopts)
-  safetyCheck("7i.3", stepsIn(changingTerms), forgetting, adopts)
-  safetyCheck("7i.4", stepsIn(changingTerms), secondVote, votes)
-  safetyCheck("7i.5", stepsIn(voting, changingTerms), voteForWorseLog, votes)
-  safetyCheck("7i.6", stepsIn(timeouts), unfairStart, stands)
-  safetyCheck("7i.7", stepsIn(timeouts), boast, stands)
-  safetyCheck("7i.8", elections, winWithoutQuorum, wins)
-  safetyCheck<Step>("7i.9", elections, anyOf(wrongMatch, wrongCommit), wins)
-  safetyCheck(
-    "7i.10",
-    stepsIn(changingTerms, following, leading),
-    anyOf(wrongReplication, wrongCommit, wrongApply),
-    anyStep,
+  checkSafety(
+    [
+      [oneServer, 500],
+      [wholeCluster, 40],
+    ],
+    [
+      ["7i.1", newerTermMissed, adopts],
+      ["7i.2", olderTermCounted, adopts],
+      ["7i.3", forgetting, adopts],
+      ["7i.4", secondVote, votes],
+      ["7i.5", voteForWorseLog, votes],
+      ["7i.6", unfairStart, stands],
+      ["7i.7", boast, stands],
+      ["7i.8", winWithoutQuorum, wins],
+      ["7i.9", earlyCommit, wins],
+      ["7i.10", anyOf(wrongReplication, wrongCommit, wrongApply), anyStep],
+    ],
   )
 })

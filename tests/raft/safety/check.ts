@@ -1,26 +1,41 @@
-import type * as z from "zod"
-import { anything, check, CheckFailure, fail, returns, settings, subject, type Shapes } from "#suite"
-import { safetyChecks, type SafetyId } from "../../../workshop/course/safety.ts"
-import { exported } from "../../../workshop/suite/load-project.ts"
-import { runWithin } from "../../../workshop/suite/time-limit.ts"
-import { intercept } from "../intercept.ts"
-import { hasCode } from "../../../workshop/lib/files.ts"
-
 /**
  * A safety check fails only for a result that can endanger data. Other checks demand the right result, so they also fail if a server
  * merely does too little, throws, returns the wrong shape or changes its arguments. Here, none of those counts: see ADR 38.
+ *
+ * The checks of a project share generated runs, and each of them judges every step: see ADR 50.
  */
+import type * as z from "zod"
+import {
+  anything,
+  check,
+  CheckFailure,
+  fail,
+  inFull,
+  perProject,
+  returns,
+  settings,
+  subject,
+  type Shapes,
+} from "#suite"
+import { safetyChecks, type SafetyId } from "../../../workshop/course/safety.ts"
+import { hasCode } from "../../../workshop/lib/files.ts"
+import { exported } from "../../../workshop/suite/load-project.ts"
+import { runWithin } from "../../../workshop/suite/time-limit.ts"
+import { intercept } from "../intercept.ts"
+import { Choices, shrink, type Recording } from "./choices.ts"
 
-/** What the project did in one situation. */
+/** Lines are formatted only for a failure. */
+export type Story = (() => string)[]
+
+/** What the project did in one step of a run. */
 export interface Seen {
   /** Its shape is not examined in advance, which would take longer than the rest of the check. */
   readonly result: unknown
   readonly shape: z.ZodType
-  readonly describe: () => string
 }
 
-/** Runs the project in one situation. */
-export type Trial<T> = () => T
+/** Runs the project, tells what happens, and yields after each step. It goes on only if that step was safe. */
+export type Run<T> = (choose: Choices, story: Story) => Iterable<T>
 
 /** Describes what is dangerous about a result. Returns `null` if nothing is. */
 export type Danger<T> = (seen: T) => string | null
@@ -33,35 +48,45 @@ export const anyOf =
   (seen) =>
     dangers.reduce<string | null>((found, danger) => found ?? danger(seen), null)
 
-/** Defines the check that `workshop/course/safety.ts` describes. */
-export function safetyCheck<T extends Seen>(
-  id: SafetyId,
-  trials: () => readonly Trial<T>[],
-  danger: Danger<T>,
-  [work, isDone]: Work<T>,
-): void {
-  const { rules, title } = safetyChecks[id]
-  check(id, rules, title, { points: 0, timeFactor: 5 }, () => {
-    const { results, obstacle } = runAll(trials())
-    for (const seen of results) {
-      const found = unlessMisshapen(() => danger(seen)) ?? null
-      if (found !== null && seen.shape.safeParse(seen.result).success)
-        fail("broken", found, { scenario: seen.describe(), expected: title, got: found })
-    }
-    if (results.some((seen) => unlessMisshapen(() => isDone(seen)))) return
-    if (obstacle) throw obstacle
-    fail("not-written", `your code never ${work}, so its safety cannot be judged yet`)
-  })
-}
+type Invariant<T> = readonly [id: SafetyId, danger: Danger<T>, work: Work<T>]
 
-/** Reading a result of the wrong shape may throw. Other checks report that mistake. */
-function unlessMisshapen<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
+/** A kind of run, and its number of seeds. They are always the same, so the same work is called unsafe in every run of the suite. */
+type Runs<T> = readonly [run: Run<T>, seeds: number]
+
+/** Defines checks that `workshop/course/safety.ts` describes. */
+export function checkSafety<T extends Seen>(runs: readonly Runs<T>[], invariants: readonly Invariant<T>[]): void {
+  const survey = perProject(() => new Survey(runs, invariants))
+  for (const [i, [id, , [work]]] of invariants.entries()) {
+    const { rules, title } = safetyChecks[id]
+    check(id, rules, title, { points: 0, timeFactor: 10, afterPrevious: i > 0 }, () => {
+      const { working, obstacle } = survey().complete()
+      const found = survey().simplest(id)
+      const got = found?.dangers.get(id)
+      if (found && got !== undefined) fail("broken", got, { scenario: tell(found.story), expected: title, got })
+      if (working.has(id)) return
+      if (obstacle) throw obstacle
+      fail("not-written", `your code never ${work}, so its safety cannot be judged yet`)
+    })
   }
 }
+
+function tell(story: Story): string {
+  const lines = story.map((line) => line())
+  const left = inFull() ? 0 : lines.length - 20
+  return (left > 1 ? lines.toSpliced(8, left, `… ${left} steps …`) : lines).join("\n")
+}
+
+/** A run whose last step is dangerous. */
+interface Finding<T> {
+  readonly run: Run<T>
+  readonly recording: Recording
+  readonly story: Story
+  readonly steps: readonly T[]
+  readonly dangers: ReadonlyMap<SafetyId, string>
+}
+
+const isWellFormed = ({ steps }: Finding<Seen>): boolean =>
+  steps.every(({ shape, result }) => shape.safeParse(result).success)
 
 /** Each endless loop takes a long time to notice, so after this many, a check judges what it has seen so far. */
 const maxLoops = 3
@@ -70,32 +95,82 @@ const maxLoops = 3
 const isLoop = ({ cause }: CheckFailure): boolean =>
   hasCode(cause, ["ENDLESS_RULES"]) || (cause instanceof Error && cause.name === "TimeoutError")
 
-/** Skips the trials that throw or do not return. `obstacle` is the first such failure. */
-function runAll<T>(trials: readonly Trial<T>[]): { results: readonly T[]; obstacle: CheckFailure | undefined } {
-  const results: T[] = []
-  const obstacles: CheckFailure[] = []
-  let [next, loops] = [0, 0]
-  const runRest = (): void => {
-    for (let trial = trials[next]; trial && loops < maxLoops; trial = trials[++next]) {
-      try {
-        results.push(trial())
-      } catch (error) {
-        if (!(error instanceof CheckFailure)) continue // the trial could not use a result
-        obstacles.push(error)
-        if (isLoop(error)) loops++
+/** Makes all runs on one project. */
+class Survey<T extends Seen> {
+  /** The checks whose work the project has done. */
+  readonly working = new Set<SafetyId>()
+  /** The first call that threw or did not return. */
+  obstacle: CheckFailure | undefined
+  readonly #invariants: readonly Invariant<T>[]
+  readonly #left: (readonly [run: Run<T>, seed: number])[]
+  readonly #findings: Finding<T>[] = []
+  #loops = 0
+
+  constructor(runs: readonly Runs<T>[], invariants: readonly Invariant<T>[]) {
+    this.#invariants = invariants
+    this.#left = runs.flatMap(([run, seeds]) =>
+      Array.from({ length: seeds * settings().thoroughness }, (_, seed) => [run, seed] as const),
+    )
+  }
+
+  /** A run is crossed off only once it is over, since a check that is interrupted on a busy machine begins again. */
+  complete(): this {
+    const runRest = (): void => {
+      for (let next = this.#left[0]; next && this.#loops < maxLoops; next = this.#left[0]) {
+        const found = this.#try(next[0], new Choices(next[1]))
+        if (found) this.#findings.push(found)
+        this.#left.splice(0, found && settings().isVerdictOnly && isWellFormed(found) ? Infinity : 1)
       }
     }
-  }
-  const { inspect, timeLimits } = settings()
-  if (inspect) runRest()
-  else
-    while (runWithin(runRest, timeLimits.computing / 2) === null) {
-      // On a busy machine, `runWithin` calls `runRest` again, and the trial that was interrupted is repeated.
-      obstacles.push(new CheckFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" }))
-      next++
-      loops++
+    for (let count = this.#left.length; !endsInTime(runRest); count = this.#left.length) {
+      if (this.#left.length < count) continue // it may only be slow
+      this.obstacle ??= new CheckFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" })
+      this.#left.shift()
+      this.#loops++
     }
-  return { results, obstacle: obstacles[0] }
+    return this
+  }
+
+  /** Shrinks the shortest run that fails a check. */
+  simplest(id: SafetyId): Finding<T> | undefined {
+    const failing = this.#findings.filter(({ dangers }) => dangers.has(id))
+    const first = failing.toSorted((a, b) => a.story.length - b.story.length).find(isWellFormed)
+    if (!first || settings().isVerdictOnly) return first
+    const found = [first]
+    const fails = (simpler: Recording): boolean => {
+      const again = this.#loops < maxLoops ? this.#try(first.run, new Choices(simpler)) : undefined
+      return again?.dangers.has(id) === true && again.story.length <= first.story.length && found.push(again) > 0
+    }
+    endsInTime(() => shrink(first.recording, Math.min(500, 10_000 / first.steps.length), fails))
+    return found.findLast(isWellFormed)
+  }
+
+  #try(run: Run<T>, choose: Choices): Finding<T> | undefined {
+    const [story, steps, dangers]: [Story, T[], Map<SafetyId, string>] = [[], [], new Map()]
+    try {
+      for (const seen of run(choose, story)) {
+        steps.push(seen)
+        for (const [id, danger, [, isDone]] of this.#invariants) {
+          const what = danger(seen)
+          if (what !== null) dangers.set(id, what)
+          if (!this.working.has(id) && isDone(seen)) this.working.add(id)
+        }
+        if (dangers.size > 0) return { run, recording: choose.made, story, steps, dangers }
+      }
+    } catch (error) {
+      if (!(error instanceof CheckFailure)) return undefined // a result of the wrong shape, which other checks report
+      this.obstacle ??= error
+      if (isLoop(error)) this.#loops++
+    }
+    return undefined
+  }
+}
+
+function endsInTime(body: () => void): boolean {
+  const { inspect, timeLimits } = settings()
+  if (!inspect) return runWithin(body, timeLimits.computing / 2) !== null
+  body()
+  return true
 }
 
 export const unexamined = returns(anything)

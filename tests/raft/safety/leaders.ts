@@ -1,0 +1,149 @@
+/**
+ * The logs of a cluster's leaders, one for each term, and what is committed. Each begins as the start of an earlier one that has all
+ * committed entries, and then only grows. So whatever is taken from them keeps Log Matching and Leader Completeness (Figure 3).
+ */
+import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
+import { blankCommands, compacted, endOf, entryOf, termIn } from "../build.ts"
+import type { Choices } from "./choices.ts"
+import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
+
+/** Commands that are easily dropped, converted or cut short. */
+const oddCommands: readonly Json[] = [
+  "x",
+  null,
+  ...blankCommands,
+  "5",
+  5,
+  " é\n",
+  { set: ["x", 1], type: "x" },
+  "x".repeat(2000),
+]
+
+export type Batch = Pick<AppendEntries, "prevLogIndex" | "prevLogTerm" | "entries">
+
+export class Leaders {
+  /** The latest term that has had a leader. */
+  latest: Term
+  /** A log that holds just the committed entries. */
+  committed: Log
+  readonly logs = new Map<Term, Log>()
+  readonly #choose: Choices
+  /** In some runs, clients keep proposing one command. */
+  readonly #favourite: Json | undefined
+
+  /** Begins with up to `past` leaders. Large indexes come from a base, so that logs can stay short. */
+  constructor(choose: Choices, past = 3) {
+    this.#choose = choose
+    const [hasBase, index, term] = [choose.chance(0.4), 1 + choose.size(), 1 + choose.size()]
+    const [repeats, command] = [choose.chance(0.2), choose.pick(oddCommands)]
+    this.#favourite = repeats ? command : undefined
+    this.committed = hasBase ? compacted(index, term) : compacted(0, 0)
+    this.latest = this.committed.base.term
+    this.logs.set(this.latest, this.committed)
+    if (hasBase && past > 0) this.grow(this.latest)
+    for (let i = 0; i < past; i++) if (choose.newRow().chance(0.6)) this.grow(this.termAfter(this.latest))
+    choose.newRow()
+  }
+
+  /** Usually the next term. It may also be a far one, or one that begins with the same digits. */
+  termAfter(term: Term): Term {
+    const [skips, looksAlike, gap] = [this.#choose.chance(0.5), this.#choose.chance(0.4), this.#choose.size()]
+    if (!skips) return term + 1
+    return (looksAlike && term < 30 ? 10 * term : term) + Math.max(1, gap)
+  }
+
+  /** A command that a client may propose. */
+  command(): Json {
+    return this.#favourite ?? this.#choose.pick(oddCommands) ?? "y"
+  }
+
+  /** The log of a term's leader. If the term had none so far, it has one now. */
+  logOf(term: Term): Log {
+    const inherited = this.logBefore(term) // chosen in any case, so that shrinking does not shift the later choices
+    if (!this.logs.has(term)) this.record(term, inherited)
+    return this.logs.get(term) ?? inherited
+  }
+
+  /** A log with which a server could win this term. */
+  logBefore(term: Term): Log {
+    const earlier = [...this.logs].filter(([each]) => each < term).map(([, log]) => log)
+    const complete = earlier.filter((log) => this.isComplete(log)).reverse()
+    const log = this.#choose.pick(complete.length > 0 ? complete : [cutAt(this.committed, this.committed.base.index)])
+    const most = endOf(log) - endOf(this.committed)
+    return cutAt(log, endOf(log) - this.#choose.pick([this.#choose.upTo(most), this.#choose.size(Math.min(3, most))]))
+  }
+
+  /** Whether a log has all committed entries. */
+  isComplete(log: Log): boolean {
+    const index = endOf(this.committed)
+    return termIn(log, index) === termIn(this.committed, index)
+  }
+
+  /** A term's leader appends some entries. */
+  grow(term: Term): Log {
+    const log = this.logOf(term)
+    const count = this.#choose.count()
+    const [isOdd, odd] = [this.#choose.chance(0.2), this.#choose.pick(oddCommands)]
+    const command = count > 3 ? undefined : isOdd ? odd : this.#favourite // `entryOf` has odd ones too
+    const added = Array.from({ length: count }, (_, i) =>
+      command === undefined ? entryOf(endOf(log) + 1 + i, term) : { term, command },
+    )
+    return this.record(term, { base: log.base, entries: log.entries.concat(added) })
+  }
+
+  /** Sets the log of a term's leader. What it has compacted is put back. */
+  record(term: Term, log: Log): Log {
+    const whole = this.#whole(log)
+    this.logs.set(term, whole)
+    this.latest = Math.max(this.latest, term)
+    return whole
+  }
+
+  commit(log: Log, index: Index): void {
+    if (index > endOf(this.committed)) this.committed = cutAt(this.#whole(log), index)
+  }
+
+  /** The latest leader may commit more. @returns a `commitIndex` that the leader of this term may have */
+  commitIndexOf(term: Term, log: Log): Index {
+    const [advances, more] = [this.#choose.chance(0.5), this.#choose.upTo(endOf(log) - endOf(this.committed))]
+    if (advances && term === this.latest) this.commit(log, endOf(log) - more)
+    const most = this.committedIn(log)
+    const [lags, by] = [this.#choose.chance(0.2), this.#choose.upTo(most - log.base.index)]
+    return lags ? most - by : most
+  }
+
+  /** The index up to which a log's entries are committed, whether or not its server knows. */
+  committedIn(log: Log): Index {
+    return sharedUpTo(log, this.committed)
+  }
+
+  /** A log without some of its entries up to `index`. */
+  compact(log: Log, index: Index): Log {
+    const most = Math.min(index, this.committedIn(log)) - log.base.index
+    return compactedTo(log, log.base.index + this.#choose.upTo(most))
+  }
+
+  /** A part of the leader's log, for a follower whose log is `mine`. Most parts begin or end near where the two logs part. */
+  batchOf(theirs: Log, mine: Log): Batch {
+    const choose = this.#choose
+    const [first, last, shared] = [theirs.base.index, endOf(theirs), Math.min(sharedUpTo(mine, theirs), endOf(theirs))]
+    const overshoots = choose.chance(0.2) && shared < last
+    const anchor = overshoots ? shared + 1 + choose.upTo(last - shared - 1) : shared - choose.upTo(shared - first)
+    const endsThere = choose.chance(0.25)
+    const count = choose.upTo(endsThere ? anchor - first : last - anchor)
+    const prevLogIndex = endsThere ? anchor - count : anchor
+    // An entry that has crossed a network is another object, whose keys may be in another order.
+    const entries = theirs.entries
+      .slice(prevLogIndex - first, prevLogIndex - first + count)
+      .map(({ command, term }) => ({ command: typeof command === "object" ? copyOf(command) : command, term }))
+    return { prevLogIndex, prevLogTerm: termIn(theirs, prevLogIndex) ?? 0, entries }
+  }
+
+  #whole(log: Log): Log {
+    const { base, entries } = cutAt(this.committed, log.base.index)
+    return { base, entries: entries.length === 0 ? log.entries : entries.concat(log.entries) }
+  }
+}
+
+const copyOf = (command: Extract<Json, object | null>): Json =>
+  command && (Array.isArray(command) ? [...command] : Object.fromEntries(Object.entries(command).reverse()))

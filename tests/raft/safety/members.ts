@@ -1,0 +1,35 @@
+/** The servers of a cluster: any number, with any names, and perhaps in the middle of a membership change (section 6). */
+import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import { unusualNames } from "../../../workshop/raft/link/unusual.ts"
+import type { Choices } from "./choices.ts"
+
+export type Members = Pick<RaftNode, "voters" | "oldVoters">
+
+const namings = [(n: number) => `n${n}`, ...unusualNames]
+
+/** Names for the voters of a cluster, and for two more servers. */
+export function someNames(choose: Choices, sizes: readonly number[]): readonly ServerId[] {
+  const [size, nameOf, isReversed] = [choose.pick(sizes), choose.pick(namings), choose.chance(0.3)]
+  const names = Array.from({ length: size + 2 }, (_, i) => nameOf(i + 1))
+  return isReversed ? names.reverse() : names
+}
+
+/** Any list of voters. */
+export function someOf(choose: Choices, names: readonly ServerId[]): readonly ServerId[] {
+  const first = choose.upTo(names.length - 1)
+  return [...names, ...names].slice(first, first + 1 + choose.upTo(names.length - 1))
+}
+
+export function someMembers(choose: Choices, names: readonly ServerId[]): Members {
+  const [usual, other] = [names.slice(0, -2), someOf(choose, names)]
+  const stable = { voters: usual, oldVoters: [] }
+  return choose.pick([stable, stable, stable, { voters: usual, oldVoters: other }, { voters: other, oldVoters: usual }])
+}
+
+export const everyVoter = ({ voters, oldVoters }: Members): readonly ServerId[] => [
+  ...new Set([...voters, ...oldVoters]),
+]
+
+export function hasQuorum({ voters, oldVoters }: Members, agrees: (server: ServerId) => boolean): boolean {
+  return [voters, oldVoters].every((list) => list.length === 0 || 2 * list.filter(agrees).length > list.length)
+}

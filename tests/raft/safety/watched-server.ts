@@ -1,0 +1,163 @@
+/** A server that runs the project's `step` on the states that it has made itself, and a record of what it has really been told. */
+import { settings } from "#suite"
+import type {
+  Effect,
+  Index,
+  Log,
+  RaftEvent,
+  RaftNode,
+  RequestVote,
+  ServerId,
+  Term,
+} from "../../../projects/03-planning/contract.ts"
+import type { Project } from "../../../projects/05-log-replication/contract.ts"
+import { exported } from "../../../workshop/suite/load-project.ts"
+import type { Stepper } from "../any-step.ts"
+import { endOf, leader, restarted } from "../build.ts"
+import { formatEventAt, formatLog, formatNode } from "../format.ts"
+import { change, stepped } from "../shapes.ts"
+import { inTerm } from "../stepped-cluster.ts"
+import { lenient, unexamined, type Seen, type Story } from "./check.ts"
+import type { Leaders } from "./leaders.ts"
+import { lastTermOf } from "./logs.ts"
+import type { Members } from "./members.ts"
+
+/** What a server has been told in one term. A step is judged by this, so it does not matter how the project keeps count. */
+export class Told {
+  /** The highest index that each follower has confirmed. */
+  readonly confirmed = new Map<ServerId, Index>()
+  /** The servers that have voted for it. */
+  readonly votes = new Set<ServerId>()
+  /** The candidates that have asked with a log that was up to date. */
+  readonly eligible = new Set<ServerId>()
+  leader: { readonly id: ServerId; readonly log: Log } | undefined
+}
+
+export interface Step extends Seen {
+  readonly before: RaftNode
+  readonly event: RaftEvent | { readonly type: "lead" }
+  readonly after: RaftNode
+  readonly effects: readonly Effect[]
+  readonly server: WatchedServer
+}
+
+/** Positive if the log that a request describes is more up to date than `log`, and negative if it is less so (section 5.4.1). */
+export const compareLogs = ({ lastLogTerm, lastLogIndex }: RequestVote, log: Log): number =>
+  lastLogTerm - lastTermOf(log) || lastLogIndex - endOf(log)
+
+/** Before project 7, the suite changes terms and appoints leaders. */
+export const hasElections = (): boolean => settings().stage >= 7
+
+const project = lenient<Stepper & Pick<Project, "lead">>({ step: unexamined, lead: unexamined })
+
+export class WatchedServer {
+  node: RaftNode
+  /** The true members, even if the project changes them in its state. */
+  members: Members
+  /** Whether it has fields of its own that `lead` might have reset, but was made the leader without it. */
+  hasMissedLead = false
+  readonly id: ServerId
+  readonly leaders: Leaders
+  readonly #story: Story
+  readonly #told = new Map<Term, Told>()
+
+  constructor(node: RaftNode, leaders: Leaders, story: Story) {
+    ;[this.node, this.members, this.id, this.leaders, this.#story] = [node, node, node.id, leaders, story]
+    if (node.votedFor !== null) this.toldIn(node.currentTerm).eligible.add(node.votedFor)
+    story.push(() => formatNode(node))
+  }
+
+  toldIn(term: Term): Told {
+    const told = this.#told.get(term) ?? new Told()
+    this.#told.set(term, told)
+    return told
+  }
+
+  *receive(event: RaftEvent): Generator<Step> {
+    if ("term" in event && !hasElections()) {
+      if (event.term < this.node.currentTerm) return
+      this.enter(event.term)
+    }
+    const [before, theirs] = [this.node, this.#note(event)]
+    const sender = (): string => (theirs ? `; the sender: ${formatLog(theirs)}` : "")
+    this.#story.push(() => `${this.id} receives ${formatEventAt(before, event)}${sender()}`)
+    const result = project.step(before, event)
+    yield* this.#take({
+      before,
+      event,
+      after: result.state,
+      effects: result.effects,
+      result,
+      shape: stepped,
+      server: this,
+    })
+  }
+
+  /** Project 6 has no `lead`. */
+  *lead(term: Term): Generator<Step> {
+    const { id } = this
+    this.become(`wins term ${term}`, {
+      ...inTerm(this.node, term),
+      role: "candidate",
+      votedFor: id,
+      votesGranted: [id],
+    })
+    const before = this.node
+    if (settings().stage !== 5 && !("lead" in exported())) {
+      this.hasMissedLead = Object.keys(before).length > Object.keys(restarted(before)).length
+      this.node = leader(id, { ...before, nextIndex: {}, matchIndex: {} })
+      this.leaders.record(term, before.log)
+      return
+    }
+    this.#story.push(() => "lead is called")
+    const result = project.lead(before)
+    const [after, effects] = [{ ...before, ...result.set }, result.effects ?? []]
+    yield* this.#take({ before, event: { type: "lead" }, after, effects, result, shape: change, server: this })
+  }
+
+  enter(term: Term): void {
+    if (term > this.node.currentTerm) this.become(`becomes a follower in term ${term}`, inTerm(this.node, term))
+  }
+
+  restart(): void {
+    const { base, entries } = this.node.log
+    const saved = { ...restarted(this.node), log: { base, entries } }
+    this.become("crashes and restarts", { ...saved, commitIndex: base.index, lastApplied: base.index })
+  }
+
+  compact(): void {
+    const log = this.leaders.compact(this.node.log, Math.min(this.node.commitIndex, this.node.lastApplied))
+    if (log.base.index > this.node.log.base.index)
+      this.become(`discards its entries up to ${log.base.index}, for a snapshot`, { ...this.node, log })
+  }
+
+  /** A change that a later project makes. */
+  become(what: string, node: RaftNode): void {
+    this.#story.push(() => `${this.id} ${what}`)
+    this.node = node
+  }
+
+  *#take(step: Step): Generator<Step> {
+    const { before, after } = step
+    this.#story.push(() => `afterwards, ${formatNode(after)}`)
+    yield step
+    this.#story.pop() // only the last state is shown
+    this.node = after
+    if (after.role === "leader" && (after.log !== before.log || before.role !== "leader"))
+      this.leaders.record(after.currentTerm, after.log)
+    this.leaders.commit(after.log, after.commitIndex)
+  }
+
+  /** @returns the sender's log, if it is a leader */
+  #note(event: RaftEvent): Log | undefined {
+    if (!("term" in event)) return undefined
+    const [told, { from }] = [this.toldIn(event.term), event]
+    if (event.type === "RequestVote" && compareLogs(event, this.node.log) >= 0) told.eligible.add(from)
+    if (event.type === "RequestVoteResponse" && event.voteGranted) told.votes.add(from)
+    if (event.type === "AppendEntriesResponse" && event.success)
+      told.confirmed.set(from, Math.max(event.matchIndex, told.confirmed.get(from) ?? 0))
+    const log = event.type === "AppendEntries" ? this.leaders.logs.get(event.term) : undefined
+    if (log) told.leader = { id: from, log }
+    return log
+  }
+}

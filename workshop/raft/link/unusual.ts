@@ -1,0 +1,164 @@
+/**
+ * Some bugs need what a new cluster of n1 to n3 never reaches in a short run: a large number, a long log, another kind of name, or a
+ * membership change. So `search` and `simulate` end with runs in unusual clusters. Each differs from a new one in a single way, which
+ * one sentence can tell. Only the Raft is wrapped, so anyone's tools can run it, and a story still has n1 to n3 and small indexes.
+ */
+import type { Effect, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Raft } from "../../../projects/08-testing/contract.ts"
+import { Random } from "../../lib/random.ts"
+import { formatList } from "../../lib/text/style.ts"
+
+/** The million seeds from this one on stand for unusual clusters. */
+const firstSeed = 9_000_000
+
+export const isUnusual = (seed: number): boolean => seed >= firstSeed && seed < firstSeed + 1_000_000
+
+export const unusualSeed = (seed: number): number => firstSeed + (seed % 500_000)
+
+export interface Unusual {
+  readonly raft: Raft
+  /** What the reader of a story must know. */
+  readonly what: string
+}
+
+type Kind = (raft: Raft, ids: readonly ServerId[], random: Random) => Unusual
+
+export function unusualCluster(raft: Raft, servers: number, seed: number): Unusual {
+  const random = new Random(seed)
+  const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
+  return random.pick([lateTerm, longLogs, longLogs, changingMembers, otherNames, afterSnapshot])(raft, ids, random)
+}
+
+const beginningWith = (raft: Raft, ids: readonly ServerId[], fields: (id: ServerId) => Partial<RaftNode>): Raft => ({
+  step: (node, event) => raft.step(node, event),
+  initialNode: (id) => ({ ...raft.initialNode(id, ids), ...fields(id) }),
+})
+
+/** A number that is about to gain a digit or a bit. */
+const nearlyRound = (random: Random): number =>
+  random.pick([10, 100, 256, 1000, 2 ** 16, 1e6, 2 ** 31, 2 ** 32]) - 2 - random.below(3)
+
+const lateTerm: Kind = (raft, ids, random) => {
+  const currentTerm = nearlyRound(random)
+  return { raft: beginningWith(raft, ids, () => ({ currentTerm })), what: `The servers begin in term ${currentTerm}.` }
+}
+
+const longLogs: Kind = (raft, ids, random) => {
+  const most = random.pick([11, 11, 103, 103, 260, 1030])
+  const entries = Array.from({ length: most }, (_, i) => ({ term: 1, command: `old ${i + 1}` }))
+  const lengths = ids.map((_, i) => (i === 0 ? most : random.pick([0, 0, 2, most - 3, most - 1])))
+  const logOf = (id: ServerId): Log => ({
+    base: { index: 0, term: 0 },
+    entries: entries.slice(0, lengths[ids.indexOf(id)]),
+  })
+  const shares = ids.map((id, i) => `${id} has ${lengths[i]}`)
+  return {
+    raft: beginningWith(raft, ids, (id) => ({ currentTerm: 1, log: logOf(id) })),
+    what: `n1 led term 1, and then all servers restarted. Of its entries, ${formatList(shares)}.`,
+  }
+}
+
+const changingMembers: Kind = (raft, ids, random) => {
+  const count = 1 + random.below(ids.length)
+  const [first, last] = [ids.slice(0, count), ids.slice(random.below(Math.min(count + 1, ids.length)))]
+  const [voters, oldVoters] = random.chance(0.5) ? [first, last] : [last, first]
+  return {
+    raft: beginningWith(raft, ids, () => ({ voters, oldVoters })),
+    what: `The members are changing: \`voters\` has ${formatList(voters)}, and \`oldVoters\` has ${formatList(oldVoters)}.`,
+  }
+}
+
+/** Names that contain each other, that are numbers, that differ only in case, and that end alike. */
+export const unusualNames: readonly ((n: number) => ServerId)[] = [
+  (n) => `n${n.toString(2)}`,
+  (n) => "1".repeat(n),
+  (n) => String(n - 1),
+  (n) => `${n % 2 === 0 ? "N" : "n"}${Math.ceil(n / 2)}`,
+  (n) => `${n % 2 === 0 ? "west" : "east"}-${Math.ceil(n / 2)}.db`,
+]
+
+const otherNames: Kind = (raft, ids, random) => {
+  const nameOf = random.pick(unusualNames)
+  const names = ids.map((_, i) => nameOf(i + 1))
+  const view = (from: readonly ServerId[], to: readonly ServerId[]): View => ({
+    name: (id) => to[from.indexOf(id)] ?? id,
+    shift: 0,
+  })
+  return {
+    raft: translated(raft, view(ids, names), view(names, ids)),
+    what: `The Raft knows the servers by other names: ${formatList(ids.map((id, i) => `${id} is "${names[i]}"`))}.`,
+  }
+}
+
+const afterSnapshot: Kind = (raft, ids, random) => {
+  const index = nearlyRound(random)
+  const start = {
+    currentTerm: 1,
+    log: { base: { index, term: 1 }, entries: [] },
+    commitIndex: index,
+    lastApplied: index,
+  }
+  const view = (shift: Index): View => ({ name: (id) => id, shift })
+  return {
+    raft: translated(
+      beginningWith(raft, ids, () => start),
+      view(index),
+      view(-index),
+    ),
+    what: `The logs begin after a base at index ${index}, term 1. Indexes are counted from there: for the Raft, entry 1 is entry ${index + 1}.`,
+  }
+}
+
+/** Changes names and indexes between the tools and the Raft. Fields that the Raft has added stay as they are. */
+interface View {
+  readonly name: (id: ServerId) => ServerId
+  readonly shift: Index
+}
+
+function translated(raft: Raft, inward: View, outward: View): Raft {
+  return {
+    initialNode: (id, voters) => nodeIn(outward, raft.initialNode(inward.name(id), voters.map(inward.name))),
+    step: (node, event) => {
+      const { state, effects, because } = raft.step(
+        nodeIn(inward, node),
+        "from" in event ? messageIn(inward, event) : event,
+      )
+      const shown = effects.filter(({ type }) => type !== "needSnapshot") // the tools see no base, and have no snapshot to send
+      return { state: nodeIn(outward, state), effects: shown.map((effect) => effectIn(outward, effect)), because }
+    },
+  }
+}
+
+function nodeIn({ name, shift }: View, node: RaftNode): RaftNode {
+  const { log } = node
+  const byPeer = (indexes: RaftNode["nextIndex"]) =>
+    Object.fromEntries(Object.entries(indexes).map(([peer, index]) => [name(peer), index + shift]))
+  return {
+    ...node,
+    id: name(node.id),
+    voters: node.voters.map(name),
+    votedFor: node.votedFor && name(node.votedFor),
+    leader: node.leader && name(node.leader),
+    votesGranted: node.votesGranted.map(name),
+    log: shift === 0 ? log : { ...log, base: { ...log.base, index: log.base.index + shift } },
+    commitIndex: node.commitIndex + shift,
+    lastApplied: node.lastApplied + shift,
+    nextIndex: byPeer(node.nextIndex),
+    matchIndex: byPeer(node.matchIndex),
+  }
+}
+
+function messageIn({ name, shift }: View, original: Message): Message {
+  const message = { ...original, from: name(original.from), to: name(original.to) }
+  if (message.type === "AppendEntries")
+    return { ...message, prevLogIndex: message.prevLogIndex + shift, leaderCommit: message.leaderCommit + shift }
+  if (message.type === "AppendEntriesResponse" && message.success)
+    return { ...message, matchIndex: message.matchIndex + shift }
+  return message.type === "RequestVote" ? { ...message, lastLogIndex: message.lastLogIndex + shift } : message
+}
+
+function effectIn(view: View, effect: Effect): Effect {
+  if (effect.type === "send") return { ...effect, message: messageIn(view, effect.message) }
+  if (effect.type === "refused") return { ...effect, leader: effect.leader && view.name(effect.leader) }
+  return "index" in effect ? { ...effect, index: effect.index + view.shift } : effect
+}
