@@ -1,5 +1,6 @@
 import { lastIndex } from "#04-the-log"
 import type { Property, Raft, Schedule, World } from "../../projects/08-testing/contract.ts"
+import { entryAt } from "./log.ts"
 import { isProgramNode } from "./program.ts"
 import { properties as figure3 } from "./properties.ts"
 import { formatAction, formatReaction } from "./words.ts"
@@ -41,7 +42,7 @@ function story(raft: Raft, { servers, actions }: Schedule, properties: readonly 
  */
 function table({ nodes }: World, number: number): readonly string[] {
   const name = number < 26 ? `(${String.fromCharCode(97 + number)})` : `(${String(number + 1)})`
-  const indexes = Array.from({ length: Math.max(...nodes.map(({ log }) => lastIndex(log))) }, (_, i) => i + 1)
+  const indexes = columnsFor(nodes)
   const cells = (texts: readonly string[]) => texts.map((text) => text.padStart(5)).join("")
   const widest = Math.max(...nodes.map(({ id }) => id.length), name.length)
   const rows = nodes.map((node) => {
@@ -55,4 +56,14 @@ function table({ nodes }: World, number: number): readonly string[] {
     return `${id.padEnd(widest)} |${cells(terms)}   ${role}, term ${String(currentTerm)}`
   })
   return [`${name.padEnd(widest)}  ${cells(indexes.map((index) => `${String(index)} `))}`.trimEnd(), ...rows]
+}
+
+/** The indexes that a table shows. In a long log, those are only the ends of each stretch in which no row changes. */
+function columnsFor(nodes: World["nodes"]): readonly number[] {
+  const all = Array.from({ length: Math.max(...nodes.map(({ log }) => lastIndex(log))) }, (_, i) => i + 1)
+  const changesAfter = (index: number): boolean =>
+    nodes.some(
+      ({ log, commitIndex }) => index === commitIndex || entryAt(log, index)?.term !== entryAt(log, index + 1)?.term,
+    )
+  return all.length <= 50 ? all : all.filter((index) => changesAfter(index - 1) || changesAfter(index))
 }

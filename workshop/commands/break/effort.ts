@@ -1,7 +1,8 @@
 import type { Violation } from "../../../projects/08-testing/contract.ts"
 import { print } from "../../lib/text/output.ts"
 import { cyan, dim, wrap, yellow } from "../../lib/text/style.ts"
-import type { Choice } from "../../raft/choose/choose.ts"
+import { isUnusual, unusualSeed } from "../../raft/link/unusual.ts"
+import type { Choice, Chosen } from "../../raft/choose/choose.ts"
 import type { Program } from "../../raft/program/index.ts"
 
 /** What `search` and `simulate` have in common: how long they try, and what they say besides their verdict. */
@@ -22,7 +23,11 @@ export interface Effort {
 }
 
 /** A number of tries that was asked for is always made. Otherwise, a slow Raft gets as many as fit in a minute. */
-export function effortFor({ bug, subject }: Choice, asked: number | undefined, usual: number): Effort {
+export function effortFor(
+  { bug, subject }: Pick<Choice, "bug" | "subject">,
+  asked: number | undefined,
+  usual: number,
+): Effort {
   const isOurs = bug !== undefined || subject === "ours" // examples must have the same result on a busy machine
   let end = performance.now() + usualTime
   return {
@@ -32,6 +37,16 @@ export function effortFor({ bug, subject }: Choice, asked: number | undefined, u
       end = Math.min(end, performance.now() + timeForHarm)
     },
   }
+}
+
+/**
+ * If nothing was found, some more seeds are tried in unusual clusters. They come last, so that a story is plain whenever it can be.
+ * @returns the first of those seeds and their number, if any
+ */
+export function announceUnusual({ canVary }: Chosen, seed: number, count: number) {
+  if (!canVary || isUnusual(seed) || count < 1) return undefined
+  print(dim(wrap("Now in unusual clusters: large numbers, long logs, other names, changing members…", 0)))
+  return { seed: unusualSeed(seed), count: Math.floor(count) }
 }
 
 export function printWarning(text: string): void {

@@ -1,6 +1,8 @@
 import type { Found, Project as Testing, SearchOptions } from "../../../projects/08-testing/contract.ts"
 import { progressLine } from "../../lib/text/output.ts"
 import { count } from "../../lib/text/style.ts"
+import { inClusterOf } from "../../raft/choose/choose.ts"
+import { isUnusual } from "../../raft/link/unusual.ts"
 import { kindOf } from "../../raft/choose/findings.ts"
 import type { Effort } from "./effort.ts"
 
@@ -26,14 +28,17 @@ export class RandomSearch {
    * Yields the first violation of each kind. It searches in portions of about 200 ms, since project 8's `search` cannot be told
    * to stop. The result does not depend on their sizes.
    */
-  *findings(testing: Testing, options: SearchOptions): Generator<Found, undefined> {
+  *findings(testing: Testing, options: SearchOptions, canVary: boolean): Generator<Found, undefined> {
     for (let isDue = true; isDue || (this.schedules < this.effort.most && !this.effort.isOver());) {
       const portion = Math.max(1, Math.floor((200 * this.schedules) / (performance.now() - this.#started + 1)))
       const seed = (this.current = options.seed + this.schedules)
+      const { raft } = inClusterOf({ raft: options.raft, canVary }, options.servers, seed)
       const { found, schedules, actions, never } = testing.search({
         ...options,
+        raft,
         seed,
-        schedules: Math.min(portion, this.effort.most - this.schedules),
+        schedules:
+          isUnusual(seed) || isUnusual(seed + portion) ? 1 : Math.min(portion, this.effort.most - this.schedules),
         onProgress: (more) => {
           this.current = seed + more.schedules
           this.line.show(() => `… ${this.formatProgress(more)}`)

@@ -1,15 +1,16 @@
 import type { Bounds, Found, Project as Testing, Searched, Violation } from "../../../projects/08-testing/contract.ts"
 import { isDeterministic } from "../../raft/scenes/saved-scenes.ts"
-import type { Chosen } from "../../raft/choose/choose.ts"
+import { inClusterOf, type Chosen } from "../../raft/choose/choose.ts"
 import { focusOn, kindOf } from "../../raft/choose/findings.ts"
 import { linkTesting, type TestingWithLaws } from "../../raft/link/link.ts"
+import { isUnusual } from "../../raft/link/unusual.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { parseStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, wrapForTerminal, green, mark, red, wrap } from "../../lib/text/style.ts"
-import { effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning } from "./effort.ts"
+import { announceUnusual, effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning } from "./effort.ts"
 import { printStory } from "./story.ts"
 import { RandomSearch } from "./random-search.ts"
 
@@ -27,19 +28,27 @@ const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, pr
 
 /** `workshop search`: looks for a violation using random schedules and explains the shortest counterexample. True if none is found. */
 export async function search(options: RandomOptions): Promise<boolean> {
-  return withRaft(`Search · ${options.servers} servers`, parseStage("8"), options, link, (chosen, testing) => {
-    const random = new RandomSearch(effortFor(options, options.schedules, 20_000))
-    const isFound = (options.keepGoing ? tellAll : tellFirst)(random, options, chosen, testing)
-    if (isFound && !options.keepGoing) return false
-    const { schedules, effort, never = [] } = random
-    const isFine = !isFound && printNoViolation(`${random.formatProgress()}: no violation.`, never, chosen.advice)
-    if (isFine) printCoverage(chosen.program)
-    if (schedules < effort.most)
-      printStoppedEarly(
-        formatCommand({ ...options, seed: options.seed + schedules, schedules: effort.most - schedules }, chosen),
-      )
-    return isFine
-  })
+  return withRaft(`Search · ${options.servers} servers`, parseStage("8"), options, link, (chosen, testing) =>
+    searchWith(options, chosen, testing),
+  )
+}
+
+function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+  const random = new RandomSearch(effortFor(options, options.schedules, 20_000))
+  const isFound = (options.keepGoing ? tellAll : tellFirst)(random, options, chosen, testing)
+  if (isFound && !options.keepGoing) return false
+  const { schedules, effort, never = [] } = random
+  const isFine =
+    !isFound && printNoViolation(`${random.formatProgress()}: no violation.`, isUnusual(options.seed) ? [] : never)
+  if (isFine) printCoverage(chosen.program)
+  if (schedules < effort.most)
+    printStoppedEarly(
+      formatCommand({ ...options, seed: options.seed + schedules, schedules: effort.most - schedules }, chosen),
+    )
+  const more = isFine ? announceUnusual(chosen, options.seed, schedules / 10) : undefined
+  if (more) return searchWith({ ...options, seed: more.seed, schedules: more.count }, chosen, testing)
+  if (!isFound && chosen.advice !== undefined) printWarning(chosen.advice)
+  return isFine
 }
 
 function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, { again }: Chosen): string {
@@ -54,8 +63,15 @@ function tellFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen,
   const { found } = testing.storyFirst(
     chosen.raft,
     (raft, { properties }): Pick<Searched, "found"> => {
-      if (properties === testing.laws) return testing.search({ raft, servers, seed: lawSeed, schedules: 1, properties })
-      const [found = null] = random.findings(testing, { raft, servers, seed, properties: testing.properties })
+      if (properties === testing.laws) {
+        const again = inClusterOf({ ...chosen, raft }, servers, lawSeed)
+        return testing.search({ raft: again.raft, servers, seed: lawSeed, schedules: 1, properties })
+      }
+      const [found = null] = random.findings(
+        testing,
+        { raft, servers, seed, properties: testing.properties },
+        chosen.canVary,
+      )
       return { found }
     },
     (violation) => {
@@ -73,7 +89,7 @@ function tellFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen,
     ? `the broken rule with seed ${found.seed}, but no harm from it in ${summary}`
     : `in ${summary}, with seed ${found.seed}`
   print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
-  printFound(chosen, testing, found, options)
+  printFound(inClusterOf(chosen, servers, found.seed), testing, found, options)
   const again = formatCommand({ ...options, seed: found.seed, schedules: isLaw ? 1 : undefined }, chosen)
   print(`${dim("To reproduce:")} ${cyan(again)}`)
   return true
@@ -83,12 +99,17 @@ function tellFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen,
 function tellAll(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
   const { raft, properties } = focusOn((kind) => !random.kinds.has(kind), testing, chosen.raft)
   const told: Violation[] = []
-  for (const found of random.findings(testing, { raft, servers: options.servers, seed: options.seed, properties })) {
+  for (const found of random.findings(
+    testing,
+    { raft, servers: options.servers, seed: options.seed, properties },
+    chosen.canVary,
+  )) {
     chosen.verify()
     const focus = focusOn((kind) => kind === kindOf(found.violation), testing, chosen.raft)
     const namesakes = told.filter(({ property }) => property === found.violation.property).length
     print(`${bold(red(`Finding ${told.length + 1}`))}, with seed ${found.seed}.`)
-    told.push(printFound({ ...chosen, raft: focus.raft }, focus.testing, found, options, namesakes))
+    const subject = inClusterOf({ ...chosen, raft: focus.raft }, options.servers, found.seed)
+    told.push(printFound(subject, focus.testing, found, options, namesakes))
     print("")
   }
   chosen.verify()

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs"
 import type { Statistics } from "../../../projects/09-simulation/contract.ts"
 import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
 import { linkHunting, linkSimulation, linkTesting, type TestingWithLaws } from "../../raft/link/link.ts"
-import type { Choice, Chosen } from "../../raft/choose/choose.ts"
+import { inClusterOf, type Choice, type Chosen } from "../../raft/choose/choose.ts"
 import { reference, type CodeSource } from "../../run/code-source.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { withRegularSnapshots } from "../../raft/program/more-actions.ts"
@@ -12,10 +12,12 @@ import {
   judgeRun,
   parseEvent,
   trySeeds,
+  type Setting,
   type Tried,
   type Verdict,
 } from "../../raft/simulation/runs.ts"
 import { formatTimeline } from "../../raft/simulation/simulation-timeline.ts"
+import { onRecentEntries } from "../../raft/simulation/recent.ts"
 import { legend } from "../../raft/simulation/table.ts"
 import { requireWritable } from "../../lib/files.ts"
 import { parseStage } from "../../course/stages.ts"
@@ -24,7 +26,15 @@ import { print, progressLine } from "../../lib/text/output.ts"
 import { searchForScene } from "./counterexample.ts"
 import { tellHunt } from "./story.ts"
 import { bold, clip, count, cyan, dim, wrapForTerminal, green, mark, red, wrap } from "../../lib/text/style.ts"
-import { effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning } from "./effort.ts"
+import {
+  announceUnusual,
+  type Effort,
+  effortFor,
+  printBrokenLaw,
+  printCoverage,
+  printStoppedEarly,
+  printWarning,
+} from "./effort.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
 export interface SimulateOptions extends Omit<ToolChoice, "servers">, Asked {
@@ -36,63 +46,85 @@ export interface SimulateOptions extends Omit<ToolChoice, "servers">, Asked {
 
 const link = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, raft)
 
+interface Tools extends Pick<Setting, "simulation" | "hunting"> {
+  readonly testing: TestingWithLaws
+  readonly areOurs: boolean
+}
+
 /** `workshop simulate`: runs one simulation, or several until one fails. True if none fails. */
 export async function simulate(given: SimulateOptions): Promise<boolean> {
   const options = settle(given)
-  const { seed, trace, untilFailure = false } = options
   const choice = { ...options, servers: options.servers ?? usualServers }
-  return withRaft(headingOf(options), parseStage("9"), choice, link, async (chosen, simulation) => {
-    const { raft, program } = chosen
-    const [testing, hunting] = [await linkTesting(reference, program?.laws), await linkHunting(raft)]
-    const [line, effort, started] = [progressLine(), effortFor(choice, options.seeds, 1_000), performance.now()]
+  return withRaft(headingOf(options), parseStage("9"), choice, link, async (chosen, simulation, source) => {
+    const [testing, hunting] = [await linkTesting(reference, chosen.program?.laws), await linkHunting(chosen.raft)]
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
-    let [current, lawSeed] = [seed, seed]
-    const tried = testing.storyFirst(
-      program ? withRegularSnapshots(raft) : raft,
-      (watched, wanted) => {
-        const onTime = (time: () => number) =>
-          line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
-        const setting = { simulation, hunting, raft: watched, isProgram: program !== undefined, wanted, onTime }
-        const run = (next: number): Verdict => {
-          current = next
-          line.show(() => `… seed ${next}`)
-          return judgeRun(setting, planRun(options, next, untilFailure), next)
-        }
-        if (!untilFailure || wanted.properties === testing.laws) return trySeeds(run, lawSeed, () => true)
-        return trySeeds(run, seed, (last) => last === seed + effort.most - 1 || effort.isOver())
-      },
-      (violation) => {
-        line.clear()
-        if (program) effort.windDown()
-        printBrokenLaw(violation, (lawSeed = current), program)
-      },
-    )
-    line.clear()
-    chosen.verify()
-    const { found, last, slow } = tried
-    if (found) requireWrittenTools(found)
-    if (untilFailure && found === null) {
-      print(`${mark.pass} ${formatEffort(tried, started)}: no failures.`)
-      if (slow.length > 0)
-        printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
-      printCoverage(program)
-      const left = seed + effort.most - 1 - last.seed
-      const rest = `${formatAsked(options)}${chosen.again} --until-failure --seed ${last.seed + 1} --seeds ${left}`
-      if (left > 0) printStoppedEarly(`npx workshop simulate${rest}`)
-      return true
-    }
-    if (untilFailure) print(`${red(bold("Found"))} with seed ${last.seed}, after ${formatEffort(tried, started)}.\n`)
-    show(last, trace)
-    print(
-      `${dim("To reproduce:")} ${cyan(`npx workshop simulate ${formatPlan(last.plan)}${chosen.again} --seed ${last.seed}`)}`,
-    )
-    if (last.result.history.length === 0 && !found)
-      printWarning("No client sent a request: is the simulation too short?")
-    if (found) tell(found, testing, chosen, { ...choice, servers: found.plan.servers })
-    else printCoverage(program)
-    if (!found && program) printWarning("This was a single run. `search` finds many bugs that it misses.")
-    return found === null
+    return simulateWith(options, chosen, { simulation, hunting, testing, areOurs: source === reference })
   })
+}
+
+function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): boolean {
+  const [{ seed, trace, untilFailure }, { program }] = [options, chosen]
+  const [effort, started] = [effortFor(options, options.seeds, 1_000), performance.now()]
+  const tried = runSeeds(options, chosen, tools, effort)
+  chosen.verify()
+  const { found, last, slow } = tried
+  if (found) requireWrittenTools(found)
+  if (untilFailure && found === null) {
+    print(`${mark.pass} ${formatEffort(tried, started)}: no failures.`)
+    if (slow.length > 0) printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
+    printCoverage(program)
+    const left = seed + effort.most - 1 - last.seed
+    const rest = `${formatAsked(options)}${chosen.again} --until-failure --seed ${last.seed + 1} --seeds ${left}`
+    if (left > 0) printStoppedEarly(`npx workshop simulate${rest}`)
+    const more = announceUnusual(chosen, seed, tried.hunts / 3)
+    return !more || simulateWith({ ...options, faults: "nemesis", seed: more.seed, seeds: more.count }, chosen, tools)
+  }
+  if (untilFailure) print(`${red(bold("Found"))} with seed ${last.seed}, after ${formatEffort(tried, started)}.\n`)
+  const subject = inClusterOf(chosen, last.plan.servers, last.seed)
+  if (subject.unusual !== undefined) printWarning(subject.unusual)
+  show(last, trace)
+  print(
+    `${dim("To reproduce:")} ${cyan(`npx workshop simulate ${formatPlan(last.plan)}${chosen.again} --seed ${last.seed}`)}`,
+  )
+  if (last.result.history.length === 0 && !found) printWarning("No client sent a request: is the simulation too short?")
+  if (found) tell(found, tools.testing, subject, { ...options, servers: found.plan.servers })
+  else printCoverage(program)
+  if (!found && program) printWarning("This was a single run. `search` finds many bugs that it misses.")
+  return found === null
+}
+
+function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort: Effort): Tried {
+  const [{ seed, untilFailure = false }, { program }, { testing }] = [options, chosen, tools]
+  const line = progressLine()
+  let [current, lawSeed] = [seed, seed]
+  const onTime = (time: () => number) => line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
+  const tried = testing.storyFirst(
+    program ? withRegularSnapshots(chosen.raft) : chosen.raft,
+    (watched, wanted) => {
+      const recent = { properties: onRecentEntries(wanted.properties ?? testing.properties) }
+      const run = (next: number): Verdict => {
+        current = next
+        line.show(() => `… seed ${next}`)
+        const plan = planRun(options, next, untilFailure)
+        const { raft, unusual } = inClusterOf({ ...chosen, raft: watched }, plan.servers, next)
+        const setting = { ...tools, raft, isProgram: program !== undefined, isUnusual: unusual !== undefined, onTime }
+        return judgeRun(
+          { ...setting, wanted: tools.areOurs && plan.faults !== "nemesis" ? recent : wanted },
+          plan,
+          next,
+        )
+      }
+      if (!untilFailure || wanted.properties === testing.laws) return trySeeds(run, lawSeed, () => true)
+      return trySeeds(run, seed, (last) => last === seed + effort.most - 1 || effort.isOver())
+    },
+    (violation) => {
+      line.clear()
+      if (program) effort.windDown()
+      printBrokenLaw(violation, (lawSeed = current), program)
+    },
+  )
+  line.clear()
+  return tried
 }
 
 /** The simulator also calls project 8's `restart`, which `Chosen.verify` does not see. Of its error, the name and the text are left. */
@@ -170,7 +202,7 @@ function show(verdict: Verdict, trace: string | undefined): void {
 function tell({ result, hunted }: Verdict, testing: TestingWithLaws, chosen: Chosen, choice: Choice): void {
   if (!result.violation || (hunted && tellHunt(testing, chosen, hunted, choice))) return
   if (isAboutProgress(result.violation)) return // a search has no clock
-  const scene = searchForScene(testing, chosen, choice)
+  const scene = chosen.unusual === undefined ? searchForScene(testing, chosen, choice) : []
   if (scene.length > 0) print("A search also finds a violation, which may have another cause.")
   scene.forEach(print)
 }

@@ -10,7 +10,7 @@ import type { Choice, Chosen } from "../../raft/choose/choose.ts"
 import { meanings } from "../../raft/link/meanings.ts"
 import { printWarning } from "./effort.ts"
 
-type Subject = Pick<Chosen, "program"> & { readonly raft: Raft }
+type Subject = Pick<Chosen, "program" | "unusual"> & { readonly raft: Raft }
 
 /**
  * Prints the story and the command that opens it in the lab.
@@ -20,7 +20,7 @@ type Subject = Pick<Chosen, "program"> & { readonly raft: Raft }
  */
 export function printStory(
   testing: Testing,
-  { raft, program }: Subject,
+  { raft, program, unusual }: Subject,
   schedule: Schedule,
   choice: Choice,
   namesakes = 0,
@@ -41,10 +41,11 @@ export function printStory(
   const story = testing.explain(raft, smallest)
   const { violation } = testing.replay(raft, smallest)
   const property = violation?.property ?? ""
+  if (unusual !== undefined) printWarning(`${unusual} The lab cannot show this cluster.`)
   print(wrapForTerminal(story))
   print(`${dim(wrap(describeStory(property, story), 0))}\n`)
   program?.adviceFor(property, smallest.actions).forEach(printWarning)
-  saveSchedule(testing, raft, smallest, choice, namesakes).forEach(print)
+  if (unusual === undefined) saveSchedule(testing, raft, smallest, choice, namesakes).forEach(print)
   return violation
 }
 

@@ -8,6 +8,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { describeFilledIn, type FilledIn } from "../../run/compile/fill-in.ts"
 import { watchForUnwritten, withFrozenInput, withPlaces, mixRafts } from "../link/wrap-raft.ts"
+import { isUnusual, unusualCluster } from "../link/unusual.ts"
 import { filledInFor, linkRaft, raftIn } from "../link/link.ts"
 import { findChange, type Change } from "../link/changed-rafts.ts"
 import { formatProgramChoice, openProgram, type Program, type ProgramChoice } from "../program/index.ts"
@@ -31,6 +32,10 @@ export interface Chosen {
   readonly again: string
   /** For a planted bug: what to try if no violation is found. */
   readonly advice?: string
+  /** Whether some seeds stand for unusual clusters. A program, a Raft with its own disk and a mixture make their own servers. */
+  readonly canVary: boolean
+  /** What is unusual about the cluster, if `inClusterOf` has changed it. */
+  readonly unusual?: string
   /** With `--program`. It must be closed. */
   readonly program?: Program
   /** The error of a function that is not written yet, if the Raft has called one. */
@@ -46,10 +51,22 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
     chosen.program?.verify()
     if (unwritten()) throw unwritten()
   }
-  return { ...chosen, raft, unwritten, verify }
+  const canVary = !chosen.program && !("restart" in raft) && choice.subject?.includes("=") !== true
+  return { ...chosen, raft, unwritten, verify, canVary }
 }
 
-async function load(choice: Choice): Promise<Omit<Chosen, "unwritten" | "verify">> {
+/** The same Raft, in the cluster that a seed stands for. */
+export function inClusterOf<C extends Pick<Chosen, "canVary" | "unusual"> & { readonly raft: Raft }>(
+  chosen: C,
+  servers: number,
+  seed: number,
+): C {
+  if (!chosen.canVary || !isUnusual(seed)) return chosen
+  const { raft, what } = unusualCluster(chosen.raft, servers, seed)
+  return { ...chosen, raft: { ...chosen.raft, ...raft }, unusual: what }
+}
+
+async function load(choice: Choice): Promise<Omit<Chosen, "unwritten" | "verify" | "canVary">> {
   const { subject, on, bug, servers } = choice
   const program = openProgram(choice)
   if (program) {

@@ -23,7 +23,7 @@ export async function withRaft<T, Tools extends object>(
   stage: Stage,
   options: ToolChoice,
   link: (tools: CodeSource, chosen: Chosen) => Promise<Tools>,
-  work: (chosen: Chosen, tools: Tools) => T | Promise<T>,
+  work: (chosen: Chosen, tools: Tools, source: CodeSource) => T | Promise<T>,
 ): Promise<T> {
   const chosen = await chooseRaft(options)
   try {
@@ -38,7 +38,7 @@ export async function withRaft<T, Tools extends object>(
     const shown = chosen.program ? facts.slice(0, 1) : facts // its author may know nothing of our projects
     process.stdout.write(`${bold(title)}\n${dim(shown.join("\n"))}\n\n`)
     const again = options.tools === undefined ? "" : ` --tools ${options.tools}`
-    return await work({ ...chosen, again: chosen.again + again }, tools)
+    return await work({ ...chosen, again: chosen.again + again }, tools, source)
   } catch (error) {
     throw withAdvice(error, options)
   } finally {

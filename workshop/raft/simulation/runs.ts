@@ -13,6 +13,8 @@ export interface Setting {
   readonly raft: Raft
   /** Whether the Raft is behind `--program`. If it fails to make progress, that is not held against it, since our timers may not suit it. */
   readonly isProgram: boolean
+  /** Whether only safety is judged. An unusual cluster may lack a quorum, need a snapshot, or take long to catch up. */
+  readonly isUnusual?: boolean
   /** The properties to check, if they are not project 8's. */
   readonly wanted: { readonly properties?: readonly Property[] }
   /** Is called often during a long run, with the simulated time in milliseconds. */
@@ -55,6 +57,11 @@ export function judgeRun(setting: Setting, plan: RunPlan, seed: number): Verdict
   const { restless, ...ran } = plan.faults === "nemesis" ? hunt(setting, plan, seed) : longRun(setting, plan, seed)
   const { violation } = ran.result
   const run = { ...ran, seed, plan }
+  if (setting.isUnusual === true) {
+    const result = { ...ran.result, violation: violation && isAboutProgress(violation) ? null : violation }
+    const isIdle = result.violation === null && result.statistics.operations.answered === 0
+    return { ...run, result, wrong: isIdle ? [] : problemsOf(result), slow: null, notLive: "the cluster is unusual" }
+  }
   if (!setting.isProgram) {
     const wrong = problemsOf(ran.result)
     return { ...run, wrong: wrong.length === 0 && restless ? [restless] : wrong, slow: null }

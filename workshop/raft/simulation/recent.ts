@@ -1,0 +1,71 @@
+/**
+ * Project 8's properties read every log from its start, which is simple, and fast enough for a search. In a long simulation, that
+ * takes more time with every step. They held before the step, so it is enough to show them the part of the logs that it changed.
+ */
+import type { Index, RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Moment, Property } from "../../../projects/08-testing/contract.ts"
+import { meanings } from "../link/meanings.ts"
+
+/** The same properties, with the same verdicts and messages. Only those of Figure 3 are changed. */
+export function onRecentEntries(properties: readonly Property[]): readonly Property[] {
+  let last: { readonly whole: Moment; readonly recent: Moment } | undefined
+  return properties.map((property) => {
+    if (property.kind !== "always" || !meanings.has(property.name)) return property
+    const broken = (whole: Moment): string | null => {
+      if (property.of === "step" && whole.before.log === whole.after.log) return property.broken(whole)
+      if (last?.whole !== whole) last = { whole, recent: recentPart(whole) }
+      return property.broken(last.recent) === null ? null : property.broken(whole)
+    }
+    return { ...property, broken }
+  })
+}
+
+function recentPart(moment: Moment): Moment {
+  const { before, after, nodes, history } = moment
+  // A new leader must have all committed entries, however old.
+  const isNewRole = after.role !== before.role || after.currentTerm !== before.currentTerm
+  if (isNewRole || [before, ...nodes].some(({ log }) => log.base.index > 0)) return moment
+  // One old entry stays. If two logs agree on it, they were already found to agree on all before it (Log Matching).
+  const old = Math.min(unchanged(before, after), before.commitIndex, before.lastApplied) - 1
+  if (!(old > 0)) return moment
+  const { leaders, committed, applied } = history
+  return {
+    before: without(old, before),
+    after: without(old, after),
+    effects: moment.effects,
+    nodes: nodes.map((node) => without(old, node)),
+    history: { leaders, committed: committed.slice(old), applied: applied.slice(old) },
+  }
+}
+
+/** A server as Figure 3 sees it, without its first entries. Spread syntax would be ten times slower here. */
+function without(old: Index, { id, role, currentTerm, log, commitIndex, lastApplied }: RaftNode): RaftNode {
+  return {
+    id,
+    role,
+    currentTerm,
+    log: { base: log.base, entries: log.entries.slice(old) },
+    commitIndex: Math.max(0, commitIndex - old),
+    lastApplied: Math.max(0, lastApplied - old),
+    voters: [],
+    oldVoters: [],
+    votedFor: null,
+    leader: null,
+    votesGranted: [],
+    nextIndex: {},
+    matchIndex: {},
+  }
+}
+
+/** How many entries at the start of the log a step has left alone. That takes about as long as the Raft took to copy them. */
+function unchanged(before: RaftNode, after: RaftNode): Index {
+  if (before.log === after.log) return before.log.entries.length
+  const [were, are] = [thawed(before.log.entries), thawed(after.log.entries)]
+  const most = Math.min(were.length, are.length)
+  let count = 0
+  while (count < most && were[count] === are[count]) count++
+  return count
+}
+
+/** A loop that has once read a frozen array stays slow. */
+const thawed = <T>(list: readonly T[]): readonly T[] => (Object.isExtensible(list) ? list : [...list])
