@@ -1,8 +1,8 @@
-/** Marks an answer to "break this Raft" by replaying it. Any answer that reaches the goal is right. */
+/** Marks an answer to "break this Raft" by replaying it. Any answer that reaches the goal within the limit is right. */
 import { count } from "../lib/text/style.ts"
 import { remarksOnFlaw } from "../game/game.ts"
 import { harmIn } from "../game/harm.ts"
-import { formatMove, parseMoves, serversIn, type Move } from "../game/moves.ts"
+import { formatMove, formatMoves, parseMoves, serversIn, type Move } from "../game/moves.ts"
 import { newNearMisses } from "../game/near-misses.ts"
 import type { Played } from "../game/play.ts"
 import { nodeIn, type Position } from "../game/position.ts"
@@ -13,22 +13,33 @@ import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
 import { playUntilDecided, positionOn, puzzleOf, wins } from "./break-question.ts"
 import { serverIds } from "./history.ts"
-import { pointsFor, type BreakQuestion, type Marked } from "./questions.ts"
+import { pointsFor, pointsForLongWin, type BreakQuestion, type Marked } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
-import { readMoves } from "./written-answers.ts"
+import { describeDoubt, readMoves, type WrittenMoves } from "./written-answers.ts"
+
+export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Marked {
+  const written = readMoves(answer)
+  const marked = markMoves(question, written, rafts)
+  if (written.isPlain || marked.points === pointsFor.break || marked.slips.length > 0) return marked
+  return { ...marked, slips: [describeDoubt(answer, formatMoves(written.moves) || "no move")] }
+}
 
 /** An answer that does not win earns a point for each move by which it has come nearer, up to its first move that cannot be made. */
-export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Marked {
+function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, rafts: ExamRafts): Marked {
   const flaw = findItem(flaws, question.flaw)
   const [puzzle, start] = [puzzleOf(flaw, rafts), positionOn(question, rafts)]
   if (!wins(puzzle, start, parseMoves(question.solution)))
     throw new Error("the key's own answer does not win: the papers were made by another version of the workshop")
-  const { moves, unreadable } = readMoves(answer)
   const all = playUntilDecided(puzzle, start, moves.slice(0, unreadable?.at))
   const remarks = all.map((played) => ({ move: formatMove(played.move), text: describeMove(played, flaw, rafts) }))
   const legal = all.filter(({ failure }) => failure === null)
   const end = legal.at(-1)?.after ?? start
   const harm = harmIn(end, flaw.goal)
+  const { limit = Infinity } = question
+  if (harm && legal.length > limit) {
+    const text = `${harm.sentence} But that took ${legal.length} moves, and the limit is ${limit}.`
+    return { points: pointsForLongWin, remarks: [...remarks, { text }], slips: [] }
+  }
   if (harm) return { points: pointsFor.break, remarks: [...remarks, { text: `Right. ${harm.sentence}` }], slips: [] }
 
   const par = flaw.plan.length
@@ -44,10 +55,12 @@ export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRa
       ? `${stop ? "Before that, you were" : "You are"} no nearer to the goal than at the start.`
       : `${stop ? "Before that, the goal was" : "It is"} ${count(par - points, "move")} away; at the start, it was ${par}.`
   const advice = failed ? describeRepair(puzzle, start, moves, legal.length) : describeIfWins(puzzle, start, moves)
+  const length =
+    advice && moves.length > limit ? `As written, it has ${moves.length} moves, and the limit is ${limit}.` : undefined
   return {
     points,
     remarks: [...remarks, { text: legal.length === 0 ? outcome : `${outcome} ${nearness}` }],
-    slips: stop ? [[stop, failed?.text, advice].filter((each) => each !== undefined).join(" ")] : [],
+    slips: stop ? [[stop, failed?.text, advice, length].filter((each) => each !== undefined).join(" ")] : [],
   }
 }
 

@@ -72,6 +72,9 @@ export function wins(puzzle: Puzzle, start: Position, moves: readonly Move[]): b
   return last?.failure === null && puzzle.isWon(last.after)
 }
 
+/** Enough for a needless write and copy, but not for making all logs equal, after which the same moves win on every paper. */
+const spareMoves = 2
+
 /**
  * Tries random positions until one has a win by the flaw's plan, has no shorter one, and is not too easy to guess.
  * @param neighbours  other papers' questions. Their solutions do not win this one, nor does its solution win theirs
@@ -101,7 +104,7 @@ export function makeBreakQuestion(
     if (found.kind !== "win" || isEasyToGuess(puzzle, start, found.moves)) continue
     if (others.some((other) => wins(puzzle, other.start, found.moves))) continue
     if (solve(puzzle, start, { depth: plan.length - 1 }).kind === "none")
-      return { ...question, solution: formatMoves(found.moves) }
+      return { ...question, solution: formatMoves(found.moves), limit: plan.length + spareMoves }
   }
 }
 

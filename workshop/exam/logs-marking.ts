@@ -3,8 +3,7 @@ import { formatList } from "../lib/text/list.ts"
 import { serverIds } from "./history.ts"
 import { entryNamesIn, fateOf, holdersOf, safeEntriesIn, votersFor, winnersIn, type Logs } from "./logs-question.ts"
 import { pointsFor, type LogsQuestion, type Marked } from "./questions.ts"
-
-import { withoutRemarks } from "./written-answers.ts"
+import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
 export function markLogs({ logs }: LogsQuestion, winners: string, safe: string): Marked {
   const parts = [
@@ -37,12 +36,13 @@ interface List {
   readonly describe: (name: string) => string
 }
 
+/** Names, and signs that only separate them. Any other sign may mean "up to", "or" or "not", as in "n1-n4". */
+const plainList = /^[([{]?[\p{L}\p{N}\s,;&]*[)\]}]?\.?$/u
+
 /** The right list earns half of the question's points. One with a single name too many or too few earns one point. */
 function markList(part: string, answer: string, { all, right, namesIn, describe }: List): Marked {
-  const words =
-    withoutRemarks(answer)
-      .toLowerCase()
-      .match(/[\p{L}\p{N}]+/gu) ?? []
+  const text = withoutRemarks(answer).toLowerCase().trim()
+  const words = text.match(/[\p{L}\p{N}]+/gu) ?? []
   const named = words.filter((word) => !/^(and|only|none|nobody|nothing)$/.test(word)).flatMap(namesIn)
   if (named.some((name) => !all.includes(name))) {
     const slip = `${part}) “${answer.trim()}” cannot be read: expected some of ${formatList(all)}.`
@@ -51,7 +51,14 @@ function markList(part: string, answer: string, { all, right, namesIn, describe 
   const wrong = all.filter((name) => named.includes(name) !== right.includes(name))
   const points = wrong.length === 0 ? pointsFor.logs / 2 : wrong.length === 1 && named.length > 0 ? 1 : 0
   const verdict = wrong.length === 0 ? "Right." : `The answer is ${formatList(right)}.`
-  return { points, remarks: [{ text: [`${part}) ${verdict}`, ...wrong.map(describe)].join(" ") }], slips: [] }
+  const saysBoth = named.length > 0 && /none|nobody|nothing/.test(text)
+  const isDoubtful = !plainList.test(text) || saysBoth || hasDoubtfulRemark(answer, wrong.length === 0)
+  const doubts = isDoubtful ? [describeDoubt(answer, formatList(named) || "none")] : []
+  return {
+    points,
+    remarks: [{ text: [`${part})`, ...doubts, verdict, ...wrong.map(describe)].join(" ") }],
+    slips: doubts.map((doubt) => `${part}) ${doubt} The key has ${formatList(right)}.`),
+  }
 }
 
 function describeChances(logs: Logs, id: string): string {

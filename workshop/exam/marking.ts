@@ -8,7 +8,7 @@ import { safeEntriesIn, winnersIn } from "./logs-question.ts"
 import { fieldsOf, pointsField, pointsFor } from "./questions.ts"
 import type { Answers, ChangesQuestion, Marked, Question } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
-import { withoutRemarks } from "./written-answers.ts"
+import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
 /** @param number  the question's, from 1 */
 export function markQuestion(question: Question, number: number, answers: Answers, rafts: ExamRafts): Marked {
@@ -47,10 +47,11 @@ function markChanges(question: ChangesQuestion, written: readonly string[]): Mar
       .toLowerCase()
       .replace(/[^\p{L}]/gu, "")
     const given = verdicts.find((each) => word === each || word === each[0])
-    const isSlip = given === undefined && word !== ""
-    const slip = `${part}) “${text}” cannot be read: expected unsafe, slow or harmless.`
+    const isPlain = /^[\p{L}\s.]*$/u.test(withoutRemarks(text)) || given === verdict
+    const isSlip = given ? !isPlain || hasDoubtfulRemark(text, given === verdict) : text !== ""
+    const slip = given ? describeDoubt(text, given) : `“${text}” cannot be read: expected unsafe, slow or harmless.`
     const remark = `${part}) ${given === verdict ? "Right: it" : "It"} is ${verdict}. ${why}`
-    return { isRight: given === verdict, remark: { text: remark }, slips: isSlip ? [slip] : [] }
+    return { isRight: given === verdict, remark: { text: remark }, slips: isSlip ? [`${part}) ${slip}`] : [] }
   })
   const right = parts.filter(({ isRight }) => isRight).length
   return {

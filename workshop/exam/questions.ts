@@ -2,7 +2,14 @@
 import * as z from "zod"
 
 /** Break a flawed Raft. `start` are the moves that lead to the position on the paper, and `solution` is one shortest win. */
-const breakQuestion = z.object({ kind: z.literal("break"), flaw: z.string(), start: z.string(), solution: z.string() })
+const breakQuestion = z.object({
+  kind: z.literal("break"),
+  flaw: z.string(),
+  start: z.string(),
+  solution: z.string(),
+  /** The most moves that earn all points. Papers from release 3.0.0 have no limit. */
+  limit: z.int().optional(),
+})
 
 /** Who can win, and which entries are safe? There is one log for each server. */
 const logsQuestion = z.object({
@@ -23,6 +30,9 @@ export type LogsQuestion = Extract<Question, { kind: "logs" }>
 export type ChangesQuestion = Extract<Question, { kind: "changes" }>
 
 export const pointsFor: Readonly<Record<Question["kind"], number>> = { break: 8, logs: 6, changes: 6, explain: 6 }
+
+/** For a win with more moves than the limit. No answer that misses the goal earns more. */
+export const pointsForLongWin = 3
 
 export const totalPoints = (questions: readonly Question[]): number =>
   questions.reduce((sum, { kind }) => sum + pointsFor[kind], 0)

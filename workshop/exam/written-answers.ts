@@ -5,6 +5,8 @@ export interface WrittenMoves {
   readonly moves: readonly Move[]
   /** The first text that is not a move, and the number of moves before it. */
   readonly unreadable: { readonly text: string; readonly at: number } | null
+  /** Whether the moves are all that the answer says, and each has a form with only one meaning. */
+  readonly isPlain: boolean
 }
 
 /** A move ends at a semicolon, at a line break, or where the next one begins. */
@@ -15,22 +17,42 @@ const consequence = /(->|=>|→|⇒).*/
 /** Text in brackets, unless it only lists servers. */
 const comment = /\((?![n\d\s,]+\))[^)]*\)/g
 const filler = /^(to|with|by|on|out|and|then|the|message|request|reply|[a-z])$/
+/** N is a server. Other forms are read too, but "n1 copies n2" may go either way, and "n2-n4" may include n3. */
+const plainMove =
+  /^((elect N|N wins) with( N)+|write( [a-z])?( to)? N|(N copies to|copy N to|N asks|restart)( N)+|N restarts|N times? ?out|deliver( the \w+)?)?$/
 
 /** Students add reasons in brackets or after an arrow, although the question does not ask for any. */
 export const withoutRemarks = (answer: string): string =>
   answer.replace(/(?<=\S\s*)\([^)]*\)/g, "").replace(consequence, "")
 
+/** A remark may be a part of the answer, as in "n1 (and n2)". Beside a right answer, it matters only if it offers a second one. */
+export function hasDoubtfulRemark(answer: string, isRight: boolean): boolean {
+  const secondAnswer = /\?|\b(or|maybe|perhaps|possibly)\b|[(>→⇒]\s*(and )?(n?\d|[a-z]|unsafe|slow|harmless)\s*(\)|$)/i
+  return withoutRemarks(answer) !== answer && (!isRight || secondAnswer.test(answer))
+}
+
+export const describeDoubt = (answer: string, reading: string): string =>
+  `“${answer.trim()}” was read as “${reading}”, but may mean something else.`
+
 export function readMoves(answer: string): WrittenMoves {
-  const text = answer.normalize("NFKC").toLowerCase().replace(comment, " ").replace(numbering, ";")
+  const text = answer.normalize("NFKC").toLowerCase()
   const moves: Move[] = []
   let unreadable: WrittenMoves["unreadable"] = null
-  for (const part of text.split(between)) {
+  for (const part of partsOf(text.replace(comment, " "))) {
     const some = movesIn(part.replace(consequence, ""))
     if (some) moves.push(...some)
     else unreadable ??= { text: part.trim(), at: moves.length }
   }
-  return { moves, unreadable }
+  return { moves, unreadable, isPlain: partsOf(text).every((part) => plainMove.test(shapeOf(part))) }
 }
+
+const partsOf = (text: string): readonly string[] => text.replace(numbering, ";").split(between)
+
+const shapeOf = (part: string): string =>
+  part
+    .replace(/\bn\d\b/g, "N")
+    .replace(/(\b(and|then)\b|\.\s*$|[\s,])+/g, " ")
+    .trim()
 
 function movesIn(text: string): readonly Move[] | null {
   const words = (text.match(/[\p{L}\p{N}]+/gu) ?? []).filter((word) => !filler.test(word))

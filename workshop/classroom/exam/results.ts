@@ -131,9 +131,9 @@ function formatReview({ title }: Exam, results: readonly Result[], rafts: ExamRa
     `${title}: answers to look at`,
     html`<h1>${title}: answers to look at</h1>
       <p>
-        Each of these has a move that cannot be made, or text that cannot be read. That may be a slip of the pen, a
-        typing error, or a real mistake. Compare it with the paper. You can correct the answer, give points in a column
-        such as “${pointsField(1)}”, or let the program's points stand. Then mark again.
+        Each of these has a move that cannot be made, or text that cannot be read or may mean two things. That may be a
+        slip of the pen, a typing error, or a real mistake. Compare it with the paper. You can correct the answer, give
+        points in a column such as “${pointsField(1)}”, or let the program's points stand. Then mark again.
       </p>
       ${cases.length > 0 ? cases : html`<p><b>There are none.</b></p>`}`,
   )

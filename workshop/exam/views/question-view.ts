@@ -6,7 +6,7 @@ import { explanations } from "../bank/explanations.ts"
 import { flaws, type Flaw } from "../bank/flaws.ts"
 import { findItem } from "../bank/topics.ts"
 import { positionOn } from "../break-question.ts"
-import { fieldsOf, pointsFor } from "../questions.ts"
+import { fieldsOf, pointsFor, pointsForLongWin } from "../questions.ts"
 import type { BreakQuestion, ChangesQuestion, LogsQuestion, Marked, Question } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 import { describePast, logsView, positionView } from "./position-view.ts"
@@ -63,16 +63,19 @@ export const goalTexts: Readonly<Record<Flaw["goal"], string>> = {
 function breakView(question: BreakQuestion, rafts: ExamRafts, blank: PartBlank): Markup {
   const { text, goal, plan } = findItem(flaws, question.flaw)
   const position = positionOn(question, rafts)
+  const { limit } = question
+  const more =
+    limit === undefined ? ", and you may use more" : `. A win in more than ${limit} earns ${pointsForLongWin} points`
   return html`<p><b>The flaw.</b> ${text}</p>
     <p><b>Your goal.</b> ${goalTexts[goal]}</p>
     <div class="beside">
       ${positionView(position)}
-      <div><b>Your moves</b> ${blank(0, 7)}</div>
+      <div><b>Your moves${limit !== undefined && `: at most ${limit}`}</b> ${blank(0, 7)}</div>
     </div>
     ${goal === "lost write" && html`<p>${describePast(position)}</p>`}
     <p class="soft">
-      It can be done in ${plan.length} moves, and you may use more. Moves that bring the goal nearer earn up to
-      ${plan.length - 1} points, even if you do not reach it. Marking stops at a move that cannot be made.
+      It can be done in ${plan.length} moves${more}. Moves that bring the goal nearer earn up to ${plan.length - 1}
+      points, even if you do not reach it. Marking stops at a move that cannot be made.
     </p>`
 }
 

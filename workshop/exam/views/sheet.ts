@@ -40,7 +40,10 @@ export const sheetView = (): Markup =>
           </tr>`,
       )}
     </table>
-    <p>You may name any servers, and use each move as often as you like. Write one move on each line.</p>
+    <p>
+      You may name any servers, and use each move as often as you like. Write one move on each line. Copying to two
+      servers, or asking two, is two moves.
+    </p>
     <h3>The servers follow these rules, except for the flaw that a question names</h3>
     <p>
       <b>Terms.</b> A server refuses a request from an earlier term. When it hears of a later term, in a request or a

@@ -99,12 +99,34 @@ describe("an answer that breaks a Raft", () => {
     expect(mark(answer)).toMatchObject({ points, slips: [expect.stringMatching(reason)] })
   })
 
-  test.each(["", "restart n2", "write to n1; n1 copies to n2; n1 copies to n3; n1 copies to n4"])(
-    "%j earns nothing",
-    (answer) => {
-      expect(mark(answer)).toMatchObject({ points: 0, slips: [] })
-    },
-  )
+  test("a win beyond the limit earns a part, unless the paper was made without a limit", () => {
+    const after = (waste: string) => markBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, rafts)
+    expect(after("n1 copies to n2 n3").points).toBe(8)
+    expect(after("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, slips: [] })
+    expect(after("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toContain("took 6 moves, and the limit is 5")
+    expect(mark(`n1 copies to n2 n3 n4 n5; ${solution}`).points).toBe(8)
+  })
+
+  test.each([
+    "n1 copies to n2-n4",
+    "n1 copies to n2/n3",
+    "n1 copies n2",
+    "write to n1 (twice)",
+    "write A B to n1",
+    "write to n1 -> copy n1 to n2",
+    `(${solution})`,
+  ])("%j may mean something else, so a person is told", (answer) => {
+    expect(mark(answer).slips).toEqual([expect.stringContaining("was read as")])
+  })
+
+  test.each([
+    "",
+    "1. Restart n2, then n1 copies to n3 and n4.",
+    "restart n2",
+    "write to n1; n1 copies to n2; n1 copies to n3; n1 copies to n4",
+  ])("%j earns nothing", (answer) => {
+    expect(mark(answer)).toMatchObject({ points: 0, slips: [] })
+  })
 
   test.each([
     ["1. Write B to N1\n2) copy n1 to n2 (now it is saved)", "write to n1; n1 copies to n2"],
@@ -115,7 +137,7 @@ describe("an answer that breaks a Raft", () => {
     ["n2 asks n4 -> n1 + n2 both lead => done", "n2 asks n4"],
     ["n2 restarts; n4 timesout; deliver the reply.", "restart n2; n4 times out; deliver"],
   ])("%j is read as %j", (text, meant) => {
-    expect(readMoves(text)).toEqual({ moves: parseMoves(meant), unreadable: null })
+    expect(readMoves(text)).toMatchObject({ moves: parseMoves(meant), unreadable: null })
   })
 
   test.each(["n1 copies from n2", "n1 copies to 2", "n1 copies to n2, 3", "elect n1", "write"])(
@@ -151,6 +173,28 @@ describe("who can win, and what is safe", () => {
     ])
   })
 
+  const slipsOf = (a: string, b: string) =>
+    markLogs({ kind: "logs", logs: logsOf("C1F2H4", "C1F2H4", "C1F2H4", "C1", "C1K3") }, a, b).slips
+
+  test.each([
+    "n1-n4",
+    "1–3",
+    "n1..n3",
+    "n1 → n3",
+    "n1 to n3",
+    "n1/n2",
+    "≠ n5",
+    "n1 (and the next two)",
+    "n1 n2 n3 (n5)",
+    "n1 none",
+  ])("the servers %j go to a person", (answer) => {
+    expect(slipsOf(answer, "{C, K}")).toEqual([expect.stringContaining(`a) “${answer}”`)])
+  })
+
+  test.each(["C-H", "≤ H", "H (and all before it)", "C F H?", "1 2 3"])("the entries %j go to a person", (answer) => {
+    expect(slipsOf("n1, n4 & n5.", answer)).toEqual([expect.stringContaining(`b) “${answer}”`)])
+  })
+
   test.each(traps)("where %s, Raft itself agrees with the key", (trap) => {
     const random = new Random(5)
     for (let paper = 0; paper < 3; paper++) {
@@ -171,6 +215,13 @@ describe("who can win, and what is safe", () => {
       expect(entryNamesIn(logs).filter((name) => !isLost(name))).toEqual(safeEntriesIn(logs))
     }
   })
+})
+
+test("a verdict goes to a person if it may mean two things, and not if it is only wrong", () => {
+  const question: Question = { kind: "changes", changes: ["ten-entries", "first-entry-only"] }
+  const isListed = (answer: string) => markQuestion(question, 1, { "1a": answer }, rafts).slips.length > 0
+  const doubtful = ["u/s", "safe", "unsafe -> slow", "harmless (but slower)", "slow (or unsafe)", "¬unsafe", "✓", "2"]
+  expect([...doubtful, "", "Unsafe.", "S", "slow (it never catches up)"].filter(isListed)).toEqual(doubtful)
 })
 
 test.each(changes.filter(({ verdict }) => verdict === "unsafe"))("the change $id does harm", async ({ id }) => {
