@@ -1,11 +1,9 @@
 /** Marks a paper. The same code marks an exam and a student's practice. */
 import { verdicts } from "./bank/changes/change.ts"
-import { changes } from "./bank/changes/index.ts"
-import { findItem } from "./bank/topics.ts"
 import { markBreak } from "./break-marking.ts"
 import { markLogs } from "./logs-marking.ts"
 import { safeEntriesIn, winnersIn } from "./logs-question.ts"
-import { fieldsOf, pointsField, pointsFor } from "./questions.ts"
+import { changesIn, fieldsOf, pointsField, pointsFor } from "./questions.ts"
 import type { Answers, ChangesQuestion, Marked, Question } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
@@ -40,8 +38,7 @@ function markByProgram(question: Question, written: readonly string[], rafts: Ex
 
 /** Guessing gets about one of the four right, so the first right answer earns nothing. */
 function markChanges(question: ChangesQuestion, written: readonly string[]): Marked {
-  const parts = question.changes.map((id, i) => {
-    const { verdict, why } = findItem(changes, id)
+  const parts = changesIn(question).map(({ verdict, why }, i) => {
     const [part, text] = ["abcd".charAt(i), (written[i] ?? "").trim()]
     const word = withoutRemarks(text)
       .toLowerCase()
@@ -69,7 +66,7 @@ export function rightAnswers(question: Question): readonly string[] {
     case "logs":
       return [winnersIn(question.logs).join(" "), safeEntriesIn(question.logs).join(" ")]
     case "changes":
-      return question.changes.map((id) => findItem(changes, id).verdict)
+      return changesIn(question).map(({ verdict }) => verdict)
     case "explain":
       return []
   }

@@ -10,13 +10,21 @@ import { flaws, type Flaw } from "./bank/flaws.ts"
 import { topics as allTopics, type Item, type Topic } from "./bank/topics.ts"
 import { makeBreakQuestion, positionOn } from "./break-question.ts"
 import { makeLogsQuestion, traps, type Trap } from "./logs-question.ts"
-import type { BreakQuestion, Question } from "./questions.ts"
+import type { BreakQuestion, ExplainQuestion, OwnChange, OwnExplanation, Question } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 
 /** What the teacher chooses. */
 export interface Choice {
   readonly topics: readonly Topic[]
   readonly questions: number
+  readonly own?: OwnQuestions
+}
+
+/** From the teacher's private folder. The topics do not limit these. */
+export interface OwnQuestions {
+  readonly flaws?: readonly Flaw[] | undefined
+  readonly changes?: readonly OwnChange[] | undefined
+  readonly explanations?: readonly OwnExplanation[] | undefined
 }
 
 /** @throws UsageError for a topic that does not exist */
@@ -32,8 +40,13 @@ export type Slot =
   | { readonly kind: "break"; readonly flaw: Flaw }
   | { readonly kind: "logs"; readonly trap: Trap }
   /** `before` is the number of such questions that come earlier on the paper. */
-  | { readonly kind: "changes"; readonly among: readonly Change[]; readonly before: number }
-  | { readonly kind: "explain"; readonly explanation: string }
+  | {
+      readonly kind: "changes"
+      readonly own: readonly OwnChange[]
+      readonly among: readonly Change[]
+      readonly before: number
+    }
+  | ExplainQuestion
 
 /** A hash, so that one paper tells nothing about the seed, or about another paper. */
 export const randomFor = (...key: readonly (string | number)[]): Random =>
@@ -42,22 +55,30 @@ export const randomFor = (...key: readonly (string | number)[]): Random =>
 /** A shorter exam has the beginning of this list. From four questions on, its last one is the explanation. */
 const order = ["break", "logs", "changes", "break", "logs", "break", "changes", "break"] as const
 
-/** @throws UsageError if the topics do not have that many questions */
-export function planExam(seed: string, { topics, questions }: Choice): readonly Slot[] {
+/** @throws UsageError if the topics do not have that many questions, or there is no room for the teacher's own */
+export function planExam(seed: string, { topics, questions, own = {} }: Choice): readonly Slot[] {
   const random = randomFor(seed, "plan")
   const onTopic = <T extends Item>(items: readonly T[]): readonly T[] =>
     items.filter(({ topic }) => topics.includes(topic))
   const needsSection54 = topics.includes("consensus") || topics.includes("elections")
   const waiting: Record<(typeof order)[number], Slot[]> = {
-    break: inTurns(random.shuffled(onTopic(flaws))).map((flaw) => ({ kind: "break", flaw })),
+    break: inTurns(random.shuffled(own.flaws ?? onTopic(flaws))).map((flaw) => ({ kind: "break", flaw })),
     logs: needsSection54 ? random.shuffled(traps).map((trap) => ({ kind: "logs", trap })) : [],
-    changes: [0, 1].map((before) => ({ kind: "changes", among: onTopic(changes), before })),
+    changes: [0, 1].map((before) => ({ kind: "changes", own: own.changes ?? [], among: onTopic(changes), before })),
   }
   const slots = order.flatMap((kind) => waiting[kind].shift() ?? [])
   if (questions > slots.length + 1)
-    throw new UsageError(`--questions ${questions}: these topics have at most ${slots.length + 1} questions`)
+    throw new UsageError(
+      `--questions ${questions}: these topics${own.flaws ? " and your flaws" : ""} have at most ${slots.length + 1} questions`,
+    )
+  const needed = own.explanations ? 4 : own.changes ? slots.findIndex(({ kind }) => kind === "changes") + 1 : 1
+  if (questions < needed)
+    throw new UsageError(
+      `--questions ${questions}: expected at least ${needed}, or your own ${own.explanations ? "explanations" : "changes"} would not be asked`,
+    )
   if (questions < 4) return slots.slice(0, questions)
-  return [...slots.slice(0, questions - 1), { kind: "explain", explanation: random.pick(onTopic(explanations)).id }]
+  const explanation = own.explanations ? random.pick(own.explanations) : random.pick(onTopic(explanations)).id
+  return [...slots.slice(0, questions - 1), { kind: "explain", explanation }]
 }
 
 /** Orders flaws so that wins in three and in four moves alternate, and each flaw is from another topic than the one before, if possible. */
@@ -116,10 +137,13 @@ function keyOf(question: Question, rafts: ExamRafts): string {
   return JSON.stringify(positionOn(question, rafts).nodes.map(({ role, currentTerm, log }) => [role, currentTerm, log]))
 }
 
-/** Two plain changes and two subtle ones. @param forPaper  the same for all questions of a paper, so that none comes twice */
-function chooseChanges({ among, before }: Extract<Slot, { kind: "changes" }>, forPaper: Random, random: Random) {
+/**
+ * The teacher's own changes come first, and then our plain and subtle ones in turns.
+ * @param forPaper  the same for all questions of a paper, so that none comes twice
+ */
+function chooseChanges({ own, among, before }: Extract<Slot, { kind: "changes" }>, forPaper: Random, random: Random) {
   const all = forPaper.shuffled(among)
-  const two = (isSubtle: boolean): readonly Change[] =>
-    all.filter((change) => change.isSubtle === isSubtle).slice(2 * before, 2 * before + 2)
-  return random.shuffled([...two(false), ...two(true)]).map(({ id }) => id)
+  const subtle = all.filter(({ isSubtle }) => isSubtle)
+  const ours = all.filter(({ isSubtle }) => !isSubtle).flatMap((plain, i) => [plain, ...subtle.slice(i, i + 1)])
+  return random.shuffled([...forPaper.shuffled(own), ...ours.map(({ id }) => id)].slice(4 * before, 4 * before + 4))
 }

@@ -1,5 +1,9 @@
 /** The four kinds of question, as a teacher's `exam.json` stores them, and what an answer to each consists of. */
 import * as z from "zod"
+import { verdicts } from "./bank/changes/change.ts"
+import { changes } from "./bank/changes/index.ts"
+import { explanations } from "./bank/explanations.ts"
+import { findItem } from "./bank/topics.ts"
 
 /** Break a flawed Raft. `start` are the moves that lead to the position on the paper, and `solution` is one shortest win. */
 const breakQuestion = z.object({
@@ -17,10 +21,24 @@ const logsQuestion = z.object({
   logs: z.array(z.array(z.object({ term: z.int(), command: z.string() })).readonly()).readonly(),
 })
 
-/** Is each of these changes unsafe, slow or harmless? */
-const changesQuestion = z.object({ kind: z.literal("changes"), changes: z.array(z.string()).readonly() })
+const words = z.string().trim().min(1, "expected some text")
+const printed = (most: number) =>
+  words.max(most, `expected at most ${most} characters, so that it fits the page: shorten it`)
 
-const explainQuestion = z.object({ kind: z.literal("explain"), explanation: z.string() })
+// A paper has our changes and explanations by their ids. It has a teacher's own in full, so that marking needs no other file.
+export const ownChange = z.strictObject({ text: printed(300), verdict: z.enum(verdicts), why: words })
+export const ownExplanation = z.strictObject({
+  text: printed(500),
+  rubric: z.array(words).length(3, "expected three things that a good answer says, for 2 points each").readonly(),
+})
+
+export type OwnChange = Readonly<z.infer<typeof ownChange>>
+export type OwnExplanation = Readonly<z.infer<typeof ownExplanation>>
+
+/** Is each of these changes unsafe, slow or harmless? */
+const changesQuestion = z.object({ kind: z.literal("changes"), changes: z.array(z.string().or(ownChange)).readonly() })
+
+const explainQuestion = z.object({ kind: z.literal("explain"), explanation: z.string().or(ownExplanation) })
 
 export const question = z.discriminatedUnion("kind", [breakQuestion, logsQuestion, changesQuestion, explainQuestion])
 
@@ -28,6 +46,13 @@ export type Question = Readonly<z.infer<typeof question>>
 export type BreakQuestion = Extract<Question, { kind: "break" }>
 export type LogsQuestion = Extract<Question, { kind: "logs" }>
 export type ChangesQuestion = Extract<Question, { kind: "changes" }>
+export type ExplainQuestion = Extract<Question, { kind: "explain" }>
+
+export const changesIn = (question: ChangesQuestion): readonly OwnChange[] =>
+  question.changes.map((each) => (typeof each === "string" ? findItem(changes, each) : each))
+
+export const explanationIn = ({ explanation }: ExplainQuestion): OwnExplanation =>
+  typeof explanation === "string" ? findItem(explanations, explanation) : explanation
 
 export const pointsFor: Readonly<Record<Question["kind"], number>> = { break: 8, logs: 6, changes: 6, explain: 6 }
 

@@ -1,10 +1,8 @@
 /** The pages that a teacher prints: the papers, and the key. */
-import { changes } from "../../exam/bank/changes/index.ts"
-import { explanations } from "../../exam/bank/explanations.ts"
 import { flaws } from "../../exam/bank/flaws.ts"
 import { findItem } from "../../exam/bank/topics.ts"
 import { rightAnswers } from "../../exam/marking.ts"
-import { fieldsOf, pointsFor, totalPoints, type Question } from "../../exam/questions.ts"
+import { changesIn, explanationIn, fieldsOf, pointsFor, totalPoints, type Question } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatExamPage } from "../../exam/views/page.ts"
 import { goalTexts, questionView, rubricView, titles, type Blank } from "../../exam/views/question-view.ts"
@@ -46,10 +44,10 @@ function pagesOf(paper: Paper, title: string, rafts: ExamRafts): readonly Markup
 }
 
 export function formatKey({ title, papers }: Exam): string {
-  const asked = new Set(
-    papers.flatMap(({ questions }) => questions.flatMap((each) => ("changes" in each ? each.changes : []))),
+  const asked = papers.flatMap(({ questions }) =>
+    questions.flatMap((each) => ("changes" in each ? changesIn(each) : [])),
   )
-  const reasons = changes.filter(({ id }) => asked.has(id))
+  const reasons = [...new Map(asked.map((change) => [change.text, change])).values()]
   return formatExamPage(
     `${title}: the key`,
     html`<h1>${title}: the key</h1>
@@ -93,10 +91,10 @@ function commonPartView(question: Question): Markup {
     case "logs":
       return html`<p>Each paper has other logs. The answers follow from section 5.4.1 of the Raft paper.</p>`
     case "changes":
-      return html`<p>Each paper has two plain changes and two subtle ones. The reasons are at the end.</p>`
+      return html`<p>Each paper has its own draw of four changes. The reasons are at the end.</p>`
     case "explain":
-      return html`<p>${findItem(explanations, question.explanation).text}</p>
-        ${rubricView(question.explanation)}`
+      return html`<p>${explanationIn(question).text}</p>
+        ${rubricView(question)}`
   }
 }
 

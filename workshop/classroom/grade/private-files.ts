@@ -3,6 +3,9 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "n
 import { dirname, join, relative, resolve } from "node:path"
 import { isOurCode } from "../../run/bundle-suite.ts"
 
+/** Only `exam make` reads it. It is no part of grading, and is not packed for Gradescope. */
+export const questionsFile = "questions.json"
+
 const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)
 
 /** All files, relative to the folder. Links are followed. Packages and hidden files, such as an editor's, are left out. */

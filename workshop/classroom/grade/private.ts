@@ -7,7 +7,7 @@ import { root } from "../../lib/root.ts"
 import { loadMutants, codeSourceOf, privateBugs, raftStages } from "../../run/load-mutants.ts"
 import { applyEdits, isNamed } from "../../suite/mutants.ts"
 import { messageOf } from "../../lib/text/style.ts"
-import { filesBelow, pathFrom, seemsMeantToCount, withImports } from "./private-files.ts"
+import { filesBelow, pathFrom, questionsFile, seemsMeantToCount, withImports } from "./private-files.ts"
 
 /**
  * An instructor's private folder. All of its files are optional:
@@ -55,7 +55,7 @@ function readFolder(folder: string): Private {
   const named = all.filter((file) => usable.test(file))
   const reached = withImports(named.map(inFolder))
   const unused = all.find((file) => !reached.has(realOf(file)) && seemsMeantToCount(folder, file))
-  if (unused !== undefined || named.length === 0) {
+  if (unused !== undefined || (named.length === 0 && !all.includes(questionsFile))) {
     const what = unused === undefined ? "no usable files" : `${unused} would not be used, and no check imports it`
     throw new Error(
       `${what}; expected grading.json, checks/NN-name/*.test.ts or bugs/NN-name.diff, with names such as 04-the-log`,

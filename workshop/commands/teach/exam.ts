@@ -4,6 +4,7 @@ import { basename, join, resolve } from "node:path"
 import { formatAnswerTable, neededFields, readEntries, type Entry } from "../../classroom/exam/answer-files.ts"
 import { readClassList } from "../../classroom/exam/class-list.ts"
 import { examFile, makeExam, readExam, type Exam } from "../../classroom/exam/exam.ts"
+import { readOwnQuestions } from "../../classroom/exam/own-questions.ts"
 import { formatKey, formatPapers, pageCount } from "../../classroom/exam/printed.ts"
 import {
   describeSlips,
@@ -17,7 +18,9 @@ import { toSittings } from "../../classroom/exam/sittings.ts"
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../../classroom/exam/sources.ts"
 import { addExamMarks, requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { formatPerson, personOf } from "../../classroom/grade/person.ts"
+import { questionsFile } from "../../classroom/grade/private-files.ts"
 import { writeFiles } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, formatJson, formatList, mark as sign, oneLine } from "../../lib/text/style.ts"
@@ -29,6 +32,7 @@ import { namesOf, warn, warnAbout, warnAboutExamOnly } from "./grade-warnings.ts
 interface MakeOptions {
   readonly out: string
   readonly seed?: string
+  readonly private?: string
   readonly title: string
   readonly topics: string
   readonly questions: number
@@ -38,10 +42,11 @@ interface MakeOptions {
 export async function make(list: string, options: MakeOptions): Promise<void> {
   const { out, title, questions, seed = randomBytes(12).toString("hex") } = options
   const [people, topics] = [readClassList(list), parseTopics(options.topics)]
+  const own = options.private === undefined ? {} : readOwnQuestions(options.private)
   if (existsSync(out) && (!statSync(out).isDirectory() || readdirSync(out).length > 0))
     throw new UsageError(`--out ${out}: expected a new folder. If its papers were printed, you need it to mark them`)
   const [rafts, line] = [await loadExamRafts(), progressLine()]
-  const exam = makeExam(people, { title, seed, topics, questions }, rafts, (done) => {
+  const exam = makeExam(people, { title, seed, topics, questions, own }, rafts, (done) => {
     line.show(() => `${done}/${people.length} papers`)
   })
   line.clear()
@@ -63,6 +68,8 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
     `${sign.pass} ${count(people.length, "paper")} in ${bold(out)}, each with ${count(questions, "question")} and ${points} points`,
   )
   for (const [name, , what] of files) print(`  ${name.padEnd(12)} ${dim(what)}`)
+  if (options.private === undefined && existsSync(join(root, "private", questionsFile)))
+    warn(`private/${questionsFile} was not used; to use it, add --private private`)
   if (seed.length < 12)
     warn("anybody who guesses this short seed can make the same papers. For a real exam, leave out --seed")
   print(`\nAfter the exam, run: ${cyan(`npx workshop exam mark ${/\s/.test(out) ? `"${out}"` : out}`)}`)

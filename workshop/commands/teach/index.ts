@@ -75,6 +75,7 @@ function addExam(program: Command): void {
     .option("--out <dir>", "a new folder; its name is the exam's in grades.csv", "exam")
     .option("--seed <secret>", "any text; the same seed gives the same papers (default: a random one)")
     .option("--title <text>", "the heading of the papers", "Raft exam")
+    .option("--private <dir>", "a folder with questions.json: the flaws to ask, and questions of your own")
     .showHelpAfterError("For the other commands, run: npx workshop exam --help")
     .action(call(async () => (await import("./exam.ts")).make))
 

@@ -1,13 +1,11 @@
 /** A question looks the same on paper, in practice, and with its marks. Only the places for the answers differ. */
 import { count } from "../../lib/text/style.ts"
 import { html, type Markup } from "../../web/markup.ts"
-import { changes } from "../bank/changes/index.ts"
-import { explanations } from "../bank/explanations.ts"
 import { flaws, type Flaw } from "../bank/flaws.ts"
 import { findItem } from "../bank/topics.ts"
 import { positionOn } from "../break-question.ts"
-import { fieldsOf, pointsFor, pointsForLongWin } from "../questions.ts"
-import type { BreakQuestion, ChangesQuestion, LogsQuestion, Marked, Question } from "../questions.ts"
+import { changesIn, explanationIn, fieldsOf, pointsFor, pointsForLongWin } from "../questions.ts"
+import type { BreakQuestion, ChangesQuestion, ExplainQuestion, LogsQuestion, Marked, Question } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 import { describePast, logsView, positionView } from "./position-view.ts"
 
@@ -48,7 +46,7 @@ function bodyView(question: Question, rafts: ExamRafts, blank: PartBlank): Marku
     case "changes":
       return changesView(question, blank)
     case "explain":
-      return html`<p>${findItem(explanations, question.explanation).text}</p>
+      return html`<p>${explanationIn(question).text}</p>
         <p class="soft">About six sentences are enough. You may draw logs.</p>
         ${blank(0, 11)}`
   }
@@ -107,20 +105,20 @@ const changesView = (question: ChangesQuestion, blank: PartBlank): Markup =>
       different writes. <b>Slow:</b> it is safe, but writes or elections can take longer, or never finish.
       <b>Harmless:</b> it is safe, and no slower. Extra messages or work alone do not make it slow.
     </p>
-    ${question.changes.map(
-      (id, i) =>
+    ${changesIn(question).map(
+      ({ text }, i) =>
         html`<div class="change">
           <b>${"abcd"[i]})</b>
-          <p>${findItem(changes, id).text}</p>
+          <p>${text}</p>
           ${blank(i)}
         </div>`,
     )}
     <p class="soft">Four right answers earn 6 points, three earn 4, and two earn 2.</p>`
 
-export const rubricView = (explanation: string): Markup =>
+export const rubricView = (question: ExplainQuestion): Markup =>
   html`<p>A good answer says these three things, in any words. Each earns 2 points, or 1 if it is only partly there.</p>
     <ol class="rubric">
-      ${findItem(explanations, explanation).rubric.map((line) => html`<li>${line}</li>`)}
+      ${explanationIn(question).rubric.map((line) => html`<li>${line}</li>`)}
     </ol>`
 
 /** The points for an answer, and why. */
@@ -134,6 +132,6 @@ export function markedView(question: Question, { points, remarks }: Marked): Mar
 
 /** The key's answer, where the marks do not give it already. */
 export function modelAnswerView(question: Question): Markup | undefined {
-  if (question.kind === "explain") return rubricView(question.explanation)
+  if (question.kind === "explain") return rubricView(question)
   return question.kind === "break" ? html`<p>One answer that works: <code>${question.solution}</code></p>` : undefined
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs"
+import { existsSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, describe, expect, onTestFinished, test } from "vitest"
 import { parseCsv } from "../../classroom/csv.ts"
@@ -7,6 +7,7 @@ import { makeExam, readExam } from "../../classroom/exam/exam.ts"
 import { formatPapers, pageCount } from "../../classroom/exam/printed.ts"
 import { addExamMarks, writeGradesCsv } from "../../classroom/grade/grades-csv.ts"
 import type { Person } from "../../classroom/grade/person.ts"
+import { openPrivate } from "../../classroom/grade/private.ts"
 import { writeRecord } from "../../classroom/grade/record.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { writeFiles } from "../../lib/files.ts"
@@ -136,6 +137,54 @@ describe("marking", () => {
   })
 })
 
+describe("a teacher's own questions", () => {
+  const change = { text: "A leader waits if 1 < 2.", verdict: "slow", why: "SECRET reason" }
+  const explanation = { text: "Why five servers?", rubric: ["SECRET rubric", "b", "c"] }
+  async function make(own: unknown, questions: number, code: number, output: string | RegExp) {
+    const folder = folderWith({
+      list: "Ada\nBo",
+      "questions.json": typeof own === "string" ? own : JSON.stringify(own),
+    })
+    const out = join(folder, "quiz")
+    await prints(
+      `exam make ${join(folder, "list")} --out ${out} --seed s --private ${folder} --questions ${questions}`,
+      code,
+      output,
+    )
+    return { folder, out }
+  }
+
+  test("are on every paper, are no part of grading, and are marked without their file", async () => {
+    const { folder, out } = await make(
+      { flaws: ["two-copies"], changes: [change], explanations: [explanation] },
+      4,
+      0,
+      "2 papers",
+    )
+    const papers = readFileSync(join(out, "papers.html"), "utf8")
+    expect(papers.match(/two of the five|at most 5|1 &#60; 2|Why five/g)).toHaveLength(8)
+    expect(papers).not.toContain("SECRET")
+    expect(readFileSync(join(out, "key.html"), "utf8").match(/SECRET/g)).toHaveLength(2)
+    expect(openPrivate(folder).files).toEqual([])
+    rmSync(join(folder, "questions.json"))
+    await prints(`exam mark ${out} ${join(out, "key.csv")} --grades ${join(folder, "grades")}`, 1, "2 papers marked")
+    expect(tableIn(out, "marks.csv")[1]?.slice(4, 7)).toEqual(["8", "6", "6"])
+  })
+
+  test.each([
+    ["{", /questions.json.*JSON/],
+    [{ flaw: ["two-copies"] }, /key: "flaw"/],
+    [{ flaws: ["three-copies"] }, /no flaw "three-copies".*two-copies/],
+    [{ flaws: [] }, /leave this list out/],
+    [{ changes: [change, change] }, /twice.*changes\[1\]/],
+    [{ changes: [{ ...change, verdict: "safe" }] }, /harmless.*changes\[0\].verdict/],
+    [{ explanations: [{ ...explanation, rubric: ["a"] }] }, /expected three/],
+    [{ changes: [change] }, /at least 3, or your own changes would not be asked/],
+  ])("%j is refused", async (own, reason) => {
+    expect(existsSync((await make(own, 2, 2, reason)).out)).toBe(false)
+  })
+})
+
 describe("grades.csv", () => {
   function joined(students: readonly Person[], sitters: readonly Person[], isExamFirst = false) {
     const out = folderWith({})
@@ -183,17 +232,16 @@ describe("in a browser", () => {
 
   inBrowser("the longest questions fit their pages on A4 and Letter, and the seed is not on them", async () => {
     const [rafts, page] = [await loadExamRafts(), await newPage()]
-    const order = { title: "Exam", seed: "a secret seed", topics, questions: 9 }
-    const {
-      papers: [paper],
-      ...exam
-    } = makeExam([who("Ada Lovelace ".repeat(8), "0017")], order, rafts, () => undefined)
-    const longest = changes
-      .toSorted((a, b) => b.text.length - a.text.length)
-      .slice(0, 4)
-      .map(({ id }) => id)
-    const questions = paper.questions.map((each) => ("changes" in each ? { ...each, changes: longest } : each))
-    const text = formatPapers({ ...exam, papers: [{ ...paper, questions }] }, rafts)
+    const words = changes.map(({ text }) => text).join(" ")
+    const longest = { text: words.slice(0, 300), verdict: "slow", why: "why" } as const
+    const own = {
+      changes: Array.from({ length: 8 }, () => longest),
+      explanations: [{ text: words.slice(0, 500), rubric: ["a", "b", "c"] }],
+    }
+    const order = { title: "Exam", seed: "a secret seed", topics, questions: 9, own }
+    const exam = makeExam([who("Ada Lovelace ".repeat(8), "0017")], order, rafts, () => undefined)
+    const [paper, text] = [exam.papers[0], formatPapers(exam, rafts)]
+    expect(changes.filter((each) => each.text.length > longest.text.length)).toEqual([])
     expect(text).not.toContain(order.seed)
     await page.setContent(text)
     for (const format of ["A4", "Letter"]) {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest"
 import { Random } from "../../lib/random.ts"
 import { changes } from "../../exam/bank/changes/index.ts"
 import { flaws } from "../../exam/bank/flaws.ts"
-import { findItem, topics, type Item } from "../../exam/bank/topics.ts"
+import { topics, type Item } from "../../exam/bank/topics.ts"
 import { markBreak } from "../../exam/break-marking.ts"
 import { makeBreakQuestion, positionOn, puzzleOf } from "../../exam/break-question.ts"
 import { markLogs } from "../../exam/logs-marking.ts"
@@ -249,7 +249,7 @@ describe("a class's papers", () => {
     const [first = []] = papers
     const kindOf = (each: Question) =>
       "changes" in each
-        ? each.changes.filter((id) => findItem(changes, id).isSubtle).length
+        ? changes.filter(({ id, isSubtle }) => isSubtle && each.changes.includes(id)).length
         : "flaw" in each && each.flaw
     for (const paper of papers) expect([paper.map(kindOf), pointsOn(paper, paper)]).toEqual([first.map(kindOf), 20])
     expect(new Set(papers.flat().map((each) => JSON.stringify(each))).size).toBe(30)

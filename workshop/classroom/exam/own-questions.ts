@@ -1,0 +1,43 @@
+/** The file in a private folder in which a teacher chooses the flaws, and adds questions that no student has seen. */
+import { join } from "node:path"
+import * as z from "zod"
+import { UsageError } from "../../lib/usage-error.ts"
+import { formatList, messageOf } from "../../lib/text/style.ts"
+import { flaws } from "../../exam/bank/flaws.ts"
+import { findItem } from "../../exam/bank/topics.ts"
+import type { OwnQuestions } from "../../exam/paper.ts"
+import { ownChange, ownExplanation } from "../../exam/questions.ts"
+import { readText } from "../csv.ts"
+import { questionsFile } from "../grade/private-files.ts"
+
+const ids = flaws.map(({ id }) => id)
+const flaw = z
+  .enum(ids, { error: ({ input }) => `there is no flaw ${JSON.stringify(input)}; expected one of ${formatList(ids)}` })
+  .transform((id) => findItem(flaws, id))
+
+const listOf = <Item extends { readonly text: string }>(item: z.ZodType<Item>) =>
+  z
+    .array(item)
+    .min(1, "expected at least one; to use ours, leave this list out")
+    .superRefine((items, context) => {
+      const twice = items.findIndex(({ text }, i) => items.slice(0, i).some((other) => other.text === text))
+      if (twice >= 0) context.addIssue({ code: "custom", path: [twice], message: "this comes twice: remove one" })
+    })
+    .optional()
+
+const schema = z
+  .strictObject({ flaws: listOf(flaw), changes: listOf(ownChange), explanations: listOf(ownExplanation) })
+  .refine((lists) => Object.keys(lists).length > 0, "it has none of these lists")
+
+/** @throws UsageError if the file is missing, or has a mistake */
+export function readOwnQuestions(folder: string): OwnQuestions {
+  const file = join(folder, questionsFile)
+  try {
+    return schema.parse(JSON.parse(readText(file)))
+  } catch (error) {
+    const reason = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error)
+    throw new UsageError(
+      `--private ${folder}: expected a folder whose ${questionsFile} has "flaws", "changes" or "explanations"; see docs/exam.md\n${reason}`,
+    )
+  }
+}
