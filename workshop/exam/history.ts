@@ -1,4 +1,4 @@
-/** Random play on correct Raft. Every position on a paper comes from it, so each one can really occur. */
+/** Random play on correct Raft. Every position of a Raft to break comes from it, so each one can really occur. */
 import type { Random } from "../lib/random.ts"
 import { toolOf, type Move, type Tool } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"

@@ -1,8 +1,7 @@
 /** "Who can win, and which entries are safe?" The answers follow from section 5.4.1 of the paper alone. No Raft is run to find them. */
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { Random } from "../lib/random.ts"
-import type { GameRaft } from "../game/position.ts"
-import { randomHistory, serverIds } from "./history.ts"
+import { serverIds } from "./history.ts"
 import type { LogsQuestion } from "./questions.ts"
 
 export type Logs = LogsQuestion["logs"]
@@ -57,36 +56,75 @@ export function fateOf(logs: Logs, name: string): Fate {
 export const safeEntriesIn = (logs: Logs): readonly string[] =>
   entryNamesIn(logs).filter((name) => fateOf(logs, name).kind === "safe")
 
-/** What makes a position hard. The whole class gets the same. */
-export const traps = ["an entry on a majority can be lost", "a long log loses to a short one"] as const
+/** An answer earns nothing from two names too many or too few. */
+const isFarFrom = (a: readonly string[], b: readonly string[]): boolean =>
+  [...a, ...b].filter((name) => a.includes(name) !== b.includes(name)).length >= 2
 
-export type Trap = (typeof traps)[number]
+function lengthsMislead(logs: Logs): boolean {
+  const withoutTerms = logs.map((log) => log.map(({ command }) => ({ command, term: 1 })))
+  return isFarFrom(winnersIn(withoutTerms), winnersIn(logs))
+}
 
-function hasTrap(logs: Logs, trap: Trap): boolean {
-  const isShaky = (name: string): boolean => isMajority(holdersOf(logs, name)) && fateOf(logs, name).kind !== "safe"
-  if (entryNamesIn(logs).some(isShaky)) return trap === "an entry on a majority can be lost"
-  const lengthsOf = (canWin: boolean): readonly number[] =>
-    serverIds.flatMap((id, i) => (winnersIn(logs).includes(id) === canWin ? [logs[i]?.length ?? 0] : []))
-  return trap === "a long log loses to a short one" && Math.max(...lengthsOf(false)) > Math.min(...lengthsOf(true))
+/** A log that is only the beginning of another is plainly behind it. For this loser, it takes the terms to see that. */
+function hasLosingBranch(logs: Logs): boolean {
+  const isContinued = (log: Log): boolean =>
+    logs.some((other) => other.length > log.length && log.every(({ command }) => has(other, command)))
+  return serversWith(logs, (log) => !isContinued(log)).some((id) => !isMajority(votersFor(logs, id)))
+}
+
+/** The safe entries are often just those with at least so many copies. So each number fits a third of the papers, and fails on the rest. */
+const copyCounts = [3, 4, 5]
+
+function otherCountsMislead(logs: Logs, fitting: number): boolean {
+  // Quicker than `safeEntriesIn`, and the same if no entry is unclear.
+  const winners = winnersIn(logs)
+  const safe = entryNamesIn(logs).filter((name) => winners.every((id) => holdersOf(logs, name).includes(id)))
+  const withCopies = (least: number) => entryNamesIn(logs).filter((name) => holdersOf(logs, name).length >= least)
+  return copyCounts.every((least) => least === fitting || isFarFrom(withCopies(least), safe))
 }
 
 /** Letters that are hard to mistake for each other, or for a digit, in handwriting. */
 const letters = ["C", "F", "H", "K", "L", "M", "P", "R", "T", "W", "X", "Y"]
 
-export function makeLogsQuestion(trap: Trap, real: GameRaft, random: Random): LogsQuestion {
-  // Figure 8 is rare in random play. It needs a new leader that copies before it writes.
-  const opening = trap === "an entry on a majority can be lost" ? (["elect", "copy", "copy"] as const) : []
+const [lastLeaderTerm, longestLog] = [7, 7]
+
+/**
+ * In each term, a server that can win leads, adds entries, and gets a part of its log to some others. So these logs can really occur.
+ * A paper may need thousands of tries, for which `randomHistory` is too slow.
+ */
+function randomLogs(random: Random): Logs {
+  let written = 0
+  const newEntries = (term: number): Log =>
+    Array.from({ length: 1 + random.below(2) }, () => ({ term, command: String(written++) }))
+  const common = newEntries(1)
+  const logs = serverIds.map(() => common)
+  for (let term = 1; term <= lastLeaderTerm; term++) {
+    // In this order, the last three can win. The very last would only extend the newest log.
+    logs.sort(compare)
+    const leader = random.pick([2, 3])
+    const log = [...(logs[leader] ?? []), ...newEntries(term)].slice(0, longestLog)
+    logs[leader] = log
+    for (let left = random.below(4); left > 0; left--) {
+      const [follower, sent] = [random.below(logs.length), log.slice(0, 1 + random.below(longestLog))]
+      if (sent.some(({ command }) => !has(logs[follower] ?? [], command))) logs[follower] = sent
+    }
+  }
+  return logs
+}
+
+/** Tries random logs until neither their lengths nor a fixed number of copies can take the place of reading the terms. */
+export function makeLogsQuestion(random: Random): LogsQuestion {
+  const fitting = random.pick(copyCounts)
   for (;;) {
-    const logs = (randomHistory(real, opening, random)?.position.nodes ?? []).map(({ log }) =>
-      log.entries.map(({ term, command }) => ({ term, command: JSON.stringify(command) })),
-    )
+    const logs = randomLogs(random)
+    if (!lengthsMislead(logs) || !hasLosingBranch(logs)) continue
     const names = entryNamesIn(logs)
-    const fates = names.map((name) => fateOf(logs, name).kind)
-    if (names.length > 8 || !fates.includes("safe") || fates.includes("unclear") || !hasTrap(logs, trap)) continue
+    if (names.length > letters.length || !otherCountsMislead(logs, fitting)) continue
+    if (names.some((name) => fateOf(logs, name).kind === "unclear")) continue
     // With names in the order of writing, "A" would be a right answer on most papers.
     const newNames = random.shuffled(letters)
     const renamed = (log: Log): Log =>
       log.map(({ term, command }) => ({ term, command: newNames[names.indexOf(command)] ?? command }))
-    return { kind: "logs", logs: logs.map(renamed) }
+    return { kind: "logs", logs: random.shuffled(logs).map(renamed) }
   }
 }

@@ -9,7 +9,7 @@ import { explanations } from "./bank/explanations.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 import { topics as allTopics, type Item, type Topic } from "./bank/topics.ts"
 import { makeBreakQuestion, positionOn } from "./break-question.ts"
-import { makeLogsQuestion, traps, type Trap } from "./logs-question.ts"
+import { makeLogsQuestion } from "./logs-question.ts"
 import type { BreakQuestion, ExplainQuestion, OwnChange, OwnExplanation, Question } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 
@@ -38,7 +38,7 @@ export function parseTopics(text: string): readonly Topic[] {
 /** What one question has in common on all papers. */
 export type Slot =
   | { readonly kind: "break"; readonly flaw: Flaw }
-  | { readonly kind: "logs"; readonly trap: Trap }
+  | { readonly kind: "logs" }
   /** `before` is the number of such questions that come earlier on the paper. */
   | {
       readonly kind: "changes"
@@ -63,7 +63,7 @@ export function planExam(seed: string, { topics, questions, own = {} }: Choice):
   const needsSection54 = topics.includes("consensus") || topics.includes("elections")
   const waiting: Record<(typeof order)[number], Slot[]> = {
     break: inTurns(random.shuffled(own.flaws ?? onTopic(flaws))).map((flaw) => ({ kind: "break", flaw })),
-    logs: needsSection54 ? random.shuffled(traps).map((trap) => ({ kind: "logs", trap })) : [],
+    logs: needsSection54 ? [{ kind: "logs" }, { kind: "logs" }] : [],
     changes: [0, 1].map((before) => ({ kind: "changes", own: own.changes ?? [], among: onTopic(changes), before })),
   }
   const slots = order.flatMap((kind) => waiting[kind].shift() ?? [])
@@ -122,7 +122,7 @@ export function paperMaker(
           return question
         }
         case "logs":
-          return unseen(() => makeLogsQuestion(slot.trap, rafts.real, random))
+          return unseen(() => makeLogsQuestion(random))
         case "changes":
           return { kind: "changes", changes: chooseChanges(slot, randomFor(seed, student, "changes"), random) }
         case "explain":

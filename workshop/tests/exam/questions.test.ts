@@ -6,7 +6,7 @@ import { topics, type Item } from "../../exam/bank/topics.ts"
 import { markBreak } from "../../exam/break-marking.ts"
 import { makeBreakQuestion, positionOn, puzzleOf } from "../../exam/break-question.ts"
 import { markLogs } from "../../exam/logs-marking.ts"
-import { entryNamesIn, makeLogsQuestion, safeEntriesIn, traps, winnersIn } from "../../exam/logs-question.ts"
+import { entryNamesIn, makeLogsQuestion, safeEntriesIn, winnersIn } from "../../exam/logs-question.ts"
 import { markQuestion, rightAnswers } from "../../exam/marking.ts"
 import { paperMaker, planExam } from "../../exam/paper.ts"
 import { fieldsOf, totalPoints, type BreakQuestion, type Question } from "../../exam/questions.ts"
@@ -195,10 +195,10 @@ describe("who can win, and what is safe", () => {
     expect(slipsOf("n1, n4 & n5.", answer)).toEqual([expect.stringContaining(`b) “${answer}”`)])
   })
 
-  test.each(traps)("where %s, Raft itself agrees with the key", (trap) => {
+  test("Raft itself agrees with the key", () => {
     const random = new Random(5)
-    for (let paper = 0; paper < 3; paper++) {
-      const { logs } = makeLogsQuestion(trap, rafts.real, random)
+    for (let paper = 0; paper < 6; paper++) {
+      const { logs } = makeLogsQuestion(random)
       const empty = startOf({ servers: 5, start: "" }, rafts.real)
       const nodes = empty.nodes.map((node, i) => ({
         ...node,
