@@ -127,7 +127,9 @@ describe("an answer that breaks a Raft", () => {
   ])("%j earns nothing", (answer) => {
     expect(mark(answer)).toMatchObject({ points: 0, slips: [] })
   })
+})
 
+describe("written moves", () => {
   test.each([
     ["1. Write B to N1\n2) copy n1 to n2 (now it is saved)", "write to n1; n1 copies to n2"],
     [
@@ -148,10 +150,10 @@ describe("an answer that breaks a Raft", () => {
   )
 })
 
-describe("who can win, and what is safe", () => {
-  const logsOf = (...logs: readonly string[]) =>
-    logs.map((log) => (log.match(/\w\d/g) ?? []).map((each) => ({ command: each.charAt(0), term: Number(each[1]) })))
+const logsOf = (...logs: readonly string[]) =>
+  logs.map((log) => (log.match(/\w\d/g) ?? []).map((each) => ({ command: each.charAt(0), term: Number(each[1]) })))
 
+describe("who can win, and what is safe", () => {
   test("Figure 8: the old entry is safe in (e), but not in (c)", () => {
     const [c, e] = [logsOf("C1F2H4", "C1F2", "C1F2", "C1", "C1K3"), logsOf("C1F2H4", "C1F2H4", "C1F2H4", "C1", "C1K3")]
     expect([winnersIn(c), safeEntriesIn(c)]).toEqual([["n1", "n2", "n3", "n5"], ["C"]])
@@ -194,27 +196,27 @@ describe("who can win, and what is safe", () => {
   test.each(["C-H", "≤ H", "H (and all before it)", "C F H?", "1 2 3"])("the entries %j go to a person", (answer) => {
     expect(slipsOf("n1, n4 & n5.", answer)).toEqual([expect.stringContaining(`b) “${answer}”`)])
   })
+})
 
-  test("Raft itself agrees with the key", () => {
-    const random = new Random(5)
-    for (let paper = 0; paper < 6; paper++) {
-      const { logs } = makeLogsQuestion(random)
-      const empty = startOf({ servers: 5, start: "" }, rafts.real)
-      const nodes = empty.nodes.map((node, i) => ({
-        ...node,
-        currentTerm: 30,
-        log: { ...node.log, entries: logs[i] ?? [] },
-      }))
-      const canLead = (depth: number, isWanted: (leader: (typeof empty.nodes)[number]) => boolean): boolean => {
-        const isWon = (at: typeof empty) => at.nodes.some((node) => node.role === "leader" && isWanted(node))
-        const movesIn = (at: typeof empty) => offeredMoves(at, ["elect", "copy"])
-        return solve({ raft: rafts.real, movesIn, isWon }, { ...empty, nodes }, { depth }).kind === "win"
-      }
-      expect(nodes.map(({ id }) => id).filter((id) => canLead(1, (node) => node.id === id))).toEqual(winnersIn(logs))
-      const isLost = (name: string) => canLead(2, ({ log }) => log.entries.every(({ command }) => command !== name))
-      expect(entryNamesIn(logs).filter((name) => !isLost(name))).toEqual(safeEntriesIn(logs))
+test("Raft itself agrees with the key about five logs", () => {
+  const random = new Random(5)
+  for (let paper = 0; paper < 6; paper++) {
+    const { logs } = makeLogsQuestion(random)
+    const empty = startOf({ servers: 5, start: "" }, rafts.real)
+    const nodes = empty.nodes.map((node, i) => ({
+      ...node,
+      currentTerm: 30,
+      log: { ...node.log, entries: logs[i] ?? [] },
+    }))
+    const canLead = (depth: number, isWanted: (leader: (typeof empty.nodes)[number]) => boolean): boolean => {
+      const isWon = (at: typeof empty) => at.nodes.some((node) => node.role === "leader" && isWanted(node))
+      const movesIn = (at: typeof empty) => offeredMoves(at, ["elect", "copy"])
+      return solve({ raft: rafts.real, movesIn, isWon }, { ...empty, nodes }, { depth }).kind === "win"
     }
-  })
+    expect(nodes.map(({ id }) => id).filter((id) => canLead(1, (node) => node.id === id))).toEqual(winnersIn(logs))
+    const isLost = (name: string) => canLead(2, ({ log }) => log.entries.every(({ command }) => command !== name))
+    expect(entryNamesIn(logs).filter((name) => !isLost(name))).toEqual(safeEntriesIn(logs))
+  }
 })
 
 test("a verdict goes to a person if it may mean two things, and not if it is only wrong", () => {
