@@ -26,9 +26,9 @@ const printed = (most: number) =>
   words.max(most, `expected at most ${most} characters, so that it fits the page: shorten it`)
 
 // A paper has our changes and explanations by their ids. It has a teacher's own in full, so that marking needs no other file.
-export const ownChange = z.strictObject({ text: printed(300), verdict: z.enum(verdicts), why: words })
+export const ownChange = z.strictObject({ text: printed(250), verdict: z.enum(verdicts), why: words })
 export const ownExplanation = z.strictObject({
-  text: printed(500),
+  text: printed(400),
   rubric: z.array(words).length(3, "expected three things that a good answer says, for 2 points each").readonly(),
 })
 

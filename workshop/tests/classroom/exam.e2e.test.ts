@@ -233,20 +233,23 @@ describe("in a browser", () => {
   inBrowser("the longest questions fit their pages on A4 and Letter, and the seed is not on them", async () => {
     const [rafts, page] = [await loadExamRafts(), await newPage()]
     const words = changes.map(({ text }) => text).join(" ")
-    const longest = { text: words.slice(0, 300), verdict: "slow", why: "why" } as const
+    const longest = { text: words.slice(0, 250), verdict: "slow", why: "why" } as const
     const own = {
       changes: Array.from({ length: 8 }, () => longest),
-      explanations: [{ text: words.slice(0, 500), rubric: ["a", "b", "c"] }],
+      explanations: [{ text: words.slice(0, 400), rubric: ["a", "b", "c"] }],
     }
-    const order = { title: "Exam", seed: "a secret seed", topics, questions: 9, own }
-    const exam = makeExam([who("Ada Lovelace ".repeat(8), "0017")], order, rafts, () => undefined)
-    const [paper, text] = [exam.papers[0], formatPapers(exam, rafts)]
+    const order = { title: "Exam", seed: "a secret seed", topics, own }
+    const examWith = (questions: number) =>
+      makeExam([who("Ada Lovelace ".repeat(8), "0017")], { ...order, questions }, rafts, () => undefined)
+    // With four questions, the changes and the explanation share a page.
+    const papers = [examWith(9).papers[0], examWith(4).papers[0]] as const
+    const text = formatPapers({ ...order, papers }, rafts)
     expect(changes.filter((each) => each.text.length > longest.text.length)).toEqual([])
     expect(text).not.toContain(order.seed)
     await page.setContent(text)
     for (const format of ["A4", "Letter"]) {
       const pages = (await page.pdf({ format })).toString("latin1").match(/\/Type \/Page\b/g)
-      expect([format, pages?.length]).toEqual([format, pageCount(paper)])
+      expect([format, pages?.length]).toEqual([format, pageCount(papers[0]) + pageCount(papers[1])])
     }
   })
 
