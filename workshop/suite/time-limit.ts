@@ -35,7 +35,7 @@ const slowness = 5
 let started = 0
 
 /** After a timeout: whether one call has taken most of the time, as an endless loop does. */
-const isInOneCall = (): boolean => running.calls.length > 0 && now() - running.since > running.since - started
+export const isInOneCall = (): boolean => running.calls.length > 0 && now() - running.since > running.since - started
 
 /** Runs `body` and fails the check if it does not return. A function that has looped before gets less time. */
 export function bounded<T>(body: () => T, timeFactor = 1): T {

@@ -20,7 +20,7 @@ import {
 import { safetyChecks, type SafetyId } from "../../../workshop/course/safety.ts"
 import { hasCode } from "../../../workshop/lib/files.ts"
 import { exported } from "../../../workshop/suite/load-project.ts"
-import { runWithin } from "../../../workshop/suite/time-limit.ts"
+import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
 import { intercept } from "../intercept.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
 
@@ -122,8 +122,11 @@ class Survey<T extends Seen> {
         this.#left.splice(0, found && settings().isVerdictOnly && isWellFormed(found) ? Infinity : 1)
       }
     }
-    for (let count = this.#left.length; !endsInTime(runRest); count = this.#left.length) {
-      if (this.#left.length < count) continue // it may only be slow
+    for (let factor = 1; !endsInTime(runRest, factor);) {
+      if (!isInOneCall()) {
+        factor *= 2 // the code may only be slow
+        continue
+      }
       this.obstacle ??= new CheckFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" })
       this.#left.shift()
       this.#loops++
@@ -166,9 +169,9 @@ class Survey<T extends Seen> {
   }
 }
 
-function endsInTime(body: () => void): boolean {
+function endsInTime(body: () => void, factor = 1): boolean {
   const { inspect, timeLimits } = settings()
-  if (!inspect) return runWithin(body, timeLimits.computing / 2) !== null
+  if (!inspect) return runWithin(body, (factor * timeLimits.computing) / 2) !== null
   body()
   return true
 }

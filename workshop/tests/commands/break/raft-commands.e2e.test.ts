@@ -33,6 +33,23 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
   expect(second.out).toMatch(/Found in 1 schedule /)
 })
 
+test.each([
+  ["search --schedules 100 --bug lone-ignores-old-voters", "The members are changing"],
+  ["simulate --until-failure --seed 9000001 --faults nemesis --bug vote-packed-number", "n1 has 1030"],
+])("%s finds a bug that needs an unusual cluster, and says what is unusual", async (command, what) => {
+  const first = await runHere(...command.split(" "))
+  for (const { code, out } of [first, await runHere(...again(first.out))]) {
+    expect([code, out.replace(/\s+/g, " ")]).toEqual([1, expect.stringContaining(what)])
+    expect(out).not.toContain("To see it")
+    expect(out).not.toMatch(/\|.{150}/)
+  }
+})
+
+test("a correct Raft passes in unusual clusters", async () => {
+  await prints("search --subject ours --seed 9000001 --schedules 100", 0, "no violation")
+  await prints("simulate --subject ours --until-failure --faults nemesis --seed 9000001 --seeds 30", 0, "no failures")
+})
+
 test("the first step that breaks a rule is reported, even if no Figure 3 property is violated", async () => {
   const story = /Election Safety: broken.*First broken rule, at action \d: One vote per term: .* n\d voted for/
   await prints("search --bug vote-twice", 1, story)
