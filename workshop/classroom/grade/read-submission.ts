@@ -5,6 +5,7 @@ import { root } from "../../lib/root.ts"
 import { oneLine, messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
 import { hasCode, hashFiles } from "../../lib/files.ts"
+import { depthOf, isSource, isWanted, limits, whyIgnored } from "../../run/cage/graded-files.ts"
 import type { Person } from "./person.ts"
 import type { Version } from "./record.ts"
 
@@ -51,15 +52,12 @@ export interface SubmittedFiles {
   readonly remarks: readonly string[]
 }
 
-const limits = { files: 2_000, source: 250_000, bytes: 20 * 2 ** 20, depth: 17, entries: 50_000, remarks: 20 }
+const [maxEntries, maxRemarks] = [50_000, 20]
 
 /** These errors say nothing about the submission, so its files must not be treated as missing. */
 const machineFaults = ["EACCES", "EIO", "EMFILE", "ENFILE", "ENOMEM", "ESTALE"]
 
 const ignored = (path: string, why: string): string => oneLine(`${path} was ignored: ${why}`)
-
-/** A folder made by `start --language`. */
-const otherLanguage = /^projects\/[a-z]+\//
 
 /**
  * Reads the projects' regular files. Links are never followed. Git is not used because it would read the submission's configuration,
@@ -71,7 +69,7 @@ export function readSubmission(
   wanted: readonly Stage[],
 ): SubmittedFiles {
   const remarks: string[] = []
-  const all = filesIn(folder, remarks)
+  const all = withOurNames(filesIn(folder, remarks))
   const places = placesOf(all, wanted, remarks)
   const files = new Map<string, Buffer>()
   let total = 0
@@ -81,12 +79,11 @@ export function readSubmission(
     const place = places.find(({ from }) => path.startsWith(from))
     if (place === undefined || place.to === null) continue
     const to = place.to + path.slice(place.from.length)
-    if (posix.normalize(to) !== to || /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u.test(to))
-      remarks.push(ignored(to, "its path may contain only letters, digits, spaces and _./@()+,~-"))
-    else if (read === null) remarks.push(ignored(to, "it is a link or a special file"))
-    else if (!/\.([cm]?[jt]s|json)$/.test(path) && !otherLanguage.test(to)) continue
-    else if (size > limits.source || files.size >= limits.files || total + size > limits.bytes)
-      remarks.push(ignored(to, `${size > limits.source ? "it" : "the submission"} is too large`))
+    const why = whyIgnored(to, read && size)
+    if (why !== undefined) remarks.push(ignored(to, why))
+    else if (read === null || !isSource(to)) continue
+    else if (files.size >= limits.files || total + size > limits.bytes)
+      remarks.push(ignored(to, "the submission is too large"))
     else
       try {
         files.set(to, withoutMaps(read()))
@@ -99,9 +96,10 @@ export function readSubmission(
   const [{ from = "" } = {}] = places
   const repository = join(folder, repositoryOf(projectFolder.exec(from)?.[1] ?? from))
   remarks.push(...describeOtherGiven(files))
-  if (remarks.length > limits.remarks) remarks.push(`and ${remarks.splice(limits.remarks).length} more`)
+  if (remarks.length > maxRemarks) remarks.push(`and ${remarks.splice(maxRemarks).length} more`)
   const digest = hashFiles([...files].toSorted(([a], [b]) => (a < b ? -1 : 1)))
-  return { files, digest, commit: commit ?? commitOf(repository), remarks }
+  const withoutPaths = remarks.map((remark) => remark.replaceAll(`'${folder}`, `'${basename(folder)}`)) // as Node's errors quote them
+  return { files, digest, commit: commit ?? commitOf(repository), remarks: withoutPaths }
 }
 
 /** A project is graded with its own `given/`, as in `workshop test`. That may lack a correction that the suite expects. */
@@ -119,16 +117,16 @@ function describeOtherGiven(files: ProjectFiles): readonly string[] {
   ]
 }
 
-/** Removes the word `sourceMappingURL`, since the bundler would open any file that such a comment points to. */
+/** Changes the word `sourceMappingURL`, since the bundler would open any file that such a comment points to. */
 const withoutMaps = (bytes: Buffer): Buffer =>
-  Buffer.from(bytes.toString("latin1").replaceAll("sourceMappingURL", "source map"), "latin1")
+  Buffer.from(bytes.toString("latin1").replaceAll("sourceMappingURL", "source_map"), "latin1")
 
 /** All files in a folder and in its archives, sorted by name. */
 function filesIn(folder: string, remarks: string[]): readonly SubmittedFile[] {
   const found: SubmittedFile[] = []
   const total: Unpacked = { entries: 0, bytes: 0 }
   const visit = (path: string, there: Buffer): void => {
-    if (!isWanted(path) || found.length >= limits.entries) return
+    if (!isWanted(path) || found.length >= maxEntries) return
     try {
       const stat = path === "" ? statSync(there) : lstatSync(there)
       if (stat.isDirectory()) for (const [name, entry] of listFolder(there)) visit(posix.join(path, name), entry)
@@ -147,9 +145,15 @@ function filesIn(folder: string, remarks: string[]): readonly SubmittedFile[] {
   return found
 }
 
-/** Files created by tools rather than by the student, and paths that lead out of a folder. */
-const unwanted = /(^|\/)(node_modules|\.git|\.workshop|__MACOSX|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
-const isWanted = (path: string): boolean => !unwanted.test(path) && depthOf(path) <= limits.depth
+/** On a disk that ignores case, `Projects/04-The-Log/Index.ts` is a project too. */
+function withOurNames(all: readonly SubmittedFile[]): readonly SubmittedFile[] {
+  const ours = new RegExp(`(?<=^|/)(projects|(${projectNames})(/index\\.ts)?)(?=/|$)`, "gi")
+  const taken = new Set(all.map(({ path }) => path))
+  return all.map((file) => {
+    const path = file.path.replace(ours, (name) => name.toLowerCase())
+    return taken.has(path) ? file : { ...file, path }
+  })
+}
 
 /** A path prefix and its replacement, or `null` if these files are ignored. */
 interface Place {
@@ -157,7 +161,8 @@ interface Place {
   readonly to: string | null
 }
 
-const projectFolder = new RegExp(`^(.*?)(${stages.map(({ name }) => name).join("|")})(?:/|$)`)
+const projectNames = stages.map(({ name }) => name).join("|")
+const projectFolder = new RegExp(`^(.*?)(${projectNames})(?:/|$)`)
 
 /** Finds the projects: `work/projects/04-the-log/`, `04-the-log/` or a standalone `index.ts`. If there are duplicates, it picks one. */
 function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remarks: string[]): readonly Place[] {
@@ -194,7 +199,6 @@ function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remar
 }
 
 const repositoryOf = (place: string): string => place.replace(/(^|\/)projects\/$/, "$1")
-const depthOf = (path: string): number => path.split("/").length
 
 /** If only one project is being graded, treats a standalone `index.ts` as that project. */
 function loneIndex(all: readonly SubmittedFile[], wanted: readonly Stage[], remarks: string[]): readonly Place[] {

@@ -35,6 +35,8 @@ export function openCage(after: After, options: Omit<Cage, "folder">): Cage {
   return { ...options, folder }
 }
 
+export const withoutEval = "--disallow-code-generation-from-strings"
+
 const known = process.allowedNodeEnvironmentFlags
 
 /**
@@ -69,7 +71,7 @@ export function cagedCommand(cage: Cage, args: readonly string[]): readonly [str
     ...files.map((path) => `--allow-fs-read=${path}`),
     `--allow-fs-write=${folder}`,
     ...(known.has("--allow-net") ? ["--allow-net"] : []), // older versions of Node do not restrict the network
-    "--disallow-code-generation-from-strings",
+    withoutEval,
     `--max-old-space-size=${Math.floor(memory / 2)}`,
   ]
   return ["/bin/sh", ["-c", limits, "sh", process.execPath, ...flags, ...args]]

@@ -1,6 +1,6 @@
 import fs from "node:fs"
 import { syncBuiltinESMExports } from "node:module"
-import { resolve } from "node:path"
+import { join, resolve, sep } from "node:path"
 import { isCaged } from "../messages.ts"
 
 /**
@@ -14,22 +14,28 @@ if (isCaged) {
   syncBuiltinESMExports()
 }
 
+export const isWithin = (folder: string, path: string): boolean => (path + sep).startsWith(join(folder, sep))
+
+/** Whether a function of `node:fs` may be called with an absolute path. */
+export type IsAllowed = (path: string, call: string) => boolean
+
 const withTwoPaths = /^(rename|link|copyFile|cp)/
 const withoutPath = /^(glob|openAsBlob|symlink|_)/
 
 /**
- * A restricted `node:fs` for the project. Its functions accept only paths inside `folder`. They look up the underlying function in
+ * A restricted `node:fs` for the project. Its functions accept only the paths that `isAllowed` does. They look up the underlying function in
  * `ours` on each call, since a check may temporarily replace it.
  */
-export function confinedFs(folder: string, ours: object = fs): Readonly<Record<string, unknown>> {
+export function confinedFs(isAllowed: IsAllowed, ours: object = fs): Readonly<Record<string, unknown>> {
   const folders = new Map<unknown, unknown>()
   const requireInside = (key: string, path: unknown): unknown => {
     if (typeof path === "number") return path // an open file
     if (typeof path !== "string") throw new TypeError(`${key}: during grading, a path must be a string`)
     // The lock on a server's files refers to their folder as `/proc/self/fd/…`, a path that Node would refuse.
     const real = resolve(path.replace(/^\/proc\/self\/fd\/(\d+)/, (all, fd) => String(folders.get(Number(fd)) ?? all)))
-    if (`${real}/`.startsWith(`${folder}/`)) return real
-    throw Object.assign(new Error(`EACCES: permission denied, ${key} '${path}'`), { code: "EACCES" })
+    if (isAllowed(real, key)) return real
+    const advice = "during grading, only files in os.tmpdir() can be used; import your data instead"
+    throw Object.assign(new Error(`EACCES: permission denied, ${key} '${path}': ${advice}`), { code: "EACCES" })
   }
   const confined = (key: string): unknown => {
     const paths = withTwoPaths.test(key) ? 2 : 1
@@ -50,7 +56,7 @@ export function confinedFs(folder: string, ours: object = fs): Readonly<Record<s
     Object.entries(ours).flatMap(([key, value]: [string, unknown]) => {
       if (/^[A-Z]/.test(key) || withoutPath.test(key)) return [] // classes such as ReadStream also take paths
       if (typeof value === "function") return [[key, confined(key)]]
-      return [[key, key === "promises" ? confinedFs(folder, fs.promises) : value]]
+      return [[key, key === "promises" ? confinedFs(isAllowed, fs.promises) : value]]
     }),
   )
   return disk

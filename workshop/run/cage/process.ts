@@ -1,2 +1,2 @@
-/** In a suite, `process` refers to this export. The global `process` belongs to the project and can do almost nothing in a cage. */
+/** A bundle's `process` refers to this export: Node's own in a suite, and in a project the one from `lockdown.ts`. */
 export { default as process } from "node:process"

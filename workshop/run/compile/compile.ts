@@ -27,6 +27,8 @@ export interface CompileOptions extends esbuild.BuildOptions {
   readonly formatPath?: FormatPath
   /** Whether to limit the bundler's time and memory, as a submission requires. */
   readonly hasLimits?: boolean
+  /** Plugins that see every import first, and may refuse it. */
+  readonly rules?: readonly esbuild.Plugin[]
 }
 
 export interface Compiled extends esbuild.BuildResult<{ write: false; metafile: true }> {
@@ -45,7 +47,7 @@ const enqueue = createQueue()
  * @throws esbuild's BuildFailure: see `toLoadFailure`
  */
 export function compile(source: CodeSource, options: CompileOptions): Promise<Compiled> {
-  const { plugins = [], formatPath = JSON.stringify, hasLimits = false, ...rest } = options
+  const { rules = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, ...rest } = options
   return enqueue(async () => {
     const { build } = await import("esbuild") // most processes that import this module bundle nothing
     const imports = new Imports(source, rest.external)
@@ -53,7 +55,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       ...bundleDefaults,
       ...rest,
       absWorkingDir: source.tree,
-      plugins: [imports.plugin, readFiles(source, formatPath), ...plugins],
+      plugins: [...rules, imports.plugin, readFiles(source, formatPath), ...plugins],
       metafile: true,
       write: false,
     })

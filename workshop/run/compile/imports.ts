@@ -19,7 +19,7 @@ import { mayFillIn, toReplace, type FilledIn } from "./fill-in.ts"
 import { outlineOf } from "./outline-cache.ts"
 import { namesFrom } from "./outline.ts"
 import { skeletonText } from "./promises.ts"
-import { StudentFiles, type Attempt } from "./student-files.ts"
+import { candidatesFor, StudentFiles, type Attempt } from "./student-files.ts"
 
 /** A file in a project's folder. */
 interface ProjectFile {
@@ -126,8 +126,10 @@ export class Imports {
     // Editors offer this import, since our solutions export the same names.
     if (solution ?? projectFileAt(target, this.#source.tree, "solutions"))
       return refuse(`cannot import "${path}": it is outside projects/, in our solution`)
-    const own = this.#source.fillIn === undefined ? undefined : this.#files.resolve(importer, path)
-    return own === undefined ? undefined : await this.#filled(own)
+    const own = this.#files.find(importer, path)
+    if (own === undefined) return undefined
+    const isAsWritten = candidatesFor(target).includes(own)
+    return (await this.#filled(own)) ?? (isAsWritten ? undefined : { path: own })
   }
 
   /** The facade for a student's file, or `undefined` if nothing in it is replaced. */

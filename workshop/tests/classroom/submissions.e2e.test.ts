@@ -58,7 +58,7 @@ test("Windows archives can be read; damaged files are skipped and reported", () 
 
 test("comments that point to a source map are removed, since the bundler would open that file", () => {
   const { files } = read(makeFolder({ [index]: "// é\n//# sourceMappingURL=/etc/passwd" }))
-  expect(String(files.get(index))).toBe("// é\n//# source map=/etc/passwd")
+  expect(String(files.get(index))).toBe("// é\n//# source_map=/etc/passwd")
 })
 
 test("a given file that differs from the course's is reported", () => {
@@ -238,7 +238,7 @@ test("links inside a submission are not followed", () => {
   symlinkSync(join(root, "solutions/04-the-log"), join(folder, "projects/04-the-log"))
   expect(read(folder)).toMatchObject({
     files: new Map(),
-    remarks: ["projects/04-the-log was ignored: it is a link or a special file"],
+    remarks: ["projects/04-the-log was ignored: it is a link or a special file; use a copy"],
   })
   const top = makeFolder()
   symlinkSync(join(root, "solutions"), join(top, "projects"))

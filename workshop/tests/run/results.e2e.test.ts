@@ -16,7 +16,7 @@ test("the board does not call a project done on the results of other code", asyn
   const right = clone.read(index)
   // It passes, and breaks its own file while the suite runs.
   const path = JSON.stringify(`${clone.path}/${index}`)
-  clone.write(index, `${right}\nprocess.getBuiltinModule("fs").writeFileSync(${path}, "export {}")`)
+  clone.write(index, `${right}\nglobalThis.process.getBuiltinModule("fs").writeFileSync(${path}, "export {}")`)
   await clone.workshop("test", "4")
   await clone.prints("", 0, "npx workshop test 4 shows your progress")
 

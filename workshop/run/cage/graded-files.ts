@@ -1,0 +1,52 @@
+/** Which of a student's files `grade` reads. `test` refuses a project that needs any other. */
+import { lstatSync, readdirSync } from "node:fs"
+import { join, posix } from "node:path"
+
+export const limits = { files: 2_000, source: 250_000, bytes: 20 * 2 ** 20, depth: 17 }
+
+/** Files created by tools rather than by the student, and paths that lead out of a folder. */
+const unwanted = /(^|\/)(node_modules|\.?venv|__pycache__|\.git|\.workshop|__MACOSX|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
+
+export const depthOf = (path: string): number => path.split("/").length
+export const isWanted = (path: string): boolean => !unwanted.test(path) && depthOf(path) <= limits.depth
+
+/** Whether the bundler can import it, or it is in a folder made by `start --language`. */
+export const isSource = (path: string): boolean => /\.([cm]?[jt]s|[jt]sx|json|txt)$|^projects\/[a-z]+\//.test(path)
+
+/**
+ * What is wrong with a file, if anything.
+ * @param path  starts with `projects/`
+ * @param size  `null` for a link or a special file
+ */
+export function whyIgnored(path: string, size: number | null): string | undefined {
+  if (posix.normalize(path) !== path || /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u.test(path))
+    return "its path may contain only letters, digits, spaces and _./@()+,~-"
+  if (size === null) return "it is a link or a special file; use a copy"
+  return isSource(path) && size > limits.source ? `it is too large; the limit is ${limits.source / 1000} kB` : undefined
+}
+
+/** Why `grade` would not read a file that exists in `tree`, if it would not. */
+export function whyNotRead(tree: string, path: string): string | undefined {
+  if (!isWanted(path)) return "its path is too deep, or has a name that tools use, such as node_modules; move it"
+  if (!isSource(path)) return "its name must end in .ts, .js, .json or .txt"
+  const isLinked = (at: string): boolean =>
+    at !== "projects" && (lstatSync(join(tree, at)).isSymbolicLink() || isLinked(posix.dirname(at)))
+  return whyIgnored(path, isLinked(path) ? null : lstatSync(join(tree, path)).size)
+}
+
+/** The sources in a folder of `tree`, including links. */
+export function sourcesBelow(tree: string, folder: string): readonly string[] {
+  return readdirSync(join(tree, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`
+    if (!isWanted(path)) return []
+    return entry.isDirectory() ? sourcesBelow(tree, path) : isSource(path) ? [path] : []
+  })
+}
+
+/** Whether `grade` would stop before it has read all sources. */
+export function isTooLarge(tree: string): boolean {
+  const sizes = sourcesBelow(tree, "projects")
+    .map((path) => lstatSync(join(tree, path), { throwIfNoEntry: false })?.size ?? 0)
+    .filter((size) => size <= limits.source)
+  return sizes.length > limits.files || sizes.reduce((sum, size) => sum + size, 0) > limits.bytes
+}
