@@ -18,7 +18,7 @@ import { readSubmission, type Submission, type SubmittedFiles } from "./read-sub
 import {
   isGraded,
   readRecord,
-  toCheckRecord,
+  toCheckRecords,
   writeRecord,
   type CheckRecord,
   type StageRecord,
@@ -155,7 +155,7 @@ async function runUnlessKnown(
   if (earlier?.key === key) return earlier
   const start = async (): Promise<CheckRecord[]> => {
     const outcomes = await judgeFor(trust).judge(stage, files)
-    if (!usesSecrets(context, stage)) return outcomes.map(toCheckRecord)
+    if (!usesSecrets(context, stage)) return toCheckRecords(stage, outcomes)
     return await withPublicMessages(outcomes, publicJudgeFor(trust), stage, files)
   }
   const run = runs.get(key) ?? start()

@@ -1,11 +1,15 @@
 import { existsSync, readFileSync, readdirSync, rmSync } from "node:fs"
+import { homedir } from "node:os"
 import { join } from "node:path"
+import { pathToFileURL } from "node:url"
 import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
 import { showsDanger } from "../../course/safety.ts"
 import { type Failure, detailsOf } from "../../suite/protocol.ts"
 import { formatJson } from "../../lib/text/style.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
+import { root } from "../../lib/root.ts"
+import type { Stage } from "../../course/stages.ts"
+import { brokenRules, nextToFix, passes, type CheckOutcome } from "../../run/outcome.ts"
 import { person } from "./person.ts"
 
 const maxLength = 2_000
@@ -25,6 +29,10 @@ const check = z.object({
   publicMessage: z.string().optional(),
   /** Whether it is a safety check that found a danger. */
   unsafe: z.literal(true).optional(),
+  /** For a failure: the rules that it breaks, what identifies its error if it has one, and whether to mend it first. Never secret. */
+  blame: z
+    .object({ rules: z.array(z.number()).readonly(), error: z.string().optional(), isFirst: z.boolean() })
+    .optional(),
 })
 
 const marks = z.object({
@@ -60,7 +68,7 @@ const stageRecord = marks.extend({
 const notGradedRecord = z.object({
   stage: z.number(),
   worth: z.number(),
-  /** The reason. Students can read it too, unless it may have secrets. */
+  /** The reason, for the instructor. */
   notGraded: z.string(),
   hasSecrets: z.boolean().optional(),
   needsTrust: z.boolean(),
@@ -110,16 +118,55 @@ export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcom
   return { ...base, message: formatFailure(failure), ...(failure.kind === "not-written" && { unwritten: true }) }
 }
 
+/** Records a whole run, with what `test` would say about it. */
+export function toCheckRecords(stage: Stage, checks: readonly CheckOutcome[]): CheckRecord[] {
+  const outcome = { stage, subject: "mine", checks }
+  const atHome = { ...outcome, checks: checks.filter(({ failure }) => failure?.summary !== notPublic) }
+  const first = nextToFix(passes(atHome) ? outcome : atHome)
+  return checks.map((check) => {
+    if (!check.failure) return toCheckRecord(check)
+    const blame = { rules: brokenRules(outcome, check), error: errorOf(check.failure), isFirst: check.id === first?.id }
+    return { ...toCheckRecord(check), blame }
+  })
+}
+
+/** Stands for the text of a failure that the public checks and seeds do not show. */
+export const notPublic = "not public"
+
+/** The line that threw, or else the summary without its numbers. `undefined` for a wrong result. */
+function errorOf({ kind, at, summary }: Failure): string | undefined {
+  if (summary === notPublic) return notPublic
+  if (kind === "broken") return undefined
+  if (kind === "hung") return kind
+  const place = printable(at ?? "")
+    .match(/projects\/[^:]+:\d+/g)
+    ?.findLast((each) => !each.includes("/given/"))
+  return place ?? printable(summary).replace(/\d+/g, "")
+}
+
 /** Returns the failure shared by all checks, if there is one (for example, the project does not load). */
 export function commonFailureOf({ checks: [first, ...others] }: StageRecord): string | undefined {
   const isCommon = others.length > 0 && others.every(({ message }) => message === first?.message)
   return isCommon && first?.unwritten === undefined ? first?.message : undefined
 }
 
-/** Replaces control characters and limits the length, since the text may come from the submission. */
 function formatFailure(failure: Failure): string {
   const lines = detailsOf(failure).map(([label, text]) => (label === "what" ? text : `${label}: ${text}`))
-  const text = lines.join("\n").replace(unprintable, "\ufffd")
+  return printable(lines.join("\n"))
+}
+
+/** Errors name files by their paths on the instructor's machine, which are not for students. */
+function withoutPaths(text: string): string {
+  const relative = [root, homedir()]
+    .filter((folder) => folder.length > 1)
+    .flatMap((folder) => [pathToFileURL(folder).href, folder])
+    .reduce((rest, folder) => rest.replaceAll(`${folder}/`, ""), text)
+  return relative.replace(/\.workshop\/trees\/[\w-]+\/?/g, "").replace(/\/[^\s'"]*workshop-cage-\w+/g, "TMPDIR")
+}
+
+/** Replaces control characters and limits the length, since the text may come from the submission. */
+function printable(raw: string): string {
+  const text = withoutPaths(raw.slice(0, 2 * maxLength)).replace(unprintable, "\ufffd")
   return text.length > maxLength ? `${text.slice(0, maxLength)}…` : text
 }
 

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { formatReportPage, formatWallPage } from "./html-reports.ts"
-import { formatFeedback, formatStageFeedback, headingOf, totalOf } from "./feedback.ts"
+import { formatFeedback, formatOverview, formatStageFeedback, headingOf, totalOf } from "./feedback.ts"
 import { writeGradesCsv } from "./grades-csv.ts"
 import type { Person } from "./person.ts"
 import { folderOf, isGraded, projectsIn, type StudentRecord } from "./record.ts"
@@ -31,14 +31,15 @@ function toGradescope(student: StudentRecord): unknown {
   const tests = student.stages.map((record) => ({
     name: headingOf(record.stage),
     ...(isGraded(record) && { score: record.mark, max_score: record.worth }),
-    output: formatStageFeedback(record),
+    output: formatStageFeedback(record, student.stages),
     output_format: "md",
     extra_data: { stage: record.stage, ...record.version }, // Gradescope gives this back with the next submission
   }))
   // What `grade` prints is for the instructor.
   return {
     score: totalOf(student).mark ?? undefined,
-    output: student.remarks.join("\n"),
+    output: formatOverview(student),
+    output_format: "md",
     visibility: "visible",
     stdout_visibility: "hidden",
     tests,

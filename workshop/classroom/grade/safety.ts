@@ -23,7 +23,7 @@ export function limitPoints(
   return isWorthSaying ? { points: Math.min(points, most), limit: { percent, pointsWithout: points } } : { points }
 }
 
-const formatRules = (rules: readonly number[]): string => {
+export const formatRules = (rules: readonly number[]): string => {
   const sorted = [...new Set(rules)].toSorted((a, b) => a - b)
   return formatNumbered("rule", sorted.map(String))
 }
@@ -47,6 +47,16 @@ export function describeLimits(results: readonly StageResult[]): readonly string
   })
 }
 
+/** One mistake can fail every safety check, so most are only named. */
+function listSome<T extends Pick<CheckRecord, "id">>(checks: readonly T[], format: (check: T) => string): string {
+  const rest = checks.slice(2).map(({ id }) => id)
+  return [
+    ...checks.slice(0, 2).map(format),
+    ...(rest.length > 0 ? [`- Also ${formatNumbered("check", rest)}.`] : []),
+    "",
+  ].join("\n")
+}
+
 /** The part of a project's feedback that explains its limit. Empty if it has none. */
 export function formatLimitFeedback(record: StageRecord): readonly string[] {
   const { limit, checks, stage, maxPoints } = record
@@ -60,13 +70,15 @@ export function formatLimitFeedback(record: StageRecord): readonly string[] {
     `- Check ${id} (${formatRules(rules)}) asks that ${title}.`
   if (unsafe.length === 0) {
     const why = "They found nothing unsafe, but these need code that is not written yet, or that does not work yet:"
-    const items = failed.map((check) => `${item(check)}\n`)
-    return [`**This project gets ${most} until it passes all its safety checks.**${cost} ${why}\n`, items.join("")]
+    return [
+      `**This project gets ${most} until it passes all its safety checks.**${cost} ${why}\n`,
+      listSome(failed, item),
+    ]
   }
   const earlier = `If it was graded on your earlier projects, the mistake may be in one of them: try \`npx workshop blame ${stage}\`.\n`
   return [
     `**This project breaks a rule on which safety rests, so it gets ${most}.**${cost}\n`,
-    unsafe.map((check) => `${item(check)} ${check.harm}\n`).join(""),
+    listSome(unsafe, (check) => `${item(check)} ${check.harm}`),
     ...(stage > 4 ? [earlier] : []),
   ]
 }

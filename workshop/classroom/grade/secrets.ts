@@ -6,7 +6,15 @@ import type { Stage } from "../../course/stages.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import type { FailureKind } from "../../suite/protocol.ts"
 import type { ProjectFiles } from "./read-submission.ts"
-import { isGraded, toCheckRecord, type CheckRecord, type StageResult, type StudentRecord } from "./record.ts"
+import {
+  isGraded,
+  notPublic,
+  toCheckRecord,
+  toCheckRecords,
+  type CheckRecord,
+  type StageResult,
+  type StudentRecord,
+} from "./record.ts"
 import type { SubmissionJudge } from "./submission-judge.ts"
 
 /** Records the results of a run with secrets. @param publicJudge  one with the public checks and seeds */
@@ -24,7 +32,13 @@ export async function withPublicMessages(
   // A project that does not load fails every check in the same way.
   const isAllFailed = outcomes.every(({ failure }) => failure)
   const common = isAllFailed && new Set(messages.values()).size === 1 ? [...messages.values()][0] : undefined
-  return outcomes.map((outcome) => {
+  const publicOutcomes = outcomes.map(({ failure, ...check }) => ({
+    ...check,
+    failure:
+      failure && (again.find(({ id }) => id === check.id)?.failure ?? { kind: failure.kind, summary: notPublic }),
+  }))
+  const blamed = toCheckRecords(stage, publicOutcomes)
+  return outcomes.map((outcome, i) => {
     const isPrivate = !publicIds.has(outcome.id)
     const record = { ...toCheckRecord(outcome), ...(isPrivate && { isPrivate }) }
     if (!outcome.failure) return record
@@ -33,6 +47,7 @@ export async function withPublicMessages(
       : "It passes with the public seeds, but failed in your instructor's run. Look for a rare case."
     return {
       ...record,
+      blame: blamed[i]?.blame,
       publicMessage: messages.get(outcome.id) ?? common ?? `${describeKind(outcome.failure.kind)} ${why}`,
     }
   })
@@ -52,9 +67,10 @@ export const forStudent = (record: StudentRecord): StudentRecord => ({
 })
 
 function withoutSecrets(result: StageResult): StageResult {
-  if (result.hasSecrets !== true) return result
+  // The reason can name the instructor's files, and a student can do nothing about it.
   if (!isGraded(result))
     return result.needsTrust ? result : { ...result, notGraded: "grading failed; your instructor can see why" }
+  if (result.hasSecrets !== true) return result
   const checks = result.checks.map(({ message, publicMessage = "", ...check }) => ({
     ...check,
     ...(check.isPrivate && { title: "a private check by your instructor" }),

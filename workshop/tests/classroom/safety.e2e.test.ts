@@ -65,7 +65,9 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
     stages,
   }
   expect(totalOf(student)).toEqual({ mark: 20, worth: 40 })
-  expect(stages.map(formatStageFeedback)[2]).toMatch(/at most 50%[^]*Check 6i.2 \(rule 2\).*Figure 8/)
+  expect(stages.map((record) => formatStageFeedback(record))[2]).toMatch(
+    /at most 50%[^]*Check 6i.2 \(rule 2\).*Figure 8/,
+  )
   const row = /<th><a href="#student-[^]*?<\/tr>/.exec(formatReportPage([student], [4, 5, 6, 7]))?.[0]
   expect(row?.match(/--hue:0"[^>]*>\s*50<small>unsafe \(rules /g)).toHaveLength(4)
 })

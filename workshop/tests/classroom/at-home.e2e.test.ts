@@ -1,0 +1,120 @@
+import { rmSync, symlinkSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, expect, test } from "vitest"
+import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { readSubmission } from "../../classroom/grade/read-submission.ts"
+import { toCheckRecord } from "../../classroom/grade/record.ts"
+import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
+import { parseStage } from "../../course/stages.ts"
+import { writeFiles } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
+import { codeSourceFor, layOut, type Subject } from "../../run/code-source.ts"
+import { SuiteRunner } from "../../run/suite-runner.ts"
+import { judgeOptions, only } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
+import { prints } from "../helpers/run-here.ts"
+
+/** Tests that what passes `test` also passes `grade`. */
+
+const stage = parseStage("4")
+const [runner, judge] = [new SuiteRunner({ isLikeGrader: true }), new SubmissionJudge(judgeOptions)]
+afterAll(() => {
+  runner.close()
+  judge.close()
+})
+
+const own = "projects/04-the-log"
+const right = String(ourSubmission(undefined).get(`${own}/index.ts`))
+const helper = "export const one = 1"
+
+/** A correct project 4 with `code` in its second line, and other files with a helper. */
+function projectWith(code: string, ...helpers: readonly string[]): Subject {
+  const subject = layOut("x", stage, new Map([[`${own}/index.ts`, `\n${code}\n${right}`]]))
+  writeFiles(
+    join(subject.tree, own),
+    helpers.map((file) => [file, file === "big.ts" ? helper.padEnd(300_000) : helper]),
+  )
+  return subject
+}
+
+async function tested(subject: Subject): Promise<string> {
+  const checks = await runner.test(stage, codeSourceFor(subject, stage, "mine"), { select: only("4a.1"), maps: true })
+  return checks.map((check) => toCheckRecord(check).message ?? "passed").join()
+}
+
+async function graded(folder: string): Promise<string> {
+  const checks = await judge.judge(stage, readSubmission({ folder }, [stage]).files, only("4a.1"))
+  return checks.map((check) => toCheckRecord(check).message ?? "passed").join()
+}
+
+test.each<[code: string, ...helpers: string[]]>([
+  ['import all, { log, Console } from "node:console"; log(1); all.table([]); new Console(process.stdout).log(1)'],
+  ['import "path/posix"; import "node:util/types"; import "stream/consumers"; import { z } from "zod/v4"; z.string()'],
+  [
+    'import "./util.ts"; import "./LIB/a.js"; import "./lib"; import "./caf\u00e9"',
+    "Util.ts",
+    "Lib/A.ts",
+    "Lib/Index.ts",
+    "cafe\u0301.ts",
+  ],
+  ['import "./a.tsx"; import text from "./b.txt"; const sourceMappingURL = text.trim()', "a.tsx", "B.txt"],
+  [
+    'import fs from "fs"; import os from "os"; fs.rmdirSync(fs.mkdtempSync(os.tmpdir() + "/a")); globalThis.debug = process.env.DEBUG',
+  ],
+])("both accept %s", async (code, ...helpers) => {
+  const subject = projectWith(code, ...helpers)
+  expect([await tested(subject), await graded(subject.tree)]).toEqual(["passed", "passed"])
+})
+
+test.each<[code: string, why: string, ...helpers: string[]]>([
+  ['import "node:v8"', "not available during grading"],
+  ['import "fast-check"', "the only available package is zod"],
+  ['await import(["node", "os"].join(":"))', "a computed name"],
+  ['import "../../shared.ts"', "outside projects/", "../../shared.ts"],
+  ['import "./big.ts"', "250 kB", "big.ts"],
+  ['import "./a&b.ts"', "may contain only", "a&b.ts"],
+  ['import "./helper"', "must end in", "helper"],
+  ['import "./node_modules/a.ts"', "move it", "node_modules/a.ts"],
+  ["Array.prototype.last = () => 1", "Built-in objects"],
+  ["console.log = () => 1", "Built-in objects"],
+  ['process.env.DEBUG = "1"', "Built-in objects"],
+  ['import { inspect } from "node:util"; inspect.colors.pink = [1, 2]', "Built-in objects"],
+  ["process.umask()", "not a function"],
+  ['eval("1")', "Code generation"],
+  ["if (RegExp.$1) throw 1", "exec or match"],
+  ['import fs from "node:fs"; fs.readFileSync(import.meta.filename)', "os.tmpdir()"],
+  ['import fs from "node:fs"; fs.readFileSync("package.json")', "os.tmpdir()"],
+  ['import fs from "node:fs/promises"; await fs.appendFile("/tmp/debug.log", "")', "os.tmpdir()"],
+])("both refuse %s, and name the line", async (code, why, ...helpers) => {
+  const subject = projectWith(code, ...helpers)
+  const [atHome, atGrader] = [await tested(subject), await graded(subject.tree)]
+  expect(atHome).toContain(why)
+  for (const message of [atHome, atGrader]) expect(message).toContain(`${own}/index.ts:2`)
+  for (const path of [root, ".workshop", "workshop-cage"]) expect(atGrader).not.toContain(path)
+})
+
+test.each([
+  ["link.ts", "real/a.ts", 'import "./link.ts"'],
+  ["link", "real", 'import "./link/a.ts"'],
+  ["index.ts", "real/a.ts", ""],
+])("test refuses the link %s", async (link, target, code) => {
+  const subject = projectWith(code, "real/a.ts")
+  rmSync(join(subject.tree, own, link), { force: true })
+  symlinkSync(target, join(subject.tree, own, link))
+  expect(await tested(subject)).toMatch(/index.ts:\d: .*it is a link/)
+})
+
+test("test refuses too many files, and a file in Python that the grader would not read", async () => {
+  expect(await tested(projectWith("", ...Array.from({ length: 2_000 }, (_, i) => `${i}.ts`)))).toContain("at most 2000")
+  const python = layOut("x", stage, ourSubmission("python"))
+  symlinkSync("main.py", join(python.tree, "projects/python/helper.py"))
+  expect(await tested(python)).toMatch(/^projects\/python\/helper.py:1: .*it is a link/)
+})
+
+test("grade finds a project whose own names are in another case", async () => {
+  expect(await graded(makeFolder({ "Projects/04-The-Log/Index.ts": right }))).toBe("passed")
+})
+
+test("the command applies these rules", async () => {
+  await prints(`test 4a.1 --subject ${projectWith("Math.clamp = 1").tree}`, 1, "index.ts:2")
+})
