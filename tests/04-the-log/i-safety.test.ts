@@ -30,7 +30,7 @@ type Append = Batch & { readonly name: "appendEntries"; readonly theirs: Log; re
 type Call = Seen & { readonly log: Log } & (
     | { readonly name: "lastIndex" | "lastTerm"; readonly result: number }
     | { readonly name: "termAt"; readonly index: Index; readonly result: Term | null }
-    | { readonly name: "entriesFrom"; readonly index: Index; readonly result: readonly Entry[] }
+    | { readonly name: "entriesFrom"; readonly index: Index; readonly max: number; readonly result: readonly Entry[] }
     | { readonly name: "appendNewCommand"; readonly entry: Entry; readonly result: Log }
     | Append
   )
@@ -52,13 +52,18 @@ const moves = [
 function* oneLog(choose: Choices, story: Story): Generator<Call> {
   const leaders = new Leaders(choose)
   let [current, leads] = [leaders.logBefore(leaders.latest + 1), false]
+  const asked: Question[] = []
   while (choose.goesOn(24)) {
     const [log, move] = [current, choose.move(moves)]
     const isNewTerm = choose.chance(0.3) || leads !== (move === "lead") || leaders.latest === 0
     const later = leaders.termAfter(leaders.latest)
     const term = isNewTerm ? later : leaders.latest
-    if (move === "read") yield read(log, choose, story)
-    else if (move === "compact") {
+    if (move === "read") {
+      const question = someQuestion(log, choose)
+      asked.push(question)
+      yield* ask(log, question, story)
+    } else if (move === "compact") {
+      asked.length = 0
       leaders.commit(log, sharedUpTo(log, leaders.logOf(leaders.latest)) - choose.upTo(log.entries.length))
       current = leaders.compact(log, endOf(log))
     } else if (move === "lead") {
@@ -77,22 +82,41 @@ function* oneLog(choose: Choices, story: Story): Generator<Call> {
       yield { name: "appendEntries", log, theirs, ...batch, result, shape: shapes.append }
       current = result.log
       leads = false
+      if (!keeps(current, log)) for (const question of asked) yield* ask(current, question, story) // in case of a cache
     }
   }
 }
 
-function read(log: Log, choose: Choices, story: Story): Call {
-  const name = choose.pick(["lastIndex", "lastTerm", "termAt", "termAt", "entriesFrom", "entriesFrom"] as const)
-  const index =
-    log.base.index + choose.upTo(log.entries.length) + (name === "termAt" ? choose.pick([0, choose.size()]) : 1)
-  const max: readonly [] | readonly [number] = name === "entriesFrom" && choose.chance(0.5) ? [choose.size(2000)] : []
-  story.push(
-    () => `${formatLog(log)}; ${name}(${["log", ...(name.startsWith("last") ? [] : [index, ...max])].join(", ")})`,
-  )
-  if (name === "termAt") return { name, log, index, result: project.termAt(log, index), shape: shapes.term }
-  if (name === "entriesFrom")
-    return { name, log, index, result: project.entriesFrom(log, index, ...max), shape: shapes.entries }
-  return { name, log, result: project[name](log), shape: shapes.term }
+interface Question {
+  readonly name: "lastIndex" | "lastTerm" | "termAt" | "entriesFrom"
+  readonly args: readonly [index: Index] | readonly [index: Index, max: number]
+}
+
+function someQuestion(log: Log, choose: Choices): Question {
+  const name = choose.pick([
+    "lastIndex",
+    "lastTerm",
+    "termAt",
+    "termAt",
+    "entriesFrom",
+    "entriesFrom",
+    "entriesFrom",
+  ] as const)
+  const index = log.base.index + choose.upTo(log.entries.length)
+  if (name !== "entriesFrom") return { name, args: [index + choose.pick([0, choose.size()])] }
+  return { name, args: choose.chance(0.7) ? [index + 1, choose.upTo(endOf(log) - index + 1)] : [index + 1] }
+}
+
+function* ask(log: Log, { name, args }: Question, story: Story): Generator<Call> {
+  const [index, max] = args
+  if (name === "entriesFrom" && index > endOf(log) + 1) return
+  story.push(() => `${formatLog(log)}; ${name}(${["log", ...(name.startsWith("last") ? [] : args)].join(", ")})`)
+  if (name === "termAt") yield { name, log, index, result: project.termAt(log, index), shape: shapes.term }
+  else if (name !== "entriesFrom") yield { name, log, result: project[name](log), shape: shapes.term }
+  else {
+    const result = max === undefined ? project.entriesFrom(log, index) : project.entriesFrom(log, index, max)
+    yield { name, log, index, max: max ?? Infinity, result, shape: shapes.entries }
+  }
 }
 
 /** No log is less up to date than an empty one, so a value below 0 does no harm there. */
@@ -110,7 +134,10 @@ const wrongTerm: Danger<Call> = (call) =>
 const wrongEntries: Danger<Call> = (call) => {
   if (call.name !== "entriesFrom") return null
   const wrong = call.result.findIndex((each, i) => !sameEntry(each, entryAt(call.log, call.index + i)))
-  return wrong === -1 ? null : `${show(call.result[wrong])} in the place of entry ${call.index + wrong}`
+  if (wrong !== -1) return `${show(call.result[wrong])} in the place of entry ${call.index + wrong}`
+  // Project 6 applies what it is given, and then goes on after the last entry that it asked for.
+  const isShort = call.result.length > 0 && call.result.length < Math.min(call.max, endOf(call.log) + 1 - call.index)
+  return isShort ? `it leaves out entry ${call.index + call.result.length}` : null
 }
 
 const wrongCommand: Danger<Call> = (call) => {
@@ -144,7 +171,7 @@ const stores: Work<Call> = [
 
 group("4i", "Safety", () => {
   checkSafety(
-    [[oneLog, 500]],
+    [[oneLog, 750]],
     [
       ["4i.1", wrongEnd, ["finds the end of a log", ({ name }) => name === "lastTerm"]],
       ["4i.2", wrongTerm, ["finds the term of an entry", ({ name, result }) => name === "termAt" && (result ?? 0) > 0]],

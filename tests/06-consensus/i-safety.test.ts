@@ -1,4 +1,4 @@
-import { group } from "#suite"
+import { group, isEqual } from "#suite"
 import { checkSafety, type Danger, type Run, type Work } from "../raft/safety/check.ts"
 import { anyStep, commitOfOldTerm, commitWithoutMajority } from "../raft/safety/steps.ts"
 import { wrongApply, wrongFollowerCommit, wrongReplication } from "../raft/safety/steps.ts"
@@ -21,14 +21,14 @@ const wrongResult: Danger<Served> = ({ answers, run }) => {
     if (each.type !== "applied" || !(run.accepted.has(each.proposal) || each.proposal === "another")) continue
     if (!run.results.has(each.proposal))
       return `${each.proposal} is answered \`applied\`, although its entry was not applied`
-    if (each.result !== run.results.get(each.proposal))
+    if (!isEqual(each.result, run.results.get(each.proposal)))
       return `${each.proposal} does not get the result of its own command`
   }
   return null
 }
 
 const wrongState: Danger<Served> = ({ state, run }) =>
-  state === run.state ? null : "the machine's state is not the result of these commands"
+  isEqual(state, run.state) ? null : "the machine's state is not the result of these commands"
 
 const wrongLoss: Danger<Served> = ({ answers, run }) => {
   for (const { type, proposal } of answers) {
@@ -44,7 +44,7 @@ const commitsAs = (role: "leader" | "follower"): Work<Step> => [
   ({ before, after }) => after.role === role && after.commitIndex > before.commitIndex,
 ]
 const applies: Work<Step> = ["applies an entry", ({ effects }) => effects.some(({ type }) => type === "apply")]
-const serves: Work<Served> = ["passes a command to the machine", ({ state }) => state !== 0]
+const serves: Work<Served> = ["passes a command to the machine", ({ state }) => state !== 1]
 
 group("6i", "Safety", () => {
   checkSafety(

@@ -2,7 +2,7 @@
 import * as z from "zod"
 import { show } from "#suite"
 import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts"
-import type { Answer, Project, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
+import type { Answer, Project, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
 import { endOf, termIn } from "../raft/build.ts"
 import { termsOf } from "../raft/reference.ts"
 import { lenient, unexamined, type Seen, type Story } from "../raft/safety/check.ts"
@@ -12,58 +12,71 @@ import { answer } from "./project.ts"
 
 const project = lenient<Pick<Project, "startService" | "serve">>({ startService: unexamined, serve: unexamined })
 
-/** The state is a checksum of the commands so far, and so is each result. A blank entry changes nothing, as in a correct service. */
-const machine: StateMachine<number, number> = {
-  initial: 0,
-  apply: (state, command) => {
-    const next = command === null ? state : checksum(state, command)
-    return { state: next, result: next }
-  },
-}
+/** A blank entry changes nothing, as in a correct service. */
+const machineOf = (next: (state: Json, command: Json) => Json): StateMachine<Json, Json> => ({
+  initial: 1,
+  apply: (state, command) => ({ state: command === null ? state : next(state, command), result: state }),
+})
 
-function checksum(start: number, command: Json): number {
-  const text = JSON.stringify(command)
-  let sum = start + 1
-  for (let i = 0; i < text.length; i++) sum = (sum * 31 + text.charCodeAt(i)) % 1_000_003
+/** One notices every command that is missed or repeated. The other has states and results of every kind. */
+const machines = [
+  ["is a checksum of the commands", machineOf(checksum)],
+  ["is the last command, or null after an array", machineOf((_, command) => (Array.isArray(command) ? null : command))],
+] as const
+
+function checksum(state: Json, command: Json): number {
+  const text = typeof command === "string" ? `'${command}` : JSON.stringify(command)
+  let sum = Number(state) + text.length
+  for (let i = 0; i < Math.min(text.length, 300); i++) sum = (sum * 31 + text.charCodeAt(i)) % 1_000_003
   return sum
 }
 
 export interface Served extends Seen {
-  readonly answers: readonly Answer<string, number>[]
-  readonly state: number
+  readonly answers: readonly Answer<string, Json>[]
+  readonly state: Json
   readonly run: ServiceRun
 }
 
-const shape = z.object({ answers: z.array(answer), service: z.object({ machine: z.number() }) })
+const shape = z.object({ answers: z.array(answer), service: z.object({ machine: z.json() }) })
+
+/** A service may look at every waiting proposal for every entry. The other clients have given up. */
+const maxWaiting = 1100
 
 const moves = [
   ["accept", 4],
-  ["apply", 5],
+  ["apply", 3],
   ["lead", 1],
-  ["follow", 2],
+  ["follow", 4],
   ["refuse", 1],
 ] as const
 
 export function* oneService(choose: Choices, story: Story): Generator<Served> {
   const run = new ServiceRun(choose, story)
-  while (choose.goesOn(9)) yield* run.make(choose.move(moves))
+  if (choose.chance(0.7)) yield* run.make("accept")
+  while (choose.goesOn(7)) yield* run.make(choose.move(moves))
 }
 
 class ServiceRun {
   /** The state that the machine should have. */
-  state = machine.initial
+  state: Json
   /** Each proposal is named after the index and term of its entry. */
   readonly accepted = new Map<string, Waiting<string>>()
   /** The results of the entries that were applied, by the same names. */
-  readonly results = new Map<string, number>()
+  readonly results = new Map<string, Json>()
   readonly #choose: Choices
   readonly #story: Story
   readonly #leaders: Leaders
-  #service = project.startService<number, number, string>(machine)
+  readonly #machine: StateMachine<Json, Json>
+  #service: Service<Json, string>
   #leads = false
 
   constructor(choose: Choices, story: Story) {
     ;[this.#choose, this.#story, this.#leaders] = [choose, story, new Leaders(choose, 0)]
+    const [what, machine] = machines[choose.chance(0.25) ? 1 : 0]
+    story.push(() => `the machine's state ${what}`)
+    this.#machine = machine
+    this.state = machine.initial
+    this.#service = project.startService(machine)
   }
 
   /** Whether a proposal's entry is committed, or still can be. */
@@ -86,13 +99,17 @@ class ServiceRun {
       case "lead":
         return yield* this.#accept()
       case "follow":
-        return void leaders.grow(leaders.latest)
+        leaders.grow(leaders.latest)
+        return yield* this.#choose.chance(0.7) ? this.make("apply") : []
       case "refuse":
         this.#story.push(() => "serve gets `refused`, for another proposal")
         return yield this.#serve([{ type: "refused", leader: this.#choose.pick([null, "n2"]) }], "another")
       case "apply": {
         const end = endOf(leaders.logOf(leaders.latest))
-        const applies = this.#commit(end - this.#choose.upTo(end - endOf(leaders.committed)), "serve")
+        const applies = this.#commit(
+          end - this.#choose.pick([0, this.#choose.upTo(end - endOf(leaders.committed))]),
+          "serve",
+        )
         yield this.#serve([{ type: "resetElectionTimer" }, ...applies])
       }
     }
@@ -105,6 +122,7 @@ class ServiceRun {
     const { base, entries } = this.#leaders.grow(term)
     const all = entries
       .slice(first - base.index - 1)
+      .slice(0, maxWaiting)
       .flatMap(({ command }, i) =>
         command === null ? [] : [{ index: first + i, term, proposal: `${first + i}/${term}` }],
       )
@@ -136,14 +154,15 @@ class ServiceRun {
       `from index ${first} on, with terms ${termsOf({ entries })} and commands ${show(entries.map(({ command }) => command))}`
     this.#story.push(() => `${call} gets ${entries.length === 0 ? "only `resetElectionTimer`" : `\`apply\` ${what()}`}`)
     return entries.map((entry, i) => {
-      this.state = machine.apply(this.state, entry.command).state
-      this.results.set(`${first + i}/${entry.term}`, this.state)
+      const { state, result } = this.#machine.apply(this.state, entry.command)
+      this.state = state
+      this.results.set(`${first + i}/${entry.term}`, result)
       return { type: "apply", index: first + i, entry }
     })
   }
 
   #serve(effects: readonly Effect[], ...proposal: readonly [string] | readonly []): Served {
-    const result = project.serve(machine, this.#service, effects, ...proposal)
+    const result = project.serve(this.#machine, this.#service, effects, ...proposal)
     this.#service = result.service
     return { answers: result.answers, state: result.service.machine, run: this, result, shape }
   }

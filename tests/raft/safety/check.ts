@@ -79,7 +79,7 @@ function tell(story: Story): string {
 /** A run whose last step is dangerous. */
 interface Finding<T> {
   readonly run: Run<T>
-  readonly recording: Recording
+  readonly choices: Choices
   readonly story: Story
   readonly steps: readonly T[]
   readonly dangers: ReadonlyMap<SafetyId, string>
@@ -144,7 +144,8 @@ class Survey<T extends Seen> {
       const again = this.#loops < maxLoops ? this.#try(first.run, new Choices(simpler)) : undefined
       return again?.dangers.has(id) === true && again.story.length <= first.story.length && found.push(again) > 0
     }
-    endsInTime(() => shrink(first.recording, Math.min(500, 10_000 / first.steps.length), fails))
+    const tries = 30 + 400_000 / ((5 + first.steps.length) * (50 + first.choices.weight))
+    endsInTime(() => shrink(first.choices.made, tries, fails), 2)
     return found.findLast(isWellFormed)
   }
 
@@ -158,7 +159,7 @@ class Survey<T extends Seen> {
           if (what !== null) dangers.set(id, what)
           if (!this.working.has(id) && isDone(seen)) this.working.add(id)
         }
-        if (dangers.size > 0) return { run, recording: choose.made, story, steps, dangers }
+        if (dangers.size > 0) return { run, choices: choose, story, steps, dangers }
       }
     } catch (error) {
       if (!(error instanceof CheckFailure)) return undefined // a result of the wrong shape, which other checks report

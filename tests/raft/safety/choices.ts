@@ -10,7 +10,7 @@ export type Recording = readonly (readonly number[])[]
 
 /** Where a number gains a digit or a bit, or reaches a limit that someone might choose. */
 const roundCounts = [8, 10, 10, 10, 16, 20, 32, 50, 64, 100, 100, 100, 100, 128, 256]
-const largeCounts = [500, 1000, 1000, 1024, 1024, 5000]
+const largeCounts = [500, 1000, 1000, 1024, 5000]
 const roundNumbers = [10, 100, 256, 1000, 1024, 1e4, 2 ** 16, 1e6, 2 ** 24, 1e9, 2 ** 31, 2 ** 32, 2 ** 40]
 
 export class Choices {
@@ -24,6 +24,10 @@ export class Choices {
   /** Many numbers of a run are near this one, so that a batch, a log and a distance reach one limit together. */
   readonly #round: number
   #longStretches: number
+  /** The next `left` moves mostly repeat those `period` rows earlier. That fools a cache, and fills a counter. */
+  #echo = { period: 0, left: 0 }
+  /** The work that each step takes, in entries. */
+  weight = 0
 
   constructor(source: number | Recording) {
     this.#recording = typeof source === "number" ? undefined : source
@@ -34,7 +38,7 @@ export class Choices {
     this.#round = isLong
       ? itemOf(largeCounts, Math.floor(seed / 24) % largeCounts.length)
       : this.#random.pick(roundCounts)
-    this.#longStretches = isLong ? 1 : this.#random.pick([0, 0, 1, 1, 2])
+    this.#longStretches = isLong ? 1 : this.#random.pick([0, 0, 1, 2, 2])
   }
 
   /** If shrinking changes the number of choices in one row, those in the next keep their meaning. */
@@ -43,9 +47,16 @@ export class Choices {
     return this
   }
 
-  /** Begins the next move, unless the run has `most` rows. */
+  /** Begins the next move, unless the run has `most` rows, or about half as many slow ones. */
   goesOn(most: number): boolean {
-    if (this.made.length >= (this.#recording?.length ?? most)) return false
+    const isSlow = this.weight > 2000
+    const echoes = --this.#echo.left > 0 && !isSlow
+    if (this.made.length >= (this.#recording?.length ?? (echoes ? Infinity : isSlow ? most / 2 + 3 : most)))
+      return false
+    if (!echoes && this.#random.chance(0.1)) {
+      const period = this.#random.pick([1, 1, 1, 2, 3, 5])
+      this.#echo = { period, left: period === 1 ? this.#random.pick([1, 2, 12, 12]) : period }
+    }
     this.newRow()
     return true
   }
@@ -77,12 +88,15 @@ export class Choices {
     return this.#choose(most, () => (this.#random.chance(this.#large) ? this.#anySize(most) : this.#random.below(4)))
   }
 
-  /** A number of entries. Long logs are slow, above all in another language, so a run has at most two long stretches. */
+  /** A number of entries. Long logs are slow, above all in another language, so a run has few long stretches. */
   count(): number {
-    return this.#choose(Infinity, () => {
-      const isLong = this.#random.chance(0.7) && this.#longStretches-- > 0
-      return isLong ? this.#round + this.#random.pick([-1, 1, 3, 5, 20, 30]) : this.#random.below(4)
+    const most = 30 + (this.#recording ? Math.max(...largeCounts) : this.#round)
+    const count = this.#choose(this.weight > 400 ? 3 : most, () => {
+      const isLong = this.#random.chance(this.weight < this.#round ? 0.7 : 0.25) && this.#longStretches-- > 0
+      return isLong ? this.#round + this.#random.pick([1, 2, 3, 5, 20, 30]) : this.#random.below(4)
     })
+    this.weight += count
+    return count
   }
 
   /** A number from 0 to `most`, often at or near one of the two. */
@@ -107,8 +121,10 @@ export class Choices {
   }
 
   #choose(most: number, draw: () => number): number {
-    const wanted = this.#recording ? (this.#recording[this.made.length - 1]?.[this.#row.length] ?? 0) : draw()
-    const value = Math.max(0, Math.min(wanted, most))
+    const { period, left } = this.#echo
+    const echo = left > 0 && this.#random.chance(0.98) ? this.made.at(-1 - period)?.[this.#row.length] : undefined
+    const wanted = this.#recording ? (this.#recording[this.made.length - 1]?.[this.#row.length] ?? 0) : (echo ?? draw())
+    const value = most > 0 ? Math.max(0, Math.min(wanted, most)) : 0
     this.#row.push(value)
     return value
   }

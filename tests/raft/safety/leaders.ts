@@ -7,17 +7,18 @@ import { blankCommands, compacted, endOf, entryOf, termIn } from "../build.ts"
 import type { Choices } from "./choices.ts"
 import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
 
-/** Commands that are easily dropped, converted or cut short. */
+/** Keys that mean something to JavaScript, to Raft or to a client's protocol. In a command, they are data like any other. */
+const keys = ["__proto__", "constructor", "length", "id", "client", "seq", "key", "type", "term", "index", "command"]
+const withKeys = (value: Json): Json => ({ ...Object.fromEntries(keys.map((key) => [key, 1])), value })
+
+/** Commands that are easily dropped, converted, confused or cut short. */
 const oddCommands: readonly Json[] = [
-  "x",
-  null,
-  ...blankCommands,
-  "5",
-  5,
-  " é\n",
-  { set: ["x", 1], type: "x" },
-  "x".repeat(2000),
+  ...["x", null, ...blankCommands, "5", 5, 0.5, " é\n", "x".repeat(2000)],
+  ...[withKeys(null), withKeys(["b", "a", [{}]])],
 ]
+
+/** Two of these are more than a megabyte. */
+const hugeCommand = "x".repeat(600_000)
 
 export type Batch = Pick<AppendEntries, "prevLogIndex" | "prevLogTerm" | "entries">
 
@@ -30,6 +31,9 @@ export class Leaders {
   readonly #choose: Choices
   /** In some runs, clients keep proposing one command. */
   readonly #favourite: Json | undefined
+  readonly #hasHuge: boolean
+  /** The `prevLogIndex` of the last batch that did not fit. The message that it has overtaken ends there. */
+  #overtaken: Index = 0
 
   /** Begins with up to `past` leaders. Large indexes come from a base, so that logs can stay short. */
   constructor(choose: Choices, past = 3) {
@@ -37,6 +41,7 @@ export class Leaders {
     const [hasBase, index, term] = [choose.chance(0.4), 1 + choose.size(), 1 + choose.size()]
     const [repeats, command] = [choose.chance(0.2), choose.pick(oddCommands)]
     this.#favourite = repeats ? command : undefined
+    this.#hasHuge = choose.chance(0.05)
     this.committed = hasBase ? compacted(index, term) : compacted(0, 0)
     this.latest = this.committed.base.term
     this.logs.set(this.latest, this.committed)
@@ -84,10 +89,13 @@ export class Leaders {
     const log = this.logOf(term)
     const count = this.#choose.count()
     const [isOdd, odd] = [this.#choose.chance(0.2), this.#choose.pick(oddCommands)]
-    const command = count > 3 ? undefined : isOdd ? odd : this.#favourite // `entryOf` has odd ones too
-    const added = Array.from({ length: count }, (_, i) =>
-      command === undefined ? entryOf(endOf(log) + 1 + i, term) : { term, command },
-    )
+    const command = isOdd ? odd : this.#favourite
+    const isHuge = this.#choose.chance(0.7) && this.#hasHuge && this.#choose.weight < 2000
+    if (isHuge) this.#choose.weight += 2000
+    const added = Array.from({ length: isHuge ? count + 3 : count }, (_, i) => {
+      if (isHuge && i < 2) return { term, command: hugeCommand }
+      return command === undefined || i > 3 ? entryOf(endOf(log) + 1 + i, term) : { term, command }
+    })
     return this.record(term, { base: log.base, entries: log.entries.concat(added) })
   }
 
@@ -123,15 +131,25 @@ export class Leaders {
     return compactedTo(log, log.base.index + this.#choose.upTo(most))
   }
 
-  /** A part of the leader's log, for a follower whose log is `mine`. Most parts begin or end near where the two logs part. */
-  batchOf(theirs: Log, mine: Log): Batch {
+  /** Where a batch begins, and its length. Most begin or end near `shared`, where the two logs part. */
+  #someSpan(first: Index, shared: Index, last: Index): readonly [prevLogIndex: Index, count: number] {
     const choose = this.#choose
-    const [first, last, shared] = [theirs.base.index, endOf(theirs), Math.min(sharedUpTo(mine, theirs), endOf(theirs))]
-    const overshoots = choose.chance(0.2) && shared < last
+    const [overshoots, endsThere, fillsGap] = [
+      choose.chance(0.2) && shared < last,
+      choose.chance(0.25),
+      choose.chance(0.5),
+    ]
     const anchor = overshoots ? shared + 1 + choose.upTo(last - shared - 1) : shared - choose.upTo(shared - first)
-    const endsThere = choose.chance(0.25)
     const count = choose.upTo(endsThere ? anchor - first : last - anchor)
-    const prevLogIndex = endsThere ? anchor - count : anchor
+    if (endsThere) return [anchor - count, count]
+    if (overshoots) this.#overtaken = anchor
+    return [anchor, fillsGap && anchor < this.#overtaken && this.#overtaken <= last ? this.#overtaken - anchor : count]
+  }
+
+  /** A part of the leader's log for a follower whose log is `mine`, or all that it lacks. */
+  batchOf(theirs: Log, mine: Log, how?: "all"): Batch {
+    const [first, last, shared] = [theirs.base.index, endOf(theirs), sharedUpTo(theirs, mine)]
+    const [prevLogIndex, count] = how === "all" ? [shared, last - shared] : this.#someSpan(first, shared, last)
     // An entry that has crossed a network is another object, whose keys may be in another order.
     const entries = theirs.entries
       .slice(prevLogIndex - first, prevLogIndex - first + count)

@@ -2,23 +2,27 @@
  * A run of one server. The suite plays the rest of the cluster, and sends whatever correct servers could send after what has
  * happened so far. It need not simulate them, so every step is the project's, and a number may be of any size.
  */
-import type { Message, RaftEvent, RaftNode, ServerId, Term } from "../../../projects/03-planning/contract.ts"
+import { isEqual } from "#suite"
+import type { Message, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
 import { endOf, termIn } from "../build.ts"
 import type { Story } from "./check.ts"
 import type { Choices } from "./choices.ts"
 import { Leaders } from "./leaders.ts"
-import { everyVoter, hasQuorum, someMembers, someNames, someOf } from "./members.ts"
+import { everyVoter, hasQuorum, someNames, someOf } from "./members.ts"
+import { someServer } from "./starts.ts"
 import { hasElections, WatchedServer, type Step } from "./watched-server.ts"
 
 /** Each move, and how often it is made to a follower, a candidate and a leader. */
 const moves = [
-  ["heartbeat", 1, 1, 3],
+  ["heartbeat", 1, 0.7, 2],
   ["propose", 1, 1, 5],
   ["entries", 12, 3, 2],
   ["successes", 1, 1, 8],
   ["refusal", 2, 2, 3],
-  ["timeout", 4, 2, 0.5],
+  ["timeout", 2.5, 2, 0.5],
+  ["reign", 1.5, 1, 1.5],
+  ["outage", 0.25, 0.25, 0.25],
   ["again", 2, 2, 2],
   ["restart", 0.5, 0.5, 0.2],
   ["compact", 1, 0.5, 1],
@@ -33,33 +37,6 @@ export function* oneServer(choose: Choices, story: Story): Generator<Step> {
   const weightsFor = (column: 1 | 2 | 3) => possible.map((move) => [move[0], move[column]] as const)
   const weights = { follower: weightsFor(1), candidate: weightsFor(2), leader: weightsFor(3) }
   while (choose.goesOn(24)) yield* others.make(choose.move(weights[others.server.node.role]))
-}
-
-/** A follower or a leader. A follower may have any `nextIndex` and `matchIndex`, left from a term that it led. */
-function someServer(choose: Choices, leaders: Leaders, names: readonly ServerId[]): RaftNode {
-  const members = someMembers(choose, names)
-  const id = choose.pick(everyVoter(members))
-  const leads = choose.chance(0.3)
-  const currentTerm = leaders.termAfter(leaders.latest)
-  const whole = leads ? leaders.grow(currentTerm) : leaders.logBefore(currentTerm)
-  const commitIndex = whole.base.index + choose.newRow().pick([0, choose.upTo(whole.entries.length)])
-  leaders.commit(whole, commitIndex)
-  const fields = {
-    ...members,
-    currentTerm,
-    log: leaders.compact(whole, commitIndex),
-    commitIndex,
-    lastApplied: commitIndex,
-  }
-  const peers = (choose.chance(0.3) ? names : everyVoter(members)).filter((peer) => peer !== id)
-  const forPeers = (index: () => number) => Object.fromEntries(peers.map((peer) => [peer, index()]))
-  if (leads) {
-    const nextIndex = forPeers(() => endOf(whole) + 1 - choose.upTo(whole.entries.length))
-    return build.leader(id, { ...fields, nextIndex, matchIndex: forPeers(() => 0) })
-  }
-  const [hasLed, match] = [choose.chance(0.4), endOf(whole) + choose.size(3)]
-  const progress = hasLed ? { matchIndex: forPeers(() => match), nextIndex: forPeers(() => match + 1) } : {}
-  return build.server(id, { ...fields, ...progress, votedFor: choose.pick([null, choose.pick(names)]) })
 }
 
 /** The rest of the cluster. A move that is not possible does nothing. */
@@ -77,21 +54,21 @@ class Others {
   constructor(choose: Choices, story: Story) {
     this.#choose = choose
     this.#leaders = new Leaders(choose)
-    this.#names = someNames(choose, [3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 7, 8, 9, 12])
+    this.#names = someNames(choose, [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 6, 7, 8, 11])
     this.server = new WatchedServer(someServer(choose, this.#leaders, this.#names), this.#leaders, story)
     this.#firstTerm = this.server.node.currentTerm
   }
 
   *make(move: (typeof moves)[number][0]): Generator<Step> {
     const [{ server }, choose] = [this, this.#choose]
-    const { role, currentTerm } = server.node
-    if (role !== "follower") this.#stood.add(currentTerm)
-    if (role === "leader") this.#led.add(currentTerm)
+    this.#noteRole()
     switch (move) {
       case "heartbeat":
-        return yield* this.#repeat({ type: "heartbeatTimeout" })
+        return yield* server.receive({ type: "heartbeatTimeout" })
+      case "outage":
+        return yield* this.#outage()
       case "propose":
-        return yield* this.#repeat({ type: "propose", command: this.#leaders.command() })
+        return yield* server.receive({ type: "propose", command: this.#leaders.command() })
       case "entries":
         return yield* this.#send(this.#entries(this.#term(), this.#sender()))
       case "successes":
@@ -99,9 +76,11 @@ class Others {
       case "refusal":
         return yield* this.#send(this.#refusal(this.#term(), this.#sender()))
       case "timeout":
-        return yield* hasElections() ? this.#repeat({ type: "electionTimeout" }) : this.#election()
+        return yield* hasElections() ? server.receive({ type: "electionTimeout" }) : this.#election()
+      case "reign":
+        return yield* this.#reign()
       case "again":
-        return yield* this.#repeat(this.#sent.at(-1 - choose.upTo(this.#sent.length - 1)))
+        return yield* this.#send(this.#sent.at(-1 - choose.upTo(this.#sent.length - 1)))
       case "restart":
         return server.restart()
       case "compact":
@@ -121,17 +100,49 @@ class Others {
     yield* this.server.receive(message)
   }
 
-  /** Usually once. But code may count how often something has happened. */
-  *#repeat(event: RaftEvent | undefined): Generator<Step> {
-    const times = this.#choose.chance(0.1) ? 2 + this.#choose.size(70) : 1
-    for (let i = 0; event && i < times; i++) yield* this.server.receive(event)
+  /** For a long time, only one thing happens. Code may count that, since it has no clock. */
+  *#outage(): Generator<Step> {
+    const [{ server }, { currentTerm }, from] = [this, this.server.node, this.#sender()]
+    const kind = this.#choose.pick(
+      hasElections() ? (["heartbeat", "timeout", "rival"] as const) : (["heartbeat"] as const),
+    )
+    const count = this.#choose.pick(kind === "heartbeat" ? [4, 11, 21, 21, 21, 31, 51, 101] : [4, 11, 11, 21])
+    for (let i = 0; i < count && this.#choose.weight < 300; i++)
+      yield* kind === "rival" ? this.#send(this.#request(server.node.currentTerm + 1, from)) : this.make(kind)
+    yield* this.make("propose")
+    if (server.node.role !== "leader" && this.#choose.chance(0.5)) yield* this.#send(this.#entries(currentTerm, from))
   }
 
-  *#fromSeveral(messageFrom: (from: ServerId) => Message | undefined): Generator<Step> {
-    for (const from of someOf(this.#choose, this.#peers())) {
-      const { role } = this.server.node
-      yield* this.#send(messageFrom(from))
-      if (role === "follower" || role !== this.server.node.role) return
+  /** An election and a first command, so that a run has time for several terms as the leader. */
+  *#reign(): Generator<Step> {
+    const { server } = this
+    const [next, from, isOverwritten] = [server.node.currentTerm + 1, this.#sender(), this.#choose.chance(0.6)]
+    if (server.node.role === "leader" && !isOverwritten) yield* this.#send(this.#refusal(next, from))
+    if (server.node.role === "leader" || !this.#canWin(next)) yield* this.#send(this.#entries(next, from, "all"))
+    yield* this.make("timeout")
+    this.#noteRole()
+    if (hasElections() && server.node.role === "candidate")
+      yield* this.#fromSeveral(this.#votes(server.node.currentTerm), this.#peers())
+    if (this.#choose.chance(0.7)) yield* this.make("propose")
+    yield* this.make("successes")
+  }
+
+  #noteRole(): void {
+    const { role, currentTerm } = this.server.node
+    if (role !== "follower") this.#stood.add(currentTerm)
+    if (role === "leader") this.#led.add(currentTerm)
+  }
+
+  *#fromSeveral(
+    messageFrom: (from: ServerId) => Message | undefined,
+    senders = someOf(this.#choose, this.#peers()),
+  ): Generator<Step> {
+    const insists = this.#choose.chance(0.15)
+    for (const from of senders) {
+      const [before, message] = [this.server.node, messageFrom(from)]
+      yield* this.#send(message)
+      // If one of them is ignored, the rest would mostly be wasted steps.
+      if (before.role !== this.server.node.role || (isEqual(before, this.server.node) && !insists)) return
     }
   }
 
@@ -156,7 +167,10 @@ class Others {
   /** A term in which the server has sent requests, usually the latest. If it has sent none in this run, it did so before. */
   #termAmong(own: ReadonlySet<Term>): Term {
     const terms = [...own].reverse().concat(this.#firstTerm - 1)
-    const [isOld, any] = [this.#choose.chance(0.3), this.#choose.pick(terms)]
+    const [isOld, any] = [
+      this.#choose.chance(0.3),
+      this.#choose.pick([terms[1] ?? this.#firstTerm - 1, this.#choose.pick(terms)]),
+    ]
     return isOld && hasElections() ? any : (terms[0] ?? any)
   }
 
@@ -168,7 +182,7 @@ class Others {
     return !this.#led.has(term) && hasQuorum(members, (each) => each !== id && each !== voter && !votes.has(each))
   }
 
-  #entries(wanted: Term, sender: ServerId): Message | undefined {
+  #entries(wanted: Term, sender: ServerId, how?: "all"): Message | undefined {
     const { server } = this
     const term = this.#canLose(wanted) ? wanted : wanted + 1
     const { leader, votes } = server.toldIn(term)
@@ -185,13 +199,15 @@ class Others {
       to: server.id,
       term,
       leaderCommit,
-      ...this.#leaders.batchOf(log, server.node.log),
+      ...this.#leaders.batchOf(log, server.node.log, how),
     }
   }
 
   #successes(term: Term): (from: ServerId) => Message | undefined {
     const log = this.#leaders.logs.get(term) ?? this.server.node.log
-    const someIndex = (): number => endOf(log) - this.#choose.upTo(log.entries.length)
+    const someIndex = (): number =>
+      endOf(log) -
+      this.#choose.pick([0, this.#choose.size(Math.min(3, log.entries.length)), this.#choose.upTo(log.entries.length)])
     const [differ, index] = [this.#choose.chance(0.4), someIndex()]
     // A server that has missed a newer term may still think that it leads, but the others know better.
     const isDeposed = term === this.server.node.currentTerm && term < this.#leaders.latest

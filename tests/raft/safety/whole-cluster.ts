@@ -9,7 +9,8 @@ import type { Story } from "./check.ts"
 import type { Choices } from "./choices.ts"
 import { Leaders } from "./leaders.ts"
 import { lastTermOf } from "./logs.ts"
-import { everyVoter, hasQuorum, someMembers, someNames } from "./members.ts"
+import { hasQuorum } from "./members.ts"
+import { someFollowers } from "./starts.ts"
 import { hasElections, WatchedServer, type Step } from "./watched-server.ts"
 
 const moves = [
@@ -25,7 +26,7 @@ const moves = [
 
 export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
   const leaders = new Leaders(choose)
-  const servers = someServers(choose, leaders, story)
+  const servers = someFollowers(choose, leaders).map((node) => new WatchedServer(node, leaders, story))
   const [inFlight, delivered]: [Message[], Message[]] = [[], []]
 
   function* make(move: (typeof moves)[number][0]): Generator<Step> {
@@ -62,22 +63,6 @@ export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
       inFlight.push(...build.sent(step.effects))
     }
   }
-}
-
-/** Followers, with the logs that some earlier leaders have left them. */
-function someServers(choose: Choices, leaders: Leaders, story: Story): readonly WatchedServer[] {
-  const members = someMembers(choose, someNames(choose, [3, 3, 3, 2, 4, 5]))
-  const [currentTerm, { index }] = [leaders.latest, leaders.committed.base]
-  return everyVoter(members).map((id) => {
-    const fields = {
-      ...members,
-      currentTerm,
-      log: leaders.logBefore(currentTerm + 1),
-      commitIndex: index,
-      lastApplied: index,
-    }
-    return new WatchedServer(build.server(id, fields), leaders, story)
-  })
 }
 
 /** Before project 7: makes a server the leader if a quorum would vote for it (section 5.4.1). */

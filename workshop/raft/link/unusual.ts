@@ -3,7 +3,7 @@
  * membership change. So `search` and `simulate` end with runs in unusual clusters. Each differs from a new one in a single way, which
  * one sentence can tell. Only the Raft is wrapped, so anyone's tools can run it, and a story still has n1 to n3 and small indexes.
  */
-import type { Effect, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Effect, Entry, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { Random } from "../../lib/random.ts"
 import { formatList } from "../../lib/text/style.ts"
@@ -26,7 +26,7 @@ type Kind = (raft: Raft, ids: readonly ServerId[], random: Random) => Unusual
 export function unusualCluster(raft: Raft, servers: number, seed: number): Unusual {
   const random = new Random(seed)
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
-  return random.pick([lateTerm, longLogs, longLogs, changingMembers, otherNames, afterSnapshot])(raft, ids, random)
+  return random.pick([lateTerm, longLogs, longConflict, changingMembers, otherNames, afterSnapshot])(raft, ids, random)
 }
 
 const beginningWith = (raft: Raft, ids: readonly ServerId[], fields: (id: ServerId) => Partial<RaftNode>): Raft => ({
@@ -43,18 +43,34 @@ const lateTerm: Kind = (raft, ids, random) => {
   return { raft: beginningWith(raft, ids, () => ({ currentTerm })), what: `The servers begin in term ${currentTerm}.` }
 }
 
+/** A little more than a limit that someone might choose. */
+const manyEntries = (random: Random): readonly Entry[] =>
+  Array.from({ length: random.pick([12, 103, 103, 260, 1030, 1030]) }, (_, i) => ({ term: 1, command: `old ${i + 1}` }))
+
+const logOf = (entries: readonly Entry[]): Log => ({ base: { index: 0, term: 0 }, entries })
+
 const longLogs: Kind = (raft, ids, random) => {
-  const most = random.pick([11, 11, 103, 103, 260, 1030])
-  const entries = Array.from({ length: most }, (_, i) => ({ term: 1, command: `old ${i + 1}` }))
-  const lengths = ids.map((_, i) => (i === 0 ? most : random.pick([0, 0, 2, most - 3, most - 1])))
-  const logOf = (id: ServerId): Log => ({
-    base: { index: 0, term: 0 },
-    entries: entries.slice(0, lengths[ids.indexOf(id)]),
-  })
+  const entries = manyEntries(random)
+  const lengths = ids.map((_, i) => entries.length - (i === 0 ? 0 : random.pick([1, 3, entries.length])))
   const shares = ids.map((id, i) => `${id} has ${lengths[i]}`)
   return {
-    raft: beginningWith(raft, ids, (id) => ({ currentTerm: 1, log: logOf(id) })),
+    raft: beginningWith(raft, ids, (id) => ({
+      currentTerm: 1,
+      log: logOf(entries.slice(0, lengths[ids.indexOf(id)])),
+    })),
     what: `n1 led term 1, and then all servers restarted. Of its entries, ${formatList(shares)}.`,
+  }
+}
+
+const longConflict: Kind = (raft, ids, random) => {
+  if (ids.length < 3) return longLogs(raft, ids, random) // the others are no majority
+  const entries = manyEntries(random)
+  const log = logOf([...entries.slice(0, random.pick([0, 0, -3])), { term: 2, command: "new" }])
+  const index = log.entries.length
+  const [old, rest] = [{ log: logOf(entries) }, { log, commitIndex: index, lastApplied: index }]
+  return {
+    raft: beginningWith(raft, ids, (id) => ({ currentTerm: 2, ...(id === "n1" ? old : rest) })),
+    what: `n1 has ${entries.length} entries from term 1. The others have committed an entry from term 2, at index ${index}.`,
   }
 }
 
