@@ -13,7 +13,8 @@ const withKeys = (value: Json): Json => ({ ...Object.fromEntries(keys.map((key) 
 
 /** Commands that are easily dropped, converted, confused or cut short. */
 const oddCommands: readonly Json[] = [
-  ...["x", null, ...blankCommands, "5", 5, 0.5, " é\n", "x".repeat(2000)],
+  ...["x", null, ...blankCommands, "5", 5, 0.5, " é\n", ["GET", "x"]],
+  ...["a", "b"].map((middle) => "x".repeat(1000) + middle + "x".repeat(1000)),
   ...[withKeys(null), withKeys(["b", "a", [{}]])],
 ]
 

@@ -36,6 +36,7 @@ export function* oneServer(choose: Choices, story: Story): Generator<Step> {
   const possible = hasElections() ? moves : moves.slice(0, -2)
   const weightsFor = (column: 1 | 2 | 3) => possible.map((move) => [move[0], move[column]] as const)
   const weights = { follower: weightsFor(1), candidate: weightsFor(2), leader: weightsFor(3) }
+  if (choose.chance(0.9) && others.server.node.role === "leader") yield* others.make("heartbeat")
   while (choose.goesOn(24)) yield* others.make(choose.move(weights[others.server.node.role]))
 }
 
@@ -116,6 +117,7 @@ class Others {
   /** An election and a first command, so that a run has time for several terms as the leader. */
   *#reign(): Generator<Step> {
     const { server } = this
+    const earlier = [...this.#led].at(-1)
     const [next, from, isOverwritten] = [server.node.currentTerm + 1, this.#sender(), this.#choose.chance(0.6)]
     if (server.node.role === "leader" && !isOverwritten) yield* this.#send(this.#refusal(next, from))
     if (server.node.role === "leader" || !this.#canWin(next)) yield* this.#send(this.#entries(next, from, "all"))
@@ -124,6 +126,7 @@ class Others {
     if (hasElections() && server.node.role === "candidate")
       yield* this.#fromSeveral(this.#votes(server.node.currentTerm), this.#peers())
     if (this.#choose.chance(0.7)) yield* this.make("propose")
+    if (earlier !== undefined && this.#choose.chance(0.7)) yield* this.#send(this.#successes(earlier)(from))
     yield* this.make("successes")
   }
 

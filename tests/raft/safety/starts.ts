@@ -9,8 +9,8 @@ import { everyVoter, someMembers, someNames } from "./members.ts"
 /** A follower or a leader. A follower may have any `nextIndex` and `matchIndex`, left from a term that it led. */
 export function someServer(choose: Choices, leaders: Leaders, names: readonly ServerId[]): RaftNode {
   const members = someMembers(choose, names)
-  const id = choose.pick(everyVoter(members))
   const leads = choose.chance(0.3)
+  const id = choose.pick(choose.chance(0.15) ? names : everyVoter(members)) // it may be joining, or leaving
   const currentTerm = leaders.termAfter(leaders.latest)
   const whole = leads ? leaders.grow(currentTerm) : leaders.logBefore(currentTerm)
   const commitIndex = whole.base.index + choose.newRow().pick([0, choose.upTo(whole.entries.length)])

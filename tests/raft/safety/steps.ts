@@ -110,19 +110,23 @@ export const commitWithoutMajority: Danger<Step> = (step) => {
     : `it commits index ${after.commitIndex}, which no majority has`
 }
 
-/** An entry that every server has cannot be replaced, whatever its term. */
+/** Figure 8 needs a server that lacks the entry, and a term between the entry's and the leader's. */
 export const commitOfOldTerm: Danger<Step> = (step) => {
   const { role, commitIndex, log, currentTerm } = step.after
   const term = termIn(log, commitIndex) ?? currentTerm
-  if (role !== "leader" || term === currentTerm || !commitsFirst(step)) return null
+  if (role !== "leader" || term >= currentTerm - 1 || !commitsFirst(step)) return null
   if (everyVoter(step.server.members).every(hasCopy(step))) return null
   return `the leader of term ${currentTerm} commits index ${commitIndex}, whose entry is from term ${term}`
 }
 
 export const wrongFollowerCommit: Danger<Step> = (step) => {
-  const [{ commitIndex, log }, theirs] = [step.after, leaderLog(step)]
+  const [{ commitIndex, log, currentTerm }, theirs] = [step.after, leaderLog(step)]
   if (!theirs || !commitsFirst(step)) return null
   const shared = sharedUpTo(log, theirs)
+  // Of three servers, a follower and its leader are a majority.
+  const holders = [step.server.id, step.server.toldIn(currentTerm).leader?.id]
+  const isOnMajority = commitIndex <= shared && hasQuorum(step.server.members, (id) => holders.includes(id))
+  if (isOnMajority && termIn(log, commitIndex) === currentTerm) return null
   const why =
     commitIndex > shared
       ? `but its log is the leader's only up to index ${shared}`
