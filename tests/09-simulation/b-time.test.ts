@@ -40,11 +40,13 @@ group("9b", "Time", () => {
   })
 
   check("9b.2", [8], "callbacks for the same time are called in the order they were scheduled", () => {
-    forAll(fc.array(fc.nat({ max: 6 }), { maxLength: 40 }), (times) => {
+    // Some times are as close as numbers can be, and some are huge, so no single number can hold both a time and an order.
+    const someTime = fc.constantFrom(0, 1, 2, 10, 0.3, 0.1 + 0.2, 2 ** 32, 1e15)
+    forAll(fc.array(someTime, { maxLength: 40 }), (times) => {
       const callbacks = times.map((time, i) => [`c${i}`, time] as const)
       const clock = new NotingClock()
       clock.schedule(Object.fromEntries(callbacks))
-      clock.expectRun(6, Object.fromEntries(callbacks.toSorted(([, a], [, b]) => a - b)))
+      clock.expectRun(Math.max(0, ...times), Object.fromEntries(callbacks.toSorted(([, a], [, b]) => a - b)))
     })
   })
 
@@ -131,12 +133,23 @@ group("9b", "Time", () => {
     same([clock.now, ...called], all, `${scenario}, then e at 7 and run(20) again: the time and the callbacks called`)
   })
 
-  check("9b.9", [11], "a cancelled callback is not called", () => {
+  check("9b.9", [8, 11], "a cancelled callback is not called", () => {
     const clock = new NotingClock()
     clock.schedule({ a: 1, b: 2, c: 2, d: 3, e: 4 })
     clock.cancel("b")
     clock.cancel("d")
     clock.expectRun(10, { a: 1, c: 2, e: 4 })
+    const call = fc.record({ name: fc.constantFrom("f", "g"), at: fc.nat({ max: 2 }), isCancelled: fc.boolean() })
+    forAll(fc.array(call), (calls) => {
+      const [shared, got] = [project.createClock(), new Array<string>()]
+      const functions = { f: () => got.push(`f at ${shared.now}`), g: () => got.push(`g at ${shared.now}`) }
+      const cancels = calls.map(({ name, at }) => shared.at(at, functions[name]))
+      for (const [i, { isCancelled }] of calls.entries()) if (isCancelled) cancels[i]?.()
+      shared.run(2)
+      const left = calls.filter(({ isCancelled }) => !isCancelled).toSorted((a, b) => a.at - b.at)
+      const expected = left.map(({ name, at }) => `${name} at ${at}`)
+      same(got, expected, "the same two functions are scheduled for these times, and then some calls are cancelled")
+    })
   })
 
   check("9b.10", [11], "a callback may cancel others that are scheduled for the same time or later", () => {
