@@ -145,13 +145,19 @@ group("10b", "The replica", () => {
       leader, log 1 1 1 1, matchIndex n2=2 n3=1 | success false | matchIndex n2=0 n3=1
   `)
 
-  check("10b.7", [14], "an IPv6 address is written in brackets", () => {
+  check("10b.7", [14], "MOVED has exactly the leader's address, with brackets for IPv6", () => {
     const away = { raft: { host: "::1", port: 1 }, client: { host: "2001:db8::7", port: 99 } }
     const replica = project.startReplica<string>(server("n2", { currentTerm: 3, leader: "n3" }))
     const request = { type: "request", client: "a", request: plain("GET k") } as const
-    const { outputs } = project.handle({ ...addresses, n3: away }, replica, request)
+    const other = { ...away, client: { host: "another-server", port: 99 } }
+    const cluster = { n33: other, N3: other, n: other, ...addresses, n3: away, an3: other }
+    const { outputs } = project.handle(cluster, replica, request)
     const reply = { type: "error", value: "MOVED 0 [2001:db8::7]:99" }
-    matches(outputs, [{ type: "reply", client: "a", reply }], "n3 is at 2001:db8::7, port 99")
+    matches(
+      outputs,
+      [{ type: "reply", client: "a", reply }],
+      "n3 is at 2001:db8::7, port 99; others have similar names",
+    )
     for (const [host, where] of [
       ["db-3.example", "db-3.example:99"],
       ["localhost", "localhost:99"],

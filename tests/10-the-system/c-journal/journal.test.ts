@@ -60,7 +60,7 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
   })
 
   check("10c.5", [22], "commands, names and terms of any kind are restored", () => {
-    const voters = ["n1", "ñ 2\n", "null", ""]
+    const voters = ["n1", "ñ 2\n", "null", "", "N1", "n11", "01"]
     // The cluster file may have changed since a vote, so the candidate need not be among the voters.
     const votes = [...voters, "stranger"].map((id, i) => newTerm(2 ** 32 + i, id))
     // A new server votes for itself in term 0 (rule 42).

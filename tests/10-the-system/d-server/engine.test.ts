@@ -17,6 +17,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await watched.settle()
       for (const name of ["b", "slow-c", "d"]) watched.request(name)
       for (const [i, type] of [...types, ...types, "message" as const].entries()) watched.put(`m${i + 2}`, type)
+      for (const name of ["twin", "twin"]) watched.put(name)
       await watched.settle()
       const inputs: object[] = []
       watched.onEvent = (_, input) => void (input && inputs.push(input))
