@@ -137,12 +137,12 @@ group("11b", "Fast backtracking", () => {
       "both have 10 entries from term 1; then the leader has 2990 from term 4, and n2 has 1500 from term 2 and 1600 from term 3",
     )
     const more = [...times(1, 10), ...times(2, 2000)]
-    const some = [...times(1, 10), ...times(2, 5), ...times(7, 2500)]
+    const some = [...times(1, 10), ...times(2, 5), ...times(10, 2500)]
     atMost(
       2,
       some,
       more,
-      "both have 10 entries from term 1; the leader has 5 from term 2 and n2 has 2000; then the leader has 2500 from term 7",
+      "both have 10 entries from term 1; the leader has 5 from term 2 and n2 has 2000; then the leader has 2500 from term 10",
     )
   })
 

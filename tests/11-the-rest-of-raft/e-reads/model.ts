@@ -56,7 +56,7 @@ export class ReadsModel {
       [10 * leads, give(`success ${has}, from ${random.pick([...Object.keys(nextIndex), "n9"])}`)],
       [3, give("heartbeatTimeout")],
       [2 * leads, give("propose")],
-      [2 * leads, () => walk.handle({ type: "changeMembership", voters: someVoters(random) })],
+      [2 * leads, () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) })],
       [0.5 * leads, give(`transferLeadership to ${voter}`)],
       [2, () => walk.timeOut()],
       [15 * follows, () => walk.elect()],

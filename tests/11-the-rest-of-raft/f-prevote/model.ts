@@ -11,10 +11,13 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
   const { role, currentTerm: term, log } = walk.node
   const [leads, follows] = role === "leader" ? [1, 0] : [0, 1]
   const give = (text: string) => () => walk.handle(text)
-  const from = `from ${random.pick([...peersOf(walk.node), ...Object.keys(walk.node.nextIndex), "n5"])}`
+  const from = `from ${random.pick([...peersOf(walk.node), ...Object.keys(walk.node.nextIndex), walk.name("n5")])}`
   const anyTerm = term + random.pick([-1, 0, 0, 0, 0, 0, 1, 2])
   const leadersTerm = anyTerm === term && walk.hasLed ? term - 1 : anyTerm
-  const [lastIndex, lastTerm] = [endOf(log) + random.below(3) - 1, lastTermOf(walk.node) + random.pick([-1, 0, 0, 1])]
+  const [longer, newer] = [random.below(3) - 1, random.pick([-1, 0, 0, 1])]
+  // No length makes up for an older term.
+  const lastIndex = endOf(log) + (longer > 0 && newer < 0 ? 1e12 : longer)
+  const lastTerm = lastTermOf(walk.node) + newer
   // A candidate has no entry from the term that it asks about.
   const lastLog = (asked: number): string => `lastLog ${lastIndex}/${Math.max(0, Math.min(lastTerm, asked - 1))}`
   const fromLeader = [walk.heartbeatIn(leadersTerm), `Confirm, term ${leadersTerm}`]
@@ -42,8 +45,8 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
     [10 * leads, give(`success all, ${from}`)],
     [1 + 3 * leads, give("heartbeatTimeout")],
     [1 + 5 * transfers, () => walk.handle({ type: "proposeAll", commands })],
-    [2 * leads, () => walk.handle({ type: "changeMembership", voters: someVoters(random) })],
-    [(1 + 9 * leads) * transfers, give(`transferLeadership to n${1 + random.below(4)}`)],
+    [2 * leads, () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) })],
+    [(1 + 9 * leads) * transfers, give(`transferLeadership to ${walk.name(`n${1 + random.below(4)}`)}`)],
     [3 * follows * transfers, give(`TimeoutNow, term ${leadersTerm}`)],
   ])
 }

@@ -75,7 +75,7 @@ class Others {
       [leads * (4 + 8 * has("flow")), () => this.#propose(random)],
       [
         has("membership") * (0.5 + 4 * leads),
-        () => walk.handle({ type: "changeMembership", voters: someVoters(random) }),
+        () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) }),
       ],
       [has("transfer") * leads, () => walk.handle("transferLeadership to n2")],
       [has("transfer") * follows, () => walk.handle(`TimeoutNow, term ${this.#leadersTerm(random)}`)],
@@ -105,7 +105,7 @@ class Others {
     if (!message) return
     const { to: from, term } = message
     if (message.type === "AppendEntries") {
-      const isRefused = random.chance(from === "n3" ? 0.6 : 0.1)
+      const isRefused = random.chance(from === this.#walk.name("n3") ? 0.6 : 0.1)
       const end = message.prevLogIndex + message.entries.length
       const refusal = { ...rejected(from, "n1", term), refusedIndex: message.prevLogIndex }
       this.#walk.handle(isRefused ? refusal : accepted(from, "n1", term, end))
@@ -127,7 +127,7 @@ class Others {
     let last = configurationUpTo(node, prevLogIndex).configuration
     for (let count = random.below(4); count > 0; count--) {
       const isChange = this.#chapters.includes("membership") && random.chance(0.5)
-      if (isChange) last = configurationAfter(last, random)
+      if (isChange) last = configurationAfter(this.#walk, last, random)
       entries.push({ term, command: isChange ? commandFor(last) : null })
     }
     const leaderCommit = Math.max(0, prevLogIndex + entries.length - random.below(6))
@@ -146,7 +146,7 @@ class Others {
     const lastIncludedTerm = own !== null && isShared ? own : term
     const mine = configurationUpTo(node, lastIncludedIndex).configuration
     const isOther = lastIncludedTerm !== own && this.#chapters.includes("membership")
-    const configuration = isOther ? configurationAfter(mine, random) : mine
+    const configuration = isOther ? configurationAfter(this.#walk, mine, random) : mine
     const offset = random.chance(0.7) ? this.#received % 60 : 20 * random.below(3)
     const data = `${offset} of ${lastIncludedIndex}, ${term}`.padEnd(20)
     const fields = { lastIncludedIndex, lastIncludedTerm, configuration, offset, data, done: offset === 40 }
@@ -154,8 +154,8 @@ class Others {
   }
 }
 
-function configurationAfter({ voters, oldVoters }: Configuration, random: Random): Configuration {
-  return oldVoters.length > 0 ? { voters, oldVoters: [] } : { voters: someVoters(random), oldVoters: voters }
+function configurationAfter(walk: Walk, { voters, oldVoters }: Configuration, random: Random): Configuration {
+  return oldVoters.length > 0 ? { voters, oldVoters: [] } : { voters: someVoters(walk, random), oldVoters: voters }
 }
 
 const commandFor = ({ voters, oldVoters }: Configuration): Json => ({

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { forAll, holds, rethrow, show } from "#suite"
-import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Index, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type {
   Chapter,
   Configuration,
@@ -15,7 +15,7 @@ import { obeyLaws } from "../../raft/history.ts"
 import { configurationUpTo } from "../rows/configurations.ts"
 import { formatFullEvent, formatFullNode } from "../rows/format.ts"
 import { toHistoryEffects } from "../clusters/full-cluster.ts"
-import { Machines } from "../clusters/machines.ts"
+import { textOf } from "../clusters/machines.ts"
 import { eventsOf } from "../rows/notation.ts"
 import { project, stepWith } from "../project.ts"
 import { savedAs } from "../rows/starts.ts"
@@ -32,15 +32,36 @@ export interface Taken {
   readonly effects: readonly FullEffect[]
 }
 
+/** The names in a walk, and the term and base of a long log. n1 and n2 always keep their names. */
+interface Setting {
+  readonly name: (id: ServerId) => ServerId
+  readonly term: Term
+  readonly base: Index
+}
+
+const plain: Setting = { name: (id) => id, term: 99_998, base: 70_000 }
+
+/** The names contain each other. The numbers are about to gain a digit, and fit neither in 32 bits nor together in one number. */
+const unusual: Setting = {
+  name: (id) => ({ n3: "n21", n4: "n12", n5: "n212", n6: "N1", n7: "N2" })[id] ?? id,
+  term: 1e15 - 2,
+  base: 1e10 - 6,
+}
+
+const writtenElsewhere = (id: ServerId, index: Index, term: Term, length: number): string =>
+  textOf(`${id} up to ${index}/${term}`, length)
+
 export class Walk {
   node: FullNode
+  readonly name: Setting["name"]
   /** The models that see every step. */
   readonly models: { observe(taken: Taken): void }[] = []
   readonly #step: FullStep
   readonly #taken: Taken[] = []
-  readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: new Machines() }
+  readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { writtenElsewhere } }
 
-  constructor(node: FullNode, step: FullStep) {
+  constructor(node: FullNode, step: FullStep, { name } = plain) {
+    this.name = name
     this.node = node
     this.#step = step
   }
@@ -154,18 +175,21 @@ const configurations: readonly Lists[] = [
 const withoutN1: readonly Lists[] = [2, 3, 3, 4, 5].map((count) => [servers(count).slice(1), []])
 
 /** The last entry of n1's log is its configuration, and is not known to be committed. Half of the logs are long and compacted. */
-function someStart(random: Random, chapters: readonly Chapter[]): FullNode {
-  const [voters, oldVoters] = random.pick([...configurations, ...(chapters.includes("membership") ? withoutN1 : [])])
-  const [currentTerm, { base, entries }] = random.chance(0.5) ? [8, logOf(2)] : [99_998, compacted(70_000, 99_000)]
+function someStart(random: Random, chapters: readonly Chapter[], { name, ...long }: Setting): FullNode {
+  const lists = random.pick([...configurations, ...(chapters.includes("membership") ? withoutN1 : [])])
+  const [voters, oldVoters] = [lists[0].map(name), lists[1].map(name)]
+  const [currentTerm, { base, entries }] = random.chance(0.5)
+    ? [8, logOf(2)]
+    : [long.term, compacted(long.base, 99_000)]
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
   const log = { base, entries: [...entries, { term: currentTerm, command }] }
   const earlier = oldVoters.length > 0 ? oldVoters : [...new Set(["n1", ...voters])]
   return project.startNode("n1", savedAs({ currentTerm, log, voters: earlier }))
 }
 
-export function someVoters(random: Random): readonly ServerId[] {
+export function someVoters({ name }: Walk, random: Random): readonly ServerId[] {
   const some = servers(5).filter(() => random.chance(0.5))
-  return some.length > 0 ? some : ["n1"]
+  return some.length > 0 ? some.map(name) : ["n1"]
 }
 
 /** Moves that leave another chapter's work unfinished: a snapshot that is being sent or received, or a read that waits. */
@@ -204,9 +228,10 @@ export function walks({ chapters: own, meanwhile = [], lease = null, count, begi
   const seed = fc.noShrink(fc.noBias(fc.nat()))
   const moves = fc.noBias(fc.array(seed, { maxLength: 100, size: "max" }))
   forAll(
-    fc.tuple(seed, moves),
-    ([first, seeds]) => {
-      const walk = new Walk(someStart(new Random(first), chapters), step)
+    // A failure is told in the plain setting if it happens there too.
+    fc.tuple(seed, moves, fc.noBias(fc.constantFrom(plain, unusual, unusual, unusual))),
+    ([first, seeds, setting]) => {
+      const walk = new Walk(someStart(new Random(first), chapters, setting), step, setting)
       const move = begin(walk)
       try {
         for (const each of seeds) {
