@@ -61,6 +61,9 @@ export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
  * new bug here unless it should change everybody's marks.
  */
 const notScored = [
+  ...["rep-ack-log-end-if-full", "rep-same-shape-skipped", "service-joined-key", "service-null-state"],
+  ...["commit-previous-term", "vote-packed-number", "vote-for-longer-rival", "lone-ignores-old-voters"],
+  ...["vote-by-remembered-end", "term-falls-after-leading", "vote-expires"],
   "rep-leads-on",
   "rep-repeated-command",
   "rep-texts-as-numbers",

@@ -32,7 +32,7 @@ export interface Bug extends Variant {
   readonly limitsMark?: (typeof reasonsToLimit)[number]
 }
 
-const reasonsToLimit = ["endangers data", "too broken to be judged safe"] as const
+const reasonsToLimit = ["endangers data", "endangers data in a rare run", "too broken to be judged safe"] as const
 
 export function isNamed({ id, aliases = [] }: Pick<Bug, "id" | "aliases">, name: string): boolean {
   return id === name || aliases.includes(name)

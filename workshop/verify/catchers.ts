@@ -16,7 +16,7 @@ export interface PlantedBug extends Bug {
  * A bug that breaks a core rule needs a core check that cites such a rule. Any other bug needs a check that cites one of its rules.
  * If the core is one chapter, the check must be in that rule's chapter. A bug may name rules of several chapters, but only the
  * chapter that contains it can catch it, because a chapter's checks run no code from the others (see `cores.ts`).
- * A safety check does not count, since it has no points to lose.
+ * A safety check does not count, since it has no points to lose, except for a bug that only its generated runs reach.
  */
 export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "isChoice">): PlantedBug {
   const further = furtherRules(spec)
@@ -27,7 +27,7 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "isChoice">): 
     return { ...bug, isCatcher, catcher: `check for rule ${bug.breaks.join(" or ")}` }
   }
   const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) =>
-    !isSafetyId(id) &&
+    isSafetyId(id) === (bug.limitsMark === "endangers data in a rare run") &&
     !isFurther(spec, { rules }) &&
     core.some(({ number, group }) => rules.includes(number) && (!spec.isChoice || id.startsWith(`${group}.`)))
   const kind = further.size > 0 || spec.isChoice ? "core check" : "check"

@@ -12,7 +12,7 @@ export function safetyProblem({ id, unsafe, limitsMark }: Bug, checks: readonly 
   if (own.length === 0) return undefined // only projects 4 to 7 have them
   const danger = own.find((check) => showsDanger(check.id, check.failure))
   const failed = danger ?? own.find(({ failure }) => failure)
-  if (unsafe !== undefined || limitsMark === "endangers data")
+  if (unsafe !== undefined || limitsMark?.startsWith("endangers data") === true)
     return danger
       ? undefined
       : `${id} endangers data, but no safety check finds that: give one a situation that shows it`

@@ -236,7 +236,7 @@ class Others {
     const [choose, { id, log }] = [this.#choose, this.server.node]
     const asked = this.#sent.find((each) => each.type === "RequestVote" && each.term === term && each.from === from)
     if (asked || this.server.toldIn(term).votes.has(from)) return asked
-    const index = endOf(log) - choose.upTo(endOf(log))
+    const index = endOf(log) - choose.pick([choose.upTo(endOf(log)), Math.min(1, endOf(log))])
     const shared = index === 0 ? 0 : (termIn(log, index) ?? log.base.term)
     const [more, older, later] = [
       choose.size(),
