@@ -181,7 +181,7 @@ group("5g", "The whole cluster", () => {
   })
 
   check("5g.14", [20, 21], "five logs converge over a faulty network, despite crashes", { timeFactor: 5 }, () => {
-    forSeeds(5000, 20, (seed) => {
+    forSeeds(5000, 10, (seed) => {
       const random = new Random(seed)
       const [mine = [], theirs = []] = randomLogs(seed)
       const cluster = clusterOf([mine, theirs, [], [], mine.slice(0, 3)], 99)

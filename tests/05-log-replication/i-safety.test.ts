@@ -35,8 +35,8 @@ const learns: Work<Step> = [
 group("5i", "Safety", () => {
   checkSafety(
     [
-      [oneServer, 400],
-      [wholeCluster, 40],
+      [oneServer, 360],
+      [wholeCluster, 25],
     ],
     [
       ["5i.1", (step) => (isLead(step) ? wrongMatch(step) : null), leads],

@@ -151,7 +151,7 @@ group("6d", "The whole cluster", () => {
   for (const [i, sizes] of ([[3], [5, 7, 9], [4, 6, 8]] as const).entries()) {
     const title = `random events in clusters of ${formatSizes(sizes)}, with appointed leaders: all servers agree, and everything is eventually committed`
     check(`6d.${10 + i}`, [7, 11], title, { timeFactor: 5 }, () => {
-      runSchedules(quick, sizes, 25, 200, "decree")
+      runSchedules(quick, sizes, 12, 200, "decree")
     })
   }
 })

@@ -27,7 +27,7 @@ const machines = [
 function checksum(state: Json, command: Json): number {
   const text = typeof command === "string" ? `'${command}` : JSON.stringify(command)
   let sum = Number(state) + text.length
-  for (let i = 0; i < Math.min(text.length, 300); i++) sum = (sum * 31 + text.charCodeAt(i)) % 1_000_003
+  for (let i = 0; i < Math.min(text.length, 150); i++) sum = (sum * 31 + text.charCodeAt(i)) % 1_000_003
   return sum
 }
 

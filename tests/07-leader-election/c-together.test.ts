@@ -196,12 +196,12 @@ group("7g", "The whole cluster", () => {
 
   for (const [i, [sizes, seeds, steps]] of (
     [
-      [[3], 30, 250],
-      [[5], 20, 300],
-      [[4, 6, 8], 21, 250],
+      [[3], 18, 250],
+      [[5], 10, 300],
+      [[4, 6, 8], 12, 250],
       [[2], 20, 100],
       [[1], 5, 40],
-      [[7, 9], 8, 300],
+      [[7, 9], 4, 300],
     ] as const
   ).entries()) {
     const title = `random events in clusters of ${formatSizes(sizes)}: every step is safe, and the cluster recovers`

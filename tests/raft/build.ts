@@ -29,7 +29,7 @@ export const blankCommands: readonly Json[] = [null, false, 0, "", [], {}]
  * the blank commands, each twice in a row. So every long log has odd and equal commands, and short ones are easy to read.
  */
 export function entryOf(index: Index, term: Term): Entry {
-  const blank = blankCommands[Math.floor((index % 100) / 2) - 10]
+  const blank = index % 100 < 20 ? undefined : blankCommands[Math.floor((index % 100) / 2) - 10]
   return { term, command: blank === undefined ? `x=${index}.${term}` : blank }
 }
 

@@ -93,11 +93,12 @@ export class Leaders {
     const command = isOdd ? odd : this.#favourite
     const isHuge = this.#choose.chance(0.7) && this.#hasHuge && this.#choose.weight < 2000
     if (isHuge) this.#choose.weight += 2000
-    const added = Array.from({ length: isHuge ? count + 3 : count }, (_, i) => {
-      if (isHuge && i < 2) return { term, command: hugeCommand }
-      return command === undefined || i > 3 ? entryOf(endOf(log) + 1 + i, term) : { term, command }
-    })
-    return this.record(term, { base: log.base, entries: log.entries.concat(added) })
+    const entries = [...log.entries]
+    for (let i = 0; i < (isHuge ? count + 3 : count); i++) {
+      const own = isHuge && i < 2 ? hugeCommand : i > 3 ? undefined : command
+      entries.push(own === undefined ? entryOf(log.base.index + entries.length + 1, term) : { term, command: own })
+    }
+    return this.record(term, { base: log.base, entries })
   }
 
   /** Sets the log of a term's leader. What it has compacted is put back. */
@@ -152,7 +153,7 @@ export class Leaders {
     const [first, last, shared] = [theirs.base.index, endOf(theirs), sharedUpTo(theirs, mine)]
     const [prevLogIndex, count] = how === "all" ? [shared, last - shared] : this.#someSpan(first, shared, last)
     // An entry that has crossed a network is another object, whose keys may be in another order.
-    const entries = theirs.entries
+    const entries = [...theirs.entries]
       .slice(prevLogIndex - first, prevLogIndex - first + count)
       .map(({ command, term }) => ({ command: typeof command === "object" ? copyOf(command) : command, term }))
     return { prevLogIndex, prevLogTerm: termIn(theirs, prevLogIndex) ?? 0, entries }

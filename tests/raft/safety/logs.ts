@@ -6,10 +6,10 @@ import { entryAt, sameEntry } from "../reference.ts"
 
 export const lastTermOf = (log: Log): number => termIn(log, endOf(log)) ?? 0
 
-/** The same log, without its entries after `index`. */
+/** The same log, without its entries after `index`. A frozen array is quick to spread, and slow to slice. */
 export const cutAt = ({ base, entries }: Log, index: Index): Log => ({
   base,
-  entries: entries.slice(0, index - base.index),
+  entries: [...entries].slice(0, index - base.index),
 })
 
 /** The same log, without its entries up to `index`. */
