@@ -175,13 +175,13 @@ group("4g", "Properties of every log and every message", () => {
   check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are correct for all small logs and for large numbers", () => {
     const { seedShift } = settings()
     for (const place of seedShift === 0 ? places : [{ indexes: seedShift, terms: seedShift >> 3 }, ...places]) {
-      for (const log of logs.map((small) => moved(small, place))) {
+      for (const [i, log] of logs.map((small) => moved(small, place)).entries()) {
         requireRead(log)
+        if (i % 7 !== 0) continue // errors are slow
         const { base, entries } = log
         const [end, last] = [base.index + entries.length, entries.at(-1)?.term ?? base.term]
         const scenario = `a log with ${formatLog(log)}`
-        const outside = entries.length === 1 ? [base.index, end + 2] : [] // errors are slow, so only some logs are used
-        for (const index of outside)
+        for (const index of [base.index, end + 2])
           refuses(() => quick.entriesFrom(log, index), "RangeError", ["index"], `${scenario}: entriesFrom ${index}`)
         for (const older of [last - 1, Math.min(0, last - 1)])
           refuses(

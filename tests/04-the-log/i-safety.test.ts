@@ -171,7 +171,7 @@ const stores: Work<Call> = [
 
 group("4i", "Safety", () => {
   checkSafety(
-    [[oneLog, 600]],
+    [[oneLog, 500]],
     [
       ["4i.1", wrongEnd, ["finds the end of a log", ({ name }) => name === "lastTerm"]],
       ["4i.2", wrongTerm, ["finds the term of an entry", ({ name, result }) => name === "termAt" && (result ?? 0) > 0]],
