@@ -11,9 +11,12 @@ import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
 const keys = ["__proto__", "constructor", "length", "id", "client", "seq", "key", "type", "term", "index", "command"]
 const withKeys = (value: Json): Json => ({ ...Object.fromEntries(keys.map((key) => [key, 1])), value })
 
-/** Commands that are easily dropped, converted, confused or cut short. A new leader's `null` is the commonest. */
+/**
+ * Commands that are easily dropped, converted, confused or cut short. A new leader's `null` is the commonest. None is a fraction,
+ * which the bridge to other languages does not pass on.
+ */
 const oddCommands: readonly Json[] = [
-  ...["x", null, null, null, ...blankCommands, "5", 5, 0.5, " é\n", ["GET", "x"]],
+  ...["x", null, null, null, ...blankCommands, "5", 5, -1, " é\n", ["GET", "x"]],
   ...["a", "b"].map((middle) => "x".repeat(1000) + middle + "x".repeat(1000)),
   ...[withKeys(null), withKeys(["b", "a", [{}]])],
 ]
