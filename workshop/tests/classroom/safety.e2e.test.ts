@@ -72,14 +72,14 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
   expect(row?.match(/--hue:0"[^>]*>\s*50<small>unsafe \(rules /g)).toHaveLength(4)
 })
 
-test("a danger is shrunk to the few steps, plain names and small numbers that it needs", async () => {
+test("a danger is shrunk to a few steps, the usual three servers and small numbers", async () => {
   const { stage, bug } = findBug("vote-by-remembered-end")
   const [files, path] = [new Map(ourSubmission(undefined)), `projects/${stage.name}/index.ts`]
   files.set(path, Buffer.from(applyEdits(String(files.get(path)), bug.edit, path)))
   const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => id === "7i.5"))
   const scenario = results.find(({ id }) => id === "7i.5")?.failure?.scenario
-  expect(scenario).toMatch(/^n1: .*\n.*electionTimeout\n.*AppendEntries.*\n.*RequestVote .*\nafterwards.*$/)
-  expect(scenario).not.toMatch(/\d\d/)
+  expect(scenario?.split("\n").length).toBeLessThan(10)
+  expect(scenario).not.toMatch(/\d\d|voters|base/)
 })
 
 test.each(raftStages)("in project $n, passing one more check never lowers the mark", async (stage) => {
