@@ -6,6 +6,7 @@ import { fieldsOf, type Answers, type Question } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { formatExamPage } from "./views/page.ts"
 import { markedView, modelAnswerView, questionView, type Blank } from "./views/question-view.ts"
+import { replayView } from "./views/replay-view.ts"
 import { sheetView } from "./views/sheet.ts"
 
 /** The same number gives everybody the same paper, so that students can talk about it. */
@@ -23,14 +24,22 @@ export function formatPractice(
   const blank: Blank = (field, lines) =>
     lines === 1
       ? html`<input name="${field}" value="${answers[field]}" aria-label="Answer to ${field}" autocomplete="off" />`
-      : html`<textarea name="${field}" rows="${lines}" aria-label="Answer to ${field}">${answers[field]}</textarea>`
+      : html`<textarea
+          name="${field}"
+          rows="${lines}"
+          placeholder="${questions[Number(field) - 1]?.kind === "break" && "One move on each line, such as: restart n1"}"
+          aria-label="Answer to ${field}"
+        >
+${answers[field]}</textarea>`
   const checkView = (question: Question, n: number): Markup => {
     const isAnswered = fieldsOf(question, n).some((field) => (answers[field] ?? "").trim() !== "")
+    const marked = isAnswered && markQuestion(question, n, answers, rafts)
+    const replay = marked && question.kind === "break" ? replayView(question, n, marked, rafts) : undefined
     const model = modelAnswerView(question)
     return html`${
       question.kind !== "explain" &&
-      html`<button class="next" formaction="#q${n}">Check</button>
-        ${isAnswered && markedView(question, markQuestion(question, n, answers, rafts))}`
+      html`<button id="check-${n}" class="next" formaction="#check-${n}">Check</button>
+        ${marked && markedView(question, marked, replay)}`
     }
     ${
       model &&
@@ -48,7 +57,10 @@ export function formatPractice(
         An exam has questions like these, on paper. Work each one out by hand, and only then press “Check”. Nothing is
         recorded.
       </p>
-      ${sheetView()}
+      <details>
+        <summary>How to write moves, and the rules that the servers follow</summary>
+        ${sheetView()}
+      </details>
       <form>
         <input type="hidden" name="seed" value="${number}" />
         ${questions.map((question, i) => questionView(question, i + 1, rafts, blank, checkView(question, i + 1)))}

@@ -1,6 +1,8 @@
 /** The four kinds of harm that a player can aim for. */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
+import { markMissing, markRivals } from "../web/board/damage.ts"
+import type { Mark } from "../web/board/row.ts"
 import type { Position, Saved } from "./position.ts"
 
 export const goals = ["two leaders", "lost write", "disagreement", "stale read"] as const
@@ -9,8 +11,8 @@ export type Goal = (typeof goals)[number]
 
 export interface Harm {
   readonly sentence: string
-  /** The servers to point at. */
-  readonly servers: readonly string[]
+  /** What to point at on the board. */
+  readonly marks: readonly Mark[]
 }
 
 export function harmIn(position: Position, goal: Goal): Harm | null {
@@ -39,7 +41,11 @@ function twoLeaders(position: Position): Harm | null {
   const leaders = leadersIn(position)
   for (const { id, currentTerm } of leaders) {
     const rival = leaders.find((each) => each.id !== id && each.currentTerm === currentTerm)
-    if (rival) return { sentence: `${id} and ${rival.id} both lead term ${currentTerm}.`, servers: [id, rival.id] }
+    if (rival)
+      return {
+        sentence: `${id} and ${rival.id} both lead term ${currentTerm}.`,
+        marks: markRivals(id, rival.id, currentTerm),
+      }
   }
   return null
 }
@@ -50,7 +56,8 @@ function lostWrite(position: Position): Harm | null {
     const lost = position.saved.find((each) => each.byLeader && each.term < leader.currentTerm && !has(leader, each))
     if (!lost) continue
     const sentence = `${lost.by} said that ${lost.entry.command} was saved. Now ${leader.id} leads a later term without it.`
-    return { sentence, servers: [leader.id] }
+    const client = { on: "client", words: `${lost.entry.command} is lost` }
+    return { sentence, marks: [client, ...markMissing(position.nodes, leader.id, lost, "leads without", "saved")] }
   }
   return null
 }
@@ -62,18 +69,24 @@ function disagreement({ saved }: Position): Harm | null {
     if (!second) continue
     const who = second.by === first.by ? "later" : second.by
     const sentence = `${first.by} saved ${first.entry.command} as entry ${first.index}, and ${who} saved ${second.entry.command} as entry ${first.index}.`
-    return { sentence, servers: [first.by, second.by] }
+    const mark = ({ by, index, entry }: Saved, other: Saved): Mark => ({
+      on: by,
+      index,
+      words: `saved ${entry.command}, not ${other.entry.command}`,
+    })
+    return { sentence, marks: [mark(second, first), mark(first, second)] }
   }
   return null
 }
 
 /** Section 8: a read must see every write that was saved before it began. */
-function staleRead({ saved, reads }: Position): Harm | null {
+function staleRead({ nodes, saved, reads }: Position): Harm | null {
   for (const { server, savedBefore, answer } of reads) {
     const missed = saved.slice(0, savedBefore).find(({ entry }) => answer?.includes(entry.command) === false)
     if (!missed) continue
     const sentence = `${missed.by} said that ${missed.entry.command} was saved. After that, a client read from ${server}, and did not get it.`
-    return { sentence, servers: [server] }
+    const client = { on: "client", words: `its read did not get ${missed.entry.command}` }
+    return { sentence, marks: [client, ...markMissing(nodes, server, missed, "answered without", "saved")] }
   }
   return null
 }

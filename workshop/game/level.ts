@@ -22,6 +22,10 @@ export interface Setup {
 export interface Level extends Setup {
   readonly flaw: string
   readonly goal: Goal
+  /** The goal in this level's words. */
+  readonly task: string
+  /** One sentence after a win: which rule would have stopped it, and in which project one writes that rule. */
+  readonly victory: string
   /** A word or a move that is new here. */
   readonly news?: string
   /** Each says more than the one before. After the last, a hint is the next move. */

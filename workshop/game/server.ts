@@ -33,7 +33,11 @@ export const gamePage = "play.html"
 /** They belong beside the lab's files: the page links to the lab, and on the site it loads the lab's Rafts. */
 export function gameFiles(data: GameData): Promise<Files> {
   const folder = join(root, "workshop/game/page")
-  return pageFiles({ name: "game", folder, stylesheet: "game.css", htmlFile: gamePage }, data)
+  const description = "A puzzle game. Each level's Raft lacks one rule, and you show what that costs."
+  return pageFiles(
+    { name: "game", title: "Break Raft", description, folder, stylesheet: "game.css", htmlFile: gamePage },
+    data,
+  )
 }
 
 /** The game, for the lab's server. A kit without suites has no Rafts to play with. */

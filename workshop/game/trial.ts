@@ -32,8 +32,10 @@ export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: read
   const [broken = null] = withOpening.flatMap(({ after, failure }, i) => {
     // An error on the way to the level's first position counts for the first move.
     const at = Math.max(0, i - opening.length)
-    if (failure?.kind === "throws")
-      return [{ at, sentence: `${failure.server} stops with an error: ${failure.error}`, servers: [failure.server] }]
+    if (failure?.kind === "throws") {
+      const [on, words] = [failure.server, "stops with an error"]
+      return [{ at, sentence: `${on} ${words}: ${failure.error}`, marks: [{ on, words }] }]
+    }
     const harm = anyHarmIn(after)
     return harm ? [{ at, ...harm }] : []
   })

@@ -28,11 +28,11 @@ export function advise(state: ClusterState): Advice {
 function adviseTimeout(id: string, { nodes }: ClusterState): Advice {
   const isNew = nodes.every(({ currentTerm }) => currentTerm === 0)
   const situation = isNew
-    ? `${["Two", "Three", "Four", "Five", "Six", "Seven"][nodes.length - 2] ?? ""} servers must keep the same list. They need a leader but have none yet.`
+    ? `${["Two", "Three", "Four", "Five", "Six", "Seven"][nodes.length - 2] ?? ""} servers must keep the same log, and for that they need a leader.`
     : "There is no leader, and none of the messages in flight would lead to one being elected."
   return {
     situation,
-    instruction: `You are the clock: make ${id}'s election timer fire.`,
+    instruction: `You are the clock: let ${id} time out, so that it starts an election.`,
     action: `t${id.slice(1)}`,
   }
 }

@@ -23,7 +23,12 @@ export interface LabData {
 }
 
 /** The lab, the traffic light and the live cluster share these. */
-export const labPage = { folder: join(root, "workshop/lab/page"), stylesheet: "lab.css" }
+export const labPage = {
+  title: "The Raft lab",
+  description: "Run Raft by hand, one message at a time.",
+  folder: join(root, "workshop/lab/page"),
+  stylesheet: "lab.css",
+}
 
 export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promise<Files> {
   return await pageFiles({ ...labPage, name: "lab" }, {

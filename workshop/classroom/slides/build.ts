@@ -7,8 +7,7 @@ import { stepAttributes } from "./steps.ts"
 import { escape, formatDocument, html } from "../../web/markup.ts"
 
 const docs = join(root, "docs")
-const days = join(docs, "days")
-const decks = join(days, "slides")
+const decks = join(docs, "days/slides")
 const page = join(root, "workshop/classroom/slides/page")
 
 /** `day-0` to `day-4`, and `handouts`. */
@@ -28,13 +27,13 @@ export async function slideFiles(
     const text = linkToPages(readFileSync(join(decks, `${name}.md`), "utf8"), pageOf)
     files.set(`slides/${name}.html`, toPage(name, hasNotes ? text : withoutNotes(text)))
   }
-  for (const path of filesIn("figures", days)) files.set(`slides/${path}`, readFileSync(join(days, path)))
   for (const path of ["pictures", "diagrams"].flatMap((each) => filesIn(each, docs)))
     files.set(`slides/${path}`, readFileSync(join(docs, path)))
   const { outputFiles } = await build({
     entryPoints: ["slides-page.ts", "slides.css"].map((file) => join(page, file)),
     outdir: "slides",
     bundle: true,
+    external: ["*.woff2"],
     minify: true,
     format: "iife", // browsers refuse to load modules from file: URLs
     target: "es2023",
@@ -74,9 +73,9 @@ function stack(paragraph: string, isSheet: boolean): string {
     const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(readFileSync(join(docs, path), "utf8")) ?? []
     return { alt, path, width: Number(width), height: Number(height) }
   })
-  const fits = pictures.flatMap(({ width, height }) => [roomWidth / width, roomHeight / height])
   const isFlat = pictures.every(({ width, height }) => height < width / 3) // leaves room for text below it
-  const scale = isSheet ? 0.8 : Math.min(isFlat ? 1.3 : largest, ...fits)
+  const fits = pictures.flatMap(({ width, height }) => [roomWidth / width, roomHeight / height])
+  const scale = isSheet ? 0.8 : isFlat ? 1.5 : Math.min(largest, ...fits)
   const images = pictures.map(({ alt, path, width }, i) => {
     return `<img alt="${escape(alt)}" src="${path}" width="${Math.round(width * scale)}" ${stepAttributes(i, pictures.length)}>`
   })
@@ -87,9 +86,7 @@ function stack(paragraph: string, isSheet: boolean): string {
 function toPage(name: string, text: string): string {
   const title = /^# (.*)$/m.exec(text)?.[1] ?? name
   const isSheet = name === "handouts"
-  const markdown = text
-    .replace(/^(?:!\[.*\]\(\.\.\/\.\.\/.*\)\n)+/gm, (paragraph) => stack(paragraph, isSheet))
-    .replaceAll("](../figures/", "](figures/")
+  const markdown = text.replace(/^(?:!\[.*\]\(\.\.\/\.\.\/.*\)\n)+/gm, (paragraph) => stack(paragraph, isSheet))
   const source = html`<textarea data-template>${markdown}</textarea>`
   const body = html`<div class="reveal">
       <div class="slides"><section data-markdown data-separator-notes="^Note:">${source}</section></div>

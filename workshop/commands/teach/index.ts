@@ -22,7 +22,7 @@ export function addTeachCommands(program: Command): void {
     .command("present")
     .summary("show a day's slides")
     .description("for instructors: show a day's slides in the browser")
-    .argument("<what>", "day-0 to day-4, or handouts")
+    .argument("<what>", "a day from 0 to 4, or handouts")
     .addOption(allowHostOption())
     .addOption(listenOption())
     .option("--no-open", "do not open a browser")

@@ -10,11 +10,12 @@ import { servePage, type PageChoice } from "../../web/serve-page.ts"
 
 /** `workshop present`: shows a day's slides in the browser until Ctrl-C, or saves them for students. */
 export async function present(
-  name: string,
+  what: string,
   { open, save, ...place }: PageChoice & { readonly save?: string },
 ): Promise<void> {
+  const name = what.replace(/^(?:day ?)?0*(\d+)$/i, "day-$1")
   if (!deckNames().includes(name))
-    throw new UsageError(`unknown slides "${name}"; available: ${formatList(deckNames())}`)
+    throw new UsageError(`unknown slides "${what}"; available: ${formatList(deckNames())}`)
   const slides = save === undefined ? await slideFiles() : await slideFiles([name], false)
   const files = new Map([...slides, ...(await staticLabFiles())])
   const page = `slides/${name}.html`

@@ -1,10 +1,12 @@
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "../../lib/root.ts"
 import { html, Markup, formatDocument } from "../../web/markup.ts"
-import { withSharedStyles } from "../../web/page-files.ts"
+import { sharedStyles } from "../../web/page-files.ts"
 
 /** The font is a file of its own, so it is left out. */
-const styles = withSharedStyles(join(root, "workshop/exam/views/exam.css")).replace(/@font-face \{[^}]*\}/, "")
+const styles =
+  sharedStyles().replace(/@font-face \{[^}]*\}/, "") + readFileSync(join(root, "workshop/exam/views/exam.css"), "utf8")
 
 /** Formats a page that needs no script and no other file, so that it can be printed or sent as it is. */
 export function formatExamPage(title: string, body: Markup | readonly Markup[]): string {

@@ -4,50 +4,31 @@ import { formatList } from "../../lib/text/list.ts"
 import { leadersIn } from "../../game/harm.ts"
 import { nodeIn, writesIn, type Position } from "../../game/position.ts"
 import { entryName, entryNames } from "../../raft/scenes/replies.ts"
-import { entryView } from "../../web/log-view.ts"
-import { html, type Markup } from "../../web/markup.ts"
+import { boardView } from "../../web/board/board-view.ts"
+import { columnsFor, labelX, logX } from "../../web/board/draw-row.ts"
+import { shownEntry, voteOf, type Row } from "../../web/board/row.ts"
+import type { Markup } from "../../web/markup.ts"
 import { entryAt } from "../../raft/scenes/replay.ts"
 import { serverIds } from "../history.ts"
 
-/** A column of the table: its heading, and a value for each server. */
-type Column = readonly [string, readonly (string | number)[]]
-
-export function logsView(logs: readonly (readonly Entry[])[], columns: readonly Column[] = []): Markup {
-  const indexes = Array.from({ length: Math.max(...logs.map(({ length }) => length)) }, (_, i) => i + 1)
-  const entryCell = (entry: Entry | undefined): Markup =>
-    html`<td class="place">${entry && entryView(entry, false)}</td>`
-  return html`<table class="servers">
-    <tr>
-      <td></td>
-      ${columns.map(([heading]) => html`<th scope="col">${heading}</th>`)}
-      ${indexes.map((index) => html`<th scope="col" class="place">${index === 1 ? "log: 1" : index}</th>`)}
-    </tr>
-    ${logs.map(
-      (log, row) =>
-        html`<tr>
-          <th scope="row">${serverIds[row]}</th>
-          ${columns.map(([, values]) => html`<td>${values[row]}</td>`)}
-          ${
-            log.length === 0
-              ? html`<td class="soft" colspan="${indexes.length}">empty</td>`
-              : indexes.map((index) => entryCell(log[index - 1]))
-          }
-        </tr>`,
-    )}
-  </table>`
+/** No box is filled: what is safe is for the student to work out. @param states  what to show beside each log */
+export function logsView(logs: readonly (readonly Entry[])[], states: readonly Omit<Row, "id">[] = []): Markup {
+  const rows = logs.map((log, i) => ({
+    ...states[i],
+    id: serverIds[i] ?? "",
+    log: { base: 0, entries: log.map(shownEntry), commitIndex: 0 },
+  }))
+  const room = Math.max(4, ...logs.map(({ length }) => length))
+  return boardView(rows, { columns: columnsFor(rows, { room, left: states.length === 0 ? labelX + 4 : logX }) })
 }
 
-export const positionView = ({ nodes }: Position): Markup =>
+export const startView = ({ nodes }: Position): Markup =>
   logsView(
     nodes.map(({ log }) => log.entries),
-    [
-      ["role", nodes.map(({ role }) => role)],
-      ["term", nodes.map(({ currentTerm }) => currentTerm)],
-      ["voted for", nodes.map(({ votedFor }) => votedFor ?? "nobody")],
-    ],
+    nodes.map((node) => ({ role: node.role, term: node.currentTerm, detail: voteOf(node) })),
   )
 
-/** What the table does not show, and a lost write depends on. */
+/** What the board does not show, and a lost write depends on. */
 export function describePast(position: Position): string {
   const saved = writesIn(position.saved.map(({ entry }) => entry))
   const promise = saved.length === 0 ? "Nothing has been saved yet." : `Saved so far: ${formatList(saved)}.`

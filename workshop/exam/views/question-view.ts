@@ -7,7 +7,7 @@ import { positionOn } from "../break-question.ts"
 import { changesIn, explanationIn, fieldsOf, pointsFor, pointsForLongWin } from "../questions.ts"
 import type { BreakQuestion, ChangesQuestion, ExplainQuestion, LogsQuestion, Marked, Question } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
-import { describePast, logsView, positionView } from "./position-view.ts"
+import { describePast, logsView, startView } from "./position-view.ts"
 
 /** Makes the place for an answer of so many lines. */
 export type Blank = (field: string, lines: number) => Markup
@@ -67,7 +67,7 @@ function breakView(question: BreakQuestion, rafts: ExamRafts, blank: PartBlank):
   return html`<p><b>The flaw.</b> ${text}</p>
     <p><b>Your goal.</b> ${goalTexts[goal]}</p>
     <div class="beside">
-      ${positionView(position)}
+      ${startView(position)}
       <div><b>Your moves${limit !== undefined && `: at most ${limit}`}</b> ${blank(0, 7)}</div>
     </div>
     ${goal === "lost write" && html`<p>${describePast(position)}</p>`}
@@ -121,12 +121,13 @@ export const rubricView = (question: ExplainQuestion): Markup =>
       ${explanationIn(question).rubric.map((line) => html`<li>${line}</li>`)}
     </ol>`
 
-/** The points for an answer, and why. */
-export function markedView(question: Question, { points, remarks }: Marked): Markup {
+/** The points for an answer, and why. @param replay  takes the place of the remarks on single moves */
+export function markedView(question: Question, { points, remarks }: Marked, replay?: Markup): Markup {
   const most = pointsFor[question.kind]
+  const shown = remarks.filter(({ move }) => !replay || move === undefined)
   return html`<div class="marked ${points === most ? "full" : ""}">
     <h3>${points === null ? "Not marked yet" : `${points} of ${most} points`}</h3>
-    ${remarks.map(({ move, text }) => html`<p>${move !== undefined && html`<code>${move}</code>`} ${text}</p>`)}
+    ${shown.map(({ move, text }) => html`<p>${move !== undefined && html`<code>${move}</code>`} ${text}</p>`)} ${replay}
   </div>`
 }
 

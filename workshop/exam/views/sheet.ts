@@ -28,8 +28,8 @@ export const sheetView = (): Markup =>
     <h2>The sheet of moves</h2>
     <p>
       There are five servers, so a majority is three. You are the network and the clock: something happens only if one
-      of your moves says so, and all other messages are lost. In the pictures, each box is an entry, with the name of
-      its write and the term in which it was created. “Saved” means the same as “committed”.
+      of your moves says so, and all other messages are lost. In the pictures, a leader has a crown, and each box is an
+      entry, with the name of its write and the term in which it was created. “Saved” means the same as “committed”.
     </p>
     <table>
       ${moves.map(

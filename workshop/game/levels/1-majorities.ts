@@ -11,7 +11,9 @@ export const majorities: Part = {
       decidedIn: { project: 6, name: "commitment" },
       flaw: "A leader says “saved” as soon as it has a write itself.",
       goal: "lost write",
-      news: "From here on, each Raft has one flaw. Find the moves that turn it into harm. “Par” is the fewest moves that can do it.",
+      task: "*Lose a saved write:* let n1 say “saved”, then elect a leader that does not have that write.",
+      victory: "Real Raft says “saved” only when most servers have the write, a rule that you write in project 6.",
+      news: "Three servers should keep the same *log*: a list of *writes*, such as payments. The *leader* is in charge, until two servers elect another. You decide what happens.",
       hints: [
         "Send a write to n1, and see who has it when n1 says “saved”.",
         "n2 and n3 are a majority without n1. They can hold an election by themselves.",
@@ -31,6 +33,9 @@ export const majorities: Part = {
       decidedIn: { project: 7, name: "election" },
       flaw: "A server gives its vote without looking at the log of the one that asks.",
       goal: "lost write",
+      task: "*Crown the one that missed it:* get a write saved, then elect a server that does not have it.",
+      victory: "A real server gives no vote to a log that is behind its own, and yours learns that in project 7.",
+      news: "This leader says “saved”, and fills the box, only when a *majority* has the write: two of three. So let it copy its log. Each election starts a new *term*, which has a number and a colour.",
       hints: [
         "A write is saved once two of the three servers have it. The third need not hear of it.",
         "Get a write saved on n1 and n2. Then elect the server that does not have it.",

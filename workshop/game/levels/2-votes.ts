@@ -13,6 +13,8 @@ export const votes: Part = {
       tools: ["timeout", "ask"],
       flaw: "A server can vote for more than one candidate in the same term.",
       goal: "two leaders",
+      task: "*Put two servers in charge at once:* get two leaders in the same term.",
+      victory: "With one vote in each term, only one candidate can win: you write that rule in project 7.",
       news: "Now you run elections step by step. A server that hears no leader for a while times out: it adds 1 to its own term, and becomes a candidate. Then it asks for votes.",
       hints: [
         "All servers are in term 0. Any of them that starts an election is a candidate for term 1.",
@@ -21,29 +23,8 @@ export const votes: Part = {
       solution: "n1 times out; n1 asks n2; n3 times out; n3 asks n2",
       rule: {
         name: "One vote in each term",
-        text: "A server has one vote in each term. Any two majorities have a server in common, so only one candidate can win.",
+        text: "A server has one vote in each term, and keeps it on disk, so that a restart gives it no second one. Any two majorities have a server in common, so only one candidate can win.",
         section: "5.2",
-      },
-    },
-    {
-      ...usual,
-      id: "forgotten-vote",
-      title: "A forgotten vote",
-      raft: "vote-not-saved",
-      start: "",
-      tools: ["timeout", "ask", "restart"],
-      flaw: "A server does not write its vote to disk, so it forgets the vote when it restarts.",
-      goal: "two leaders",
-      news: "You can now restart a server, as after a power cut. It comes back as a follower, with what it has on disk: its log and its term.",
-      hints: [
-        "This time a server refuses a second vote in the same term, as long as it remembers the first.",
-        "Let n2 vote for n1 in term 1. Restart n2 before n3 asks for its vote in that term.",
-      ],
-      solution: "n1 times out; n1 asks n2; restart n2; n3 times out; n3 asks n2",
-      rule: {
-        name: "The vote is on disk",
-        text: "A server writes its term, its vote and its log to disk before it replies. A restart cannot give it a second vote.",
-        section: "5.2 and Figure 2",
       },
     },
     {
@@ -57,6 +38,8 @@ export const votes: Part = {
       tools: ["timeout", "ask"],
       flaw: "A candidate counts how often it hears “yes”, and not who said it.",
       goal: "two leaders",
+      task: "*Win without a majority:* get a second leader in a term that already has one.",
+      victory: "A candidate that notes who has voted, as yours will in project 7, is not fooled by an echo.",
       news: "With five servers, a majority is three. A network can deliver a message twice, so a server that is asked again repeats its answer.",
       hints: [
         "n1, n2 and n3 have used their votes for term 1. Only n4 and n5 have not.",

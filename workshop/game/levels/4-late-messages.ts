@@ -22,6 +22,9 @@ export const lateMessages: Part = {
       tools: ["timeout", "ask", "ask, hold reply"],
       flaw: "A candidate counts a vote even if it was given in an earlier term.",
       goal: "two leaders",
+      task: "*Win one election twice,* if you can: get two leaders in the same term.",
+      victory:
+        "The old vote is worthless to a candidate that ignores replies from earlier terms, as yours will in project 7.",
       news: holdReply,
       hints: [
         "It can be broken. A server that has voted in term 1 is free to vote for another one in term 2.",
@@ -62,6 +65,9 @@ export const lateMessages: Part = {
       tools: [...usual.tools, "copy, hold reply"],
       flaw: "When a follower replies “Got it”, the leader assumes that the follower has its whole log.",
       goal: "lost write",
+      task: "*Mislead the leader,* if you can: let it say “saved”, then elect a server without that write.",
+      victory:
+        "In project 5, you make the leader believe only as much as a reply confirms, so that a late one saves nothing new.",
       news: holdReply,
       hints: [
         "It can be broken. The leader's log can grow while a reply is on its way.",
@@ -101,6 +107,9 @@ export const lateMessages: Part = {
       tools: [...usual.tools, "copy, hold request"],
       flaw: "A server ignores a message from an older term without a reply, so it does not tell an old leader to stop.",
       goal: "lost write",
+      task: "*Use the silence,* if you can: get a write saved that a later leader does not have.",
+      victory:
+        "Nothing had to stop you: the refusal that you write in project 7 only lets an old leader give up sooner.",
       news: holdRequest,
       hints: [
         "Replace n1 without telling it. Can it still get a write saved?",
@@ -141,6 +150,9 @@ export const lateMessages: Part = {
       tools: [...usual.tools, "copy, hold request"],
       flaw: "When a follower is sent entries, it deletes everything that comes after them in its log.",
       goal: "lost write",
+      task: "*Undo a copy,* if you can: make a saved write vanish from a follower, and elect a leader without it.",
+      victory:
+        "A follower that deletes only on a conflict, as yours will in project 4, keeps the write however late the post is.",
       news: holdRequest,
       hints: [
         "It can be broken. An older message from the same leader has fewer entries.",

@@ -1,4 +1,7 @@
-/** The part of the address after `#` holds the whole game: `late-post/write-to-n1+n1-copies-to-n2`. */
+/**
+ * The part of the address after `#` holds the whole game: `late-post/write-to-n1+n1-copies-to-n2`. The moves of a win are encoded,
+ * so that a friend who gets the link does not read the solution in it.
+ */
 
 export interface Address {
   /** A level's id or number, `guide`, `levels` or `end`. Empty on a first visit. */
@@ -7,26 +10,31 @@ export interface Address {
   readonly moves: string
   /** The reason that was chosen for "it cannot be broken", counted from 0. */
   readonly claim: number | null
+  /** Whether the game was played in this tab. The history remembers that over a reload; a link does not carry it. */
+  readonly isOwn: boolean
 }
 
 export function readAddress(): Address {
   // Some programs encode the plus signs, or the spaces in an address that was typed.
-  const [screen = "", moves = "", reason = ""] = location.hash
+  const [screen = "", written = "", reason = ""] = location.hash
     .slice(1)
     .replace(/%2B/gi, "+")
     .replaceAll("%20", " ")
+    .replace(/\/won\/([A-Za-z\d+/]+)$/, (all, code: string) => (code.length % 4 === 1 ? all : `/${atob(code)}`)) // it may be cut short
     .split("/")
+  const moves = written.replaceAll("+", ";").replaceAll("-", " ")
   const claim = /^reason-(\d)$/.exec(reason)?.[1]
   return {
     screen,
-    moves: moves.replaceAll("+", ";").replaceAll("-", " "),
+    moves: screen === "forgotten-vote" ? moves.replace(/restart n\d/g, "") : moves, // the level that replaces it needs no restart
     claim: claim === undefined ? null : Number(claim) - 1,
+    isOwn: history.state === "own",
   }
 }
 
 /** Changes the address without a `hashchange`, and without a new entry in the history. */
-export function writeAddress({ screen, moves, claim }: Address): void {
-  const written = moves.replaceAll("; ", "+").replace(/,? /g, "-")
-  const parts = [screen, written, claim === null ? "" : `reason-${claim + 1}`]
-  history.replaceState(null, "", `#${parts.join("/").replace(/\/+$/, "")}`)
+export function writeAddress({ screen, moves, claim, isOwn }: Address, isWon = false): void {
+  const game = moves.replaceAll("; ", "+").replace(/,? /g, "-") + (claim === null ? "" : `/reason-${claim + 1}`)
+  const rest = isWon ? `/won/${btoa(game).replaceAll("=", "")}` : game && `/${game}`
+  history.replaceState(isOwn ? "own" : null, "", `#${screen}${rest}`)
 }

@@ -38,11 +38,11 @@ function labelOf(move: Move, { writes }: Position): Label {
         button: move.reachable.length === 0 ? "cut off" : `with ${move.reachable.join(" + ")}`,
       }
     case "write":
-      return { row: "", button: `Send it a write (${writeName(writes)})` }
+      return { row: "", button: `Send ${move.server} a write (${writeName(writes)})` }
     case "timeout":
       return { row: "", button: "Time out: start an election" }
     case "restart":
-      return { row: "", button: "Restart it" }
+      return { row: "", button: `Restart ${move.server}` }
     case "grow":
       return { row: "", button: "Add the new servers" }
     case "deliver":
@@ -74,3 +74,12 @@ export function controlsView(moves: readonly Move[], position: Position, suggest
     )
   })}`
 }
+
+/** The dock's row of tools. It is there in play and after a win, so that Undo never moves. */
+export const toolsView = (moves: number, more?: Markup | false): Markup =>
+  html`<div class="tools">
+    <button id="undo" data-do="undo" aria-disabled="${String(moves === 0)}">Undo</button>
+    ${more}
+  </div>`
+
+export const skipView = html`<div class="moves"><button id="skip" data-do="skip">Skip ahead</button></div>`

@@ -1,6 +1,7 @@
 /** Chooses the screen from the address, and passes clicks and keys to it. */
 import { createQueue } from "../../lib/concurrency.ts"
-import { attempt, onClick, onSave } from "../../web/page/common.ts"
+import { attempt, isFramed, onClick, onSave } from "../../web/page/common.ts"
+import { focusOn, makeRoomFor, uncoverStory } from "../../web/page/frame.ts"
 import { guide } from "../guide.ts"
 import { findLevel, levels } from "../levels/index.ts"
 import type { Level } from "../level.ts"
@@ -23,24 +24,8 @@ const enqueue = createQueue()
 function draw(): void {
   showView(screen.view())
   // While messages travel, there may be no button for the focus. It waits on the dock until there is.
-  if (document.activeElement?.id === "dock") focusOn("#dock .next, .suggested")
-  uncoverStory()
-}
-
-/** On a small screen, the dock may cover what was just said. Scrolls as far as needed, while the board stays in view. */
-function uncoverStory(): void {
-  const [table, story, dock] = ["#table", "#story > :last-child", "#dock"].map((selector) =>
-    document.querySelector(selector)?.getBoundingClientRect(),
-  )
-  if (!table || !story || !dock || !hasActed) return
-  const covered = Math.min(story.bottom + 6 - dock.top, table.top)
-  if (covered > 1) scrollBy(0, covered)
-}
-
-/** Focuses on the first of the selectors that matches anything. */
-function focusOn(selectors: string): void {
-  const found = selectors.split(", ").map((selector) => document.querySelector<HTMLElement>(selector))
-  found.find((element) => element !== null)?.focus({ preventScroll: true })
+  if (document.activeElement?.id === "dock") focusOn("#dock .next", ".suggested")
+  if (hasActed) uncoverStory()
 }
 
 /** Does one thing at a time, so that two quick taps make two moves in the right order. */
@@ -68,18 +53,18 @@ async function openAddress(): Promise<void> {
   document.getElementById("words")?.hidePopover()
   screen = found ?? menuScreen
   hasActed = false
+  makeRoomFor((findLevel(address.screen) ?? guide).servers)
   document.title = `${screen.title} · Break Raft`
   draw()
   scrollTo(0, 0)
-  focusOn("h1")
+  if (!isFramed) focusOn("h1")
   if (!found) throw new Error(`There is no level “${address.screen}”. Choose one below.`)
   await screen.open?.()
 }
 
 for (const name of ["server", "move", "do", "claim", "step"] as const)
-  onClick(name, (value, { detail, target }) => {
+  onClick(name, (value, { detail }) => {
     if (name === "move" && detail > 1 && lastClicked !== value) return // a double click, and the button has changed under it
-    if (target instanceof Element && target.closest("[aria-disabled=true]")) return
     lastClicked = value
     hasActed = true
     void run(() => screen.clicks[name]?.(value))
@@ -90,10 +75,13 @@ document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   const isServer = /^[1-9]$/.test(key)
   const button = document.getElementById(isServer ? `server-n${key}` : ({ u: "undo", h: "hint" }[key] ?? ""))
   button?.click()
-  if (button && isServer) void enqueue(() => Promise.resolve(focusOn("#dock .next, #dock [data-move]")))
+  if (button && isServer) void enqueue(() => Promise.resolve(focusOn("#dock .next", "#dock [data-move]")))
 })
 
 addEventListener("hashchange", () => void run(openAddress))
+
+// The front page plays one level in a frame, and every link leads out of it.
+if (isFramed) document.head.append(Object.assign(document.createElement("base"), { target: "_top" }))
 
 if (!isSite) {
   onSave(() => void run(() => screen.onSave?.()))

@@ -4,11 +4,11 @@ import type { Game } from "../game.ts"
 import { guide, lastLesson, lessons, movesBefore } from "../guide.ts"
 import type { Level } from "../level.ts"
 import { parseMoves, serversIn } from "../moves.ts"
+import { positionView } from "../position-view.ts"
 import { sentencesIn } from "../story.ts"
 import { writeAddress } from "./address.ts"
 import { ask } from "./ask.ts"
-import { boardView } from "./board.ts"
-import { controlsView } from "./controls.ts"
+import { controlsView, skipView } from "./controls.ts"
 import { noteGuideSeen } from "./progress.ts"
 import { headView, type Clicks, type Screen, type View } from "./screen.ts"
 import { messagesView, sentencesView, Stage } from "./stage.ts"
@@ -56,7 +56,7 @@ export class GuideScreen implements Screen {
   async #load(done: number): Promise<Game> {
     const game = await ask({ kind: "game", level: guide.id, moves: movesBefore(done) })
     ;[this.#game, this.#done, this.#chosen] = [game, done, null]
-    writeAddress({ screen: guide.id, moves: done === 0 ? "" : String(done), claim: null })
+    writeAddress({ screen: guide.id, moves: done === 0 ? "" : String(done), claim: null, isOwn: true })
     if (done === lessons.length) noteGuideSeen()
     return game
   }
@@ -69,36 +69,32 @@ export class GuideScreen implements Screen {
     const moves = parseMoves(lesson?.move ?? "")
     const [server = null] = moves.flatMap(serversIn)
     const options = {
-      isActive: lesson !== undefined,
-      chosen: this.#chosen,
-      suggested: now ? null : server,
+      choice: lesson && { chosen: this.#chosen, suggested: now ? null : server },
       canHold: false,
       showsVotes: false,
     }
     const brief = html`<p class="soft">
       ${this.#done === 0 ? html`<b>Break Raft</b> is a puzzle about keeping data safe. First, six moves that show how it should work.` : `Real Raft, with all its rules. ${lesson ? `Move ${this.#done + 1} of ${lessons.length}.` : ""}`}
     </p>`
-    const shared = { head, brief, board: boardView(now?.position ?? position, options) }
+    const shared = { head, brief, board: positionView(now?.position ?? position, options) }
     if (now) return { ...shared, story: sentencesView(now.sentences), dock: skipView }
     // A lesson says in its own words what has happened. Only a refusal is quoted.
     const refusal = story ? sentencesIn(story).filter(({ isRefusal }) => isRefusal) : []
     const buttons =
       this.#chosen === server
         ? controlsView(moves, position, lesson?.move ?? null)
-        : html`<p class="prompt">Tap <b>${server}</b> above.</p>`
+        : html`<p class="prompt">Tap ${server} above.</p>`
     return {
       ...shared,
       story: html`${sentencesView(refusal)}
-        <p class="lesson">${richText(lesson?.text ?? lastLesson)}</p>`,
+        <p>${richText(lesson?.text ?? lastLesson)}</p>`,
       dock: lesson
         ? html`<p>${richText(lesson.task)}</p>
             ${buttons}`
         : html`<div class="moves">
-            <a class="button next wide" href="#${this.#then?.id ?? "levels"}">Break it: ${this.#then?.title}</a>
+            <a class="button next" href="#${this.#then?.id ?? "levels"}">Break it: ${this.#then?.title}</a>
           </div>`,
       rest: story && messagesView(story),
     }
   }
 }
-
-export const skipView = html`<div class="moves"><button id="skip" class="wide" data-do="skip">Skip ahead</button></div>`

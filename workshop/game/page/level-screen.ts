@@ -16,6 +16,7 @@ export function levelScreen(level: Level, address: Address, draw: () => void): S
       typeof state.advice === "object" && state.advice?.kind === "undo" ? state.keep(state.advice.keep) : undefined,
     claim: () => void (state.claim = "choosing"),
     "no-claim": () => void (state.claim = null),
+    reveal: () => state.reveal(),
     real: () => state.replayOnReal(),
     yours: () => state.replayOnYours(),
     share: async () => {
@@ -36,7 +37,7 @@ export function levelScreen(level: Level, address: Address, draw: () => void): S
       try {
         await state.open(address)
       } catch (error) {
-        await state.open({ ...address, moves: "" }) // a damaged link still opens the level
+        await state.open({ ...address, moves: "", claim: null }) // a damaged link still opens the level
         throw error
       }
     },

@@ -1,5 +1,6 @@
 /** A level in play: its game, and what the player has asked to see. `level-view.ts` draws it. */
 import { toLink } from "../../raft/scenes/scene.ts"
+import { isFramed } from "../../web/page/common.ts"
 import type { Game } from "../game.ts"
 import { parOf, type Level } from "../level.ts"
 import type { Advice } from "../next-move.ts"
@@ -15,6 +16,8 @@ export type Replay =
   | { readonly on: "real"; readonly trial: Trial; readonly at: number }
   | (Verdict & { readonly on: "yours"; readonly at: number })
 
+export const serverOf = (move: string | null): string | null => /n\d/.exec(move ?? "")?.[0] ?? null
+
 export class LevelState {
   readonly level: Level
   readonly stage: Stage
@@ -29,6 +32,9 @@ export class LevelState {
   /** The address of this game in the lab. */
   labLink = ""
   isCopied = false
+  /** False while the board shows a game that came with a link. */
+  isOwn = true
+  challenge: Address | null = null
   readonly #draw: () => void
 
   constructor(level: Level, draw: () => void) {
@@ -47,14 +53,36 @@ export class LevelState {
     )
   }
 
-  /** A game from an address may be somebody else's, so it is shown but does not count as won. */
-  async open({ moves, claim }: Address): Promise<void> {
+  /** Somebody else's win is a challenge: the level opens at its start. */
+  async open(address: Address): Promise<void> {
+    const { moves, claim, isOwn } = address
+    this.isOwn = isOwn
     await this.#load([moves])
     if (claim !== null && this.level.claims?.[claim]?.isRight) this.#setClaim(claim)
+    if (isOwn || !this.isWon) return
+    const challenge = { ...address, moves: this.moves.join("; ") }
+    await this.#load([])
+    this.challenge = challenge
+    writeAddress(challenge, true)
+  }
+
+  /** Shows the challenger's win. It does not count as the player's. */
+  async reveal(): Promise<void> {
+    if (!this.challenge) return
+    this.isOwn = false
+    await this.#load([this.challenge.moves])
+    this.#setClaim(this.challenge.claim)
+  }
+
+  /** On the front page, a visitor is shown the next move for as long as they follow the solution. */
+  get lead(): string | null {
+    const plan = isFramed ? (this.level.solution?.split("; ") ?? []) : []
+    return this.moves.every((move, i) => move === plan[i]) ? (plan[this.moves.length] ?? null) : null
   }
 
   async move(move: string): Promise<void> {
     if (this.isWon) return
+    this.isOwn = true
     const game = await this.#load([...this.moves, move])
     const story = game.refused ?? game.stories.at(-1)
     if (story) void this.stage.play(story)
@@ -82,10 +110,11 @@ export class LevelState {
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))) // a search on the site blocks the page
     this.advice = await ask(this.#question("hint")).finally(() => (this.advice = null))
     this.hints = { ...this.hints, isOpen: false }
-    if (this.advice.kind === "move") this.chosen = /n\d/.exec(this.advice.move)?.[0] ?? this.chosen
+    if (this.advice.kind === "move") this.chosen = serverOf(this.advice.move) ?? this.chosen
   }
 
   giveReason(claim: number): void {
+    this.isOwn = true
     this.#setClaim(claim)
     if (this.isWon) this.#noteWin(true)
     else note("misjudged", [this.level.id])
@@ -121,12 +150,15 @@ export class LevelState {
     this.labLink = `index.html#s=${await toLink(scene)}`
     Object.assign(this, { game, advice: null, replay: null, isCopied: false, hints: { ...this.hints, isOpen: false } })
     this.#setClaim(null)
+    // A visitor's first tap is a move. The second teaches them to choose a server.
+    if (this.lead !== null) this.chosen = this.moves.length === 0 ? serverOf(this.lead) : null
     return game
   }
 
   #setClaim(claim: number | null): void {
     this.claim = claim
-    writeAddress({ screen: this.level.id, moves: this.moves.join("; "), claim: this.isWon ? claim : null })
+    const { level, moves, isWon, isOwn } = this
+    writeAddress({ screen: level.id, moves: moves.join("; "), claim: isWon ? claim : null, isOwn }, isWon)
   }
 
   #noteWin(isBest: boolean): void {

@@ -3,32 +3,31 @@ import { html, type Markup } from "../../web/markup.ts"
 import type { Game } from "../game.ts"
 import { parOf, type Claim, type Level } from "../level.ts"
 import { levels, numberOf } from "../levels/index.ts"
-import { serversIn } from "../moves.ts"
+import { parseMoves, serversIn } from "../moves.ts"
 import { offeredMoves } from "../offers.ts"
 import { nodeIn } from "../position.ts"
-import { boardView, type BoardOptions } from "./board.ts"
-import { controlsView } from "./controls.ts"
-import type { LevelState } from "./level-state.ts"
+import { positionView, type PositionOptions } from "../position-view.ts"
+import { controlsView, toolsView } from "./controls.ts"
+import { serverOf, type LevelState } from "./level-state.ts"
 import { progress } from "./progress.ts"
 import { headView, type View } from "./screen.ts"
 import { messagesView, sentencesView, storyView } from "./stage.ts"
 import { winView } from "./win-view.ts"
-import { goalTexts, richText } from "./words.ts"
+import { richText } from "./words.ts"
 
 export function levelView(state: LevelState): View {
   const { level, game, stage, chosen, isWon } = state
-  const head = headView(`${numberOf(level)}. ${level.title}`)
+  const head = headView(level.title, `Level ${numberOf(level)} of ${levels.length}`)
   if (!game) return { head }
-  const options: BoardOptions = {
-    isActive: !isWon,
-    chosen,
+  const options: PositionOptions = {
+    choice: isWon ? undefined : { chosen, suggested: stage.now ? null : serverOf(state.lead) },
     canHold: level.tools.some((tool) => tool.includes("hold")),
     showsVotes: level.tools.includes("ask"),
   }
   const view = {
     head,
-    brief: briefView(level, game),
-    board: boardView(stage.now?.position ?? game.position, options),
+    brief: briefView(level),
+    board: positionView(stage.now?.position ?? game.position, options),
     story: stage.now ? sentencesView(stage.now.sentences) : textView(state, game),
     rest: restView(state, game),
   }
@@ -43,23 +42,30 @@ function isInDoubt(level: Level): boolean {
 
 function describeDoubt(): string {
   const numbers = levels.filter(({ claims }) => claims !== undefined).map(numberOf)
-  return `One of the levels ${numbers[0] ?? ""} to ${numbers.at(-1) ?? ""} cannot be broken at all. You win it by saying why. Until then, their par is a secret.`
+  return `One of the levels ${numbers[0] ?? ""} to ${numbers.at(-1) ?? ""} cannot be broken at all. You win it by saying why.`
 }
 
-function briefView({ flaw, goal }: Level, { stories }: Game): Markup {
+const briefView = ({ flaw, task }: Level): Markup =>
+  html`<dl>
+    <dt>Flaw</dt>
+    <dd>${flaw}</dd>
+    <dt>Goal</dt>
+    <dd>${richText(task)}</dd>
+  </dl>`
+
+/** What is said before the first move. It is below the board, so that the board stays in place when it goes. */
+function openingView({ level, challenge }: LevelState): Markup {
   const { hasSeenGuide, won } = progress()
-  const isNew = !hasSeenGuide && won.length === 0 && stories.length === 0
-  return html`${isNew && html`<p class="welcome">New here? <a href="#guide">Learn the game in six moves.</a></p>`}
-    <dl>
-      <dt>Flaw</dt>
-      <dd>${flaw}</dd>
-      <dt>Goal</dt>
-      <dd>${richText(goalTexts[goal].task)}</dd>
-    </dl>`
+  const moves = level.claims ? "" : ` in ${parseMoves(challenge?.moves ?? "").length} moves` // would tell that it can be broken
+  return html`${challenge && html`<p class="banner"><b>A challenge:</b> somebody has won this level${moves}. Can you?</p>`}
+  ${level.news !== undefined && html`<p>${richText(level.news)}</p>`}
+  ${isInDoubt(level) && html`<p>${describeDoubt()}</p>`}
+  ${!hasSeenGuide && won.length < 2 && html`<p class="welcome">New to Raft? <a href="#guide">See how it works, in six moves.</a></p>`}`
 }
 
 /** What the player has asked for last: a hint, the reply to a claim, or the story of a move. */
-function textView({ level, hints, advice, claim }: LevelState, { stories, refused }: Game): Markup {
+function textView(state: LevelState, { stories, refused }: Game): Markup {
+  const { level, hints, advice, claim } = state
   if (claim === "choosing") return html``
   const wrong = typeof claim === "number" ? level.claims?.[claim] : undefined
   if (wrong)
@@ -89,30 +95,29 @@ function textView({ level, hints, advice, claim }: LevelState, { stories, refuse
   if (hints.isOpen)
     return html`${level.hints.slice(Math.min(1, hints.given - 1), hints.given).map((hint) => html`<p class="hint"><b>Hint ${level.hints.indexOf(hint) + 1}:</b> ${hint}</p>`)}${fromStart}`
   const story = refused ?? stories.at(-1)
-  return story
-    ? storyView(story)
-    : html`${level.news !== undefined && html`<p class="lesson">${level.news}</p>`}${isInDoubt(level) && html`<p>${describeDoubt()}</p>`}`
+  return story ? storyView(story) : openingView(state)
 }
 
 function dockView(state: LevelState, { position, stories }: Game): Markup {
   const { level, chosen, advice, hints, claim } = state
-  if (claim === "choosing") return claimsView(level.claims ?? [])
+  if (claim === "choosing") return html`${claimsView(level.claims ?? [])}${toolsView(stories.length, backView)}`
   const moves = offeredMoves(position, level.tools).filter(
     (move) => move.kind === "deliver" || serversIn(move)[0] === chosen,
   )
-  const suggested = typeof advice === "object" && advice?.kind === "move" ? advice.move : null
+  const suggested = typeof advice === "object" && advice?.kind === "move" ? advice.move : state.lead
 
   const prompt =
-    chosen === null ? "Tap a server to see what it can do." : moves.length > 0 ? "" : describeIdle(chosen, position)
+    chosen === null
+      ? `Tap ${serverOf(state.lead) ?? "a server"} to see what it can do.`
+      : moves.length > 0
+        ? ""
+        : describeIdle(chosen, position)
   const hasMoreHints = hints.given < level.hints.length || level.solution === null
   const count = `${stories.length} ${stories.length === 1 ? "move" : "moves"}`
-  return html`${prompt !== "" && html`<p class="prompt">${prompt}</p>`}${controlsView(moves, position, suggested)}
-    <div class="tools">
-      <button id="undo" data-do="undo" aria-disabled="${String(stories.length === 0)}">Undo</button>
-      <button id="hint" data-do="hint">${hasMoreHints ? "Hint" : "Next move"}</button>
-      ${isInDoubt(level) && html`<button id="claim" data-do="claim">Can't be broken</button>`}
-      <small>${isInDoubt(level) ? count : `${count} · par ${parOf(level) ?? ""}`}</small>
-    </div>`
+  const tools = html`<button id="hint" data-do="hint">${hasMoreHints ? "Hint" : "Next move"}</button>
+    ${isInDoubt(level) && html`<button id="claim" data-do="claim">Can't be broken</button>`}
+    <small>${isInDoubt(level) ? count : `${count} · ★ in ${parOf(level) ?? ""}`}</small>`
+  return html`${prompt !== "" && html`<p class="prompt">${prompt}</p>`}${controlsView(moves, position, suggested)}${toolsView(stories.length, tools)}`
 }
 
 const describeIdle = (id: string, position: Game["position"]): string =>
@@ -120,39 +125,34 @@ const describeIdle = (id: string, position: Game["position"]): string =>
     ? `${id} already leads. Tap another server.`
     : `${id} can do nothing until it is a member.`
 
+const backView = html`<button id="claim" data-do="no-claim">Back to the game</button>`
+
 const claimsView = (claims: readonly Claim[]): Markup =>
   html`<p><b>Why can this Raft not be broken?</b> A wrong answer costs this level's star.</p>
     <div class="claims">
       ${claims.map(({ reason }, i) => html`<button id="claim-${i}" data-claim="${i}">${reason}</button>`)}
-      <button id="claim" data-do="no-claim"><b>Back to the game</b></button>
     </div>`
 
-function restView({ level, hints, labLink, isCopied, replay }: LevelState, { stories, refused }: Game): Markup {
+function restView(
+  { level, hints, labLink, replay, challenge, isWon, isOwn }: LevelState,
+  { stories, refused }: Game,
+): Markup {
+  const reveal =
+    challenge && !(isWon && !isOwn) && html`<p><button id="reveal" data-do="reveal">Show their solution</button></p>`
   const story = replay?.trial?.stories[replay.at] ?? refused ?? stories.at(-1)
-  const reminders = [
-    ...(stories.length > 0 && level.news !== undefined ? [level.news] : []),
-    ...level.hints.slice(0, hints.given),
-  ]
-  return html`${story && messagesView(story)}
-  ${
-    stories.length > 0 &&
-    html`<h2>Your moves</h2>
+  if (!story) return html`${reveal}`
+  const reminders = [level.news ?? [], level.hints.slice(0, hints.given)].flat()
+  return html`${reveal}
+    <details ${isWon && !isOwn && "open"}>
+      <summary>All moves, messages and notes</summary>
       <ol>
         ${stories.map(({ move }) => html`<li>${move}</li>`)}
-      </ol>`
-  }
-  ${
-    reminders.length > 0 &&
-    html`<h2>Notes and hints so far</h2>
-      ${reminders.map((text) => html`<p>${text}</p>`)}`
-  }
-  ${
-    stories.length > 0 &&
-    html`<div class="tools">
+      </ol>
+      ${isWon && !replay && storyView(story)}${messagesView(story)}${reminders.map((text) => html`<p>${richText(text)}</p>`)}
+      <div class="tools">
         <button id="again" data-do="again">Start over</button>
-        <button id="share" data-do="share">${isCopied ? "Link copied" : "Copy link"}</button>
         <a class="button" id="lab" href="${labLink}">Open in the lab</a>
       </div>
-      <p class="soft">The lab shows the same game one message at a time, with the names that programmers use.</p>`
-  }`
+      <p class="soft">The lab shows the same game one message at a time, with the names that programmers use.</p>
+    </details>`
 }

@@ -1,5 +1,6 @@
 /** The list of levels, and the ending. */
 import { html, type Markup } from "../../web/markup.ts"
+import { titleView } from "../../web/page/frame.ts"
 import { guide } from "../guide.ts"
 import type { Level } from "../level.ts"
 import { levels, numberOf, parts } from "../levels/index.ts"
@@ -23,14 +24,14 @@ export const menuScreen: Screen = {
           ? [next.id, `Play level ${numberOf(next)}: ${next.title}`]
           : ["end", "What you have learned"]
     return {
-      head: html`${isSite && html`<a class="button" href="../">‹ Course</a>`}
-        <h1 tabindex="-1">Break Raft</h1>
-        ${glossaryView()}`,
+      head: html`${isSite && html`<a class="button" href="../">‹ Home</a>`}
+      ${titleView("Break Raft", `${levels.filter(({ id }) => won.includes(id)).length} of ${levels.length} levels won`)}
+      ${glossaryView()}`,
       rest: html`<p>
           Raft is a set of rules that keeps data safe on several servers. In each level, one rule is missing. Show what
           that costs.
         </p>
-        <div class="moves"><a class="button next wide" href="#${target}">${label}</a></div>
+        <div class="moves"><a class="button next" href="#${target}">${label}</a></div>
         <ul class="levels">
           <li>
             <a href="#${guide.id}"
@@ -45,7 +46,7 @@ export const menuScreen: Screen = {
                 ${part.levels.map(levelItem)}
               </ul>`,
         )}
-        ${won.length > 0 && html`<div class="moves"><a class="button wide" href="#end">What you have learned</a></div>`}`,
+        ${won.length > 0 && html`<div class="moves"><a class="button" href="#end">What you have learned</a></div>`}`,
     }
   },
 }
@@ -69,7 +70,7 @@ export const endScreen: Screen = {
     const stars = levels.filter(({ id }) => starred.includes(id)).length
     return {
       head: headView("What you have learned"),
-      rest: html`<p class="lesson">
+      rest: html`<p>
           You have won ${open?.length === 0 ? `all ${levels.length}` : `${known?.length ?? 0} of ${levels.length}`}
           levels, with ${stars} ${stars === 1 ? "star" : "stars"}.
           ${known?.length !== 0 && "For each rule below, you can show what goes wrong without it, or why nothing does."}
@@ -87,16 +88,17 @@ export const endScreen: Screen = {
           isSite
             ? html`<p>For the course, you need a computer and some programming. Its introduction needs neither.</p>
                 <div class="moves">
-                  <a class="button next wide" href="../docs/introduction.html">Read “Raft in twenty minutes”</a
-                  ><a class="button wide" href="../#the-projects">See the course's eleven projects</a>
+                  <a class="button next" href="../docs/introduction.html">Read “Raft in twenty minutes”</a
+                  ><a class="button" href="../#build">Now build it</a>
                 </div>`
             : html`<p><b>Build Raft yourself:</b> <code>npm start</code> shows your next step.</p>`
         }
         ${known?.length !== 0 && html`<h2>Your rules</h2>`}
         ${known?.map(
-          ({ id, rule }) =>
+          ({ id, rule, decidedIn }) =>
             html`<p>
               <a href="#${id}"><b>${rule.name}.</b></a> ${rule.text}
+              ${decidedIn && html`<small>Project ${decidedIn.project}.</small>`}
             </p>`,
         )}
         ${

@@ -1,8 +1,9 @@
 import { html, type Markup } from "../../web/markup.ts"
+import { titleView } from "../../web/page/frame.ts"
 import { show } from "../../web/page/show.ts"
 import { glossaryView } from "./words.ts"
 
-/** The regions of `index.html`, from top to bottom. The dock stays at the bottom of the window. */
+/** The regions of `index.html`. */
 const regions = ["head", "brief", "board", "story", "dock", "rest"] as const
 
 export type View = Partial<Record<(typeof regions)[number], Markup | false | undefined>>
@@ -27,7 +28,5 @@ export function showView(view: View): void {
   for (const region of regions) show(region, html`${view[region]}`)
 }
 
-export const headView = (title: string): Markup =>
-  html`<a class="button" href="#levels">‹ Levels</a>
-    <h1 tabindex="-1">${title}</h1>
-    ${glossaryView()}`
+export const headView = (title: string, above = "Break Raft"): Markup =>
+  html`<a class="button" href="#levels">‹ Levels</a> ${titleView(title, above)} ${glossaryView()}`

@@ -1,5 +1,5 @@
 /** Plays a story on the board: each message travels, and then its effects appear. */
-import { termColour } from "../../web/drawing.ts"
+import { termStyle } from "../../web/board/shapes.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import type { Position } from "../position.ts"
 import { sentencesIn, type Flight, type Sentence, type Story } from "../story.ts"
@@ -46,13 +46,13 @@ export class Stage {
       document.querySelector(`[data-place="${place}"]`)?.getBoundingClientRect(),
     )
     if (!table || !start || !end) return
-    const pill = Object.assign(document.createElement("div"), { className: "flight", ariaHidden: "true" })
+    const pill = Object.assign(document.createElement("div"), { className: "message flight", ariaHidden: "true" })
     pill.textContent = `${end.top > start.top ? "↓" : "↑"} ${words}`
-    pill.style.setProperty("--c", `var(--${termColour(term)})`)
+    pill.style.cssText = termStyle(term)
     table.append(pill)
     const { top, left } = table.getBoundingClientRect()
     const [y0, y1] = [start, end].map((box) => box.top + box.height / 2 - top - pill.offsetHeight / 2)
-    const [near, far] = [start.left - left, start.left - left + 48]
+    const [near, far] = [start.left - left + 12, start.left - left + 64]
     this.#animation = pill.animate(
       [
         { translate: `${near}px ${y0}px`, scale: 0.3, opacity: 0.5 },

@@ -1,25 +1,15 @@
 /** The texts that are the same in all levels. */
 import { html, type Markup } from "../../web/markup.ts"
+import { panelView } from "../../web/page/frame.ts"
 import type { Goal } from "../harm.ts"
 
-/** `task` is what to do, and `cost` why anybody would mind. */
-export const goalTexts: Readonly<Record<Goal, { readonly task: string; readonly cost: string }>> = {
-  "lost write": {
-    task: "*Lose a saved write:* after the client is told “saved”, elect a leader without it.",
-    cost: "A leader makes all logs like its own, so the write can be gone for good. Imagine that it was your payment.",
-  },
-  "two leaders": {
-    task: "*Put two servers in charge at once:* get two leaders in the same term.",
-    cost: "Both take writes, and no server can tell which one to obey. Imagine that each sells the same seat.",
-  },
-  disagreement: {
-    task: "*Make the copies disagree:* get two different writes treated as saved in the same place of the log.",
-    cost: "Both writes cannot be right. Imagine that your balance depends on which server you ask.",
-  },
-  "stale read": {
-    task: "*Give a client old data:* after it is told “saved”, get a read answered without that write.",
-    cost: "Time has run backwards for the client. Imagine that you change your password, and the old one still works.",
-  },
+/** Why anybody would mind. It is said at the first level with that goal. */
+export const costs: Readonly<Record<Goal, string>> = {
+  "lost write": "The others will copy that log. Imagine that it was your payment.",
+  "two leaders": "Both take writes, and no server can tell which one to obey. Imagine that each sells the same seat.",
+  disagreement: "Both writes cannot be right. Imagine that your balance depends on which server you ask.",
+  "stale read":
+    "Time has run backwards for the client. Imagine that you change your password, and the old one still works.",
 }
 
 const glossary = [
@@ -48,7 +38,7 @@ const glossary = [
   ],
   ["elect", "A whole election in one move. The server takes a term above its own and its voters', and asks them."],
   ["you", "You are the network and the clock. A message arrives only if your move says so. All others are lost."],
-  ["par", "The fewest moves that win a level. Reach it for a star."],
+  ["star", "You get one for winning a level in the fewest moves that can do it."],
 ] as const
 
 /** Shows `*words*` in bold, and words in backticks as code. */
@@ -59,10 +49,9 @@ export const richText = (text: string): Markup =>
   })}`
 
 export const glossaryView = (): Markup =>
-  html`<button id="open-words" popovertarget="words">Words</button>
-    <div id="words" popover role="dialog" aria-label="Words" tabindex="0">
-      <button popovertarget="words" popovertargetaction="hide">Close</button>
-      <h2>Words</h2>
+  panelView(
+    "Words",
+    html`<h2>Words</h2>
       <dl>
         ${glossary.map(
           ([word, meaning]) =>
@@ -72,5 +61,5 @@ export const glossaryView = (): Markup =>
       </dl>
       <p class="soft keys">
         With a keyboard: 1 to 5 choose a server, Tab and Enter a move, U undoes, and H gives a hint.
-      </p>
-    </div>`
+      </p> `,
+  )

@@ -1,109 +1,116 @@
 /* The live cluster page. Everything on it is derived from the latest `ClusterData`. */
-import { historyLength, type ClusterCommand, type ClusterData, type ServerData, type Period } from "../cluster-data.ts"
+import type { ClusterCommand, ClusterData, ServerData } from "../cluster-data.ts"
+import { boardView, sideView } from "../../web/board/board-view.ts"
+import { markRivals } from "../../web/board/damage.ts"
+import { columnsFor } from "../../web/board/draw-row.ts"
+import type { Mark, Row } from "../../web/board/row.ts"
+import { makeRoomFor, titleView } from "../../web/page/frame.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { show } from "../../web/page/show.ts"
 import { attempt, onClick, post, showMessage } from "../../web/page/common.ts"
-import { colour } from "./descriptions.ts"
+import { timelineView } from "./cluster-timeline.ts"
 
 /** The last five commands typed by the reader, with their replies. */
 let answers: readonly Markup[] = []
+let latest: ClusterData | null = null
+let chosen: string | null = null
 
 show(
-  "main",
-  html`<section id="lanes"></section>
+  "rest",
+  html`<section id="history"></section>
     <section>
       <h2>Try a command</h2>
       <form>
         <input id="command" aria-label="A command" placeholder="SET x 1" autocomplete="off" spellcheck="false" />
-        <button>send</button>
+        <button>Send</button>
       </form>
       <ul id="answers"></ul>
     </section>`,
 )
 
 function draw(cluster: ClusterData): void {
-  const { servers, what, end, now } = cluster
-  show("summary", summaryView(cluster))
+  const { servers, what, end } = (latest = cluster)
+  const server = servers.find(({ id }) => id === chosen)
+  makeRoomFor(servers.length)
+  show("head", titleView("The live cluster", what))
+  show("board", serversView(cluster))
+  show("story", summaryView(cluster))
+  show("history", timelineView(cluster))
   show(
-    "head",
-    html`<h1>The live cluster</h1>
-      <span class="soft">${what}</span>
-      ${button("heal", "", "heal all", "start all servers and reconnect them")}
-      ${end === "working" && button("check", "", "stop the clients and check", "are their operations linearizable?")}`,
+    "dock",
+    html`${server ? controlsView(server) : html`<p class="prompt">Tap a server to kill it, pause it or cut it off.</p>`}
+      <div class="tools">
+        ${button("heal", "", "Heal all")}${end === "working" && button("check", "", "Stop the clients and check")}
+      </div>`,
   )
-  const span = Math.min(historyLength, Math.max(15_000, now)) // the axis is shorter at first, so that the data fills it
-  const x = (at: number): number => Math.max(0, 100 * (1 - (now - at) / span))
-  show("lanes", html`${waitsView(cluster, x)} ${servers.map((server) => serverView(server, now, x))}`)
 }
 
-function summaryView({ end, answered, checked }: ClusterData): Markup {
-  if (end === "passed")
-    return html`<p class="note">All operations are linearizable: nothing was lost or applied twice.</p>`
+function summaryView({ end, servers }: ClusterData): Markup {
   if (typeof end === "object")
     return html`<b class="bad">This must never happen:</b>
       <pre>${end.violation}</pre>`
-  return html`<p class="note">
-      ${end === "working" ? "These servers are processes on this machine. Kill some and watch how clients are affected." : "The clients have stopped. Their last operations are being checked. The check requires a working cluster."}
-    </p>
-    <p>
-      Four clients read and write. ${answered.toLocaleString("en")} of their requests were answered. Operations are
-      checked every ten seconds. Linearizable so far: ${checked.toLocaleString("en")}.
-    </p>`
+  const notes = {
+    working: "These servers are processes on this machine: kill some, and watch what four clients notice.",
+    checking: "The clients have stopped. Their last operations are being checked, which needs a working cluster.",
+    passed: "All operations are linearizable: nothing was lost or applied twice.",
+  }
+  const stopped = servers.filter(({ lastLines }) => lastLines.length > 0)
+  return html`<p class="note">${notes[end]}</p>
+    ${stopped.map(({ id, lastLines }) => html`<pre>${id}: ${lastLines.join("\n")}</pre>`)}`
 }
 
-const button = (command: ClusterCommand["command"], what: string, label: string, title = ""): Markup =>
-  html`<button id="${command}-${what}" data-command="${JSON.stringify({ command, what })}" title="${title}">
-    ${label}${what !== "" && html`<span class="visually-hidden"> ${what}</span>`}
-  </button>`
+/** How many entries a row shows. Each has its index in it, since a server reports neither its commands nor their terms. */
+const most = 4
 
-/** Shows how long clients waited, on the same time axis as the servers below. */
-function waitsView({ waits }: ClusterData, x: (at: number) => number): Markup {
-  const longest = Math.max(0, ...waits.flatMap(({ times }) => times))
-  const lines = (waits[0]?.times ?? []).map((_, i) => {
-    const points = waits.map(({ at, times }) => `${x(at)},${100 - (98 * (times[i] ?? 0)) / Math.max(500, longest)}`)
-    return html`<polyline class="wait" points="${points.join(" ")}" />`
+function serversView({ servers, end, answered, checked }: ClusterData): Markup {
+  const marks = twoLeadersIn(servers)
+  const rows = servers.map((server) => ({ ...rowOf(server), mark: marks.find(({ on }) => on === server.id) }))
+  const isHarmed = typeof end === "object"
+  const words = isHarmed
+    ? html`<b>✘ got answers that failed the check</b>`
+    : html`got ${answered.toLocaleString("en")} answers; ${checked.toLocaleString("en")} are checked so far`
+  return boardView(rows, {
+    columns: columnsFor(rows, { most }),
+    choice: { chosen, suggested: null },
+    above: sideView("client", "Clients", words, isHarmed),
   })
-  return html`<article>
-    <p>Clients waited at most ${longest} ms in the last minute.</p>
-    <svg class="lifelines" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">${lines}</svg>
-  </article>`
 }
 
-/** Shows a server: its state, its history over the last minute, and the available commands. */
-function serverView(server: ServerData, now: number, x: (at: number) => number): Markup {
-  const { id, port, lastIndex, commitIndex, periods, lastLines } = server
-  const last = periods.at(-1)
-  if (!last) return html``
-  const { health, isCut, role, term } = last
-  const isAlive = health === "running" || health === "paused"
-  const state = health !== "running" ? health : role === null ? "no reply" : `${role} · term ${term}`
-  const entries = role !== null && html` · ${lastIndex} entries, ${commitIndex} committed`
-  return html`<article>
-    <div class="server" style="${colour(term)}">
-      <h2>${id}</h2>
-      <span class="role">${state}</span>
-      <small
-        >port
-        ${port}${entries}${isCut && " · cut off from the others"}${lastLines.map((label) => html`<br />${label}`)}</small
-      >
-    </div>
-    <div class="lifelines">
-      ${periods.map((each, i) => periodView(each, x(each.since), x(periods[i + 1]?.since ?? now)))}
-    </div>
-    <div class="choices">
-      ${isAlive && [button("kill", id, "kill -9"), health === "running" && button("pause", id, "pause")]}
-      ${health !== "running" && button("start", id, health === "paused" ? "resume" : "start")}
-      ${isCut ? button("connect", id, "connect") : button("cut off", id, "cut off", "from the other servers; clients can still reach it")}
-    </div>
-  </article>`
+function twoLeadersIn(servers: readonly ServerData[]): readonly Mark[] {
+  const winners = servers.flatMap(({ id, periods }) =>
+    periods.filter(({ role }) => role === "leader").map(({ term }) => ({ id, term })),
+  )
+  return winners.flatMap(({ id, term }) =>
+    winners.filter((each) => each.term === term && each.id > id).flatMap((rival) => markRivals(id, rival.id, term)),
+  )
 }
 
-/** `from` and `to` are percentages of the visible time range. */
-function periodView({ health, isCut, role, term }: Period, from: number, to: number): Markup {
-  const label = health === "running" ? role === "leader" && `term ${term}` : health
-  const style = `left:${from}%;width:${to - from}%;${colour(term)}`
-  return html`<span class="${health} ${role} ${isCut && "cut-off"}" style="${style}"><span>${label}</span></span>`
+function rowOf({ id, port, lastIndex, commitIndex, periods }: ServerData): Row {
+  const { health = "stopped", isCut = false, role = null, term } = periods.at(-1) ?? {}
+  const row = { id, detail: `port ${port}`, tag: isCut ? `${id} is cut off` : undefined }
+  if (health !== "running" || role === null)
+    return { ...row, role: health === "running" ? "no reply" : health, isAway: true }
+  const base = Math.max(0, lastIndex - most)
+  const entries = Array.from({ length: lastIndex - base }, (_, i) => ({ label: `#${base + i + 1}` }))
+  return { ...row, role, term, isAway: isCut, log: { base, entries, commitIndex } }
 }
+
+const button = (command: ClusterCommand["command"], what: string, label: string): Markup =>
+  html`<button id="${command}-${what}" data-command="${JSON.stringify({ command, what })}">${label} ${what}</button>`
+
+function controlsView({ id, periods }: ServerData): Markup {
+  const { health, isCut } = periods.at(-1) ?? {}
+  return html`<div class="moves">
+    ${(health === "running" || health === "paused") && button("kill", id, "Kill")}
+    ${health === "running" ? button("pause", id, "Pause") : button("start", id, health === "paused" ? "Resume" : "Start")}
+    ${isCut ? button("connect", id, "Connect") : button("cut off", id, "Cut off")}
+  </div>`
+}
+
+onClick("server", (id) => {
+  chosen = id
+  if (latest) draw(latest)
+})
 
 onClick("command", (command) => void attempt(() => post(JSON.parse(command))))
 

@@ -1,6 +1,7 @@
 /* The traffic light page. Everything on it is derived from the graph and the events so far. */
 import type { CrossingGraph, CrossingState } from "../crossing-graph.ts"
 import { html, type Markup } from "../../web/markup.ts"
+import { titleView } from "../../web/page/frame.ts"
 import { show } from "../../web/page/show.ts"
 import { attempt, onClick, onSave, pageData, post } from "../../web/page/common.ts"
 
@@ -23,12 +24,9 @@ function draw(): void {
   const visited = [0] // all states on the path
   for (const event of events) visited.push(states[visited.at(-1) ?? 0]?.next[event]?.to ?? 0)
   const [before, state] = [states[visited.at(-2) ?? 0], states[visited.at(-1) ?? 0]]
-  show(
-    "head",
-    html`<h1>The traffic light</h1>
-      ${graphs.length > 1 ? selectView() : html`<span class="soft">${graph.what}</span>`}`,
-  )
-  show("summary", searchView(graph))
+  show("head", titleView("The traffic light", graph.what))
+  show("brief", html`${graphs.length > 1 && selectView()}`)
+  show("story", searchView(graph))
   if (!state) return
   const last = events.at(-1)
   const lamps = { ...before?.lamps }
@@ -38,22 +36,27 @@ function draw(): void {
     return html`<li>${direction} turns ${colour}${isAccident && html`<b class="bad">: now neither is red</b>`}</li>`
   })
   show(
-    "main",
-    html`<div class="lights">
-        ${lampView("north-south", state.lamps.NS)}${lampView("east-west", state.lamps.EW)}${statesView(states, visited)}
-      </div>
-      <p class="choices">
-        ${button("one second", `${path}0`)}${button("ten seconds", path + "0".repeat(10))}
-        ${button("press north-south", `${path}1`)}${button("press east-west", `${path}2`)}
-        ${path !== "" && [button("back", path.slice(0, -1)), button("start again", "")]}
-      </p>
-      <p>
+    "board",
+    html`<div class="board lights">
+      ${lampView("north-south", state.lamps.NS)}${lampView("east-west", state.lamps.EW)}
+    </div>`,
+  )
+  show(
+    "dock",
+    html`<div class="moves">${button("One second", `${path}0`)}${button("Ten seconds", path + "0".repeat(10))}</div>
+      <div class="moves">${button("Press north-south", `${path}1`)}${button("Press east-west", `${path}2`)}</div>
+      <div class="tools">${button("‹ Back", path.slice(0, -1))}${button("Start over", "")}</div>`,
+  )
+  show(
+    "rest",
+    html` <p>
         After ${events.length} events: ${last === undefined ? "east-west has just turned green" : eventNames[last]}.
       </p>
       <ul>
         ${sent}
       </ul>
-      <p>The crossing's state: <code>${state.json}</code></p>`,
+      <p>The crossing's state: <code>${state.json}</code></p>
+      ${statesView(states, visited)}`,
   )
 }
 
@@ -62,7 +65,8 @@ const selectView = (): Markup =>
     ${graphs.map((each, i) => html`<option value="${i}" ${each === graph && "selected"}>${each.what}</option>`)}
   </select>`
 
-const button = (label: string, to: string): Markup => html`<button data-path="${to}">${label}</button>`
+const button = (label: string, to: string): Markup =>
+  html`<button data-path="${to}" aria-disabled="${String(to === path)}">${label}</button>`
 
 function searchView({ states, complete, accident }: CrossingGraph): Markup {
   const search = complete
@@ -70,7 +74,7 @@ function searchView({ states, complete, accident }: CrossingGraph): Markup {
     : `${states.length} states were visited, and there are more: does the state contain a number that keeps growing?`
   return html`<p class="note">
     ${search}.
-    ${accident ? html`<b>An accident can happen</b>: at some point, neither direction is red. The shortest path to it has ${accident.length} events. ${button("go there", accident)}` : complete && "At least one direction is always red, even between states."}
+    ${accident ? html`<b>An accident can happen</b>: at some point, neither direction is red. The shortest path to it has ${accident.length} events. ${button("Go there", accident)}` : complete && "At least one direction is always red, even between states."}
   </p>`
 }
 

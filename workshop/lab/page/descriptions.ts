@@ -2,7 +2,6 @@ import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import type { FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { choiceIn } from "../../raft/program/program-node.ts"
-import { termColour } from "../../web/drawing.ts"
 import { hasProject11 } from "../../raft/scenes/reads.ts"
 import { commandName, isYes, requestOf, type AnyMessage } from "../../raft/scenes/scene.ts"
 import { html, type Markup } from "../../web/markup.ts"
@@ -10,9 +9,6 @@ import { html, type Markup } from "../../web/markup.ts"
 /** A message of a Raft behind `--program` has none of our fields, only a name and a description. */
 export const isOpaque = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
   "body" in message
-
-/** Returns the style for a term's colour. */
-export const colour = (term: number): string => `--c:var(--${termColour(term)})`
 
 /** Returns a plain-language version of a message and its key fields. A refusal does not say why: see `replies.ts`. */
 export function paraphrase(message: AnyMessage): readonly [text: string, fields: string] {

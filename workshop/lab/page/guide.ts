@@ -9,7 +9,9 @@ import type { Session } from "./lab-session.ts"
 import { differenceView } from "./step-details.ts"
 
 export interface Guide {
-  readonly view: Markup
+  readonly story: Markup
+  /** What to do next, for the dock. */
+  readonly moves: Markup
   /** The action to highlight, in scene notation. */
   readonly action: string | null
   /** Whether the reader is only watching a scene with notes. */
@@ -47,22 +49,23 @@ export function guide(session: Session): Guide {
   const advice = state && !hasNarration && raft !== programInScenes ? advise(state) : null
   const isWatching = session.isWatching && notes.length > 0 && hasNarration
   const violation = at === broken || (notes.length === 0 && at > broken) ? violationOf(states[broken]) : null
-  const view = html`${problem !== null && html`<p class="bad">${problem}</p>`}
-    ${violation && html`<p class="bad"><b>✘ ${violation.property}</b> at step ${broken}: ${violation.what}</p>`}
-    ${raft === programInScenes && !violation && html`<p>You are the clock, the network and the clients. Make a timer fire, and deliver the messages.</p>`}
-    ${advice && html`<p class="situation">${advice.situation}</p>`}
-    ${advice ? html`<p>${advice.instruction}</p>` : note && at !== end && html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`}
-    ${departure <= at && !advice && courseView(states, departure, at === end)} ${question && html`<p>${question}</p>`}
-    ${(session.guess?.at === at - 1 || difference?.at === at) && reasonView(states, at, session.guess)}
-    <p class="choices">
-      ${question ? yesOrNo("guess") : isAtNote && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">next</button>`}
-      ${isWatching && html`<button data-do="watch">continue by hand</button>`}
+  const story = html`${problem !== null && html`<p class="bad">${problem}</p>`}
+  ${violation && html`<p class="bad"><b>✘ ${violation.property}</b> at step ${broken}: ${violation.what}</p>`}
+  ${raft === programInScenes && !violation && html`<p>You are the clock, the network and the clients. Make a timer fire, and deliver the messages.</p>`}
+  ${advice ? html`<p class="note">${advice.situation}</p>` : note && at !== end && html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`}
+  ${departure <= at && !advice && courseView(states, departure, at === end)} ${question && html`<p>${question}</p>`}
+  ${(session.guess?.at === at - 1 || difference?.at === at) && reasonView(states, at, session.guess)}
+  ${difference && differenceView(difference, at, raft === scene.raft ? ["Before", "Now"] : ["In the story", "With this Raft"])}`
+  const moves = html`${advice && html`<p class="prompt">${advice.instruction}</p>`}
+    <div class="moves ${at === broken && "after-damage"}">
+      ${isWatching && html`<button data-do="watch">Continue by hand</button>`}
+      ${question ? yesOrNo("guess") : isAtNote && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">Next</button>`}
       ${advice?.action === null && html`<a class="button next" href="${location.pathname}#scene=figure-8">See it happen</a>`}
       ${(next === undefined || next === end) && otherRaftView(session)}
-    </p>
-    ${difference && differenceView(difference, at, raft === scene.raft ? ["Before", "Now"] : ["In the story", "With this Raft"])}`
+    </div>`
   return {
-    view,
+    story,
+    moves,
     action: advice?.action ?? null,
     isWatching,
     isAsking: question !== null || (isAtNote && note.ask === true),
@@ -77,7 +80,7 @@ function courseView(states: readonly ClusterState[], departure: number, isEnd: b
   return html`<p class="note">
       At step ${departure}, this Raft takes another course than the one in the story, so the notes stop. ${mayBeRight}
     </p>
-    ${ending && html`<p class="situation">${ending}</p>`}`
+    ${ending && html`<p class="note">${ending}</p>`}`
 }
 
 /** Returns the notes that apply to the current branch and the selected Raft. */
@@ -88,7 +91,7 @@ function notesOf({ scene, tree, difference }: Session): readonly Note[] {
 
 /** Yes and no buttons, used to predict a reply or to continue. */
 const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
-  ["yes", "no"].map((word) => html`<button class="next" data-${what}="${to ?? word}">${word}</button>`)
+  ["Yes", "No"].map((word) => html`<button class="next" data-${what}="${to ?? word.toLowerCase()}">${word}</button>`)
 
 /** A button that runs the same scene on another Raft, shown only if the comparison is useful. */
 function otherRaftView({ scene, raft, difference, replay, data: { changed, isSite } }: Session): Markup | false {

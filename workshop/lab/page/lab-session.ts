@@ -36,6 +36,8 @@ export class Session {
   /** How the replay differs from the Raft that the notes describe or, if there are no notes, from the code before the last save. */
   difference: Difference | null = null
   showsFields = false
+  /** The server that the reader has chosen; `null` while they follow the suggested actions. */
+  chosen: string | null = null
   /** Whether the reader is only watching. Applies as long as the scene has notes to show. */
   isWatching = true
   /** Whether to ask for a prediction before every reply. */
@@ -72,7 +74,7 @@ export class Session {
   }
 
   async restore({ scene, raft, tree }: SavedSession): Promise<void> {
-    Object.assign(this, { scene, raft, tree, running: null, replay: emptyReplay, isWatching: true })
+    Object.assign(this, { scene, raft, tree, running: null, chosen: null, replay: emptyReplay, isWatching: true })
     this.showsFields = scene.notes.some(({ text }) => text.includes("Index"))
     this.#baseline = emptyReplay
     await this.refresh()

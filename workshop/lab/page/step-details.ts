@@ -5,27 +5,27 @@ import { describeRead, freshReads, hasProject11 } from "../../raft/scenes/reads.
 import type { Difference } from "../story.ts"
 import { commonPrefixLength, type ActionTree } from "../../raft/scenes/action-tree.ts"
 import { isSame, programInScenes } from "../../raft/scenes/scene.ts"
-import { legend } from "./timeline.ts"
 import type { Session } from "./lab-session.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { reasonView } from "./reasons.ts"
 import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
 
-/** Shows the last step and everything it changed. @param isAsking  hides both while the reader is making a prediction */
-export function stepView({ replay: { states, actions }, at, raft }: Session, isAsking: boolean): Markup {
-  const [before, state, last] = [states[at - 1], states[at], actions.length]
-  if (last === 0) return html``
-  const controls = html`<p>
-    <button id="back" data-at="${at - 1}" ${at === 0 && "disabled"}>back</button>
-    <button id="forward" data-at="${at + 1}" ${at >= last && "disabled"}>forward</button> step ${at} of ${last}
-  </p>`
-  if (!before || !state || isAsking) return controls
+export const stepperView = ({ replay: { actions }, at }: Session): Markup =>
+  html`<div class="tools">
+    <button id="back" data-at="${at - 1}" aria-disabled="${String(at === 0)}">‹ Back</button>
+    <button id="forward" data-at="${at + 1}" aria-disabled="${String(at >= actions.length)}">One step ›</button>
+    <small>${actions.length > 0 && `step ${at} of ${actions.length}`}</small>
+  </div>`
+
+/** Shows the last step and everything it changed. */
+export function stepView({ replay: { states, actions }, at, raft }: Session): Markup {
+  const [before, state] = [states[at - 1], states[at]]
+  if (!before || !state) return html``
   const { action, frame } = state
   const impossible = html`This step is not possible: no such message is in flight
   (<code>${actions[at - 1] ?? ""}</code>)`
   const parts = (frame?.because ?? []).map((part) => html`<code>${part}</code> `)
-  return html`${controls}
-    <p>${action ? describeAction(action) : impossible}.</p>
+  return html`<p>${action ? describeAction(action) : impossible}.</p>
     ${reasonView(states, at, null)} ${changesView(before, state)}
     ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`}
     ${action && raft !== programInScenes && referencesView(action)}`
@@ -62,8 +62,8 @@ export function differenceView(
   names: readonly [old: string, now: string],
 ): Markup {
   const title = html`<b>The result differs at step ${at}${detail !== null && `, in ${detail}`}.</b>`
-  if (position !== at) return html`<p>${title} <button data-at="${at}">go there</button></p>`
-  return html`<div class="panel">
+  if (position !== at) return html`<p>${title} <button data-at="${at}">Go there</button></p>`
+  return html`<div class="banner">
     ${title}
     <p>${names[0]}:</p>
     ${changesView(before, old)}
@@ -78,12 +78,10 @@ export function propertiesView(states: readonly ClusterState[], at: number): Mar
   const watched = new Map(meanings)
   if (states[0]?.nodes.some(hasProject11)) watched.set(freshReads.name, freshReads.meaning)
   const kept = [...watched].filter(([name]) => name !== broken?.property)
-  return html`<h2>What must hold</h2>
-    <ul class="holds">
-      ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`}
-      ${kept.map(([name, meaning]) => html`<li>✔ ${name} <span class="soft">· ${meaning}</span></li>`)}
-    </ul>
-    <p class="soft">${legend(states, watched.has(freshReads.name))}</p>`
+  return html`<ul class="good">
+    ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`}
+    ${kept.map(([name, meaning]) => html`<li>✔ ${name} <span class="soft">· ${meaning}</span></li>`)}
+  </ul>`
 }
 
 export function branchesView({ branches, current }: ActionTree): Markup {
@@ -92,6 +90,5 @@ export function branchesView({ branches, current }: ActionTree): Markup {
     const from = i === current ? "this one" : `from step ${commonPrefixLength(branch, branches[current] ?? []) + 1} on`
     return html`<button id="branch-${i}" data-branch="${i}">${i + 1}<small> ${from}</small></button> `
   })
-  return html`<h2>What you have tried</h2>
-    <p>${buttons}</p>`
+  return html`<p>${buttons}</p>`
 }

@@ -1,8 +1,10 @@
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
+import { hasProject11 } from "../../raft/scenes/reads.ts"
 import { requestOf } from "../../raft/scenes/scene.ts"
+import { termStyle } from "../../web/board/shapes.ts"
 import { html, type Markup } from "../../web/markup.ts"
-import { colour, label } from "./descriptions.ts"
+import { label } from "./descriptions.ts"
 
 /** A space-time diagram: one line per server, with arrows for messages. Time goes from left to right. */
 export interface Timeline {
@@ -25,7 +27,7 @@ function visibleRange({ states, at, width }: Timeline): readonly [number, number
   return [first, Math.min(last, first + columns)]
 }
 
-/** `x` is in pixels from the left. `y` is a percentage from the top, which keeps each line centred in its server's lane. */
+/** `x` is in pixels from the left. `y` is a percentage from the top. */
 type Point = readonly [x: number, y: number]
 
 function pointOf(timeline: Timeline, step: number, id: string): Point {
@@ -34,7 +36,7 @@ function pointOf(timeline: Timeline, step: number, id: string): Point {
 }
 
 const line = ([x1, y1]: Point, [x2, y2]: Point, term: number, kind: string): Markup =>
-  html`<line x1="${x1}" y1="${y1}%" x2="${x2}" y2="${y2}%" style="${colour(term)}" class="${kind}" />`
+  html`<line x1="${x1}" y1="${y1}%" x2="${x2}" y2="${y2}%" style="${termStyle(term)}" class="${kind}" />`
 
 /** @param dy  the offset below the point, in pixels */
 const textView = ([x, y]: Point, dy: number, kind: string, text: string): Markup =>
@@ -52,7 +54,7 @@ export function timelineView(timeline: Timeline): Markup {
     return html`<rect data-at="${step}" x="${x}" width="${column}" height="100%" class="${kind}" />`
   })
   const events = steps.map((step) => eventView(timeline, step))
-  return html`<svg role="img" aria-label="${states.length - 1} steps; the current one is described below">
+  return html`<svg role="img" aria-label="${states.length - 1} steps; the current one is described under “This step”">
     <defs>
       <marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6" markerHeight="6" orient="auto">
         <path d="M0 0L8 4L0 8z" fill="context-stroke" />
@@ -89,7 +91,7 @@ function eventView(timeline: Timeline, step: number): readonly [lines: Markup | 
   if ("message" in action) return arrowView(timeline, action, step)
   const { server } = action
   const [x, y] = pointOf(timeline, step, server)
-  const style = colour(nodes.find(({ id }) => id === server)?.currentTerm ?? 0)
+  const style = termStyle(nodes.find(({ id }) => id === server)?.currentTerm ?? 0)
   const symbol = textView([x, y], 4, "symbol", symbols[requestOf(action) ?? action.type])
   return [false, html`<g style="${style}"><circle cx="${x}" cy="${y}%" r="10" class="event" />${symbol}</g>`]
 }
@@ -106,15 +108,16 @@ const symbols = {
 } as const
 
 /** Explains the diagram's marks. A Raft in another program adds marks of its own, which are explained once they appear. */
-export function legend(states: readonly ClusterState[], isFull: boolean): string {
+export function legend(states: readonly ClusterState[]): string {
+  const isFull = states[0]?.nodes.some(hasProject11) === true
   const shows = (request: "compact" | "choose") => states.some(({ action }) => action && requestOf(action) === request)
   return [
-    "filled box: committed, as far as that server knows · the number in a narrow box: its term",
     "T: an election timer fires · ♥: a heartbeat · +: a client's command",
-    ...(isFull ? ["R: a read · M: a membership change · both, new, ±: a configuration · –: a blank entry"] : []),
+    ...(isFull ? ["R: a read · M: a membership change · both, new: a configuration"] : []),
     ...(isFull || shows("compact") ? ["S: a snapshot is taken"] : []),
     ...(shows("choose") ? ["?: a choice that the program offers, such as holding back a thread"] : []),
     "↯: a crash and restart · ✕: a lost message · thick line: a leader · colour: a term",
+    "on the board, a filled box: committed, as far as that server knows · the number in a narrow box: its term",
   ].join(" · ")
 }
 

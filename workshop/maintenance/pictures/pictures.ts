@@ -11,9 +11,8 @@ import { loadRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames } from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
-import { drawPicture, type Replayed } from "./draw.ts"
+import { drawPicture, styleSheet, type Replayed } from "./draw.ts"
 import { pathOf, seriesOf } from "./series.ts"
-import { styleSheet } from "./svg.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 

@@ -253,22 +253,29 @@ describe("in a browser", () => {
     }
   })
 
-  inBrowser("practice says why an answer is wrong, and keeps the other answers", async () => {
-    const [rafts, page] = [await loadExamRafts(), await newPage()]
-    const questions = practicePaper(1, { topics, questions: 4 }, rafts)
-    const render = (query: URLSearchParams): string => formatPractice(1, questions, Object.fromEntries(query), rafts)
-    await withCleanUp(async (after) => {
-      await page.goto((await serve(after, { place: {}, preferredPort: 0, files: new Map(), render })).address)
-      const check = async (field: string, answer: string): Promise<string> => {
-        await page.getByLabel(`Answer to ${field}`, { exact: true }).fill(answer)
-        await page.locator(`#q${field.charAt(0)} button`).click()
-        return await page.locator(`#q${field.charAt(0)} .marked`).innerText()
-      }
-      expect(await check("1", questions.flatMap(rightAnswers)[0] ?? "")).toMatch(/8 of 8 points[^]*Right\./)
-      expect(await check("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)
-      expect(await page.locator("#q1 .marked").innerText()).toContain("8 of 8")
-      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390)
-      expect(await accessibilityProblems(page)).toEqual([])
-    })
-  })
+  inBrowser(
+    "practice shows the moves one by one, says why an answer is wrong, and keeps the other answers",
+    async () => {
+      const [rafts, page] = [await loadExamRafts(), await newPage()]
+      const questions = practicePaper(1, { topics, questions: 4 }, rafts)
+      const render = (query: URLSearchParams): string => formatPractice(1, questions, Object.fromEntries(query), rafts)
+      await withCleanUp(async (after) => {
+        await page.goto((await serve(after, { place: {}, preferredPort: 0, files: new Map(), render })).address)
+        const check = async (field: string, answer: string): Promise<string> => {
+          await page.getByLabel(`Answer to ${field}`, { exact: true }).fill(answer)
+          await page.locator(`#q${field.charAt(0)} button`).click()
+          return await page.locator(`#q${field.charAt(0)} .marked`).innerText()
+        }
+        expect(await check("1", questions.flatMap(rightAnswers)[0] ?? "")).toMatch(/8 of 8 points[^]*Right\./)
+        const shown = page.locator("#q1 .replay .board:visible")
+        expect([await shown.count(), await shown.locator(".harmed").count()]).toEqual([1, 0])
+        await page.locator("#q1 .replay label").last().click()
+        await shown.locator(".harmed").first().waitFor()
+        expect(await check("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)
+        expect(await page.locator("#q1 .marked").innerText()).toContain("8 of 8")
+        expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390)
+        expect(await accessibilityProblems(page)).toEqual([])
+      })
+    },
+  )
 })

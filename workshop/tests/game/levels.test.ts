@@ -20,7 +20,6 @@ test("the ids, which are in people's addresses, and the pars stay as they are", 
     "hasty-promise": 2,
     "anyone-can-lead": 3,
     "vote-often": 4,
-    "forgotten-vote": 5,
     echo: 3,
     "old-king": 5,
     "longest-log": 6,
@@ -34,6 +33,12 @@ test("the ids, which are in people's addresses, and the pars stay as they are", 
     "first-day": 5,
     "two-majorities": 5,
   })
+})
+
+test("each level has its own goal and its own sentence of victory, which names the project with its rule", () => {
+  expect(new Set(levels.flatMap(({ task, victory }) => [task, victory])).size).toBe(2 * levels.length)
+  for (const { victory, decidedIn } of levels)
+    expect(victory).toMatch(new RegExp(`^[^.]*project ${decidedIn?.project ?? 7}\\b[^.]*\\.$`))
 })
 
 const properties: Readonly<Record<Goal, string>> = {

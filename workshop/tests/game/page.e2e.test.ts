@@ -1,16 +1,23 @@
 /** The game's page as the built site has it, in a browser the size of a phone. */
-import { extname } from "node:path"
 import { gzipSync } from "node:zlib"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
 import type { Files } from "../../lib/files.ts"
 import { lessons } from "../../game/guide.ts"
-import { levels } from "../../game/levels/index.ts"
+import { findLevel, levels } from "../../game/levels/index.ts"
 import { formatMove, parseMoves, serversIn } from "../../game/moves.ts"
 import { gameFiles } from "../../game/server.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
-import { accessibilityProblems, hasBrowser, inBrowser, launchBrowser } from "../helpers/browser.ts"
-import { patience } from "../helpers/clone.ts"
+import {
+  accessibilityProblems,
+  hasBrowser,
+  inBrowser,
+  laptop,
+  launchBrowser,
+  openFile,
+  outOfSight,
+  phone,
+} from "../helpers/browser.ts"
 
 let browser: Browser
 let files: Files
@@ -24,24 +31,11 @@ afterAll(async () => {
   if (hasBrowser) await browser.close()
 })
 
-const types: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" }
+const open = (hash: string, options: BrowserContextOptions = {}): Promise<Page> =>
+  openFile(browser, files, `lab/play.html${hash}`, { viewport: phone, hasTouch: true, ...options })
 
-async function open(hash: string, options: BrowserContextOptions = {}): Promise<Page> {
-  const phone = { viewport: { width: 390, height: 700 }, hasTouch: true, reducedMotion: "reduce" } as const
-  const page = await browser.newPage({ ...phone, ...options })
-  page.setDefaultTimeout(patience)
-  await page.route("http://site.example/**", (route) => {
-    const path = new URL(route.request().url()).pathname.slice(1)
-    return route.fulfill({
-      body: Buffer.from(files.get(path) ?? ""),
-      contentType: types[extname(path)] ?? "font/woff2",
-    })
-  })
-  await page.goto(`http://site.example/lab/play.html${hash}`)
-  return page
-}
-
-const says = (page: Page, text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor()
+const says = (page: Page, text: string | RegExp): Promise<void> =>
+  page.getByText(text).filter({ visible: true }).first().waitFor()
 
 /** Taps the server of each move, and then the move. */
 async function tapMoves(page: Page, moves: string): Promise<void> {
@@ -60,22 +54,27 @@ inBrowser("a newcomer can tap through the guided round and all levels to the end
   const page = await open("")
   await tapMoves(page, lessons.map(({ move }) => move).join(";"))
   await page.getByRole("link", { name: "Break it" }).tap()
-  for (const { title, solution, claims, rule } of levels) {
-    await page.getByRole("heading", { name: title }).waitFor()
+  for (const [i, { title, solution, claims, rule, victory }] of levels.entries()) {
+    await page.getByRole("heading", { name: `Level ${i + 1} of ${levels.length} ${title}` }).waitFor()
     if (solution === null) {
       await page.locator("#claim").tap()
       await page.getByRole("button", { name: claims?.find(({ isRight }) => isRight)?.reason ?? "" }).tap()
+      await says(page, victory)
     } else {
       await tapMoves(page, solution)
+      await says(page, victory)
+      expect(await page.locator("#board .harmed").count()).toBeGreaterThan(0)
+      expect(await page.evaluate(outOfSight("#board .row, #story p"))).toEqual([])
       await page.locator("#real").tap()
       await says(page, "Real Raft holds.")
+      await says(page, `The rule: ${rule.name}`)
+      expect(await page.locator("#board .harmed").count()).toBe(0)
     }
-    await says(page, `The rule: ${rule.name}`)
     expect(await isTooWide(page)).toBe(false)
     await page.locator("#onward").tap()
   }
   await says(page, `You have won all ${levels.length} levels, with ${levels.length} stars`)
-  expect(await page.getByRole("link", { name: "eleven projects" }).getAttribute("href")).toBe("../#the-projects")
+  expect(await page.getByRole("link", { name: "Now build it" }).getAttribute("href")).toBe("../#build")
 })
 
 inBrowser("a level can be won by keyboard, and its messages travel", async () => {
@@ -94,26 +93,30 @@ inBrowser("a level can be won by keyboard, and its messages travel", async () =>
   await focusIs("move-elect-n2-with-n1")
   await page.keyboard.press("Tab")
   await page.keyboard.press("Enter")
-  await focusIs("real")
+  await focusIs("onward")
 })
 
-inBrowser(
-  "a game survives a reload, opens in the lab, and is not a win for somebody who only gets its link",
-  async () => {
-    const page = await open("#anyone-can-lead")
-    await tapMoves(page, "write to n1; n1 copies to n2")
-    await page.reload()
-    await tapMoves(page, "elect n3 with n2")
-    expect(page.url()).toMatch(/#anyone-can-lead\/write-to-n1\+n1-copies-to-n2\+elect-n3-with-n2$/)
-    const friend = await open(new URL(page.url()).hash)
-    await says(friend, "You broke it.")
-    expect(await friend.evaluate("localStorage.length")).toBe(0)
-    await friend.getByRole("link", { name: "Open in the lab" }).tap()
-    await says(friend, /planted bug: does not check the candidate's log/)
-    await friend.keyboard.press("End")
-    await says(friend, "✘ Leader Completeness")
-  },
-)
+inBrowser("a game survives a reload, opens in the lab, and is a challenge for somebody who gets its link", async () => {
+  const page = await open("#anyone-can-lead")
+  await tapMoves(page, "write to n1; n1 copies to n2")
+  await page.reload()
+  await tapMoves(page, "elect n3 with n2")
+  await page.reload()
+  await says(page, "You broke it.")
+  expect(page.url()).not.toContain("elect")
+  const friend = await open(new URL(page.url()).hash)
+  await says(friend, "somebody has won this level in 3 moves")
+  await friend.reload()
+  await friend.locator("#reveal").waitFor()
+  expect(await friend.locator("main").textContent()).not.toMatch(/broke|copies to|leads without|term 2/)
+  await friend.locator("#reveal").tap()
+  await friend.locator("[data-place=n3] .missing").waitFor()
+  expect(await friend.evaluate("localStorage.length")).toBe(0)
+  await friend.getByRole("link", { name: "Open in the lab" }).tap()
+  await says(friend, /does not check the candidate's log/)
+  await friend.keyboard.press("End")
+  await says(friend, "✘ Leader Completeness")
+})
 
 inBrowser(
   "a wrong claim costs the star, hints end in the next move, and a damaged link still opens its level",
@@ -141,14 +144,43 @@ inBrowser.for(["light", "dark"] as const)("the screens are accessible in %s", as
   const screens = [
     ["levels", "Late messages"],
     ["guide/4", "n2 refuses"],
-    ["12/write-to-n1+n1-copies-to-n2-hold-request", "You hold back"],
-    ["1/write-to-n1+elect-n2-with-n3", "You broke it."],
+    ["late-post/write-to-n1+n1-copies-to-n2-hold-request", "You hold back"],
+    ["1/write-to-n1+elect-n2-with-n3", "A challenge"],
   ] as const
   for (const [hash, text] of screens) {
     await page.goto(`http://site.example/lab/play.html#${hash}`)
     await says(page, text)
     expect(await accessibilityProblems(page)).toEqual([])
   }
+  await page.locator("#reveal").tap()
+  await says(page, "Their solution")
+  expect(await accessibilityProblems(page)).toEqual([])
+})
+
+inBrowser.for([phone, laptop])(
+  "Undo stays in its place from the first move to the win, at $width pixels",
+  async (viewport) => {
+    const page = await open("#late-post", { viewport })
+    const placeOfUndo = async () => {
+      const { x = 0, y = 0 } = (await page.locator("#undo").boundingBox()) ?? {}
+      return [x, y].map(Math.round).join()
+    }
+    await page.locator("#undo").waitFor()
+    await page.evaluate("document.fonts.ready")
+    const places = new Set([await placeOfUndo()])
+    for (const move of findLevel("late-post")?.solution?.split(";") ?? []) {
+      await tapMoves(page, move)
+      places.add(await placeOfUndo())
+    }
+    await says(page, "You broke it.")
+    expect([...places.add(await placeOfUndo())]).toHaveLength(1)
+  },
+)
+
+inBrowser("a link to the level that was merged still shows its win", async () => {
+  const page = await open("#forgotten-vote/n1-times-out+n1-asks-n2+restart-n2+n3-times-out+n3-asks-n2")
+  await page.locator("#reveal").tap()
+  await page.getByRole("img", { name: /^n3, leader.*also won term 1/ }).waitFor()
 })
 
 test("each level loads at most 300 kB, compressed", () => {

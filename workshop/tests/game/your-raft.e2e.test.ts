@@ -31,7 +31,7 @@ test("the verdict follows the learner's code: unwritten, right, flawed, throwing
     return `${outcome}: ${text}`
   }
   expect(await judge()).toMatch(/^undecided: You have not written `election` in project 7 yet/)
-  expect(await judge("forgotten-vote")).toMatch(/^undecided: This level is not about/)
+  expect(await judge("no-reply")).toMatch(/^undecided: This level is not about/)
 
   for (const name of ["03-planning", "04-the-log", "05-log-replication", "06-consensus", "07-leader-election"])
     clone.solve(name)

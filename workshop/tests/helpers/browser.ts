@@ -1,9 +1,12 @@
 /** For tests that need a real browser. Without one, they are skipped. */
 import { readFileSync } from "node:fs"
 import { createRequire } from "node:module"
-import { chromium, type Browser, type Page } from "playwright-core"
-import { test } from "vitest"
+import { extname } from "node:path"
+import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
+import { onTestFinished, test } from "vitest"
+import type { Files } from "../../lib/files.ts"
 import { browserPath } from "../../web/browser-path.ts"
+import { patience } from "./clone.ts"
 
 export const hasBrowser = browserPath !== ""
 if (!hasBrowser) console.warn("no browser: skipping the tests of pages (apt-get install chromium-headless-shell)")
@@ -22,3 +25,45 @@ export async function accessibilityProblems(page: Page): Promise<unknown> {
     "axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ' ' + nodes[0].html))",
   )
 }
+
+export const [phone, laptop] = [
+  { width: 390, height: 844 },
+  { width: 1280, height: 720 },
+]
+
+const types: Readonly<Record<string, string>> = {
+  ".html": "text/html",
+  ".js": "text/javascript",
+  ".css": "text/css",
+  ".svg": "image/svg+xml",
+}
+
+/** Opens one of these files as if a site had them, until the test ends. */
+export async function openFile(
+  browser: Browser,
+  files: Files,
+  path: string,
+  options: BrowserContextOptions,
+): Promise<Page> {
+  const page = await browser.newPage({ reducedMotion: "reduce", ...options })
+  onTestFinished(() => page.close())
+  page.setDefaultTimeout(patience)
+  await page.route("http://site.example/**", (route) => {
+    const name = new URL(route.request().url()).pathname.slice(1)
+    return route.fulfill({
+      body: Buffer.from(files.get(name) ?? ""),
+      contentType: types[extname(name)] ?? "font/woff2",
+    })
+  })
+  await page.goto(`http://site.example/${path}`)
+  return page
+}
+
+/** Runs in a page: the elements that are not wholly in sight, or that something else covers. */
+export const outOfSight = (
+  selector: string,
+): string => `[...document.querySelectorAll(${JSON.stringify(selector)})].filter((each) => {
+  const { top, bottom, left, right, height } = each.getBoundingClientRect()
+  const isCovered = document.elementFromPoint((left + right) / 2, bottom - 3)?.closest("#dock")?.contains(each) === false
+  return height > 0 && each.checkVisibility() && (top < -1 || left < -1 || bottom > innerHeight + 1 || right > innerWidth + 1 || isCovered)
+}).map((each) => each.outerHTML.slice(0, 100))`

@@ -7,7 +7,15 @@ import { afterAll, beforeAll, expect } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
-import { accessibilityProblems, hasBrowser, inBrowser, launchBrowser } from "../helpers/browser.ts"
+import {
+  accessibilityProblems,
+  hasBrowser,
+  inBrowser,
+  laptop,
+  launchBrowser,
+  outOfSight,
+  phone,
+} from "../helpers/browser.ts"
 import { Clone, patience } from "../helpers/clone.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 import { onVoteRequest, withVoteCondition } from "../helpers/election-edits.ts"
@@ -52,7 +60,8 @@ function addressOf(command: ChildProcess): Promise<string> {
   )
 }
 
-const says = (text: string | RegExp, on = page): Promise<void> => on.getByText(text).first().waitFor()
+const says = (text: string | RegExp, on = page): Promise<void> =>
+  on.getByText(text).filter({ visible: true }).first().waitFor()
 
 /** Presses the highlighted button using the keyboard. */
 async function pressNext(on = page): Promise<void> {
@@ -65,7 +74,7 @@ async function choose(on: Page, raft: string): Promise<void> {
 }
 
 inBrowser("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
-  await says("You see 3 simulated servers. They run your Raft, and ours where yours is not written yet.")
+  await says("your Raft, completed by ours")
   const situations = [
     "asks the others",
     "n2 has replied",
@@ -95,14 +104,15 @@ inBrowser("if the button with the focus goes away, the highlighted action gets i
   const other = await open(`${address}#servers=3`)
   let step = 0
   const press = async (action: string): Promise<string | null> => {
+    await other.locator("#server-n1").press(/(\d)-?$/.exec(action)?.[1] ?? "")
     await other.locator(`[data-act="${action}"]`).press("Enter")
     await says(`step ${++step} of ${step}`, other)
-    return await other.locator(":focus").getAttribute("data-act")
+    return await other.locator(":focus").getAttribute("id")
   }
   const focused = []
   for (const action of ["t1", "t1", "V13-", "V12", "v21", "c3"]) focused.push(await press(action))
-  expect(focused).toEqual(["t1", "t1", "V12", "v21", "p1", "c3"])
-  expect(await other.locator("header a:visible").allInnerTexts()).toEqual(["Play the game"]) // only the site has a home
+  expect(focused).toEqual(["do-V12", "do-t1", "server-n2", "do-v21", "do-p1", "do-c3"])
+  expect(await other.locator("header a:visible").allInnerTexts()).toEqual([]) // only the site has a home
   await other.close()
 })
 
@@ -164,9 +174,10 @@ inBrowser("in a new scene, readers can predict each reply", async () => {
   await other.getByRole("button", { name: "More", exact: true }).click()
   await other.getByRole("button", { name: /^Ask me first/ }).click()
   await other.getByRole("button", { name: "time out n1" }).click()
+  await other.locator("#server-n5").click()
   await other.getByRole("button", { name: /: deliver RequestVote from n1 to n5$/ }).dblclick() // delivers one message, not two
   await other.getByText("Does n5 vote for n1?").waitFor()
-  await other.getByRole("button", { name: "no", exact: true }).click()
+  await other.getByRole("button", { name: "No", exact: true }).click()
   await other.getByText("You were wrong.").waitFor()
   await other.getByText("step 2 of 2").waitFor()
   await other.close()
@@ -205,23 +216,24 @@ inBrowser(
     const other = await context.newPage()
     other.setDefaultTimeout(patience)
     await other.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
-    await other.getByText("leader · term 1").first().waitFor()
+    await other.getByRole("img", { name: "n1, leader, term 1" }).waitFor()
     expect(await other.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
     await choose(other, "candidate-no-own-vote")
     await other.getByText(/The result differs at step \d/).waitFor()
-    const linkTo = (name: string) => other.getByRole("link", { name }).getAttribute("href")
+    const linkTo = (name: string) => other.getByRole("link", { name, includeHidden: true }).getAttribute("href")
     expect([await linkTo("Home"), await linkTo("Play the game")]).toEqual(["../", "play.html"])
     await other.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
-    await says(/They run our Raft with a planted bug: a leader serves reads/, other)
+    await says(/a leader serves reads/, other)
     await says("✘ Fresh Reads", other)
-    expect(await other.locator("#lane-n1 .reads").innerText()).toBe("answers read 1: x=1")
+    await says("answered without x=2", other)
     await other.getByRole("button", { name: "Try it on a correct Raft" }).click()
     await says("read 1 waits", other)
+    await other.getByText("What must hold").click()
     await says("✔ Fresh Reads", other)
     await other.getByRole("button", { name: "Scenes", exact: true }).click()
     await other.getByRole("link", { name: "From three servers to five" }).click()
     await other.getByRole("heading", { name: "From three servers to five" }).waitFor()
-    await other.getByRole("button", { name: "next", exact: true }).click()
+    await other.getByRole("button", { name: "Next", exact: true }).click()
     await other.getByText("An operator wants all five").waitFor()
     await other.goto("http://site.example/lab/traffic-light.html")
     await other.getByText("All 160 states were visited").waitFor()
@@ -236,16 +248,21 @@ inBrowser(
 inBrowser("the live cluster: clients detect the data loss when buggy servers are killed and restarted", async () => {
   const cluster = clone.start("lab", "--cluster", "--bug", "journal-not-used", "--no-open")
   const other = await open(await addressOf(cluster))
-  await other.getByText(/\d\d of their requests/).waitFor()
+  await other.getByText(/\d\d answers/).waitFor()
   await other.getByLabel("A command").fill("INCR x")
-  await other.getByRole("button", { name: "send", exact: true }).click()
+  await other.getByRole("button", { name: "Send", exact: true }).click()
   await other.getByText(/^INCR x 1 after/).waitFor()
-  for (const id of ["n1", "n2", "n3"]) await other.getByRole("button", { name: `kill -9 ${id}` }).click()
-  await other.getByText("killed", { exact: true }).nth(2).waitFor()
+  for (const id of ["n1", "n2", "n3"]) {
+    await other.locator(`#server-${id}`).click()
+    await other.getByRole("button", { name: `Kill ${id}` }).click()
+    await other.getByRole("img", { name: `${id}, killed` }).waitFor()
+  }
+  expect(await other.locator("#history").innerText()).toMatch(/\d+ s ago\s+now\s+leader/)
   expect(await accessibilityProblems(other)).toEqual([])
   await other.getByRole("button", { name: "heal all" }).click()
   await other.getByRole("button", { name: "stop the clients" }).click()
   await other.getByText("This must never happen").waitFor()
+  await other.locator("#board .side.bad").waitFor()
   await other.close()
   cluster.kill("SIGINT")
   await once(cluster, "exit")
@@ -255,15 +272,42 @@ inBrowser("a Raft of another design is shown with its own messages", async ({ sk
   skip(!isInstalled("python3", "--version"), "needs Python")
   const own = clone.start("lab", "--program", "python3 docs/adapters/python/adapter.py", "--no-open")
   const other = await open(await addressOf(own))
-  for (const action of ["t1", "V12", "v21", "p1"]) await other.locator(`#do-${action}`).click()
+  for (const action of ["t1", "V12", "v21", "p1"]) {
+    await other.locator(`#server-n${action.slice(-1)}`).click()
+    await other.locator(`#do-${action}`).click()
+  }
+  await other.locator("#server-n2").click()
   await says(/n1: Sync/, other)
   await says(/the program python3/, other)
-  expect(await other.locator("#lane-n1 .log").textContent()).toContain("x=1")
+  await other.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
   expect(await other.locator("body").innerText()).not.toMatch(/undefined|NaN/)
   await other.close()
   own.kill("SIGINT")
   await once(own, "exit")
 })
+
+const smallControls = `[...document.querySelectorAll("button, summary, select, .button")]
+  .filter((each) => each.checkVisibility() && Math.min(each.offsetWidth, each.offsetHeight) < 24).map((each) => each.outerHTML)`
+
+inBrowser.for([phone, laptop])(
+  "at $width pixels, the lab begins calmly, and keeps five servers and their moves in sight",
+  async (viewport) => {
+    const other = await open(address, { viewport, reducedMotion: "reduce" })
+    await other.locator("#do-t1.next").waitFor()
+    expect((await other.locator("#story, #rest").allInnerTexts()).join("").trim()).toMatch(/^[^.]+\.$/)
+    await other.goto(`${address}#scene=figure-8&step=46`)
+    await other.getByRole("img", { name: /^n5.*leads without x=2/ }).waitFor()
+    await other.getByRole("button", { name: "Continue by hand" }).press("Enter")
+    await other.locator("#server-n1").click()
+    await other.locator("#do-c1").waitFor()
+    expect(await other.evaluate(outOfSight(".server, #dock button"))).toEqual([])
+    for (const id of ["open-more", "fields", "more-messages", "open-scenes"]) {
+      await other.locator(`#${id}`).click()
+      expect(await other.evaluate(smallControls)).toEqual([])
+    }
+    await other.close()
+  },
+)
 
 inBrowser("the page is accessible, and requests from other sites are rejected", async () => {
   expect(await accessibilityProblems(page)).toEqual([])

@@ -4,19 +4,15 @@
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { chromium, type Browser, type BrowserContext, type Locator, type Page, type Route } from "playwright-core"
+import { type Browser, type BrowserContext, type Locator, type Page, type Route } from "playwright-core"
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest"
 import { filesIn } from "../../lib/files.ts"
 import { scratch } from "../../lib/root.ts"
-import { browserPath } from "../../web/browser-path.ts"
+import { hasBrowser, inBrowser, laptop, launchBrowser, phone } from "../helpers/browser.ts"
 import { patience } from "../helpers/clone.ts"
 
 const site = join(scratch, "site")
 if (!existsSync(site)) throw new Error("the site has not been built: run npm run docs")
-
-const hasBrowser = browserPath !== ""
-if (!hasBrowser) console.warn("no browser: the site's links are not clicked (apt-get install chromium-headless-shell)")
-const inBrowser = test.skipIf(!hasBrowser)
 
 /** GitHub Pages serves a site in a folder. A link that works there also works at the root. */
 const base = "http://site.example/some/folder/"
@@ -62,7 +58,7 @@ let context: BrowserContext
 
 beforeAll(async () => {
   if (!hasBrowser) return
-  browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox", "--disable-gpu"] })
+  browser = await launchBrowser()
   context = await browser.newContext({ viewport: { width: 1500, height: 900 }, reducedMotion: "reduce" })
   context.setDefaultTimeout(patience)
   await context.addInitScript("delete window.IntersectionObserver") // otherwise, VitePress fetches the page of every link in sight
@@ -79,7 +75,7 @@ afterAll(async () => {
 async function visit(path: string): Promise<Page> {
   const page = await context.newPage()
   await page.goto(base + path)
-  if (/^(lab|slides)\//.test(path)) await page.locator(".reveal.ready, #lanes *").first().waitFor({ state: "attached" })
+  if (/^(lab|slides)\//.test(path)) await page.locator(".reveal.ready, #board *").first().waitFor({ state: "attached" })
   else await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined")
   return page
 }
@@ -94,9 +90,7 @@ async function follow(link: Locator): Promise<Page> {
   const page = await opened
   await page.waitForURL((url) => fileAt(url.href) === file && url.hash === new URL(address).hash)
   const heading = /<h1 id="([^"]+)"/.exec(readFileSync(file, "utf8"))?.[1]
-  const content = page.locator(
-    heading === undefined ? "#lanes *, #whose, #dock *, .reveal.ready" : `h1[id="${heading}"]`,
-  )
+  const content = page.locator(heading === undefined ? "#dock *, .reveal.ready" : `h1[id="${heading}"]`)
   const missing = page.getByText("PAGE NOT FOUND", { exact: true })
   await content.or(missing).first().waitFor({ state: "attached" })
   expect(await missing.count(), `${address} is not found`).toBe(0)
@@ -121,9 +115,9 @@ test("every page has a preview: its title, a description and a picture", () => {
 })
 
 inBrowser("on a phone, no table has to be scrolled sideways", async () => {
-  const phone = await browser.newContext({ viewport: { width: 390, height: 660 }, javaScriptEnabled: false })
-  await phone.route("**", serve)
-  const page = await phone.newPage()
+  const plain = await browser.newContext({ viewport: phone, javaScriptEnabled: false })
+  await plain.route("**", serve)
+  const page = await plain.newPage()
   const withTables = pages.filter(
     (path) => !/^(lab|slides)\//.test(path) && readFileSync(join(site, path), "utf8").includes("<table"),
   )
@@ -134,7 +128,7 @@ inBrowser("on a phone, no table has to be scrolled sideways", async () => {
       "[...document.querySelectorAll('table')].filter((each) => each.scrollWidth > each.clientWidth + 1 || each.clientWidth > 390)"
     expect(await page.evaluate(`${tooWide}.map((each) => each.textContent.slice(0, 60))`), path).toEqual([])
   }
-  await phone.close()
+  await plain.close()
 })
 
 const firstOfEachKind = [...new Map(links.toReversed().map((link) => [link.kind, link])).values()]
@@ -146,17 +140,31 @@ inBrowser.each(firstOfEachKind)("$kind", async ({ from, href, address, kind }) =
   await follow(page.locator(`a${look}:is([href="${href}"], [href="${absolute}"]):visible`).first())
 })
 
-inBrowser(
-  "the front page's button is in sight on a phone, and opens the game after coming from another page",
-  async () => {
+inBrowser.for([phone, laptop])(
+  "at $width pixels, the front page plays level 1, and a win leads on",
+  async (viewport) => {
     const page = await follow((await visit("docs/introduction.html")).locator("a.title"))
-    await page.setViewportSize({ width: 390, height: 660 })
-    const button = page.getByRole("link", { name: "Play “Break Raft”" })
-    const { y, height } = (await button.boundingBox()) ?? expect.fail("the button is not shown")
-    expect(y + height).toBeLessThan(660)
-    await follow(button)
+    await page.setViewportSize(viewport)
+    const game = page.frameLocator("iframe[loading=lazy]")
+    await game.locator("#dock .next").waitFor()
+    await expect
+      .poll(async () => ((await game.locator("#dock .next").boundingBox())?.y ?? Infinity) + 44, { timeout: patience })
+      .toBeLessThan(viewport.height)
+    for (const selector of ["#dock .next", ".suggested", "#dock .next"]) await game.locator(selector).click()
+    await game.locator(".missing").waitFor()
+    const build = (await game.getByRole("link", { name: "Now build it" }).getAttribute("href")) ?? ""
+    expect(await page.locator(build.replace("../", "")).innerText()).toContain("You will build it")
+    await game.getByRole("link", { name: "Play level 2" }).click()
+    await page.getByRole("heading", { name: "Level 2 of" }).waitFor()
   },
 )
+
+inBrowser("the front page's text does not wait for the game", async () => {
+  const page = await context.newPage()
+  await page.route("**/lab/**", () => undefined) // never answered
+  await page.goto(base, { waitUntil: "commit" })
+  await page.locator("#build").waitFor()
+})
 
 inBrowser("a page's outline, and a search result", async () => {
   const page = await visit("projects/04-the-log/")
@@ -169,6 +177,7 @@ inBrowser("a page's outline, and a search result", async () => {
 inBrowser("the lab's links to a scene and to a spec", async () => {
   const page = await visit("lab/index.html#scene=late-vote&step=2")
   await page.getByRole("button", { name: "continue by hand" }).click()
+  await page.getByText("This step", { exact: true }).click()
   await follow(page.getByRole("link", { name: "project 7" }))
   await page.getByRole("button", { name: "Scenes", exact: true }).click()
   await follow(page.locator("#scenes a").first())

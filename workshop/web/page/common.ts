@@ -1,9 +1,14 @@
-/* Code shared by the lab, the traffic light and the live cluster: data, theme, errors, clicks, and requests to the server. */
+/* Code shared by the game, the lab, the traffic light and the live cluster: data, theme, errors, clicks, and requests to the server. */
 import { html } from "../markup.ts"
 import { show } from "./show.ts"
 
 /** The data that `pageFiles` has embedded in the page. */
 export const pageData: unknown = JSON.parse(document.getElementById("data")?.textContent ?? "{}")
+
+/** Whether a page of the site, or a slide, shows this one in a frame. */
+export const isFramed = self !== top
+
+document.body.classList.toggle("framed", isFramed)
 
 /** Follows the built site's light/dark switch. Default: the system setting. */
 function applyTheme(): void {
@@ -35,7 +40,7 @@ export async function attempt(work: () => unknown): Promise<void> {
 export function onClick(name: string, handle: (value: string, event: MouseEvent) => void): void {
   document.addEventListener("click", (event) => {
     const element = event.target instanceof Element ? event.target.closest(`[data-${name}]`) : null
-    if (element) handle(element.getAttribute(`data-${name}`) ?? "", event)
+    if (element && element.ariaDisabled !== "true") handle(element.getAttribute(`data-${name}`) ?? "", event)
   })
 }
 

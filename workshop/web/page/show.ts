@@ -21,11 +21,12 @@ export function show(id: string, markup: Markup): void {
   const active = document.activeElement
   const focused = active !== element && element.contains(active) ? active : null
   const isByKeyboard = focused?.matches(":focus-visible") ?? false
-  const open = element.querySelector("details")?.open ?? false
+  const open = [...element.querySelectorAll("details[open] > summary")].map(nameOf)
   const popover = element.querySelector(":popover-open")?.id ?? ""
   element.innerHTML = markup.text
   if (popover !== "") document.getElementById(popover)?.showPopover()
-  if (open) element.querySelector("details")?.setAttribute("open", "")
+  for (const summary of element.querySelectorAll("summary"))
+    if (open.includes(nameOf(summary))) summary.parentElement?.setAttribute("open", "")
   if (focused) restoreFocus(element, focused, { preventScroll: !isByKeyboard })
 }
 
@@ -34,17 +35,18 @@ export function show(id: string, markup: Markup): void {
  * `parent`. It never goes to whatever took the control's place, because one more Enter could then crash a server.
  */
 function restoreFocus(parent: HTMLElement, old: Element, options: FocusOptions): void {
-  const nameOf = ({ id, textContent }: Element): string => (id === "" ? textContent : id)
   const controls = old.closest("[data-once]") ? [] : [...parent.querySelectorAll<HTMLElement>(old.localName)]
   controls.find((each) => nameOf(each) === nameOf(old))?.focus(options)
   // The highlighted action may be in a part of the page that is drawn after this one.
   queueMicrotask(() => {
     if (document.activeElement !== document.body) return
-    const next = [...document.querySelectorAll<HTMLElement>(".next")].find((each) => each.checkVisibility())
+    const next = [...document.querySelectorAll<HTMLElement>(".next, .suggested")].find((each) => each.checkVisibility())
     if (!next) parent.tabIndex = -1
     ;(next ?? parent).focus(options)
   })
 }
+
+const nameOf = ({ id, textContent }: Element): string => (id === "" ? textContent : id)
 
 const shown = new WeakMap<Element, string>()
 const retries = new WeakMap<Element, number>()

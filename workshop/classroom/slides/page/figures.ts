@@ -4,12 +4,14 @@
  * them as pictures from `docs/pictures/`.
  *
  *     Events in A give two new states               the step's caption
- *     to visit | B C | from A                       a label, the words in its boxes, a remark
+ *     to visit | B C | from A                       a label, the words in its boxes, a remark. A server's name gives a row of the board
  *
  *     n1 n2 n3                                      the servers
  *     n1 -> n2: RequestVote, term 2                 `-x`: the message is lost
  *     n2: votes for n1
  */
+import { rowView } from "../../../web/board/board-view.ts"
+import { columnsFor, drawBadge, labelX } from "../../../web/board/draw-row.ts"
 import { stepAttributes } from "../steps.ts"
 
 export function drawFigures(below: ParentNode): void {
@@ -30,14 +32,29 @@ function drawBoxes(text: string): string {
     const [caption = "", ...lines] = part.split("\n")
     const rows = lines.map((line) => {
       const [label = "", words = "", remark = ""] = line.split("|").map((cell) => cell.trim())
-      return `<tr><th>${label}</th><td>${words.replace(/(\S+)\s*/g, "<i>$1</i>")}</td><td class="remark">${remark}</td></tr>`
+      const cells = isServer(label)
+        ? `<td>${drawServer(label, words)}</td>`
+        : `<th>${label}</th><td>${words.replace(/(\S+)\s*/g, "<i>$1</i>")}</td>`
+      return `<tr>${cells}<td class="remark">${remark}</td></tr>`
     })
     return `<figure ${stepAttributes(i, parts.length)}><figcaption>${caption}</figcaption><table>${rows.join("")}</table></figure>`
   })
   return `<div class="boxes">${steps.join("")}</div>`
 }
 
-const [width, top, gap] = [1160, 44, 58]
+const isServer = (name: string): boolean => /^n\d$/.test(name)
+
+function drawServer(id: string, commands: string): string {
+  const row = { id, log: { base: 0, entries: commands.split(" ").map((label) => ({ label })), commitIndex: 0 } }
+  return rowView(row, columnsFor([row], { left: labelX + 4 })).text
+}
+
+const drawName = (id: string, x: number): string =>
+  isServer(id)
+    ? `<g class="drawing" transform="translate(${x} 28) scale(1.7)">${drawBadge({ id })}</g>`
+    : `<text x="${x}" y="40" font-weight="700">${id}</text>`
+
+const [width, top, gap] = [1160, 58, 58]
 
 function drawMessages(text: string): string {
   const [head = "", ...lines] = text.split("\n")
@@ -46,10 +63,7 @@ function drawMessages(text: string): string {
   /** Labels for the first and last servers go on the inner side of their lanes. */
   const beside = (name: string): number => (name === names[0] ? 1 : name === names.at(-1) ? -1 : 0)
   const height = top + lines.length * gap + 10
-  const lanes = names.map(
-    (name) =>
-      `<text x="${at(name)}" y="28" class="name">${name}</text><path d="M${at(name)} 40V${height}" class="lane"/>`,
-  )
+  const lanes = names.map((name) => `${drawName(name, at(name))}<path d="M${at(name)} 56V${height}" class="lane"/>`)
   const steps = lines.map((line, i) => {
     const y = top + (i + 0.6) * gap
     const [, from = "", kind, to = "", what = ""] = /^(\w+) ?(?:(->|-x) (\w+))?: (.*)$/.exec(line) ?? []

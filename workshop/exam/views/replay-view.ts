@@ -1,0 +1,39 @@
+/** Shows a marked answer on the board, one move at a time. Radio buttons choose the move, so that the page needs no script. */
+import { harmIn } from "../../game/harm.ts"
+import { parseMoves } from "../../game/moves.ts"
+import { positionView } from "../../game/position-view.ts"
+import { html, type Markup } from "../../web/markup.ts"
+import { flaws } from "../bank/flaws.ts"
+import { findItem } from "../bank/topics.ts"
+import { playUntilDecided, positionOn, puzzleOf } from "../break-question.ts"
+import type { BreakQuestion, Marked } from "../questions.ts"
+import type { ExamRafts } from "../rafts.ts"
+
+/** @param number  the question's */
+export function replayView(question: BreakQuestion, number: number, { remarks }: Marked, rafts: ExamRafts): Markup {
+  const [flaw, start] = [findItem(flaws, question.flaw), positionOn(question, rafts)]
+  const moves = remarks.flatMap(({ move = "" }) => parseMoves(move))
+  const steps = playUntilDecided(puzzleOf(flaw, rafts), start, moves).map(({ before, after, failure }, i) => {
+    const position = failure ? before : after
+    const marks = harmIn(position, flaw.goal)?.marks ?? []
+    const id = `move-${number}-${i + 1}`
+    // With `form=""`, the choice is not sent with the answers.
+    return html`<input
+        type="radio"
+        form=""
+        name="move-${number}"
+        id="${id}"
+        class="visually-hidden"
+        ${i === 0 && "checked"}
+      />
+      <label class="button" for="${id}">Move ${i + 1}${failure && " ✘"}</label>
+      <div class="beside">
+        ${positionView(position, { marks, canHold: start.held !== null, showsVotes: flaw.goal === "two leaders" })}
+        <div>
+          <code>${remarks[i]?.move}</code>
+          <p>${remarks[i]?.text}</p>
+        </div>
+      </div>`
+  })
+  return html`<div class="replay" role="group" aria-label="Your moves, one by one">${steps}</div>`
+}

@@ -1,0 +1,66 @@
+/** Puts a position on the board: the client, then the servers, then the message that is held back. */
+import type { RaftNode } from "../../projects/03-planning/contract.ts"
+import { formatList } from "../lib/text/list.ts"
+import { boardView, sideView, type Choice } from "../web/board/board-view.ts"
+import { rowOf, tallyOf, voteOf, type Mark } from "../web/board/row.ts"
+import { termStyle } from "../web/board/shapes.ts"
+import { html, type Markup } from "../web/markup.ts"
+import { formatMessage } from "./narration.ts"
+import type { Position } from "./position.ts"
+
+export interface PositionOptions {
+  readonly choice?: Choice | undefined
+  readonly marks?: readonly Mark[]
+  /** Whether to keep a row free for a held message, so that nothing moves when there is one. */
+  readonly canHold: boolean
+  /** In a level about votes, servers show whom they have voted for, and there is no client. */
+  readonly showsVotes: boolean
+}
+
+export function positionView(position: Position, { choice, marks = [], canHold, showsVotes }: PositionOptions): Markup {
+  const rows = position.nodes.map((node) => ({
+    ...rowOf(node, position.nodes, marks),
+    detail: tallyOf(node) ?? listOf(node, position) ?? (showsVotes ? voteOf(node) : undefined),
+  }))
+  return boardView(rows, {
+    choice,
+    ...(!showsVotes && { above: clientView(position, marks) }),
+    below: canHold && networkView(position),
+  })
+}
+
+function clientView({ saved, reads }: Position, marks: readonly Mark[]): Markup {
+  const told = saved.filter(({ byLeader }) => byLeader).map(({ entry }) => entry.command)
+  const answer = reads.findLast((read) => read.answer)?.answer
+  const harm = marks.find(({ on }) => on === "client")?.words
+  const promise =
+    told.length === 0
+      ? html`<span class="soft">has not been told “saved” yet</span>`
+      : html`was told “saved” for <b>${formatList(told)}</b>`
+  const read =
+    answer && html`, and its last read got <b>${answer.length === 0 ? "an empty list" : formatList(answer)}</b>`
+  return sideView(
+    "client",
+    "Client",
+    html`${promise}${harm === undefined ? read : html`, but <b>${harm}</b>`}`,
+    harm !== undefined,
+  )
+}
+
+/** Which list of members a server uses, once there is more than one. */
+function listOf({ id, voters, oldVoters }: RaftNode, { nodes }: Position): string | undefined {
+  const hasChanges = nodes.some(
+    (each) =>
+      each.voters.length !== nodes.length ||
+      each.log.entries.some(({ command }) => command !== null && typeof command === "object"),
+  )
+  if (!hasChanges || !voters.includes(id)) return undefined
+  return oldVoters.length > 0 ? "both lists" : `the list of ${voters.length}`
+}
+
+function networkView(position: Position): Markup {
+  const { held } = position
+  if (!held) return sideView("network", "Held back", html`<span class="soft">no message</span>`)
+  const message = html`<b class="message" style="${termStyle(held.term)}">${formatMessage(held, position)}</b>`
+  return sideView("network", "Held back", html`${message} ${held.from} → ${held.to}, term ${held.term}`)
+}

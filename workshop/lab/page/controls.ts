@@ -1,0 +1,77 @@
+/** The buttons for the chosen server: the messages in flight to it, and what else can happen to it. */
+import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
+import { choiceCommand, isProgramNode } from "../../raft/program/program-node.ts"
+import { hasProject11 } from "../../raft/scenes/reads.ts"
+import type { ClusterState } from "../../raft/scenes/replay.ts"
+import { formatAction } from "../../raft/scenes/scene.ts"
+import { termStyle } from "../../web/board/shapes.ts"
+import { html, type Markup } from "../../web/markup.ts"
+import { paraphrase } from "./descriptions.ts"
+
+/** Makes the button for an action in scene notation. @param rest  completes its label for a screen reader */
+type Button = (action: string, label: string | Markup, rest: string) => Markup
+
+/** @param next  the action to highlight */
+export function controlsView(node: RaftNode, state: ClusterState, next: string | null): Markup {
+  const button: Button = (action, label, rest) =>
+    html`<button id="do-${action}" data-act="${action}" class="${action === next && "next"}">
+      ${label}<span class="visually-hidden"> ${rest}</span>
+    </button>`
+  return html`<div class="inbox">${inboxView(node, state, next, button)}${choicesView(node, button)}</div>
+    <div class="moves">${actionsView(node, button)}</div>`
+}
+
+function actionsView(node: RaftNode, button: Button): readonly (Markup | false)[] {
+  const { id, role } = node
+  const [n, isLeader] = [id.slice(1), role === "leader"]
+  return [
+    isLeader ? button(`p${n}`, "Send a command", `to ${id}`) : button(`t${n}`, "Time out", id),
+    isLeader && button(`h${n}`, "Heartbeat", `from ${id}`),
+    button(`c${n}`, "Crash", id),
+    hasProject11(node) && button(`g${n}`, "Read", `from ${id}`),
+    hasProject11(node) && isLeader && button(`m${n}`, "Members", `of ${id}`),
+    (isProgramNode(node) ? node.canSnapshot : hasProject11(node)) && button(`k${n}`, "Compact", `${id}'s log`),
+  ]
+}
+
+/** A program's server says itself which choices it has. */
+function choicesView(node: RaftNode, button: Button): Markup | false {
+  const choices = [...new Set(isProgramNode(node) ? node.choices : [])].map((choice) => {
+    const action = formatAction({ type: "propose", server: node.id, command: choiceCommand(choice) }, { inFlight: [] })
+    return button(action, choice, `on ${node.id}`)
+  })
+  return (
+    choices.length > 0 &&
+    html`<details>
+      <summary>Choices</summary>
+      <div class="moves">${choices}</div>
+    </details>`
+  )
+}
+
+/** Only the most likely message is visible at first, since there may be hundreds. */
+function inboxView({ id }: RaftNode, { inFlight }: ClusterState, next: string | null, button: Button): Markup {
+  const [first, ...rest] = inFlight
+    .filter(({ to }) => to === id)
+    .toReversed()
+    .map((message) => [formatAction({ type: "deliver", message }, { inFlight }), message] as const)
+    .toSorted(([a, { term: old }], [b, { term }]) => Number(b === next) - Number(a === next) || term - old)
+    .map(([action, message]) => messageView(action, message, button))
+  return html`${first}${
+    rest.length > 0 &&
+    html`<details>
+      <summary id="more-messages">${rest.length} more for ${id}</summary>
+      ${rest}
+    </details>`
+  }`
+}
+
+function messageView(action: string, message: Message, button: Button): Markup {
+  const name = `${message.type} from ${message.from} to ${message.to}`
+  const [summary, fields] = paraphrase(message)
+  const label = html`<b>${message.from}: ${summary}</b><small>${message.type}, ${fields}</small>`
+  // Once a message is gone, its notation stands for an older one, so these buttons must not keep the focus.
+  return html`<div class="message" data-once style="${termStyle(message.term)}">
+    ${button(action, label, `: deliver ${name}`)}${button(`${action}-`, "Lose", name)}${button(`${action}+`, "×2", `deliver ${name} and keep a copy`)}
+  </div>`
+}

@@ -1,0 +1,47 @@
+import { expect, test } from "vitest"
+import { replayOnReference } from "../../maintenance/pictures/pictures.ts"
+import { firstViolation, violationOf } from "../../raft/scenes/replay.ts"
+import { findScene } from "../../raft/scenes/saved-scenes.ts"
+import { newScene, type Scene } from "../../raft/scenes/scene.ts"
+import { boardView } from "../../web/board/board-view.ts"
+import { damageAt } from "../../web/board/damage.ts"
+import { columnsFor, placeOf } from "../../web/board/draw-row.ts"
+import type { Row } from "../../web/board/row.ts"
+
+const scene = (raft: string, actions: string): Scene => ({ ...newScene(3), raft, actions: actions.split(" ") })
+
+test.each([
+  ["Election Safety", findScene("forgotten-vote"), ["n1 won term 1", "n3 also won term 1"]],
+  ["Election Safety", scene("vote-twice", "t1 V12 v21 c1 t3 V32 v23"), ["n1 won term 1", "n3 also won term 1"]],
+  ["Leader Completeness", findScene("figure-8"), ["n5 2 leads without x=2", "n1 2 x=2 was committed", "n2 2", "n3 2"]],
+  [
+    "Log Matching",
+    scene("log-prev-term-ignored", "t1 V12 v21 p1 t2 V23 v32 p2 c2 t2 V23 v32 p2 A21 a12 A21"),
+    ["n1 1 entry 1 differs", "n2 1 entry 1 differs"],
+  ],
+  ["Fresh Reads", findScene("stale-read"), ["n1 4 answered without x=2", "n2 4 x=2 was committed", "n3 4"]],
+])("the board marks where %s breaks, and nothing before", async (property, played, marked) => {
+  const { states } = await replayOnReference(played)
+  const at = firstViolation(states)
+  expect(violationOf(states[at])?.property).toBe(property)
+  expect(damageAt(states, at).map(({ on, index, words }) => [on, index, words].filter(Boolean).join(" "))).toEqual(
+    marked,
+  )
+  expect(damageAt(states, at - 1)).toEqual([])
+})
+
+const withLog = (length: number, label = "A"): Row => ({
+  id: "n1",
+  log: { base: 0, entries: Array.from({ length }, () => ({ label, term: 1 })), commitIndex: 0 },
+})
+
+test.each([1, 4, 5, 12, 13, 500])("a log of %i entries fits its row, and shows its end or its damage", (length) => {
+  const columns = columnsFor([withLog(length)])
+  const { x, width } = placeOf(columns, length)
+  expect([columns.last, width >= 14, x + width < columns.width]).toEqual([length, true, true])
+  expect(columnsFor([{ ...withLog(length), mark: { on: "n1", index: 1 } }]).first).toBe(1)
+})
+
+test("words from a shared scene cannot become markup", () => {
+  expect(boardView([{ ...withLog(1, '"><i>'), tag: "<i>", role: "<i>" }]).text).not.toContain("<i>")
+})

@@ -1,0 +1,53 @@
+/** Puts the drawing of servers on a page. It needs no browser. */
+import { html, Markup } from "../markup.ts"
+import { columnsFor, drawIndexes, drawRow, rowHeight, type Columns } from "./draw-row.ts"
+import { describeRow, type Row } from "./row.ts"
+
+/** Makes each row a button, with the server's name in `data-server`. */
+export interface Choice {
+  readonly chosen: string | null
+  /** The server that the reader is told to choose. */
+  readonly suggested: string | null
+}
+
+interface BoardOptions {
+  readonly columns?: Columns
+  readonly choice?: Choice | undefined
+  /** Lines of text, from `sideView`. Without one above, the board shows the indexes. */
+  readonly above?: Markup
+  readonly below?: Markup | false
+}
+
+export function boardView(
+  rows: readonly Row[],
+  { columns = columnsFor(rows), choice, above, below }: BoardOptions = {},
+): Markup {
+  const servers = rows.map((row) => rowView(row, columns, choice))
+  return html`<div class="board" style="--width:${columns.width}px">
+    ${above ?? indexesView(columns)}${servers}${below}
+  </div>`
+}
+
+const indexesView = (columns: Columns): Markup =>
+  html`<svg class="drawing" viewBox="0 -11 ${columns.width} 19" aria-hidden="true">
+    ${new Markup(drawIndexes(columns))}
+  </svg>`
+
+export function rowView(row: Row, columns: Columns, choice?: Choice): Markup {
+  const { id } = row
+  const [area, drawn] = [`0 ${-rowHeight / 2} ${columns.width} ${rowHeight}`, new Markup(drawRow(row, columns))] // it escapes all words
+  const label = describeRow(row, columns.first)
+  const drawing = html`<svg class="drawing" viewBox="${area}" data-place="${id}" role="img" aria-label="${label}">
+    ${drawn}
+  </svg>`
+  if (!choice) return drawing
+  const isChosen = choice.chosen === id
+  const style = choice.suggested === id && !isChosen ? "server suggested" : "server"
+  return html`<button id="server-${id}" class="${style}" data-server="${id}" aria-pressed="${String(isChosen)}">
+    ${drawing}
+  </button>`
+}
+
+/** A line on the board for something other than a server. @param place  its name for messages that travel there */
+export const sideView = (place: string, name: string, words: Markup, isHarmed = false): Markup =>
+  html`<div class="side ${isHarmed && "bad"}"><b data-place="${place}">${name}</b> <span>${words}</span></div>`
