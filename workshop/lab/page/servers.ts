@@ -28,7 +28,7 @@ export function serversView(
 
 function inboxOf({ id }: RaftNode, { inFlight }: ClusterState): string | false {
   const { length } = inFlight.filter(({ to }) => to === id)
-  return length > 0 && `${length} ${length === 1 ? "message" : "messages"} for ${id}`
+  return length > 0 && `${id}'s inbox: ${length}`
 }
 
 function arrivalAt({ id }: RaftNode, { action }: ClusterState): string | false {

@@ -30,13 +30,13 @@ const overflowing = `document.fonts.ready.then(() => {
 
 /** Goes through a scene's notes as a presenter would. */
 async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
-  const [found, next] = [new Array<string>(), frame.locator("[data-walk], [data-guess]").first()]
+  const [found, next] = [new Array<string>(), frame.locator("[data-walk], [data-guess], [data-raft=solutions]").first()]
   await next.waitFor()
   await frame.evaluate("document.fonts.ready")
   for (;;) {
     found.push(...(await frame.evaluate<string[]>(outOfSight(".board, #story p, #dock button"))))
     if ((await next.count()) === 0) return found
-    await next.dispatchEvent("click")
+    await next.click()
     await frame.locator("body[aria-busy=false]").waitFor()
   }
 }
