@@ -5,7 +5,7 @@ import type { Dice } from "./contract.ts"
 import type { Attack, Nemesis } from "./given/attack.ts"
 
 export function nemesisA(random: Dice): Nemesis {
-  // Start with the example in the README. Which steps would you wait for? How can you recognize them?
+  // Start with the example in hunt.md. Which steps would you wait for? How can you recognize them?
   return notImplemented("nemesisA", "9, rules 60 and 61")
 }
 

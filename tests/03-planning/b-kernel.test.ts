@@ -54,7 +54,7 @@ const apply: Part = {
 }
 
 // Given code earns no points.
-group("3b", "The kernel (given)", { points: 0 }, () => {
+group("3b", "Composing features (given)", { points: 0 }, () => {
   check("3b.1", [7, 9], "all guards run before any handler, and each part sees what earlier parts changed", () => {
     const node = fresh()
     const step = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), reporting("b"))
