@@ -142,7 +142,7 @@ group("3f", "The console", () => {
 
   check("3f.5", [39], "`ping` reports that a server did not respond", async () => {
     const console = fakeConsole({ patience: 5 })
-    requireSilent(await console.ask("ping n2"), "n2", "“ping n2” gets no Pong; patience is 5 ms")
+    requireSilent(await console.ask("ping n2"), "n2", "“ping n2” gets no Pong; the timeout is 5 ms")
     requireSilent(await console.ask("ping n3"), "n3", "then “ping n3” gets no Pong")
   })
 

@@ -207,7 +207,7 @@ group("8b", "The cluster", () => {
     const expected = act(correct, world, action)
     matches(moment, expected?.moment, `${scenario}: the moment`)
     matches(moment?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the moment's history`)
-    matches(after, expected?.world, `${scenario}: the world`)
+    matches(after, expected?.world, `${scenario}: the cluster state`)
     const effects = acts(correct, worldOf([]), { type: "timeout", server: "n2" }).moment?.effects ?? []
     const label = "n2 times out in a new cluster: the moment's effects"
     const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
@@ -234,15 +234,20 @@ group("8b", "The cluster", () => {
     expectAct({ inFlight: [m1, astray], action: drop(astray), receives: null, after: [m1] })
   })
 
-  check("8b.15", [18], "`act` is pure: the old world does not change, and the same action has the same result", () => {
-    const world = deepFreeze(worldOf([m1, m2, m1, m3]))
-    const text = textOf(world)
-    for (const action of [timeout("n1"), crash("n2"), deliver(m1), duplicate(m2), drop(m3)]) {
-      const [one, two] = [project.act(correct, world, action), project.act(correct, world, action)]
-      same(one, two, `${formatWorld(world)}\n${formatAction(action)}, twice from the same world`)
-      same(textOf(world), text, `${formatAction(action)}: the world before the action`)
-    }
-  })
+  check(
+    "8b.15",
+    [18],
+    "`act` is pure: the old cluster state does not change, and the same action has the same result",
+    () => {
+      const world = deepFreeze(worldOf([m1, m2, m1, m3]))
+      const text = textOf(world)
+      for (const action of [timeout("n1"), crash("n2"), deliver(m1), duplicate(m2), drop(m3)]) {
+        const [one, two] = [project.act(correct, world, action), project.act(correct, world, action)]
+        same(one, two, `${formatWorld(world)}\n${formatAction(action)}, twice from the same cluster state`)
+        same(textOf(world), text, `${formatAction(action)}: the cluster state before the action`)
+      }
+    },
+  )
 
   check("8b.16", [18], "`act` propagates errors thrown by `step`", () => {
     const failing = toy((_, { type }) => {
@@ -273,7 +278,7 @@ group("8b", "The cluster", () => {
     const possible = scheduleOf(2, [propose("n1", "a"), propose("n2", "c"), propose("n1", "d"), crash("n2")])
     matches(taken, possible, `${scenario}: the returned schedule, which has only the possible actions`)
     const nothing = project.replay(commandLoggers, { servers: 3, actions: [] }, [])
-    same(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the world")
+    same(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the cluster state")
   })
 
   check("8b.18", [19], "`replay` stops after the first action that breaks a property", () => {
@@ -361,7 +366,7 @@ group("8b", "The cluster", () => {
       inFlight: inFlight.map(textOf).toSorted(),
       history,
     })
-    matches(partsOf(world), partsOf(end), `${scenario}: the world at the end`)
+    matches(partsOf(world), partsOf(end), `${scenario}: the cluster state at the end`)
     const limit = noServer("a low term", ({ currentTerm }) => currentTerm > seed % 4)
     const [got, ours] = [project.replay, replay].map((each) => each(raft, { servers, actions }, [limit]))
     matches(
@@ -370,6 +375,6 @@ group("8b", "The cluster", () => {
       `a random schedule, replayed until a term exceeds ${seed % 4}`,
     )
   }
-  const title = "in random schedules, every action produces the right world and moment"
+  const title = "in random schedules, every action produces the right cluster state and moment"
   check("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, isRight))
 })

@@ -24,7 +24,7 @@ export function formatWorld({ nodes, inFlight }: World): string {
 /** Performs an action, failing the check if the action is impossible. */
 export function acts(raft: Raft, world: World, action: Action): Acted {
   const acted = project.act(raft, world, action)
-  holds(acted !== null, `${formatWorld(world)}\n${formatAction(action)}`, "a new world", "null")
+  holds(acted !== null, `${formatWorld(world)}\n${formatAction(action)}`, "a new cluster state", "null")
   return acted ?? { world, moment: null }
 }
 

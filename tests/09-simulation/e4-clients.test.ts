@@ -134,7 +134,7 @@ group("9e", "The run", () => {
     ]) {
       const workload = { ...one, patience: 20_000, until: 20_000 }
       const { history, statistics } = run({ seed, ...options, workload, duration: 50_000 })
-      const scenario = `n1 and n2 ${what}, n3 applies everything; patience 20,000 ms, seed ${seed}`
+      const scenario = `n1 and n2 ${what}, n3 applies everything; timeout 20,000 ms, seed ${seed}`
       holds(history.length > 5, scenario, "many requests", String(history.length))
       matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
     }
@@ -175,7 +175,7 @@ group("9e", "The run", () => {
     const near = run({ node, servers: 1, workload, duration: 30_000 })
     const asked = times(near, "n1", "propose")
     const late = asked.filter((at) => near.history.every(({ invoked }) => at < invoked || at > invoked + 306))
-    same(late, [], `${what}; messages take 5 ms, patience 300 ms, think time 2,000 ms: requests sent after giving up`)
+    same(late, [], `${what}; messages take 5 ms, timeout 300 ms, think time 2,000 ms: requests sent after giving up`)
   })
 
   check("9e.39", [33], "a server that crashes loses its state machine and forgets its waiting clients", () => {

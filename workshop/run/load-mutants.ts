@@ -57,7 +57,7 @@ export function loadMutants(stage: Stage): Mutants {
   const [bugs, variants] = [read("bugs"), read("variants")]
   const ids = [...bugs, ...variants].flatMap(({ id, aliases = [] }) => [id, ...aliases])
   const twice = ids.find((id, i) => ids.indexOf(id) !== i)
-  if (twice !== undefined) throw new Error(`stage ${stage.n} has two mutants named ${twice}`)
+  if (twice !== undefined) throw new Error(`project ${stage.n} has two mutants named ${twice}`)
   return { bugs, variants }
 }
 

@@ -21,7 +21,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         const [, name] = /^handle giveUp (.+)$/.exec(event) ?? []
         if (name !== undefined) waited.set(name, performance.now() - (askedAt.get(name) ?? 0))
       }
-      watched.actions.push(`patience is ${patience} ms`)
+      watched.actions.push(`the timeout is ${patience} ms`)
       /** Timers fire in order, however busy the machine is. So the engine's timer fires before the one that is started here. */
       const ask = async (name: string, delay: number): Promise<void> => {
         await wait(delay)
@@ -58,7 +58,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.29", [30, 31], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
     const run = async (patience: number, count: number, pauses: "before" | "after" | "never"): Promise<boolean> => {
       const watched = new WatchedEngine(after, { patience })
-      watched.actions.push(`patience is ${patience} ms`)
+      watched.actions.push(`the timeout is ${patience} ms`)
       const start = performance.now()
       if (pauses === "before") watched.pause()
       for (let i = 1; i <= count; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)

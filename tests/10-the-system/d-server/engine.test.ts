@@ -167,7 +167,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       }),
     )
     const impatient = new WatchedEngine(after, { patience: 1 })
-    impatient.actions.push("patience is 1 ms")
+    impatient.actions.push("the timeout is 1 ms")
     impatient.onEvent = (event) => {
       if (event !== "reply slow-a UNKNOWN") return
       impatient.actions.push(event)

@@ -97,7 +97,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await watched.settle()
       const scenario = `40 requests are answered, 40 wait for a reply${isPaused ? "; pause" : ""}; 40 are queued; close; 40 more arrive`
       const left = timers() - before
-      holds(left < 20, scenario, "every ticket's `deadline` to be cleared", `${left} more timers than before`)
+      holds(left < 20, scenario, "every waiting request's `deadline` to be cleared", `${left} more timers than before`)
     }
   })
 

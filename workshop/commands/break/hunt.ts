@@ -188,7 +188,7 @@ function printTrial(trial: Trial, shown: Run | undefined, command: string): void
 }
 
 function printRun(run: Run, rows: number): void {
-  print(dim(wrap(`${huntLegend} ▶: the story has come this far.`, 0)))
+  print(dim(wrap(`${huntLegend} ▶: the attack has come this far.`, 0)))
   print(`${wrapForTerminal(formatHunt(run, rows))}\n`)
   const { violation, lacksMajority } = run
   if (violation) print(wrap(`${bold(`${violation.property}:`)} ${violation.what}.`, 2))

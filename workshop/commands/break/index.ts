@@ -42,7 +42,10 @@ function addSearches(program: Command): void {
       "the number of schedules to try (default: 20000, or as many as fit in a minute)",
       integer(1),
     )
-    .option("--keep-going", "do not stop at the first violation: tell a story for each different one, and list them")
+    .option(
+      "--keep-going",
+      "do not stop at the first violation: show a counterexample for each different one, and list them",
+    )
     .action(call(async () => (await import("./search.ts")).search))
 
   toolOptions(program.command("exhaust"), 3)

@@ -66,7 +66,7 @@ function describeStory(property: string, story: string): string {
   const meaning = meanings.get(property)
   return [
     meaning !== undefined && `${property} is one of Raft's five safety properties: ${meaning.toLowerCase()}.`,
-    "An action is one event of the story; those that were not needed have been left out.",
+    "An action is one event of the counterexample; those that were not needed have been left out.",
     "The tables show each log by the terms of its entries.",
     /\[\d+\]/.test(story) && "Brackets mean that the server has committed the entry.",
     /\|.*\(\d+\)/.test(story) && "Parentheses mean that a snapshot has replaced the entry.",

@@ -74,7 +74,7 @@ export async function start(stageText: string | undefined, { language, route }: 
     ...(own === undefined
       ? []
       : [`Your language  ${cyan("docs/languages.md")} ${dim("lists what differs from the spec")}`]),
-    ...(spec.isChoice ? [`               ${dim("any one chapter; our code fills in the unwritten ones")}`] : []),
+    ...(spec.isChoice ? [`               ${dim("any one chapter; ours are used for the unwritten ones")}`] : []),
     ...(further?.length
       ? [
           `Further        ${further.join("\n               ")}`,

@@ -28,7 +28,7 @@ function addPrograms(program: Command): void {
   program
     .command("run")
     .summary("run a project's program, or a file of your own")
-    .description("run a project's program using your code; our code fills in anything not written yet")
+    .description("run a project's program using your code; ours is used for anything not written yet")
     .argument("[N]", "the project number (1, 2, 3, 5, 6, 7, 10 or 11), or a TypeScript file that may import projects")
     .argument("[options...]", "options for the program")
     .addOption(whose("subject", "whose code to run").default("mine"))

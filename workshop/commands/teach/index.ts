@@ -117,7 +117,10 @@ function addGrade(program: Command): void {
       "a folder with your own points, deadlines, seeds, checks and planted bugs: see docs/grading.md",
     )
     .option("--watch", "grade each branch as it is pushed and update the pages, until Ctrl-C")
-    .option("--trust [students...]", "run these submissions (default: all) outside the cage, as Python and Go require")
+    .option(
+      "--trust [students...]",
+      "run these submissions (default: all) outside the sandbox, as Python and Go require",
+    )
     .option("--classroom50 <file>", "also write the result of a single submission in Classroom 50's format")
     .option(
       "--seconds <n>",
