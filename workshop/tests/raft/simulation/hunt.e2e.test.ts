@@ -127,7 +127,7 @@ test.each<readonly [string, (seen: Seen) => unknown]>([
 
 describe("workshop hunt", () => {
   const file = "projects/09-simulation/nemesis.ts"
-  const page = readFileSync(join(root, "projects/09-simulation/README.md"), "utf8")
+  const page = readFileSync(join(root, "projects/09-simulation/hunt.md"), "utf8")
 
   test("shows for the page's example what the page says, with a hint, and gives nothing away", async () => {
     const clone = new LightClone()
