@@ -1,5 +1,5 @@
 /** A paper to practise on. It is a form, and its address holds the answers, so the page needs no script. */
-import { html, type Markup } from "../web/markup.ts"
+import { html, titleView, type Markup } from "../web/markup.ts"
 import { markQuestion } from "./marking.ts"
 import { paperMaker, planExam, type Choice } from "./paper.ts"
 import { fieldsOf, type Answers, type Question } from "./questions.ts"
@@ -52,7 +52,7 @@ ${answers[field]}</textarea>`
   const title = `Practice paper ${number}`
   return formatExamPage(
     title,
-    html`<h1>${title}</h1>
+    html`<header id="head">${titleView(title, "The exam")}</header>
       <p>
         An exam has questions like these, on paper. Work each one out by hand, and only then press “Check”. Nothing is
         recorded.

@@ -37,3 +37,14 @@ export const formatDocument = (title: string, head: Markup, body: Part, rootClas
         ${body}
       </body>
     </html>`.text
+
+/** The middle of a page's header. @param above  a small line over the title, which says where one is */
+export const titleView = (title: string, above: string): Markup =>
+  html`<b class="course">Raft, in eleven projects</b>
+    <h1 tabindex="-1"><small>${above}</small> ${title}</h1>`
+
+/** Turns a picture's file into part of a page with `drawing.css`. As an image, it could not use the page's font or theme. */
+export const inlinePicture = (file: string, description: string): string =>
+  file
+    .replace(/<(style|title)>[^]*?<\/\1>|\n/g, "")
+    .replace("<svg ", () => `<svg class="drawing" aria-label="${escape(description)}" `)

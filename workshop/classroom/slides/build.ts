@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import { build } from "esbuild"
-import { filesIn, type Files } from "../../lib/files.ts"
+import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { stepAttributes } from "./steps.ts"
-import { escape, formatDocument, html } from "../../web/markup.ts"
+import { formatDocument, html, inlinePicture } from "../../web/markup.ts"
 
 const docs = join(root, "docs")
 const decks = join(docs, "days/slides")
@@ -27,8 +27,6 @@ export async function slideFiles(
     const text = linkToPages(readFileSync(join(decks, `${name}.md`), "utf8"), pageOf)
     files.set(`slides/${name}.html`, toPage(name, hasNotes ? text : withoutNotes(text)))
   }
-  for (const path of ["pictures", "diagrams"].flatMap((each) => filesIn(each, docs)))
-    files.set(`slides/${path}`, readFileSync(join(docs, path)))
   const { outputFiles } = await build({
     entryPoints: ["slides-page.ts", "slides.css"].map((file) => join(page, file)),
     outdir: "slides",
@@ -70,14 +68,15 @@ const [roomWidth, roomHeight, largest] = [780, 520, 1.75]
 /** Shows a paragraph of the course's pictures one after another, in the same place and at the same scale. */
 function stack(paragraph: string, isSheet: boolean): string {
   const pictures = [...paragraph.matchAll(/!\[(.*)\]\(\.\.\/\.\.\/(.*)\)/g)].map(([, alt = "", path = ""]) => {
-    const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(readFileSync(join(docs, path), "utf8")) ?? []
-    return { alt, path, width: Number(width), height: Number(height) }
+    const picture = inlinePicture(readFileSync(join(docs, path), "utf8"), alt)
+    const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(picture) ?? []
+    return { picture, width: Number(width), height: Number(height) }
   })
   const isFlat = pictures.every(({ width, height }) => height < width / 3) // leaves room for text below it
   const fits = pictures.flatMap(({ width, height }) => [roomWidth / width, roomHeight / height])
   const scale = isSheet ? 0.8 : isFlat ? 1.5 : Math.min(largest, ...fits)
-  const images = pictures.map(({ alt, path, width }, i) => {
-    return `<img alt="${escape(alt)}" src="${path}" width="${Math.round(width * scale)}" ${stepAttributes(i, pictures.length)}>`
+  const images = pictures.map(({ picture, width }, i) => {
+    return `<div style="width:${Math.round(width * scale)}px" ${stepAttributes(i, pictures.length)}>${picture}</div>`
   })
   return `<div class="pictures ${isSheet || isFlat ? "" : "beside"}">${images.join("")}</div>\n`
 }

@@ -1,6 +1,5 @@
 /** The list of levels, and the ending. */
-import { html, type Markup } from "../../web/markup.ts"
-import { titleView } from "../../web/page/frame.ts"
+import { html, titleView, type Markup } from "../../web/markup.ts"
 import { guide } from "../guide.ts"
 import type { Level } from "../level.ts"
 import { levels, numberOf, parts } from "../levels/index.ts"

@@ -1,5 +1,4 @@
-import { html, type Markup } from "../../web/markup.ts"
-import { titleView } from "../../web/page/frame.ts"
+import { html, titleView, type Markup } from "../../web/markup.ts"
 import { show } from "../../web/page/show.ts"
 import { glossaryView } from "./words.ts"
 

@@ -1,7 +1,6 @@
 /* The traffic light page. Everything on it is derived from the graph and the events so far. */
 import type { CrossingGraph, CrossingState } from "../crossing-graph.ts"
-import { html, type Markup } from "../../web/markup.ts"
-import { titleView } from "../../web/page/frame.ts"
+import { html, titleView, type Markup } from "../../web/markup.ts"
 import { show } from "../../web/page/show.ts"
 import { attempt, onClick, onSave, pageData, post } from "../../web/page/common.ts"
 
@@ -55,7 +54,10 @@ function draw(): void {
       <ul>
         ${sent}
       </ul>
-      <p>The crossing's state: <code>${state.json}</code></p>
+      <details>
+        <summary>The crossing's state</summary>
+        <code>${state.json}</code>
+      </details>
       ${statesView(states, visited)}`,
   )
 }

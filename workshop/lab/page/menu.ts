@@ -1,8 +1,8 @@
 import type { ChangedRaft } from "../../raft/link/changed-rafts.ts"
 import { course } from "../../raft/scenes/course.ts"
 import { counterparts, sizes } from "../../raft/scenes/scene.ts"
-import { html, type Markup } from "../../web/markup.ts"
-import { panelView, titleView } from "../../web/page/frame.ts"
+import { html, titleView, type Markup } from "../../web/markup.ts"
+import { panelView } from "../../web/page/frame.ts"
 import type { Session } from "./lab-session.ts"
 
 const option = (value: string, label: string, chosen: string): Markup =>

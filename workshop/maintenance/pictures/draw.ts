@@ -133,7 +133,7 @@ export function styleSheet(): string {
 export function drawPicture(scene: Replayed, series: Series, picture: Picture): string {
   const layout = layoutOf(scene, series)
   const width = layout.width + 2 * margin
-  const perLine = Math.floor(layout.width / 8.2)
+  const perLine = Math.floor(layout.width / 8.4)
   const caption = picture.caption.match(new RegExp(`\\S.{0,${perLine - 1}}(?=\\s|$)`, "g")) ?? []
   const top = (layout.last > 0 ? 32 : 16) + 21 * caption.length
   const { parts, bottom } = drawCluster(scene, layout, picture, top + 11)

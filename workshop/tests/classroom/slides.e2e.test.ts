@@ -44,7 +44,6 @@ async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
 inBrowser.for(deckNames())("no slide of %s overflows at 1280x720", async (name) => {
   const page = await openFile(browser, files, `slides/${name}.html`, { viewport: laptop })
   await page.locator(".reveal.ready").waitFor()
-  await page.waitForFunction("[...document.images].every(({ complete }) => complete)")
   const found: string[] = []
   for (const [i, slide] of (await page.locator(".slides > section").all()).entries()) {
     await page.evaluate(`location.hash = "#/${i}"`)

@@ -35,7 +35,6 @@ const types: Readonly<Record<string, string>> = {
   ".html": "text/html",
   ".js": "text/javascript",
   ".css": "text/css",
-  ".svg": "image/svg+xml",
 }
 
 /** Opens one of these files as if a site had them, until the test ends. */

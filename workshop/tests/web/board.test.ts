@@ -16,7 +16,7 @@ test.each([
   ["Leader Completeness", findScene("figure-8"), ["n5 2 leads without x=2", "n1 2 x=2 was committed", "n2 2", "n3 2"]],
   [
     "Log Matching",
-    scene("log-prev-term-ignored", "t1 V12 v21 p1 t2 V23 v32 p2 h2 A21 a12 p2 A21"),
+    scene("log-prev-term-ignored", "t1 V12 v21 p1 t2 V23 v32 p2 c2 t2 V23 v32 p2 h2 A21"),
     ["n1 1 entry 1 differs", "n2 1 entry 1 differs"],
   ],
   ["Fresh Reads", findScene("stale-read"), ["n1 4 answered without x=2", "n2 4 x=2 was committed", "n3 4"]],

@@ -1,10 +1,6 @@
 /** What the game and the lab put around the board. The styles are in `frame.css`. */
 import { html, type Markup } from "../markup.ts"
 
-/** @param above  a small line over the title, which says where one is */
-export const titleView = (title: string, above: string): Markup =>
-  html`<h1 tabindex="-1"><small>${above}</small> ${title}</h1>`
-
 /** A button for the header, and the panel that it opens. */
 export function panelView(name: string, content: Markup): Markup {
   const id = name.toLowerCase()
