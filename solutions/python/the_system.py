@@ -211,5 +211,5 @@ if __name__ == "__main__":
     if options.new and is_used:
         parser.error(f"--new is only for the first start, and {path} has been used. To go on with it, start without --new")
     if not options.new and not is_used:
-        parser.error(f'{path} is missing or empty. Only a new cluster starts with --new: see "Project 10" in docs/operating.md')
+        parser.error(f'{path} is missing or empty. Only a new cluster starts with --new: see "Project 10" in docs/reference/operating.md')
     Server(options.id, cluster, path).run()

@@ -50,7 +50,7 @@ export function skippedProjects(): readonly number[] {
 
 /** A page to read before project 3, and before the first project on the learner's route that has a feature. */
 export function preparationFor(stage: Stage): { readonly path: string; readonly why: string } | undefined {
-  if (stage.n === 3) return { path: "docs/introduction.md", why: "this project plans the Raft that it explains" }
+  if (stage.n === 3) return { path: "docs/learn/introduction.md", why: "this project plans the Raft that it explains" }
   if (stage.n !== (chosenRoute() === "raft-first" ? 7 : 5) || languageOf(stage) !== undefined) return undefined
-  return { path: "docs/raft-first.md", why: "it shows, by one example, how this project is written" }
+  return { path: "docs/learn/raft-first.md", why: "it shows, by one example, how this project is written" }
 }

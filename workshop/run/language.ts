@@ -32,7 +32,7 @@ export function skeletonIn(language: string | undefined, stage: Stage): Skeleton
   if (language === undefined) return shipped
   const own = fileIn(language, stage)
   if (own === undefined)
-    throw new UsageError(`--language ${language}: not available for project ${stage.n}; see docs/languages.md`)
+    throw new UsageError(`--language ${language}: not available for project ${stage.n}; see docs/learn/languages.md`)
   const given = `/** Given. This project is in ${language}: see ${own}. */\n`
   const forward = (names: readonly string[]): string => `${given}import { functionsIn } from "../${language}/bridge.ts"
 import type { Project } from "./contract.ts"

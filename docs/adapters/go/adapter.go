@@ -1,4 +1,4 @@
-// Lets the workshop test etcd's raft library, version 3.4, as Debian packages it. See docs/own-raft.md.
+// Lets the workshop test etcd's raft library, version 3.4, as Debian packages it. See docs/test-your-raft/README.md.
 package main
 
 import (

@@ -1,4 +1,4 @@
-"""Lets the workshop test the Raft in raft.py. Copy this file, and change what mentions that Raft. See docs/own-raft.md."""
+"""Lets the workshop test the Raft in raft.py. Copy this file, and change what mentions that Raft. See docs/test-your-raft/README.md."""
 
 import dataclasses
 import json

@@ -37,7 +37,7 @@ export function readOwnQuestions(folder: string): OwnQuestions {
   } catch (error) {
     const reason = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error)
     throw new UsageError(
-      `--private ${folder}: expected a folder whose ${questionsFile} has "flaws", "changes" or "explanations"; see docs/exam.md\n${reason}`,
+      `--private ${folder}: expected a folder whose ${questionsFile} has "flaws", "changes" or "explanations"; see docs/teach/exam.md\n${reason}`,
     )
   }
 }

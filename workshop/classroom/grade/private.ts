@@ -44,7 +44,7 @@ export function openPrivate(path: string): Private {
     if (!existsSync(path)) throw new Error("no such folder")
     return readFolder(realpathSync(path))
   } catch (error) {
-    throw new UsageError(`--private ${path}: ${messageOf(error)}; see docs/grading.md`)
+    throw new UsageError(`--private ${path}: ${messageOf(error)}; see docs/teach/grading.md`)
   }
 }
 

@@ -7,7 +7,7 @@ import { stepAttributes } from "./steps.ts"
 import { formatDocument, html, inlinePicture } from "../../web/markup.ts"
 
 const docs = join(root, "docs")
-const decks = join(docs, "days/slides")
+const decks = join(docs, "teach/days/slides")
 const page = join(root, "workshop/classroom/slides/page")
 
 /** `day-0` to `day-4`, and `handouts`. */
@@ -50,7 +50,7 @@ function linkToPages(text: string, pageOf: PageOf): string {
   return text.replace(
     /\[([^[\]]*)\]\(([\w./-]+\.md)(#[\w-]*)?\)/g,
     (_, label: string, file: string, anchor: string | undefined) => {
-      const page = pageOf(posix.join("docs/days/slides", file))
+      const page = pageOf(posix.join("docs/teach/days/slides", file))
       return page === undefined ? label : `[${label}](../${page.replace(/\.md$/, ".html")}${anchor ?? ""})`
     },
   )
@@ -67,7 +67,7 @@ const [roomWidth, roomHeight, largest] = [780, 520, 1.75]
 
 /** Shows a paragraph of the course's pictures one after another, in the same place and at the same scale. */
 function stack(paragraph: string, isSheet: boolean): string {
-  const pictures = [...paragraph.matchAll(/!\[(.*)\]\(\.\.\/\.\.\/(.*)\)/g)].map(([, alt = "", path = ""]) => {
+  const pictures = [...paragraph.matchAll(/!\[(.*)\]\((?:\.\.\/){3}(.*)\)/g)].map(([, alt = "", path = ""]) => {
     const picture = inlinePicture(readFileSync(join(docs, path), "utf8"), alt)
     const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(picture) ?? []
     return { picture, width: Number(width), height: Number(height) }

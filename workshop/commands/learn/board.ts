@@ -42,7 +42,7 @@ function offers(): readonly string[] {
   const started = stages.filter((stage) => isStarted(stage))
   const [isNew, isRaftFirst] = [started.length === 0, chosenRoute() === "raft-first"]
   const all = [
-    [isNew, "New to Raft?", `${cyan("docs/introduction.md")} ${dim("takes twenty minutes")}`],
+    [isNew, "New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`],
     [isNew && isRaftFirst, "Prefer the whole course?", cyan("npx workshop start --route whole")],
     [
       !isRaftFirst && started.every(({ n }) => n < 4),
@@ -71,7 +71,7 @@ function formatState(stage: Stage, started: boolean): string {
 
 function formatNextStep(stage: Stage | undefined, started: boolean): string {
   if (!stage)
-    return `${green("Every project in this version is done.")} Where to go from here: ${cyan("docs/after.md")}`
+    return `${green("Every project in this version is done.")} Where to go from here: ${cyan("docs/learn/after.md")}`
   const n = String(stage.n)
   const result = savedResult(stage)
   if (!started && languageFor(stage))

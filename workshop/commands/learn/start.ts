@@ -21,7 +21,10 @@ export function formatFirstStep(stage: Stage, spec = readSpec(stage)): string {
   const place = folder("projects", stage)
   const own = ownFileOf(stage)
   if (own !== undefined && blackBoxGroups[stage.n])
-    return wrap(`Write the server in ${cyan(own)}. See ${cyan("docs/languages.md")} for how it is run and tested.`, 0)
+    return wrap(
+      `Write the server in ${cyan(own)}. See ${cyan("docs/learn/languages.md")} for how it is run and tested.`,
+      0,
+    )
   const translated = own === undefined ? undefined : firstStepIn(languageOf(stage) ?? "", stage)
   const step = spec.firstStep
     .replace(/^(Open \S+ and ).*/, (all, open: string) => (translated === undefined ? all : open + translated))
@@ -73,7 +76,7 @@ export async function start(stageText: string | undefined, { language, route }: 
     `You write      ${own === undefined ? (core ?? []).join("\n               ") : cyan(own)}`,
     ...(own === undefined
       ? []
-      : [`Your language  ${cyan("docs/languages.md")} ${dim("lists what differs from the spec")}`]),
+      : [`Your language  ${cyan("docs/learn/languages.md")} ${dim("lists what differs from the spec")}`]),
     ...(spec.isChoice ? [`               ${dim("any one chapter; our code fills in the unwritten ones")}`] : []),
     ...(further?.length
       ? [

@@ -43,7 +43,7 @@ export function warnAboutOthers(
 export function warnAboutExamOnly(people: readonly Person[]): void {
   warnAbout(
     namesOf(people),
-    "no single submission has the id, email or name, so the exam has a row of its own in grades.csv (a list gives submissions their ids: see docs/grading.md)",
+    "no single submission has the id, email or name, so the exam has a row of its own in grades.csv (a list gives submissions their ids: see docs/teach/grading.md)",
   )
 }
 

@@ -208,5 +208,6 @@ function printNotGraded(students: readonly StudentRecord[]): void {
   for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
   const names = new Set(all.filter(({ needsTrust }) => needsTrust).map(({ student }) => student))
   const words = [...names].map((name) => (/^[\w.-]+$/.test(name) ? name : `"${name}"`)).join(" ")
-  if (names.size > 0) print(`Python and Go cannot run in the cage. Read docs/grading.md, then add: --trust ${words}`)
+  if (names.size > 0)
+    print(`Python and Go cannot run in the cage. Read docs/teach/grading.md, then add: --trust ${words}`)
 }

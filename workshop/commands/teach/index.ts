@@ -70,7 +70,7 @@ function addExam(program: Command): void {
   addPractice(exam)
 
   withExamOptions(exam.command("make", { isDefault: true }))
-    .description("for instructors: make a different paper for each student, and a key: see docs/exam.md")
+    .description("for instructors: make a different paper for each student, and a key: see docs/teach/exam.md")
     .argument("<students>", "a file with a name on each line, or a CSV file with the headings name, id and email")
     .option("--out <dir>", "a new folder; its name is the exam's in grades.csv", "exam")
     .option("--seed <secret>", "any text; the same seed gives the same papers (default: a random one)")
@@ -114,7 +114,7 @@ function addGrade(program: Command): void {
     .option("--jobs <n>", "how many submissions to grade in parallel (default: one per core)", integer(1))
     .option(
       "--private <dir>",
-      "a folder with your own points, deadlines, seeds, checks and planted bugs: see docs/grading.md",
+      "a folder with your own points, deadlines, seeds, checks and planted bugs: see docs/teach/grading.md",
     )
     .option("--watch", "grade each branch as it is pushed and update the pages, until Ctrl-C")
     .option("--trust [students...]", "run these submissions (default: all) outside the cage, as Python and Go require")

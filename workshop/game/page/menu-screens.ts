@@ -87,7 +87,7 @@ export const endScreen: Screen = {
           isSite
             ? html`<p>For the course, you need a computer and some programming. Its introduction needs neither.</p>
                 <div class="moves">
-                  <a class="button next" href="../docs/introduction.html">Read “Raft in twenty minutes”</a
+                  <a class="button next" href="../docs/learn/introduction.html">Read “Raft in twenty minutes”</a
                   ><a class="button" href="../#build">Now build it</a>
                 </div>`
             : html`<p><b>Build Raft yourself:</b> <code>npm start</code> shows your next step.</p>`

@@ -1,4 +1,4 @@
-// Given. Dispatches calls to the functions in this folder. docs/languages.md describes the lines it reads and writes.
+// Given. Dispatches calls to the functions in this folder. docs/reference/language-protocol.md describes the lines it reads and writes.
 package main
 
 import (

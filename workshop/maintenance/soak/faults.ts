@@ -90,7 +90,7 @@ export const faults = {
 /** Membership changes must not overlap. */
 const oneChange = createQueue()
 
-/** Faults that need commands from project 11. Servers are repaired as described in docs/operating.md. */
+/** Faults that need commands from project 11. Servers are repaired as described in docs/reference/operating.md. */
 const faultsOf11 = {
   /** These faults run one at a time, since only a minority of servers may lose their files. */
   "lost folder": (context) =>

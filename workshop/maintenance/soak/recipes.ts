@@ -3,7 +3,7 @@ import { join } from "node:path"
 import type { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { until, Violation } from "../../raft/cluster/violation.ts"
 
-/** The recipes in docs/operating.md, for project 11 servers. A test checks that they run the commands that the page gives. */
+/** The recipes in docs/reference/operating.md, for project 11 servers. A test checks that they run the commands that the page gives. */
 
 /** "A lost or damaged folder". The servers must be stopped. */
 export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Promise<void> {

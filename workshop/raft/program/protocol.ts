@@ -1,4 +1,4 @@
-/** The lines that the workshop and an adapter exchange. docs/own-raft.md describes them for the adapter's author. */
+/** The lines that the workshop and an adapter exchange. docs/test-your-raft/README.md describes them for the adapter's author. */
 
 import * as z from "zod"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
@@ -85,7 +85,7 @@ export class AdapterError extends UsageError {
   /** @param what  what the program did, as in "exited with code 1" */
   constructor(call: string, what: string, advice: string) {
     const lines = [`the adapter is at fault, not the Raft: it ${what}`, `The call was: ${clip(call, 300)}`]
-    super([...lines, `${advice} The protocol is in docs/own-raft.md.`].join("\n"))
+    super([...lines, `${advice} The protocol is in docs/test-your-raft/README.md.`].join("\n"))
   }
 }
 

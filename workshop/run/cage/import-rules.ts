@@ -31,7 +31,9 @@ export function importRules(tree: string, isForCage: boolean): Plugin {
     if (path.startsWith(".")) return whyNoFile(importer, path)
     if (!isForCage) return undefined
     if (!isBuiltin(path)) return "during grading, the only available package is zod"
-    return isAvailable(path) ? undefined : "not available during grading; docs/student.md lists the modules that are"
+    return isAvailable(path)
+      ? undefined
+      : "not available during grading; docs/learn/in-a-course.md lists the modules that are"
   }
   const whyNoFile = (importer: string, path: string): string | undefined => {
     if (/[?#]/.test(path)) return "a path must not contain ? or #"

@@ -1,4 +1,4 @@
-/** Decides which of a student's exports are replaced with ours. `docs/student.md` has the rule, and ADR 27 has the reasons. */
+/** Decides which of a student's exports are replaced with ours. `docs/learn/working.md` has the rule, and ADR 27 has the reasons. */
 import { languageOf } from "../../course/project-files.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"

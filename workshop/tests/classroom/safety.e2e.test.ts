@@ -151,11 +151,11 @@ test("the suites have every safety check, in the core and without points, and th
     found.push(...checks.map(({ id }) => id))
     expect(checks.filter((check) => check.points !== 0 || isFurther(readSpec(stage), check))).toEqual([])
     const rules = [...new Set(checks.flatMap((check) => check.rules))].toSorted((a, b) => a - b)
-    expect(read("docs/student.md")).toContain(`- Project ${stage.n}: rules ${formatList(rules.map(String))}.`)
+    expect(read("docs/learn/in-a-course.md")).toContain(`- Project ${stage.n}: rules ${formatList(rules.map(String))}.`)
   }
   expect(found).toEqual(Object.keys(safetyChecks))
   const listed = raftMutants().flatMap(({ bugs }) =>
     bugs.filter((bug) => bug.limitsMark === "too broken to be judged safe"),
   )
-  for (const { id } of listed) expect(read("docs/grading.md")).toContain(`\`${id}\``)
+  for (const { id } of listed) expect(read("docs/teach/grading.md")).toContain(`\`${id}\``)
 })

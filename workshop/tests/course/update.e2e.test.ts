@@ -1,4 +1,4 @@
-/** Follows the commands in docs/kit.md to the letter, for an instructor and for students with different kinds of repository. */
+/** Follows the commands in docs/teach/kit.md to the letter, for an instructor and for students with different kinds of repository. */
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -20,7 +20,7 @@ const instructor = new Clone()
 
 /** Runs the commands in the terminal blocks of a section of the guide. @returns their output */
 async function follow(heading: string, person: Repository): Promise<string> {
-  const sections = readFileSync(join(root, "docs/kit.md"), "utf8").split(/^## /m)
+  const sections = readFileSync(join(root, "docs/teach/kit.md"), "utf8").split(/^## /m)
   const commands = sections.find((section) => section.startsWith(heading))?.match(/(?<=^\$ ).*/gm) ?? []
   expect(commands).not.toEqual([])
   let output = ""

@@ -8,28 +8,32 @@ import { wordsOf } from "./shell.ts"
 
 /** A command in a document, and the output shown for it. If none is shown, any output is accepted. */
 export interface Example {
-  /** `docs/student.md:27` */
+  /** `docs/learn/working.md:27` */
   readonly location: string
   readonly command: string
   readonly prints: string
   readonly code: number
+  /** The learner has finished projects 3 to 7, with this planted bug. */
+  readonly bug: string | undefined
 }
 
 /**
  * Returns the blocks marked `<!-- run -->`, `<!-- run on ours -->` (with our solutions in place of the
- * skeletons), or `<!-- run, exit code 1 -->` (for a command that finds a problem).
+ * skeletons) or `<!-- run with BUG -->`. For a command that finds a problem, each ends in `, exit code 1`.
  */
 export function examplesIn({ path, fences }: Document): readonly Example[] {
   return fences.flatMap(({ line, comment = "", lines }) => {
     if (!comment.startsWith("run")) return []
     const location = `${path}:${line}`
-    const [isKnown, onOurs, fails] = /^run( on ours)?(, exit code 1)?$/.exec(comment) ?? []
+    const [isKnown, onOurs, bug, fails] = /^run( on ours)?(?: with ([\w-]+))?(, exit code 1)?$/.exec(comment) ?? []
     const text = lines.map((each) => each.text).join("\n")
     const [typed, command = ""] = /^\$ (.*)/.exec(text) ?? []
     if (isKnown === undefined || typed === undefined)
       throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not start with "$ "`)
     const code = fails === undefined ? 0 : 1
-    return [{ location, command: onOurs ? withSolutions(command) : command, prints: text.slice(typed.length), code }]
+    return [
+      { location, command: onOurs ? withSolutions(command) : command, prints: text.slice(typed.length), code, bug },
+    ]
   })
 }
 
@@ -44,7 +48,7 @@ const programs: Readonly<Record<string, string>> = {
   tsx: "node_modules/tsx/dist/cli.mjs",
 }
 
-/** Runs a command in a repository. @returns its exit code, and its output in the form that `patternOf` matches */
+/** Runs a command in a repository. @returns its exit code and its output */
 export async function run(
   command: string,
   cwd: string,
@@ -62,7 +66,7 @@ export async function run(
   })
   closeSync(output)
   const { code } = await toEnd(child)
-  return { code, printed: comparable(readFileSync(file, "utf8").replace(/^… .*\n/gm, "")) } // progress lines depend on the machine
+  return { code, printed: readFileSync(file, "utf8").replace(/^… .*\n/gm, "") } // progress lines depend on the machine
 }
 
 /** Returns a pattern for the output shown in a document. `…` matches any text or, on a line of its own, any number of lines. */

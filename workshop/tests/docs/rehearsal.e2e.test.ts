@@ -15,7 +15,7 @@ import { Clone, Terminal } from "../helpers/clone.ts"
 const clone = new Clone()
 
 const decks = deckNames().map((name) => {
-  const path = `docs/days/slides/${name}.md`
+  const path = `docs/teach/days/slides/${name}.md`
   const text = readFileSync(join(root, path), "utf8")
   return { name, text, fences: parseDocument(path, text).fences }
 })

@@ -88,7 +88,7 @@ export class GateSimulation {
     return this.#isLost ? "a committed entry is lost" : "the cluster does not recover"
   }
 
-  /** Makes one slip at a time, and repairs it as docs/operating.md says. */
+  /** Makes one slip at a time, and repairs it as docs/reference/operating.md says. */
   *#operate(): Generator<void> {
     const former = new Map<string, Folder | undefined>()
     this.#startOver()

@@ -35,7 +35,7 @@ import {
   write,
 } from "./operator.ts"
 
-/** Follows docs/operating.md with real servers, makes an operator's slips on the way, and counts the acknowledged writes. */
+/** Follows docs/reference/operating.md with real servers, makes an operator's slips on the way, and counts the acknowledged writes. */
 
 const long = { timeout: 600_000 }
 

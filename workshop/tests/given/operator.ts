@@ -101,13 +101,13 @@ export function damage(file: string, text: string): void {
   writeFileSync(file, bytes)
 }
 
-/** Runs `work`, which must start servers and change members exactly as the numbered steps under a heading in docs/operating.md say. */
+/** Runs `work`, which must start servers and change members exactly as the numbered steps under a heading in docs/reference/operating.md say. */
 export async function followRecipe(
   cluster: LocalCluster,
   heading: string,
   work: () => Promise<void> | void,
 ): Promise<void> {
-  const page = readFileSync(join(root, "docs/operating.md"), "utf8")
+  const page = readFileSync(join(root, "docs/reference/operating.md"), "utf8")
   const steps =
     page
       .split(`\n## ${heading}\n`)[1]

@@ -45,7 +45,10 @@ function linksIn(from: string): readonly Link[] {
   })
 }
 
-const pages = filesIn(".", site).filter((path) => path.endsWith(".html") && path !== "404.html")
+const pages = filesIn(".", site).filter(
+  (path) =>
+    path.endsWith(".html") && path !== "404.html" && !readFileSync(join(site, path), "utf8").includes("<title>Moved"),
+)
 const links = pages.flatMap(linksIn)
 
 function serve(route: Route): Promise<void> {
@@ -143,7 +146,7 @@ inBrowser.each(firstOfEachKind)("$kind", async ({ from, href, address, kind }) =
 inBrowser.for([phone, laptop])(
   "at $width pixels, the front page plays level 1, and a win leads on",
   async (viewport) => {
-    const page = await follow((await visit("docs/introduction.html")).locator("a.title"))
+    const page = await follow((await visit("docs/learn/introduction.html")).locator("a.title"))
     await page.setViewportSize(viewport)
     const game = page.frameLocator("iframe[loading=lazy]")
     await game.locator("#dock .next").waitFor()
@@ -164,6 +167,17 @@ inBrowser("the front page's text does not wait for the game", async () => {
   await page.route("**/lab/**", () => undefined) // never answered
   await page.goto(base, { waitUntil: "commit" })
   await page.locator("#build").waitFor()
+})
+
+inBrowser.for([
+  ["student.html#replaying-a-seed", "learn/debugging.html#replaying-a-seed"],
+  ["instructor.html", "teach/index.html"],
+  ["days/", "teach/days/index.html"],
+])("the old address docs/%s leads to %s", async ([old, now]) => {
+  const page = await context.newPage()
+  await page.goto(`${base}docs/${old}`, { waitUntil: "commit" })
+  await page.locator(".vp-doc h1").waitFor()
+  expect([page.url(), page.url() + "index.html"]).toContain(`${base}docs/${now}`)
 })
 
 inBrowser("a page's outline, and a search result", async () => {

@@ -112,7 +112,7 @@ test("a step that mutates its input, is not deterministic, or returns no state i
   clone.write(path, correct)
 })
 
-test("simulate has the results that docs/green.md lists", async () => {
+test("simulate has the results that docs/reference/green.md lists", async () => {
   const brief = "simulate --servers 3 --seconds 12 --faults none"
   await prints(`${brief} --bug wait-nobody`, 1, "Every client is answered: broken")
   await prints("simulate --until-failure --bug refuses-from-fifty", 1, "Every client is answered: broken")

@@ -27,7 +27,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   await clone.prints("start --route raft-first", 0, "Project 4")
   clone.solve("04-the-log")
   await clone.prints("test 4", 0, "Next: npx workshop start 7")
-  await clone.prints("", 0, "First read docs/raft-first.md")
+  await clone.prints("", 0, "First read docs/learn/raft-first.md")
   clone.solve("07-leader-election")
   expect(await clone.prints("test 7", 0, "uses our projects 5 and 6 until yours are done")).not.toMatch(/project 3|!/)
 

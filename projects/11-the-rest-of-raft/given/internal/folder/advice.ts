@@ -2,6 +2,6 @@
 export function adviceFor(name: string): string {
   return (
     `Move the folder of ${name} out of the way, start it with --join, and list all voters in RAFT members. ` +
-    `Do not use an older copy of the folder: see "A lost or damaged folder" in docs/operating.md.`
+    `Do not use an older copy of the folder: see "A lost or damaged folder" in docs/reference/operating.md.`
   )
 }

@@ -166,13 +166,13 @@ function noIdentity({ data, id }: OwnDiskOptions): Error {
 
 function alreadyUsed({ data, id }: OwnDiskOptions, { option }: Beginning): Error {
   return new Error(
-    `${option} is only for a folder's first start, and ${join(data, id)} has been used. To go on with this folder, start ${id} without ${option}. To replace it, follow a recipe in docs/operating.md.`,
+    `${option} is only for a folder's first start, and ${join(data, id)} has been used. To go on with this folder, start ${id} without ${option}. To replace it, follow a recipe in docs/reference/operating.md.`,
   )
 }
 
 function tooOld({ data, id }: OwnDiskOptions): Error {
   return new Error(
-    `${join(data, id)} was made by release 2.0.0, which had no member ids, so ${id} cannot run on it. The folder is unchanged. To keep its data, run each server once with --backup, and restore the latest backup: see "Upgrading" in docs/operating.md.`,
+    `${join(data, id)} was made by release 2.0.0, which had no member ids, so ${id} cannot run on it. The folder is unchanged. To keep its data, run each server once with --backup, and restore the latest backup: see "Upgrading" in docs/reference/operating.md.`,
   )
 }
 

@@ -1,4 +1,4 @@
-"""An autograder for Classroom 50, which runs it in the student's repository. See docs/grading.md."""
+"""An autograder for Classroom 50, which runs it in the student's repository. See docs/teach/grading.md."""
 
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-# The workshop with Python and Go, for grading submissions that need --trust. See docs/grading.md.
+# The workshop with Python and Go, for grading submissions that need --trust. See docs/teach/grading.md.
 FROM node:24
 RUN apt-get update && apt-get install -y --no-install-recommends python3 golang-go
 # The class's clone belongs to a user that the container does not know.

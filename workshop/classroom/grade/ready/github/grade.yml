@@ -1,4 +1,4 @@
-# Grades a student's work on every push, and shows the feedback in the run's summary. See docs/grading.md.
+# Grades a student's work on every push, and shows the feedback in the run's summary. See docs/teach/grading.md.
 # Add this file to the student's repository as .github/workflows/grade.yml, and set the variable WORKSHOP_REPOSITORY to a public copy
 # of the whole workshop (OWNER/NAME). It uses no secrets, since anyone who can push can print whatever a workflow receives.
 name: Grade

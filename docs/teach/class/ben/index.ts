@@ -1,0 +1,24 @@
+// An example submission for project 4. It has the classic mistake: appendEntries deletes entries that do not conflict.
+import type { AppendResult, Entry, Json, Log } from "../../../../projects/04-the-log/contract.ts"
+
+export const emptyLog: Log = { base: { index: 0, term: 0 }, entries: [] }
+
+export const lastIndex = (log: Log): number => log.base.index + log.entries.length
+
+export const lastTerm = (log: Log): number => (log.entries.at(-1) ?? log.base).term
+
+export const termAt = (log: Log, index: number): number | null =>
+  [log.base, ...log.entries][index - log.base.index]?.term ?? null
+
+export const entriesFrom = (log: Log, index: number, max?: number): readonly Entry[] =>
+  log.entries.slice(index - log.base.index - 1).slice(0, max)
+
+export const appendNewCommand = (log: Log, term: number, command: Json): Log => ({
+  ...log,
+  entries: [...log.entries, { term, command }],
+})
+
+export function appendEntries(log: Log, prevIndex: number, prevTerm: number, entries: readonly Entry[]): AppendResult {
+  if (termAt(log, prevIndex) !== prevTerm) return { success: false, log }
+  return { success: true, log: { ...log, entries: [...log.entries.slice(0, prevIndex - log.base.index), ...entries] } }
+}
