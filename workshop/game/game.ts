@@ -68,7 +68,7 @@ function tellInLevel({ goal }: Playable, { real }: Rafts, played: Played): Story
   const flaw = remarksOnFlaw(played, real)
   if (!counts(played)) {
     const text = played.failure
-      ? "The move is taken back, with all that it did."
+      ? "The move is taken back, with all that it did, so you need not undo it."
       : "Nothing changes, so the move does not count."
     return tell(played, flaw, [{ text, kind: "failure" }])
   }

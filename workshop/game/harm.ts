@@ -56,7 +56,7 @@ function lostWrite(position: Position): Harm | null {
     const lost = position.saved.find((each) => each.byLeader && each.term < leader.currentTerm && !has(leader, each))
     if (!lost) continue
     const sentence = `${lost.by} said that ${lost.entry.command} was saved. Now ${leader.id} leads a later term without it.`
-    const client = { on: "client", words: `${lost.entry.command} is lost` }
+    const client = { on: "client", words: `${lost.entry.command} is lost once the others copy ${leader.id}'s log` }
     return { sentence, marks: [client, ...markMissing(position.nodes, leader.id, lost, "leads without", "saved")] }
   }
   return null

@@ -12,8 +12,9 @@ export const majorities: Part = {
       flaw: "A leader says “saved” as soon as it has a write itself.",
       goal: "lost write",
       task: "*Lose a saved write:* let n1 say “saved”, then elect a leader that does not have that write.",
-      victory: "Real Raft says “saved” only when most servers have the write, a rule that you write in project 6.",
-      news: "Three servers should keep the same *log*: a list of *writes*, such as payments. The *leader* is in charge, until two servers elect another. You decide what happens.",
+      victory:
+        "Real Raft says “saved” only when most servers have the write, a rule that you write in project 6 of this course.",
+      news: "*Raft* makes servers keep the same *log*: a list of *writes*, such as payments. A *leader* is in charge for a *term*, until two servers elect another.",
       hints: [
         "Send a write to n1, and see who has it when n1 says “saved”.",
         "n2 and n3 are a majority without n1. They can hold an election by themselves.",

@@ -17,7 +17,7 @@ export const votes: Part = {
       victory: "With one vote in each term, only one candidate can win: you write that rule in project 7.",
       news: "Now you run elections step by step. A server that hears no leader for a while times out: it adds 1 to its own term, and becomes a candidate. Then it asks for votes.",
       hints: [
-        "All servers are in term 0. Any of them that starts an election is a candidate for term 1.",
+        "At the start, all servers are in term 0. Any of them that starts an election is a candidate for term 1.",
         "Let n1 and n3 each start one election. Then let both ask n2.",
       ],
       solution: "n1 times out; n1 asks n2; n3 times out; n3 asks n2",

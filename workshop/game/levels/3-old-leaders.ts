@@ -13,7 +13,7 @@ export const oldLeaders: Part = {
       goal: "disagreement",
       task: "*Make the copies disagree:* get two different writes saved in the same place of the log.",
       victory: "The old leader gets nowhere once servers refuse older terms, which you make them do in project 7.",
-      news: "A leader that has not heard of a later term still takes writes. A filled box is one that its server treats as saved. Filled boxes above each other must have the same write.",
+      news: "An election is one move again. A leader that has not heard of a later term still takes writes. A filled box is one that its server treats as saved. Filled boxes above each other must have the same write.",
       hints: [
         "Elect n2 without n1. Then n1 still thinks that it leads, and both take writes.",
         "Each of the two leaders needs just one more server for a majority, and n3 obeys both.",

@@ -88,7 +88,6 @@ function textView(state: LevelState, { stories, refused }: Game): Markup {
   // These hints continue each other, and know nothing of the position. "Next move" does.
   const fromStart =
     stories.length > 0 &&
-    hints.given > 1 &&
     html`<p class="soft">
       These hints are one plan, from the start of the level. <button id="from-start" data-do="again">Start over</button>
     </p>`
@@ -116,7 +115,7 @@ function dockView(state: LevelState, { position, stories }: Game): Markup {
   const count = `${stories.length} ${stories.length === 1 ? "move" : "moves"}`
   const tools = html`<button id="hint" data-do="hint">${hasMoreHints ? "Hint" : "Next move"}</button>
     ${isInDoubt(level) && html`<button id="claim" data-do="claim">Can't be broken</button>`}
-    <small>${isInDoubt(level) ? count : `${count} · ★ in ${parOf(level) ?? ""}`}</small>`
+    <small>${isInDoubt(level) ? count : `${count} · ${parOf(level) ?? ""} earn a ★`}</small>`
   return html`${prompt !== "" && html`<p class="prompt">${prompt}</p>`}${controlsView(moves, position, suggested)}${toolsView(stories.length, tools)}`
 }
 

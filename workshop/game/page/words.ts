@@ -5,7 +5,7 @@ import type { Goal } from "../harm.ts"
 
 /** Why anybody would mind. It is said at the first level with that goal. */
 export const costs: Readonly<Record<Goal, string>> = {
-  "lost write": "The others will copy that log. Imagine that it was your payment.",
+  "lost write": "Imagine that it was your payment.",
   "two leaders": "Both take writes, and no server can tell which one to obey. Imagine that each sells the same seat.",
   disagreement: "Both writes cannot be right. Imagine that your balance depends on which server you ask.",
   "stale read":

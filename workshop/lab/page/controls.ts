@@ -17,7 +17,7 @@ export function controlsView(node: RaftNode, state: ClusterState, next: string |
     html`<button id="do-${action}" data-act="${action}" class="${action === next && "next"}">
       ${label}<span class="visually-hidden"> ${rest}</span>
     </button>`
-  return html`<div class="inbox">${inboxView(node, state, next, button)}${choicesView(node, button)}</div>
+  return html`<div class="inbox">${choicesView(node, button)}${inboxView(node, state, next, button)}</div>
     <div class="moves">${actionsView(node, button)}</div>`
 }
 
@@ -57,21 +57,22 @@ function inboxView({ id }: RaftNode, { inFlight }: ClusterState, next: string | 
     .map((message) => [formatAction({ type: "deliver", message }, { inFlight }), message] as const)
     .toSorted(([a, { term: old }], [b, { term }]) => Number(b === next) - Number(a === next) || term - old)
     .map(([action, message]) => messageView(action, message, button))
-  return html`${first}${
+  // The likely message comes last, so that it has the same place above the actions whether or not there are others.
+  return html`${
     rest.length > 0 &&
     html`<details>
       <summary id="more-messages">${rest.length} more for ${id}</summary>
       ${rest}
     </details>`
-  }`
+  }${first}`
 }
 
 function messageView(action: string, message: Message, button: Button): Markup {
   const name = `${message.type} from ${message.from} to ${message.to}`
   const [summary, fields] = paraphrase(message)
-  const label = html`<b>${message.from}: ${summary}</b><small>${message.type}, ${fields}</small>`
+  const label = html`<b>Deliver “${summary}”</b><small>${message.type} from ${message.from}, ${fields}</small>`
   // Once a message is gone, its notation stands for an older one, so these buttons must not keep the focus.
   return html`<div class="message" data-once style="${termStyle(message.term)}">
-    ${button(action, label, `: deliver ${name}`)}${button(`${action}-`, "Lose", name)}${button(`${action}+`, "×2", `deliver ${name} and keep a copy`)}
+    ${button(action, label, `to ${message.to}`)}${button(`${action}-`, "Lose", name)}${button(`${action}+`, "Twice", `deliver ${name} and keep a copy`)}
   </div>`
 }

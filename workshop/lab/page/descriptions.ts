@@ -61,7 +61,8 @@ const commandsIn = (entries: readonly { readonly command: unknown }[], limit: nu
 
 export function describeMessage(message: AnyMessage): Markup {
   const [text, fields] = paraphrase(message)
-  return html`<b>${message.from} → ${message.to}</b> “${text}” <i>${message.type}, term ${message.term}, ${fields}</i>`
+  return html`<b>${message.from} → ${message.to}</b> “${text}”
+    <i>(${message.type}, term ${message.term}, ${fields})</i>`
 }
 
 export function describeAction(action: Action): Markup {

@@ -57,10 +57,11 @@ export function guide(session: Session): Guide {
   ${(session.guess?.at === at - 1 || difference?.at === at) && reasonView(states, at, session.guess)}
   ${difference && differenceView(difference, at, raft === scene.raft ? ["Before", "Now"] : ["In the story", "With this Raft"])}`
   const moves = html`${advice && html`<p class="prompt">${advice.instruction}</p>`}
-    <div class="moves ${at === broken && "after-damage"}">
+    <div class="moves ${(at === broken || (isAtNote && note.ask)) && "delayed"}">
       ${isWatching && html`<button data-do="watch">Continue by hand</button>`}
       ${question ? yesOrNo("guess") : isAtNote && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">Next</button>`}
       ${advice?.action === null && html`<a class="button next" href="${location.pathname}#scene=figure-8">See it happen</a>`}
+      ${isWatching && next === undefined && html`<button popovertarget="scenes">Another scene</button>`}
       ${(next === undefined || next === end) && otherRaftView(session)}
     </div>`
   return {
@@ -69,8 +70,19 @@ export function guide(session: Session): Guide {
     action: advice?.action ?? null,
     isWatching,
     isAsking: question !== null || (isAtNote && note.ask === true),
-    isolated: (session.tree.current === 0 && scene.notes.find((each) => each.at >= at)?.away) || [],
+    isolated: isolatedIn(session),
   }
+}
+
+/** The servers that the next note calls cut off, from their last message on. */
+function isolatedIn({ scene, tree, replay, at }: Session): readonly string[] {
+  const note = tree.current === 0 ? scene.notes.find((each) => each.at >= at) : undefined
+  const talking = replay.states
+    .slice(at + 1, (note?.at ?? 0) + 1)
+    .flatMap(({ action }) =>
+      action && "message" in action && action.type !== "drop" ? [action.message.from, action.message.to] : [],
+    )
+  return note?.away?.filter((id) => !talking.includes(id)) ?? []
 }
 
 /** Takes the place of the notes from the step at which the Raft leaves the story. */

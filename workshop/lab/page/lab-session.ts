@@ -67,9 +67,9 @@ export class Session {
     return Math.min(this.tree.at, this.replay.states.length - 1)
   }
 
-  /** Opens a scene: at its start if it has notes, otherwise at its end. */
+  /** Opens a scene: at its first note or, if it has none, at its end. */
   async open(scene: Scene, raft = scene.raft): Promise<void> {
-    const at = scene.notes.length > 0 ? 0 : scene.actions.length
+    const at = Math.min(scene.actions.length, ...scene.notes.map((note) => note.at))
     await this.restore({ scene, raft, tree: createTree(scene.actions, at) })
   }
 

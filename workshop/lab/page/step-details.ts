@@ -92,3 +92,30 @@ export function branchesView({ branches, current }: ActionTree): Markup {
   })
   return html`<p>${buttons}</p>`
 }
+
+const words = [
+  [
+    "inbox",
+    "The messages on their way to a server. Each waits until you deliver it or lose it. “Twice” delivers it and keeps a copy.",
+  ],
+  ["RequestVote", "A candidate's message, which asks for a vote."],
+  [
+    "AppendEntries",
+    "A leader's message with entries for a log. Without entries, it is a heartbeat, which only says that the leader is there.",
+  ],
+  ["committed", "What the game calls “saved”. A server fills the box of an entry that it knows to be committed."],
+  ["term", "A numbered period with at most one leader. Each has a colour, and a narrow box shows only its number."],
+  [
+    "nextIndex, matchIndex",
+    "For each follower: the entry that the leader will send next, and the last that it knows to have arrived.",
+  ],
+  ["5.4.1", "Such a number is a section of the paper that describes Raft."],
+] as const
+
+export const wordsView = html`<dl>
+  ${words.map(
+    ([word, meaning]) =>
+      html`<dt>${word}</dt>
+        <dd>${meaning}</dd>`,
+  )}
+</dl>`

@@ -117,7 +117,6 @@ export function legend(states: readonly ClusterState[]): string {
     ...(isFull || shows("compact") ? ["S: a snapshot is taken"] : []),
     ...(shows("choose") ? ["?: a choice that the program offers, such as holding back a thread"] : []),
     "↯: a crash and restart · ✕: a lost message · thick line: a leader · colour: a term",
-    "on the board, a filled box: committed, as far as that server knows · the number in a narrow box: its term",
   ].join(" · ")
 }
 

@@ -1,10 +1,12 @@
 import type { Browser, Frame } from "playwright-core"
-import { afterAll, beforeAll, expect } from "vitest"
+import { afterAll, beforeAll, expect, test } from "vitest"
 import { deckNames, slideFiles } from "../../classroom/slides/build.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
 import type { Files } from "../../lib/files.ts"
 import { hasBrowser, inBrowser, laptop, launchBrowser, openFile, outOfSight } from "../helpers/browser.ts"
+import { Clone } from "../helpers/clone.ts"
 
+const clone = new Clone()
 let browser: Browser
 let files: Files
 
@@ -54,4 +56,8 @@ inBrowser.for(deckNames())("no slide of %s overflows at 1280x720", async (name) 
     if (frame) found.push(...(await overflowingInScene(frame)))
   }
   expect(found).toEqual([])
+})
+
+test("present takes a day's number", async () => {
+  await clone.prints("present 3 --save saved", 0, "day-3.html")
 })

@@ -99,7 +99,7 @@ export class Audit {
         this.#fault("shows another message")
     }
     for (const { text, kind } of sentences) {
-      if (kind === "flaw" || text === "The move is taken back, with all that it did.") continue
+      if (kind === "flaw" || text === "The move is taken back, with all that it did, so you need not undo it.") continue
       const [, harm] = /^(.+) That is harm too, but it is not the goal here\.$/.exec(text) ?? []
       this.#check(harm === undefined ? rows : harmRows, harm ?? text, moment)
     }

@@ -175,7 +175,7 @@ inBrowser("in a new scene, readers can predict each reply", async () => {
   await other.getByRole("button", { name: /^Ask me first/ }).click()
   await other.getByRole("button", { name: "time out n1" }).click()
   await other.locator("#server-n5").click()
-  await other.getByRole("button", { name: /: deliver RequestVote from n1 to n5$/ }).dblclick() // delivers one message, not two
+  await other.getByRole("button", { name: /^Deliver .* RequestVote from n1.* to n5$/ }).dblclick() // delivers one message, not two
   await other.getByText("Does n5 vote for n1?").waitFor()
   await other.getByRole("button", { name: "No", exact: true }).click()
   await other.getByText("You were wrong.").waitFor()
@@ -277,7 +277,7 @@ inBrowser("a Raft of another design is shown with its own messages", async ({ sk
     await other.locator(`#do-${action}`).click()
   }
   await other.locator("#server-n2").click()
-  await says(/n1: Sync/, other)
+  await says("Deliver “Sync”", other)
   await says(/the program python3/, other)
   await other.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
   expect(await other.locator("body").innerText()).not.toMatch(/undefined|NaN/)
