@@ -55,7 +55,7 @@ export function guide(session: Session): Guide {
   ${advice ? html`<p class="note">${advice.situation}</p>` : note && at !== end && html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`}
   ${departure <= at && !advice && courseView(states, departure, at === end)} ${question && html`<p>${question}</p>`}
   ${(session.guess?.at === at - 1 || difference?.at === at) && reasonView(states, at, session.guess)}
-  ${difference && differenceView(difference, at, raft === scene.raft ? ["Before", "Now"] : ["In the story", "With this Raft"])}`
+  ${difference && differenceView(difference, at, raft === scene.raft ? ["Before", "Now"] : ["In the scene", "With this Raft"])}`
   const moves = html`${advice && html`<p class="prompt">${advice.instruction}</p>`}
     <div class="moves ${(at === broken || (isAtNote && note.ask)) && "delayed"}">
       ${isWatching && html`<button data-do="watch">Continue by hand</button>`}
@@ -90,7 +90,7 @@ function courseView(states: readonly ClusterState[], departure: number, isEnd: b
   const ending = isEnd && describeEnding(states)
   const mayBeRight = firstViolation(states) === -1 && "That need not be a mistake."
   return html`<p class="note">
-      At step ${departure}, this Raft takes another course than the one in the story, so the notes stop. ${mayBeRight}
+      At step ${departure}, this Raft takes another course than the one in the scene, so the notes stop. ${mayBeRight}
     </p>
     ${ending && html`<p class="note">${ending}</p>`}`
 }
@@ -115,7 +115,7 @@ function otherRaftView({ scene, raft, difference, replay, data: { changed, isSit
     return (
       difference !== null &&
       (isStory || bug !== undefined) &&
-      button(scene.raft, `the ${isStory ? "story's" : "faulty"} Raft`)
+      button(scene.raft, `the ${isStory ? "scene's" : "faulty"} Raft`)
     )
   if (!bug || (!isStory && firstViolation(replay.states) === -1)) return false
   const [ours, yours] = counterparts[bug.isFull ? 1 : 0]
