@@ -35,11 +35,11 @@ export function findLoss(mine: Log, theirs: Log, after: Log): string | null {
   if (after === mine) return null
   const shared = sharedUpTo(mine, theirs)
   if (keeps(after, mine, shared)) return null
-  return `the log was the same as the leader's up to index ${shared}, and has lost some of that: now a ${formatLog(after)}`
+  return `the log was the same as the leader's up to index ${shared}, and has lost some of that: now the ${formatLog(after)}`
 }
 
 /** Describes a log that is neither the start of the follower's old log nor the start of its leader's. */
 export function findMixture(mine: Log, theirs: Log, after: Log): string | null {
   if ([mine, theirs].some((log) => sharedUpTo(after, log) === endOf(after))) return null
-  return `a ${formatLog(after)}, whose entry ${sharedUpTo(after, theirs) + 1} is not the leader's, and which is not the old log either`
+  return `the ${formatLog(after)}, whose entry ${sharedUpTo(after, theirs) + 1} is not the leader's, and which is not the old log either`
 }

@@ -22,7 +22,7 @@ export const wrongAppend: Danger<Step> = (step) => {
   const proposed = event.type === "propose" ? { term: before.currentTerm, command: event.command } : undefined
   const added = after.log.entries.slice(before.log.entries.length)
   const commands = added.filter(({ term, command }) => term !== after.currentTerm || command !== null)
-  if (!keeps(after.log, before.log)) return `it has lost or changed an entry: now a ${formatLog(after.log)}`
+  if (!keeps(after.log, before.log)) return `it has lost or changed an entry: now the ${formatLog(after.log)}`
   if (added.length > 0 && after.role !== "leader") return "it appends an entry, although it is not the leader"
   if (commands.length > 1 || commands.some((entry) => !sameEntry(entry, proposed))) return `it appends ${show(added)}`
   if (commands.length > 0 && effects.some(({ type }) => type === "refused"))

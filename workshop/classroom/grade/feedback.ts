@@ -146,10 +146,13 @@ export const partsOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRec
 export const headingOf = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 
 /** `mark` is `null` if a project was not graded, since the sum of the others would count it as 0. */
-export function totalOf({ stages }: StudentRecord): { readonly mark: number | null; readonly worth: number } {
+export function totalOf({ stages, missed = 0 }: StudentRecord): {
+  readonly mark: number | null
+  readonly worth: number
+} {
   const sum = (values: readonly number[]): number => hundredths(values.reduce((total, value) => total + value, 0))
   const mark = stages.every(isGraded) ? sum(stages.map((record) => record.mark)) : null
-  return { mark, worth: sum(stages.map(({ worth }) => worth)) }
+  return { mark, worth: sum([missed, ...stages.map(({ worth }) => worth)]) }
 }
 
 export function formatTotal(student: StudentRecord): string {

@@ -10,7 +10,7 @@ import { time } from "./marks.ts"
 import { formatPerson, isSamePerson, moodleId, personOf } from "./person.ts"
 import type { Class, Submission } from "./read-submission.ts"
 import { submissionsInBranches } from "./branches.ts"
-import { isArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts"
+import { isArchive, openArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts"
 
 /** Finds the submissions in a folder, an archive, a list (see `readList`), or a clone of a repository with a branch for each student. */
 export function findSubmissions(path: string): Class {
@@ -60,6 +60,8 @@ function findInFolder(path: string): Class {
     ([name]) => !name.startsWith(".") && name !== "__MACOSX",
   )
   const only = entries.length === 1 ? entries : [] // if there are several entries, a metadata file inside one of them belongs to a student
+  const download = only.map(([name]) => join(path, name)).find(isDownload)
+  if (download !== undefined) return findInFolder(unpacked(download))
   const top = [path, ...only.map(([name]) => join(path, name))].find((each) => existsSync(join(each, exportMetadata)))
   return top === undefined ? groupByStudent(entries) : findInExport(top)
 }
@@ -73,6 +75,18 @@ function parseName(name: string): { readonly student: string; readonly id: strin
   const moodle = moodleName.exec(name)?.groups
   const { student = withoutExtension(name), id, file = name } = moodle ?? canvasName.exec(name)?.groups ?? {}
   return { student, id: id === undefined ? null : moodle ? moodleId(id) : id, file }
+}
+
+/** Whether a file is a platform's archive of a whole class, and not one student's. */
+function isDownload(file: string): boolean {
+  if (!/\.zip$/i.test(file) || parseName(basename(file)).id !== null) return false
+  try {
+    const paths = openArchive(file, () => true).map(({ path }) => path.split("/"))
+    const isOfStudent = ([top = ""]: readonly string[]): boolean => parseName(top).id !== null
+    return paths.some(([, name]) => name === exportMetadata) || (paths.length > 0 && paths.every(isOfStudent))
+  } catch {
+    return false // whoever reads it as a submission says what is wrong with it
+  }
 }
 
 /** Groups the submissions in a folder by student. Loose files are copied into a folder for each student. */
@@ -89,7 +103,7 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
     const folder = known?.startsWith(scratch) === true ? known : join(scratch, String(people.size))
     if (stat?.isDirectory() === true) {
       if (!/_onlinetext_?$/.test(name)) people.set(key, { student, id, folder: there })
-    } else if (stat?.isFile() === true && (id !== null || isArchive(name))) {
+    } else if (stat?.isFile() === true && (id !== null || (isArchive(name) && !isDownload(there)))) {
       people.set(key, { student, id, folder })
       mkdirSync(folder, { recursive: true })
       if (known !== undefined && known !== folder) cpSync(known, join(folder, "folder"), { recursive: true }) // `ada/` and `ada.zip`

@@ -9,7 +9,7 @@ import { formatCsv, type Row } from "../csv.ts"
 import { totalOf } from "./feedback.ts"
 import { person, personOf, type Person } from "./person.ts"
 import { matchRecords } from "./places.ts"
-import { allRecords, isGraded, placesIn, projectsIn, type StudentRecord } from "./record.ts"
+import { classRecords, isGraded, placesIn, projectsIn, type StudentRecord } from "./record.ts"
 
 const examMarks = z.object({
   name: z.string(),
@@ -23,8 +23,6 @@ const examMarks = z.object({
 export type ExamMarks = z.infer<typeof examMarks>
 
 const examsFolder = "exams"
-/** The students of the last run of `grade`. The folder may also have the records of some who have left. */
-const classFile = "class.json"
 
 const readJson = (...path: readonly string[]): unknown => JSON.parse(readFileSync(join(...path), "utf8"))
 
@@ -49,18 +47,13 @@ export function addExamMarks(out: string, exam: ExamMarks): readonly Person[] {
       `${out} has the marks of another exam named "${exam.name}". Rename this exam's folder, or delete ${file}`,
     )
   writeAtomically(file, formatJson(exam))
-  const places = existsSync(join(out, classFile)) ? z.array(z.string()).parse(readJson(out, classFile)) : undefined
-  const students = allRecords(out).filter(({ place }) => places?.includes(place) ?? true)
-  return writeTable(out, students).filter((each) => exam.marks.some(({ student }) => student === each.student))
+  return writeGradesCsv(out, classRecords(out)).filter((each) =>
+    exam.marks.some(({ student }) => student === each.student),
+  )
 }
 
 /** @returns the students who sat an exam, but match nobody with marks for projects */
 export function writeGradesCsv(out: string, students: readonly StudentRecord[]): readonly Person[] {
-  writeAtomically(join(out, classFile), formatJson(students.map(({ place }) => place)))
-  return writeTable(out, students)
-}
-
-function writeTable(out: string, students: readonly StudentRecord[]): readonly Person[] {
   const [graded, exams] = [projectsIn(students), examsIn(out)]
   const people: Person[] = [...students]
   const columns = exams.map(({ marks, worth }) => {

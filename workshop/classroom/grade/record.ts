@@ -92,6 +92,8 @@ export type StageResult = StageRecord | NotGradedRecord
 export type StudentRecord = z.infer<typeof studentRecord> & {
   /** The name of the student's folders in `records/` and `students/`. It is not stored in the file. */
   readonly place: string
+  /** What the projects are worth that others have handed in, and this student has not. It is not stored either. */
+  readonly missed?: number
 }
 
 export const isGraded = (result: StageResult): result is StageRecord => !("notGraded" in result)
@@ -198,3 +200,15 @@ export function placesIn(out: string): readonly string[] {
 
 export const allRecords = (out: string): readonly StudentRecord[] =>
   placesIn(out).flatMap((place) => readRecord(out, place) ?? [])
+
+/** All records, for the reports. A project that a student has missed counts as 0, and does not lower what they could have earned. */
+export function classRecords(out: string): readonly StudentRecord[] {
+  const students = allRecords(out)
+  const results = students.flatMap(({ stages }) => stages)
+  const projects = projectsIn(students).flatMap((n) => results.find(({ stage }) => stage === n) ?? [])
+  return students.map((student) => {
+    const lacking = projects.filter(({ stage }) => !student.stages.some((own) => own.stage === stage))
+    const remarks = [...student.remarks, ...lacking.map(({ stage }) => `Nothing was handed in for project ${stage}.`)]
+    return { ...student, remarks, missed: lacking.reduce((sum, { worth }) => sum + worth, 0) }
+  })
+}

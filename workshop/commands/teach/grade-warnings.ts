@@ -34,7 +34,10 @@ export function warnAboutOthers(
   students: readonly StudentRecord[],
   path: string,
 ): void {
-  warnAbout(namesOf(others), `no longer in ${path}, so omitted from the reports`)
+  warnAbout(
+    namesOf(others),
+    `not in ${path}, so they keep their earlier marks (to remove a student, delete their folder in records/)`,
+  )
   const namesakes = students.filter(({ student }) => others.some((other) => other.student === student))
   const why = "(Moodle has other ids in each assignment: use an --out for each)"
   warnAbout(namesOf(namesakes), `earlier results have the same name but not this id, so they are kept apart ${why}`)

@@ -13,7 +13,7 @@ import { findPeople, formatPerson } from "../../classroom/grade/person.ts"
 import { withPlaces } from "../../classroom/grade/places.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
 import type { Class, Submission } from "../../classroom/grade/read-submission.ts"
-import { allRecords, isGraded, notGradedIn, type StudentRecord } from "../../classroom/grade/record.ts"
+import { allRecords, classRecords, isGraded, notGradedIn, type StudentRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { describeLimits } from "../../classroom/grade/safety.ts"
 import { formatProgress } from "../../course/core.ts"
@@ -114,8 +114,8 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const started = Date.now()
   const results: GradeProgress[] = []
   const report = () => {
-    const students = allRecords(out).filter(isInClass)
-    return { students, examOnly: writeReports(out, students, watch) }
+    const all = classRecords(out) // whoever misses a week stays in the reports
+    return { students: all.filter(isInClass), examOnly: writeReports(out, all, watch) }
   }
   const needTrust = await run(
     { submissions, stages, on, out, jobs, scheme, seconds, memory, trusted, private: own },

@@ -1,0 +1,38 @@
+/** Grades week after week, as docs/teach/semester.md says. */
+import { join } from "node:path"
+import AdmZip from "adm-zip"
+import { expect, test } from "vitest"
+import { Clone } from "../helpers/clone.ts"
+
+const clone = new Clone()
+
+/** Saves an archive as Canvas makes it, in a folder of its own. */
+function download(folder: string, students: readonly string[], file: string): AdmZip {
+  const zip = new AdmZip()
+  for (const student of students) zip.addFile(`${student}_9_index.ts`, Buffer.from(clone.read(file)))
+  zip.writeZip(join(clone.path, folder, "submissions.zip"))
+  return zip
+}
+
+test.skipIf(process.platform === "win32")(
+  "whoever misses a week keeps their row, and gets 0 until they hand it in",
+  async () => {
+    const totals = () =>
+      clone
+        .read("grades/grades.csv")
+        .trim()
+        .split("\n")
+        .slice(1)
+        .map((row) => row.trim().replace(/,+/g, " "))
+    const [log, replication] = ["solutions/04-the-log/index.ts", "solutions/05-log-replication/index.ts"]
+    download("week-3", ["ada_1"], log)
+    await clone.prints("grade week-3 --stages 4 --on ours", 0, "ada (1) 10 of 10")
+    download("week-4", ["ben_2"], replication).extractAllTo(join(clone.path, "week-4"))
+    await clone.prints("grade week-4 --stages 5 --on ours", 0, "ben (2) 10 of 20")
+    expect(totals()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20"])
+    expect(clone.read("grades/students/ben (2)/feedback.md")).toContain("Nothing was handed in for project 4.")
+    download("late", ["ben_2"], log)
+    await clone.prints("grade late --stages 4 --on ours", 0, "ben (2) 20 of 20")
+    expect(totals()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20 20"])
+  },
+)
