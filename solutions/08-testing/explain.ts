@@ -50,10 +50,12 @@ function table({ nodes }: World, number: number): readonly string[] {
     const terms = indexes.map((index) => {
       const term = log.entries[index - log.base.index - 1]?.term
       if (term === undefined) return index <= log.base.index ? "· " : ""
-      if (isProgramNode(node) && index <= node.snapshotIndex) return `(${String(term)})`
+      if (isProgramNode(node) && index <= node.snapshotIndex)
+        return index < node.snapshotIndex ? "(·)" : `(${String(node.snapshotTerm ?? "?")})`
       return index <= commitIndex ? `[${String(term)}]` : `${String(term)} `
     })
-    return `${id.padEnd(widest)} |${cells(terms)}   ${role}, term ${String(currentTerm)}`
+    const when = isProgramNode(node) && node.isStale ? ", when last seen" : ""
+    return `${id.padEnd(widest)} |${cells(terms)}   ${role}, term ${String(currentTerm)}${when}`
   })
   return [`${name.padEnd(widest)}  ${cells(indexes.map((index) => `${String(index)} `))}`.trimEnd(), ...rows]
 }

@@ -9,6 +9,10 @@ export type WithMoreActions = Raft & { readonly moreActions?: (seed: number) => 
 interface ProgramNode extends RaftNode {
   /** Its `log` is whole, but the Raft itself has only a snapshot of the entries up to this one. */
   readonly snapshotIndex: number
+  /** The term that the Raft has for that entry, if that is known. */
+  readonly snapshotTerm: number | null
+  /** Whether the server has moved on since it was last seen in this state. */
+  readonly isStale: boolean
   /** What the last call did that a comparison of states does not show. */
   readonly report: { readonly call: string | null; readonly did: readonly string[]; readonly note: string | null }
 }

@@ -69,7 +69,9 @@ function describeStory(property: string, story: string): string {
     "An action is one event of the story; those that were not needed have been left out.",
     "The tables show each log by the terms of its entries.",
     /\[\d+\]/.test(story) && "Brackets mean that the server has committed the entry.",
-    /\|.*\(\d+\)/.test(story) && "Parentheses mean that a snapshot has replaced the entry.",
+    /\|.*\((-?\d+|\?)\)/.test(story) &&
+      "Parentheses mean that a snapshot has replaced the entry; it keeps only the last term.",
+    story.includes("(?)") && "A question mark means that the workshop cannot see which term the server has there.",
   ]
     .filter((sentence) => sentence !== false)
     .join(" ")

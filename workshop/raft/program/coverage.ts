@@ -9,7 +9,7 @@ import type { Reply } from "./protocol.ts"
 /** A check that depends on one of these has not been made until it has occurred. */
 type Occurrence =
   | ("vote" | "save" | "apply" | "reset" | "base" | "choices")
-  | ("commit" | "restart" | "succession" | "old entries")
+  | ("commit" | "restart" | "succession" | "old entries" | "unknown entries")
   | ("snapshot" | "snapshot from a leader" | "snapshot from the disk" | "choice")
 
 /** How the list of what was not tested words the items that depend on the adapter. */
@@ -84,6 +84,7 @@ export class Coverage {
       ...when("base", ...unless("snapshot", "snapshots: no server ever took one")),
       ...when("snapshot", ...unless("snapshot from a leader", "sending snapshots: no follower ever installed one")),
       ...when("snapshot", ...unless("snapshot from the disk", "saving snapshots: no server ever restarted with one")),
+      ...when("unknown entries", "some steps in which a server discarded entries before they could be seen"),
       ...when("choices", ...unless("choice", gaps.choices)),
       gaps.always,
     ]

@@ -2,16 +2,18 @@
 
 import type { Effect, Entry, Json, Log, Message, RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Cluster } from "./cluster.ts"
 import { noReport, type ProgramNode } from "./program-node.ts"
-import { AdapterError, type Call, type MessageType, type Reply } from "./protocol.ts"
+import { AdapterError, commandsApplied, type Call, type MessageType, type Reply } from "./protocol.ts"
 import { isNewServer, type WholeLog } from "./whole-log.ts"
 
 export function blankNode(id: ServerId, voters: readonly ServerId[]): ProgramNode {
   const log = { base: { index: 0, term: 0 }, entries: [] }
   const unseen = { oldVoters: [], votesGranted: [], nextIndex: {}, matchIndex: {} }
   const state = { currentTerm: 0, votedFor: null, leader: null, log, commitIndex: 0, lastApplied: 0 }
-  const more = { snapshotIndex: 0, hasSnapshots: false, canSnapshot: false, choices: [], report: noReport }
-  return { id, voters, role: "follower", ...state, ...unseen, ...more }
+  const snapshot = { snapshotIndex: 0, snapshotTerm: null, hasSnapshots: false, canSnapshot: false }
+  const more = { isStale: false, mayAppendLate: false, choices: [], report: noReport }
+  return { id, voters, role: "follower", ...state, ...unseen, ...snapshot, ...more }
 }
 
 export interface Observed {
@@ -27,20 +29,35 @@ export function observe(
   request: Call,
   reply: Reply,
   { log, added }: WholeLog,
+  cluster: Cluster,
 ): Observed {
-  const { role, term, commit } = reply
+  const { role, term, base } = reply
   requireConsistent(before, request, reply, log)
-  const snapshotIndex = reply.base?.index ?? 0
-  // Some Rafts learn of a commit before they have the entry, and some count from 0 again after a restart.
-  const commitIndex = Math.max(snapshotIndex, Math.min(commit, log.entries.length))
+  const snapshotIndex = base?.index ?? 0
+  // Some Rafts count from 0 again after a restart.
+  const commitIndex = Math.max(snapshotIndex, countCommitted(before, reply, log, cluster))
   // The tools apply what is committed. This never goes down, even where a Raft lets its commit index do so.
   const lastApplied = event === null ? 0 : Math.max(before.lastApplied, commitIndex)
   const known = term === before.currentTerm && before.leader !== before.id ? before.leader : null
   const leader = role === "leader" ? before.id : isFromLeader(event, term) ? event.from : known
   const votedFor = reply.vote === "" ? null : (reply.vote ?? null)
-  const choices = reply.choices ?? before.choices
-  const state = { role, leader, currentTerm: term, votedFor, log, commitIndex, lastApplied, snapshotIndex, choices }
-  return { node: { ...before, ...state, hasSnapshots: Boolean(reply.base) }, added }
+  const state = { role, leader, currentTerm: term, votedFor, log, commitIndex, lastApplied }
+  const snapshot = { snapshotIndex, snapshotTerm: base?.term ?? null, hasSnapshots: Boolean(base) }
+  const mayAppendLate = before.mayAppendLate || request.call === "choose"
+  const more = { isStale: reply.stale ?? false, mayAppendLate, choices: reply.choices ?? before.choices }
+  return { node: { ...before, ...state, ...snapshot, ...more }, added }
+}
+
+/**
+ * Some Rafts learn of a commit before they have the entry. The entries that they do have may be about to be replaced, so
+ * these count only if they are the committed ones, or if the server applies them.
+ */
+function countCommitted(before: RaftNode, reply: Reply, { entries }: Log, { committed, commands }: Cluster): number {
+  if (reply.commit <= entries.length) return reply.commit
+  let count = Math.min(before.commitIndex, entries.length)
+  while (count < entries.length && entries[count]?.term === committed[count]?.term) count++
+  const applied = commandsApplied(reply).map(({ command }) => commands.decode(command))
+  return Math.max(count, entries.findLastIndex(({ command }) => applied.includes(command)) + 1)
 }
 
 const fromLeaders: readonly string[] = ["AppendEntries", "InstallSnapshot"] satisfies MessageType[]
@@ -75,6 +92,7 @@ export function effectsOnLog(
     .map((entry, i): Effect => ({ type: "apply", index: before.lastApplied + 1 + i, entry }))
   if (proposed === undefined) return applied
   const at = added.findIndex(({ command }) => command === proposed)
-  if (at === -1) return [{ type: "refused", leader: null }, ...applied]
-  return [{ type: "accepted", index: entries.length - added.length + at + 1, term: node.currentTerm }, ...applied]
+  const term = added[at]?.term
+  if (term === undefined) return [{ type: "refused", leader: null }, ...applied]
+  return [{ type: "accepted", index: entries.length - added.length + at + 1, term }, ...applied]
 }

@@ -7,6 +7,12 @@ import type { Violation } from "../../../projects/08-testing/contract.ts"
 export interface ProgramNode extends RaftNode {
   /** The Raft's own log begins after this entry. */
   readonly snapshotIndex: number
+  /** The term that the Raft itself has for that entry; `null` if its adapter does not know. */
+  readonly snapshotTerm: number | null
+  /** Whether the server has moved on since it was last seen in this state. */
+  readonly isStale: boolean
+  /** Whether it has had a choice since it started, which may delay a command. */
+  readonly mayAppendLate: boolean
   /** Whether its adapter knows of snapshots at all, and whether it may be asked for one now. */
   readonly hasSnapshots: boolean
   readonly canSnapshot: boolean

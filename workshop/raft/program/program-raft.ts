@@ -4,15 +4,15 @@ import type { Effect, Json, RaftEvent, RaftNode, ServerId } from "../../../proje
 import type { Raft, Violation } from "../../../projects/08-testing/contract.ts"
 import type { Adapter, Past } from "./adapter.ts"
 import type { Assumptions } from "./assumptions.ts"
-import { Commands } from "./commands.ts"
+import { Cluster } from "./cluster.ts"
 import { Coverage } from "./coverage.ts"
 import { isDiscarded, noTraffic, trafficAfter, type Traffic } from "./network.ts"
 import { blankNode, effectsOnLog, isFromLeader, observe, type Observed } from "./observe.ts"
-import { choiceIn, isProgramNode, noReport, snapshotCommand, type ProgramNode } from "./program-node.ts"
+import { choiceIn, isProgramNode, noReport, snapshotCommand, type ProgramNode, type Report } from "./program-node.ts"
 import { AdapterError, describeFailure, type Call, type Disk, type Failure, type Reply } from "./protocol.ts"
-import { failureRules, forgottenVote, hasLost, snapshotsAreCommitted, votesStay } from "./rules.ts"
+import { failureRules, forgottenVote, hasLost, snapshotsAreCommitted, votesStay, wrongSnapshotTerm } from "./rules.ts"
 import { applyAll, emptyStateMachine, type StateMachine } from "./state-machine.ts"
-import { wholeLog, type Cluster } from "./whole-log.ts"
+import { wholeLog } from "./whole-log.ts"
 
 /** What we know about a server besides its `ProgramNode`. */
 interface Life {
@@ -21,8 +21,8 @@ interface Life {
   readonly disk: Disk
   readonly traffic: Traffic
   readonly machine: StateMachine
-  /** Commands that it did not append when it was the leader; `null` after a choice, which may delay a command. */
-  readonly refused: readonly Json[] | null
+  /** Commands that it did not append when it was the leader. */
+  readonly refused: readonly Json[]
 }
 
 const unborn: Life = { past: null, disk: {}, traffic: noTraffic, machine: emptyStateMachine, refused: [] }
@@ -42,7 +42,7 @@ export class ProgramRaft implements Raft {
   readonly #adapter: Adapter
   readonly #assumptions: Assumptions
   readonly #lives = new WeakMap<RaftNode, Life>()
-  #cluster = newCluster()
+  #cluster = new Cluster()
 
   constructor(adapter: Adapter, assumptions: Assumptions) {
     this.#adapter = adapter
@@ -50,7 +50,7 @@ export class ProgramRaft implements Raft {
   }
 
   readonly initialNode = (id: ServerId, voters: readonly ServerId[]): RaftNode => {
-    this.#cluster = newCluster()
+    this.#cluster = new Cluster()
     const request = startCall(id, voters, {})
     const { state } = this.#call(blankNode(id, voters), unborn, request, null)
     if (!state.report.broken) return state
@@ -77,36 +77,37 @@ export class ProgramRaft implements Raft {
   #call(node: ProgramNode, life: Life, request: Call, event: RaftEvent | null): Stepped {
     const before = event ? node : blankNode(node.id, node.voters)
     const old = event ? life : { ...unborn, disk: life.disk, traffic: life.traffic }
-    // A call that fails leaves no state to show, so the server stays as it was.
-    const failed = (broken: Violation, did: string, note: string | null = null): Stepped => {
-      const report = { call: request.call, did: [did], note, broken }
-      return { state: this.#with({ ...node, report }, life), effects: [], because: [] }
-    }
+    // If a call leaves no state to show, the server stays as it was.
+    const undone = (report: Partial<Report>, state = node): Stepped => ({
+      state: this.#with({ ...state, report: { ...noReport, call: request.call, ...report } }, life),
+      effects: [],
+      because: [],
+    })
     return this.#adapter.call(old.past, request, (reply, past) => {
-      if ("kind" in reply) return failed(violationOf(node, reply), describeFailure(reply), reply.note)
+      const note = reply.note ?? null
+      if ("kind" in reply) return undone({ broken: violationOf(node, reply), did: [describeFailure(reply)], note })
       const whole = wholeLog(before, request, reply, this.#cluster)
-      if (typeof whole === "string")
-        return failed({ property: snapshotsAreCommitted, what: whole }, describeBase(reply), reply.note)
-      const seen = observe(before, event, request, reply, whole)
-      const { commands, committed } = this.#cluster
-      seen.node.log.entries
-        .slice(before.commitIndex, seen.node.commitIndex)
-        .forEach((entry, i) => (committed[before.commitIndex + i] = entry))
-      const proposed = request.call === "propose" ? commands.decode(request.command) : undefined
+      if (whole === "uncommitted")
+        return undone({ broken: earlySnapshot(node, reply, this.#cluster), did: [describeBase(reply)], note })
+      if (whole === "unknown") {
+        this.coverage.occurred.add("unknown entries")
+        return undone({ note: leftOut }, { ...node, lastApplied: before.lastApplied })
+      }
+      const seen = observe(before, event, request, reply, whole, this.#cluster)
+      this.#cluster.note(before, seen.node)
+      const proposed = request.call === "propose" ? this.#cluster.commands.decode(request.command) : undefined
       const asked = request.call === "snapshot" ? { ...old.machine, hasNews: false } : old.machine
       const { machine, did, broken } = applyAll(asked, seen.node, reply, this.#cluster)
       const { traffic, sends } = trafficAfter(old.traffic, event, seen.node, reply, this.#assumptions)
       const report = {
         call: request.call,
         did: seen.node.snapshotIndex === node.snapshotIndex ? did : [describeBase(reply), ...did],
-        note: reply.note ?? null,
-        broken: broken ?? this.#judgeVote(node, event, seen.node),
+        note,
+        broken: wrongSnapshotTerm(node, seen.node) ?? broken ?? this.#judgeVote(node, event, seen.node),
       }
       const state = { ...seen.node, canSnapshot: seen.node.hasSnapshots && machine.hasNews, report }
       const disk = reply.save ? { ...old.disk, ...reply.save } : old.disk
-      const refused =
-        request.call === "choose" ? null : old.refused && refusedAfter(old.refused, proposed, seen, past.call)
-      this.#with(state, { past, disk, traffic, machine, refused })
+      this.#with(state, { past, disk, traffic, machine, refused: refusedAfter(old.refused, proposed, seen, past.call) })
       if (life !== unborn) this.coverage.note(before, event, reply, seen)
       const resets = reply.reset ?? resetsByFigure2(before, event, state)
       const timer: readonly Effect[] = resets ? [{ type: "resetElectionTimer" }] : []
@@ -114,7 +115,11 @@ export class ProgramRaft implements Raft {
     })
   }
 
-  #judgeVote(before: RaftNode, event: RaftEvent | null, after: RaftNode): Violation | null {
+  #judgeVote(before: RaftNode, event: RaftEvent | null, node: RaftNode): Violation | null {
+    // A server may act on a leader's message in a later call. After a gap, anyone may have won the term.
+    const { leaders, hasGaps } = this.#cluster
+    const winner = node.leader ?? leaders.get(node.currentTerm) ?? (hasGaps ? node.votedFor : null)
+    const after = { ...node, leader: winner === node.id ? node.leader : winner }
     const what = forgottenVote(before, after)
     if (what === null) return null
     if (event === null || !hasLost(before, after)) return { property: votesStay, what }
@@ -134,11 +139,16 @@ export class ProgramRaft implements Raft {
   }
 }
 
-const newCluster = (): Cluster => ({ commands: new Commands(), committed: [] })
+const leftOut = "It would discard entries that could not be seen, so the run goes on as if this had not happened."
 
 const violationOf = ({ id }: RaftNode, failure: Failure): Violation => ({
   property: failureRules[failure.kind],
   what: `${id} ${describeFailure(failure)}`,
+})
+
+const earlySnapshot = ({ id }: RaftNode, { base }: Reply, { committed }: Cluster): Violation => ({
+  property: snapshotsAreCommitted,
+  what: `${id}'s log begins after entry ${base?.index}, but no server has committed entry ${committed.length + 1}`,
 })
 
 const describeBase = ({ base }: Reply): string =>
@@ -193,7 +203,7 @@ function refusedAfter(
   { node, added }: Observed,
   call: string,
 ): readonly Json[] {
-  if (node.role !== "leader") return []
+  if (node.role !== "leader" || node.mayAppendLate) return []
   if (proposed !== undefined)
     return added.some(({ command }) => command === proposed) ? refused : [...refused, proposed]
   if (!added.some(({ command }) => refused.includes(command))) return refused

@@ -55,6 +55,7 @@ const reply = z.strictObject({
   reset: z.boolean().nullish(),
   choices: z.array(z.string().min(1)).nullish(),
   note: z.string().nullish(),
+  stale: z.boolean().nullish(),
   retire: z.boolean().nullish(),
 })
 
@@ -65,6 +66,12 @@ const hung = z.object({ hang: z.string(), ...circumstances })
 export type Reply = z.infer<typeof reply>
 export type Restore = z.infer<typeof restore>
 export type MessageType = z.infer<typeof message>["type"]
+
+/** A reply's `apply`, without blank entries and snapshots. */
+export const commandsApplied = ({ apply }: Reply): readonly { readonly command: string; readonly index?: number }[] =>
+  (apply ?? []).flatMap((item) =>
+    typeof item === "string" ? { command: item } : item && "command" in item ? item : [],
+  )
 
 /** Why a call did not end with a state. */
 export interface Failure {

@@ -1,9 +1,9 @@
 /** What a program is judged by, besides Figure 3. Each rule holds for a Raft of any design. */
 
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Always, Moment } from "../../../projects/08-testing/contract.ts"
+import type { Always, Moment, Violation } from "../../../projects/08-testing/contract.ts"
 import type { Law, Laws } from "../link/laws.ts"
-import { isProgramNode } from "./program-node.ts"
+import { isProgramNode, type ProgramNode } from "./program-node.ts"
 import type { Failure } from "./protocol.ts"
 
 export const votesStay = "A vote is never forgotten (section 5.2)"
@@ -53,6 +53,16 @@ function earlyCommit({ before, after, nodes }: Moment): string | null {
   const holders = nodes.filter((node) => node.log.entries[commitIndex - 1]?.term === term).map((node) => node.id)
   if (2 * holders.length > nodes.length) return null
   return `${id} considers entry ${commitIndex} committed, but it is only on ${holders.join(", ")}`
+}
+
+/** The consistency check of the first entry after a snapshot depends on this term (section 7). */
+export function wrongSnapshotTerm(before: ProgramNode, after: ProgramNode): Violation | null {
+  const { id, log, snapshotIndex: index, snapshotTerm } = after
+  if (index === before.snapshotIndex && snapshotTerm === before.snapshotTerm) return null
+  const term = log.entries[index - 1]?.term
+  if (term === undefined || (snapshotTerm ?? term) === term) return null
+  const what = `${id}'s log begins after entry ${index} of term ${snapshotTerm}, but the committed entry ${index} is from term ${term}`
+  return { property: snapshotsAreCommitted, what }
 }
 
 /** A term that is lost without a vote does no harm. Nor does a vote that moves to the server that has won the term. */

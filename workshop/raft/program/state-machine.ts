@@ -3,17 +3,17 @@
 import type { Entry } from "../../../projects/03-planning/contract.ts"
 import type { Violation } from "../../../projects/08-testing/contract.ts"
 import { clip } from "../../lib/text/style.ts"
+import type { Cluster } from "./cluster.ts"
 import type { ProgramNode } from "./program-node.ts"
 import type { Reply, Restore } from "./protocol.ts"
 import { appliedInOrder, neverBack, snapshotsAreCommitted } from "./rules.ts"
-import type { Cluster } from "./whole-log.ts"
 
 export interface StateMachine {
   /** The index of the last command that was applied, or of the last snapshot that it was restored from. */
   readonly index: number
   /** Whether a command was applied since the last snapshot was asked for or restored. */
   readonly hasNews: boolean
-  /** After one fault, all that follows would be wrong too, and is not judged. */
+  /** Nothing is judged after a fault, or after a snapshot of entries that nobody was seen to commit. */
   readonly isSpoiled?: true
 }
 
@@ -86,6 +86,8 @@ function restore(
   const restored = `${id} restored its state machine from ${describeSnapshot(snapshot)}`
   const held = commandsIn(snapshot)
   const index = snapshot.index ?? indexOfCommand(committed, held.length)
+  if (cluster.hasGaps && (index > committed.length || held.length > textsOf(committed).length))
+    return { index, hasNews: false, isSpoiled: true }
   if (index > committed.length)
     return { property: snapshotsAreCommitted, what: `${restored}, but no server has committed that entry` }
   const due = textsOf(committed.slice(0, index))

@@ -2,16 +2,10 @@
 
 import type { Entry, Json, Log } from "../../../projects/03-planning/contract.ts"
 import { clip } from "../../lib/text/style.ts"
+import type { Cluster } from "./cluster.ts"
 import type { Commands } from "./commands.ts"
 import type { ProgramNode } from "./program-node.ts"
-import { AdapterError, type Call, type Reply } from "./protocol.ts"
-
-/** What the servers of one cluster have in common. */
-export interface Cluster {
-  readonly commands: Commands
-  /** The entries that any server has committed. A snapshot stands for some of these, whichever server took it. */
-  readonly committed: Entry[]
-}
+import { AdapterError, commandsApplied, type Call, type Reply } from "./protocol.ts"
 
 export interface WholeLog {
   /** The same object if nothing has changed, which lets the tools skip most checks. */
@@ -20,11 +14,11 @@ export interface WholeLog {
   readonly added: readonly Entry[]
 }
 
-/**
- * @returns a description of the fault if the reply's snapshot cannot stand for committed entries
- * @throws AdapterError
- */
-export function wholeLog(before: ProgramNode, request: Call, reply: Reply, cluster: Cluster): WholeLog | string {
+/** Why a snapshot has no entries to stand for. Only the first is a fault. */
+type Missing = "uncommitted" | "unknown"
+
+/** @throws AdapterError */
+export function wholeLog(before: ProgramNode, request: Call, reply: Reply, cluster: Cluster): WholeLog | Missing {
   const old = before.log.entries
   const base = reply.base?.index ?? 0
   const keep = Math.max(reply.keep ?? 0, base)
@@ -33,40 +27,46 @@ export function wholeLog(before: ProgramNode, request: Call, reply: Reply, clust
     throw new AdapterError(JSON.stringify(request), what, "After `start`, show the whole log.")
   }
   const shown = (reply.log ?? []).map(([term, text]) => ({ term, command: decode(text, request, cluster.commands) }))
-  if (base <= before.snapshotIndex) return wrongTerm(before, reply, old) ?? withTail(before.log, keep, shown)
-  const discarded = discardedEntries(before, request, reply, cluster)
-  if (discarded.length < base) {
-    const known = cluster.committed.length
-    return `${before.id}'s log begins after entry ${base}, but no server has committed entry ${known + 1}`
-  }
-  return (
-    wrongTerm(before, reply, discarded) ?? withTail(before.log, 0, [...discarded, ...old.slice(base, keep), ...shown])
-  )
+  if (base <= before.snapshotIndex) return withTail(before.log, keep, shown)
+  const isUnseen = isNewServer(request) || (before.voters.length === 1 && base > old.length)
+  const discarded = isUnseen ? unseenEntries(before, request, reply, cluster) : committedEntries(reply, cluster)
+  if (typeof discarded === "string") return discarded
+  return withTail(before.log, 0, [...discarded, ...old.slice(base, keep), ...shown])
 }
 
-/** The entries up to the reply's base, as far as they are committed. */
-function discardedEntries(before: ProgramNode, request: Call, reply: Reply, cluster: Cluster): readonly Entry[] {
-  const base = reply.base?.index ?? 0
-  const entries = cluster.committed.slice(0, base)
-  // A leader may discard entries in the call in which it commits them.
-  entries.push(...before.log.entries.slice(entries.length, Math.min(base, reply.commit)))
-  // No reply shows the entries of a snapshot that every server is born with, or those that a lone server commits at once.
-  if (before.voters.length === 1 || isNewServer(request)) {
-    const command = request.call === "propose" ? decode(request.command, request, cluster.commands) : null
-    while (entries.length < base) entries.push({ term: reply.base?.term ?? reply.term, command })
-  }
+/**
+ * The entries up to the reply's base. In one call, a server may replace entries, be the first to commit them, and discard
+ * them, so its own earlier log proves nothing. But the leader of its term has all that it can know to be committed (Leader
+ * Completeness), and so has the leader that made the snapshot's last entry.
+ */
+function committedEntries(reply: Reply, { committed, logs, hasGaps }: Cluster): readonly Entry[] | Missing {
+  const { index = 0, term } = reply.base ?? {}
+  if (index <= committed.length) return committed.slice(0, index)
+  const isLongEnough = (log: readonly Entry[] = []): boolean => log.length >= index
+  const mayHaveCommitted = reply.commit >= index || Boolean(reply.apply?.length)
+  if (!mayHaveCommitted || ![...logs.values()].some(isLongEnough)) return hasGaps ? "unknown" : "uncommitted"
+  const log = [logs.get(reply.term), logs.get(term ?? reply.term)].find(isLongEnough)
+  return log ? [...committed, ...log.slice(committed.length, index)] : "unknown"
+}
+
+/**
+ * No reply shows the entries of a snapshot that every server is born with, or those that a lone server discards at once.
+ * They are blank, except for the command of this call. Its place matters only if `apply` names it.
+ */
+function unseenEntries(before: ProgramNode, request: Call, reply: Reply, cluster: Cluster): readonly Entry[] | Missing {
+  if (before.mayAppendLate) return "unknown"
+  const { index: base = 0, term } = reply.base ?? {}
+  const entries = [...before.log.entries]
+  const isDiscarded = request.call === "propose" && !reply.log?.some(([, text]) => text === request.command)
+  const command = isDiscarded ? decode(request.command, request, cluster.commands) : null
+  const named = commandsApplied(reply).find(({ index = 0 }) => index > entries.length && index <= base)
+  for (let index = entries.length + 1; index <= base; index++)
+    entries.push({ term: term ?? reply.term, command: index === (named?.index ?? base) ? command : null })
   return entries
 }
 
 export const isNewServer = (request: Call): boolean =>
   request.call === "start" && Object.keys(request.disk).length === 0
-
-/** The consistency check of the first entry after a snapshot depends on this term (section 7). */
-function wrongTerm({ id }: ProgramNode, { base }: Reply, entries: readonly Entry[]): string | null {
-  const term = entries[(base?.index ?? 0) - 1]?.term
-  if (!base || term === undefined || (base.term ?? term) === term) return null
-  return `${id}'s log begins after entry ${base.index} of term ${base.term}, but the committed entry ${base.index} is from term ${term}`
-}
 
 /** Replaces the entries after the first `keep`. */
 function withTail(log: Log, keep: number, tail: readonly Entry[]): WholeLog {

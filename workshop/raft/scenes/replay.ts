@@ -3,6 +3,7 @@ import type { Action, Raft, Violation, World } from "../../../projects/08-testin
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
 import type { TestingWithLaws } from "../link/link.ts"
 import { moreActions } from "../program/more-actions.ts"
+import { isProgramNode } from "../program/program-node.ts"
 import { hasProject11, readResults, staleRead, type ReadResult } from "./reads.ts"
 import { parseAction, formatAction } from "./scene.ts"
 import { commonPrefixLength } from "./action-tree.ts"
@@ -101,7 +102,10 @@ export class SceneReplayer {
   }
 
   play(servers: number, actions: readonly string[]): readonly Frame[] {
-    if (servers !== this.#servers) [this.#worlds, this.#actions] = [[this.#tools.begin(this.#raft, servers)], []]
+    // A program is judged by all that its run has shown, which must not include steps that were taken back.
+    const goesBack = commonPrefixLength(actions, this.#actions) < this.#actions.length
+    if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode)))
+      [this.#worlds, this.#actions] = [[this.#tools.begin(this.#raft, servers)], []]
     this.#servers = servers
     const reused = Math.min(commonPrefixLength(actions, this.#actions), this.#frames.length)
     this.#frames.length = reused

@@ -114,16 +114,21 @@ func (r *recognizer) vote() *field {
 	}
 	fits := func(name string) bool { return !isInSlice(name) }
 	// The id of the leader is not known yet when a server is asked for its vote.
-	isProved := func(name string) bool {
+	countVotes := func(name string) int {
 		votes := map[int]bool{}
 		for _, s := range r.at(asked) {
 			if serverIn(s.values[name], len(three)) == s.asker {
 				votes[s.asker] = true
 			}
 		}
-		return len(votes) > 1
+		return len(votes)
 	}
+	isProved := func(name string) bool { return countVotes(name) > 1 }
 	f := r.choose(voteRole, fits, isProved)
+	// Its name does not say how a field counts the servers. A rehearsal that ended early may have had only one election.
+	if !isProved(f.name) && (r.trouble == "" || countVotes(f.name) == 0) {
+		return nil
+	}
 	return &f
 }
 
@@ -163,6 +168,27 @@ func (r *recognizer) first(f *fields) *first {
 	}
 	if len(compacted) > 0 {
 		found.hasPlaceholder = firstIn(compacted[0]) <= r.firstSnapshot
+	}
+	return found
+}
+
+// snapshotTerms returns the fields that had no term until the first snapshot, and then always had the term of its last
+// entry, also in a later term.
+func (r *recognizer) snapshotTerms(f *fields) (found []source) {
+	if f.first == nil || every(r.at(overwritten), func(s sample) bool { return s.snapshotTerm == 0 }) {
+		return nil
+	}
+	for name, source := range r.sources {
+		isPlaceholder := name == f.terms.name && f.first.hasPlaceholder
+		fits := func(s sample) bool {
+			if s.snapshotTerm == 0 {
+				return isPlaceholder || len(s.values[name]) == 0 || s.values[name][0].number <= 0
+			}
+			return len(s.values[name]) > 0 && s.values[name][0].number == s.snapshotTerm
+		}
+		if (isPlaceholder || !isInSlice(name)) && every(r.at(settled, recovered, overwritten), fits) {
+			found = append(found, source)
+		}
 	}
 	return found
 }

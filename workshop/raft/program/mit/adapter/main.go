@@ -61,7 +61,7 @@ func serve(t *testing.T, fields *fields) {
 			return
 		}
 		if c.Call == "start" {
-			sessions[c.ID] = &session{server: newServer(t, c.ID, c.Servers, c.Disk), fields: fields, voteTerm: c.Disk.VoteTerm}
+			sessions[c.ID] = newSession(newServer(t, c.ID, c.Servers, c.Disk), fields, c.Disk)
 			starts++
 		}
 		r := sessions[c.ID].answer(c)

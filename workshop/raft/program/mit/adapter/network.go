@@ -30,12 +30,18 @@ type message struct {
 }
 
 type body struct {
-	Call    callID
-	Term    int // the caller's, when it was last asked
-	Method  string
-	Type    string
-	IsReply bool
-	Data    []byte
+	Call      callID
+	Term      int // in the request
+	IsPreVote bool
+	Method    string
+	Type      string
+	IsReply   bool
+	Data      []byte
+}
+
+// isBallotOf reports whether this asks for a real vote in a term, or answers such a request.
+func (b body) isBallotOf(term int) bool {
+	return b.Type == "RequestVote" && !b.IsPreVote && b.Term == term
 }
 
 // A callID is not simply a counter, so that a message stays the same when a story is shortened by the ones before it.
@@ -59,7 +65,8 @@ func (s *server) call(to int, method string, args, reply any) bool {
 	if s.raft != nil && !reflect.ValueOf(s.raft).MethodByName(method).IsValid() {
 		panic(fmt.Sprintf("labrpc: unknown method %s", method))
 	}
-	request := body{Term: s.term, Method: method, Type: typeOf(method, args), Data: encode(args)}
+	request := body{Term: termIn(args), Method: method, Type: typeOf(method, args), Data: encode(args)}
+	request.IsPreVote = request.Type == "RequestVote" && aboutPreVotes.MatchString(method+describe(reflect.ValueOf(args)))
 	digest := fnv.New32a()
 	fmt.Fprintf(digest, "%d %s %s", to, method, request.Data)
 	s.calls[digest.Sum32()]++
@@ -84,6 +91,10 @@ func (s *server) finishCall(id callID, reply []byte) bool {
 		s.waiting = slices.Delete(s.waiting, i, i+1)
 	}
 	return i >= 0
+}
+
+func (s *server) callsUnderLock() bool {
+	return slices.ContainsFunc(s.waiting, func(call *pendingCall) bool { return call.isUnderLock })
 }
 
 func (s *server) failCalls() {
@@ -128,11 +139,26 @@ func (s *server) receive(from int, b body) (hasReturned func() bool) {
 
 var (
 	aboutVotes     = regexp.MustCompile(`(?i)vote|elect|ballot`)
+	aboutPreVotes  = regexp.MustCompile(`^\w*Pre|Pre\w*: true`)
+	aboutOwnTerm   = regexp.MustCompile(`(?i)(^|\.)(curr?|current|candidate|leader)?_?term$`)
 	aboutSnapshots = regexp.MustCompile(`(?i)snap`)
 	aboutReplies   = regexp.MustCompile(`Rep|Res`)
 )
 
-// typeOf returns the nearest of the paper's three calls. No verdict depends on it.
+// termIn finds a request's term by its name, or else takes the first number, as in Figure 2. It serves to rule votes out.
+func termIn(args any) int {
+	value := reflect.ValueOf(args)
+	paths, _ := pathsIn(value.Type(), value, nil)
+	named := slices.IndexFunc(paths, func(p fieldPath) bool { return aboutOwnTerm.MatchString(p.String()) })
+	for _, p := range paths[max(0, named):] {
+		if term, ok := integer(p.from(value)); ok {
+			return term
+		}
+	}
+	return 0
+}
+
+// typeOf returns the nearest of the paper's three calls.
 func typeOf(method string, args any) string {
 	switch names := fmt.Sprintf("%s %T", method, args); {
 	case aboutVotes.MatchString(names):

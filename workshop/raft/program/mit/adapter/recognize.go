@@ -51,7 +51,7 @@ func recognize(done *rehearsal, named string) (*fields, error) {
 		f.firstOfNewLog = 1 - len(r.samples[0].values[f.commands.name])
 		f.hidesEntries = r.countInLog(f)
 		f.terms, f.vote, f.first = r.term(f.commands.name), r.vote(), r.first(f)
-		f.last = r.last(f.commands.name)
+		f.last, f.snapshotTerms = r.last(f.commands.name), r.snapshotTerms(f)
 		f.commit, f.commitIsPosition = r.commit(f)
 	}
 	return f, errors.Join(r.errs...)

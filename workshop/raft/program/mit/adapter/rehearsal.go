@@ -14,12 +14,13 @@ import (
 
 // A sample has the values of all of one server's fields at one moment.
 type sample struct {
-	values   map[string][]cell
-	moment   moment
-	applied  int // the service's last index
-	commands int // how many the service has
-	server   int
-	asker    int // for the moment "asked"
+	values       map[string][]cell
+	moment       moment
+	applied      int // the service's last index
+	commands     int // how many the service has
+	server       int
+	snapshotTerm int // of the last command in its saved snapshot, or 0
+	asker        int // for the moment "asked"
 }
 
 type moment int
@@ -208,7 +209,7 @@ func (r *rehearsal) deliver() {
 				if from.me != r.cutOff && to.me != r.cutOff && !r.hasFailed() {
 					r.delivered++
 					to.do(func() { to.receive(from.me, m.Body); to.getState(true) })
-					if m.Type == "RequestVote" {
+					if m.Type == "RequestVote" && !m.Body.IsPreVote {
 						r.sample(to, asked)
 						r.samples[len(r.samples)-1].asker = from.me
 					}
@@ -235,7 +236,8 @@ func (r *rehearsal) sample(s *server, m moment) {
 		values[name] = source.read(s.raft)
 	}
 	maps.Copy(r.sources, sources)
-	r.samples = append(r.samples, sample{values: values, moment: m, server: s.me, applied: s.Index, commands: len(s.Commands)})
+	snapshotTerm := r.terms[rehearsed(len(readSnapshot(s.disk().Snapshot).Commands)-1)]
+	r.samples = append(r.samples, sample{values: values, moment: m, server: s.me, applied: s.Index, commands: len(s.Commands), snapshotTerm: snapshotTerm})
 }
 
 // at returns the samples from moments of these kinds.

@@ -11,12 +11,12 @@ import (
 // describe repeats the earlier state if the present one is not visible.
 func (s *session) describe(c call, isVisible bool) reply {
 	now := s.told
-	r := reply{}
+	r := reply{"stale": s.isStale}
 	if isVisible {
-		now = s.fields.view(s.server)
+		now = s.seen
 		now.vote = s.vote(now.vote)
 		now.role = s.role(c, now.vote)
-		r["apply"], s.applied = s.describeApplied(), nil
+		r["apply"], s.applied = s.describeApplied(), s.applied[s.seenApplied:]
 	} else {
 		s.note("It keeps its lock while it waits for replies, so its state is not shown yet.")
 	}
@@ -29,7 +29,7 @@ func (s *session) describe(c call, isVisible bool) reply {
 		r["vote"] = s.ids[now.vote]
 	}
 	if s.fields.first != nil {
-		r["base"] = reply{"index": now.base}
+		r["base"] = reply{"index": now.base, "term": now.baseTerm}
 	}
 	if c.Call != "start" {
 		r["send"] = s.outbox
@@ -50,7 +50,7 @@ func (s *session) describe(c call, isVisible bool) reply {
 
 // describeApplied leaves the indexes to the workshop, if they are the log's and belong to its commands.
 func (s *session) describeApplied() (items []any) {
-	for _, d := range s.applied {
+	for _, d := range s.applied[:s.seenApplied] {
 		switch isChecked := !s.fields.hidesEntries; {
 		case d.restored != nil && isChecked:
 			items = append(items, reply{"index": d.index, "commands": d.restored.Commands})
@@ -89,10 +89,13 @@ func (s *session) role(c call, vote int) string {
 // from an earlier term, or a 0 that means nobody.
 func (s *session) vote(field int) int {
 	hasChanged := field != s.voteField
-	grantsVote := slices.ContainsFunc(s.outbox, func(m message) bool {
-		return m.Type == "RequestVoteResponse" && slices.Index(s.ids, m.To) == field && (m.saysYes || hasChanged)
-	})
-	if s.voteField = field; grantsVote || field == s.me && s.asksForVotes() {
+	showsVote := func(m message) bool {
+		if m.Body.IsReply {
+			return m.Body.isBallotOf(s.term) && slices.Index(s.ids, m.To) == field && (m.saysYes || hasChanged)
+		}
+		return m.Body.isBallotOf(s.term) && field == s.me
+	}
+	if s.voteField = field; slices.ContainsFunc(s.outbox, showsVote) {
 		s.voteTerm = s.term
 	}
 	switch {

@@ -46,6 +46,8 @@ type server struct {
 	term      int // as GetState last returned them
 	isLeader  bool
 	isAsked   bool     // whether a call of GetState has yet to return
+	isStale   bool     // whether the last one had to wait, so that the server may have moved on
+	onState   func()   // is called when it returns, before any other goroutine runs
 	notes     []string // for the story
 	failure   *failure
 }
@@ -59,7 +61,7 @@ const (
 
 func newServer(t *testing.T, id string, ids []string, saved disk) *server {
 	s := &server{ids: ids, me: slices.Index(ids, id), life: saved.Lives + 1, work: make(chan func()), done: make(chan struct{})}
-	s.calls = map[uint32]int{}
+	s.calls, s.onState = map[uint32]int{}, func() {}
 	s.goroutines = newGoroutines(uint64(s.life*len(ids) + s.me))
 	go synctest.Test(t, func(*testing.T) {
 		for f := range s.work { // the clock stands still here, because this channel is from outside the bubble
@@ -146,12 +148,14 @@ func (s *server) getState(mayLeaveAlone bool) bool {
 		go func() {
 			s.term, s.isLeader = s.raft.GetState()
 			s.isAsked = false
+			s.onState()
 		}()
 	}
-	if synctest.Wait(); !s.isAsked {
+	synctest.Wait()
+	if s.isStale = s.isAsked; !s.isAsked {
 		return true
 	}
-	if mayLeaveAlone && slices.ContainsFunc(s.waiting, func(call *pendingCall) bool { return call.isUnderLock }) {
+	if mayLeaveAlone && s.callsUnderLock() {
 		return false
 	}
 	if s.held != nil {

@@ -21,6 +21,8 @@ type reply = map[string]any
 type session struct {
 	*server
 	fields      *fields
+	seen        view // when GetState last returned
+	seenApplied int  // how many of s.applied there were then
 	told        view
 	toldDisk    disk
 	toldChoices []string
@@ -34,6 +36,13 @@ const (
 	// Many Rafts react to a change only when a goroutine next wakes up and looks. They get this long.
 	shortPoll, longPoll = 20 * time.Millisecond, 150 * time.Millisecond
 )
+
+func newSession(server *server, fields *fields, saved disk) *session {
+	s := &session{server: server, fields: fields, voteTerm: saved.VoteTerm}
+	// If the fields were read any later, the next holder of the lock could have changed them, and they would not fit the term.
+	s.onState = func() { s.seen, s.seenApplied = fields.view(server), len(s.applied) }
+	return s
+}
 
 func (s *session) answer(c call) (r reply) {
 	s.do(func() {
@@ -65,7 +74,7 @@ func (s *session) handle(c call) {
 	case "timeout", "heartbeat":
 		s.waitUntil(longestTimer, func() bool {
 			if len(s.ids) == 1 { // it has nobody to send to
-				return s.getState(true) && s.isLeader && s.fields.view(s.server).commit >= s.told.last()
+				return s.getState(true) && s.isLeader && s.seen.commit >= s.told.last()
 			}
 			return len(s.outbox) > 0 || isNewlyHeld()
 		})
@@ -96,8 +105,8 @@ func (s *session) propose(c command) {
 
 // letApply gives the Raft time to apply what it has just committed, and the service time to finish.
 func (s *session) letApply() {
-	if now := s.fields.view(s.server); now.commit > s.told.commit {
-		last := now.lastCommittedCommand()
+	if s.seen.commit > s.told.commit {
+		last := s.seen.lastCommittedCommand()
 		s.waitUntil(longPoll, func() bool { return last == "" || s.endsWith(last) || s.held != nil })
 	}
 	if !s.waitUntil(patience, func() bool { return s.serviceIsIn == "" || s.held != nil }) {

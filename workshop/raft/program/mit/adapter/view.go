@@ -13,6 +13,7 @@ type fields struct {
 	vote                    *field // nil if votes are not checked
 	first                   *first // nil if snapshots are not tested
 	last                    *field // nil if the log ends where its slice does
+	snapshotTerms           []source
 	firstOfNewLog           int    // the index of the first element: 0 for a placeholder, or else 1
 	commitIsPosition        bool   // whether it counts from that element
 	hidesEntries            bool   // whether the service's indexes leave out blank entries
@@ -37,6 +38,7 @@ const nobody = -1
 type view struct {
 	role                     string
 	term, base, commit, vote int
+	baseTerm                 *int    // nil if it is not known
 	log                      []entry // after the base
 }
 
@@ -76,6 +78,9 @@ func (f *fields) view(s *server) view {
 		saved := func() int { return readSnapshot(s.disk().Snapshot).Index }
 		if index, isCompacted := f.first.index(f.first.read(s.raft), saved); isCompacted {
 			first, v.base = index, f.first.baseFor(index)
+			if saved() == v.base { // a log need not begin where the snapshot ends
+				v.baseTerm = f.snapshotTerm(s.raft)
+			}
 		}
 	}
 	if f.commitIsPosition {
@@ -90,6 +95,18 @@ func (f *fields) view(s *server) view {
 		v.log = v.log[:max(0, min(len(v.log), f.last.read(s.raft)[0].number+f.last.offset-v.base))]
 	}
 	return v
+}
+
+// snapshotTerm returns nil if several fields disagree, since it is not known which of them the Raft uses.
+func (f *fields) snapshotTerm(raft raft) (term *int) {
+	for _, source := range f.snapshotTerms {
+		values := source.read(raft)
+		if len(values) == 0 || !values[0].isNumber || term != nil && *term != values[0].number {
+			return nil
+		}
+		term = &values[0].number
+	}
+	return term
 }
 
 // index interprets the field's values. If they are those of an empty slice, only the saved snapshot can say where it begins.

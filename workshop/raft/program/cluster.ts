@@ -1,0 +1,27 @@
+/** What the servers of one run have shown so far. */
+
+import type { Entry, ServerId, Term } from "../../../projects/03-planning/contract.ts"
+import { Commands } from "./commands.ts"
+import type { ProgramNode } from "./program-node.ts"
+
+export class Cluster {
+  readonly commands = new Commands()
+  /** The entries that any server has committed. A snapshot stands for some of these, whichever server took it. */
+  readonly committed: Entry[] = []
+  readonly leaders = new Map<Term, ServerId>()
+  /** The log of each term's leader, as far as any server has shown it. */
+  readonly logs = new Map<Term, readonly Entry[]>()
+  /** Whether a reply has been `stale`. Its server may have appended and committed entries that no reply shows. */
+  hasGaps = false
+
+  note(before: ProgramNode, { id, role, currentTerm, log: { entries }, commitIndex, isStale }: ProgramNode): void {
+    entries
+      .slice(before.commitIndex, commitIndex)
+      .forEach((entry, i) => (this.committed[before.commitIndex + i] = entry))
+    if (role === "leader") this.leaders.set(currentTerm, id)
+    // Any other log is the beginning of the log of the leader that made its last entry (Log Matching).
+    const term = role === "leader" ? currentTerm : (entries.at(-1)?.term ?? 0)
+    if (entries.length > (this.logs.get(term)?.length ?? 0)) this.logs.set(term, entries)
+    this.hasGaps ||= isStale
+  }
+}
