@@ -66,6 +66,8 @@ var WorkshopRandom = func() uint64 { return uint64(cheaprand())<<32 | uint64(che
 var WorkshopPanic = func(any) {}
 var WorkshopExit = func(int) {}
 
+func WorkshopGoroutine() uint64 { return getg().goid }
+
 //go:linkname workshopRandom
 func workshopRandom() uint64 { return WorkshopRandom() }
 `

@@ -3,7 +3,6 @@ package main
 // What the hooks do: they hold goroutines back, slow down loops that never block, and catch panics.
 
 import (
-	"cmp"
 	"fmt"
 	"log"
 	"math/rand/v2"
@@ -142,37 +141,21 @@ func failHere(what string) {
 	}
 }
 
-// hang describes why a method has not returned, as far as the locks and loops show it.
-func (s *server) hang(method string) {
-	what, where := fmt.Sprintf("%s has not returned after %v", method, patience), ""
-	for _, lock := range s.locks {
-		takenAt, waitingAt := sync.Sites(lock)
-		var waiting []string
-		for _, site := range waitingAt {
-			waiting = append(waiting, cmp.Or(site.Place, placeIn(site.Stack[:])))
-		}
-		if slices.Sort(waiting); len(waiting) > 0 {
-			where = cmp.Or(takenAt.Place, placeIn(takenAt.Stack[:]))
-			what += fmt.Sprintf(". The lock taken at %s is not released, and goroutines wait for it at %s", where, strings.Join(slices.Compact(waiting), ", "))
-		}
-	}
-	if s.spinning != "" && time.Since(s.spunAt) <= tick {
-		what += fmt.Sprintf(". The loop at %s is still running", s.spinning)
-	}
-	if s.serviceIsIn != "" {
-		what += fmt.Sprintf(". The service does not read applyCh until %s returns", s.serviceIsIn)
-	}
-	s.fail("hang", what, where)
-}
-
 // placeIn returns the innermost line of the Raft's own code in a stack, or "".
 func placeIn(stack []uintptr) string {
 	for frames, more := runtime.CallersFrames(stack), true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		if strings.HasPrefix(frame.File, hooks.RaftModule+"/") && path.Base(frame.File) != "labgob.go" {
-			return fmt.Sprintf("%s:%d", strings.TrimPrefix(frame.File, hooks.RaftPackage+"/"), frame.Line)
+		if place := placeInRaft(frame.File, fmt.Sprint(frame.Line)); place != "" {
+			return place
 		}
 	}
 	return ""
+}
+
+func placeInRaft(file, line string) string {
+	if !strings.HasPrefix(file, hooks.RaftModule+"/") || path.Base(file) == "labgob.go" {
+		return ""
+	}
+	return strings.TrimPrefix(file, hooks.RaftPackage+"/") + ":" + line
 }

@@ -45,19 +45,15 @@ type server struct {
 	done      chan struct{}
 	term      int // as GetState last returned them
 	isLeader  bool
-	isAsked   bool     // whether a call of GetState has yet to return
-	isStale   bool     // whether the last one had to wait, so that the server may have moved on
-	onState   func()   // is called when it returns, before any other goroutine runs
-	notes     []string // for the story
+	question  invocation // of GetState
+	isStale   bool       // whether the last one had to wait, so that the server may have moved on
+	onState   func()     // is called when it returns, before any other goroutine runs
+	notes     []string   // for the story
 	failure   *failure
 }
 
-const (
-	// The clock moves in steps of this size.
-	tick = 5 * time.Millisecond
-	// patience is how long a method that should return at once may take, on the server's clock.
-	patience = 10 * time.Second
-)
+// The clock moves in steps of this size.
+const tick = 5 * time.Millisecond
 
 func newServer(t *testing.T, id string, ids []string, saved disk) *server {
 	s := &server{ids: ids, me: slices.Index(ids, id), life: saved.Lives + 1, work: make(chan func()), done: make(chan struct{})}
@@ -124,14 +120,9 @@ func (s *server) wait(duration time.Duration) {
 
 // mustReturn calls a method of the Raft on a new goroutine. It waits until that has returned, or a goroutine is held back.
 func (s *server) mustReturn(name string, method func()) {
-	hasReturned := false
-	go func() {
-		method()
-		hasReturned = true
-	}()
-	if !s.waitUntil(patience, func() bool { return hasReturned || s.held != nil }) {
-		s.hang(name)
-	}
+	var i invocation
+	go i.run(name, method)
+	s.await(&i)
 }
 
 // getState updates s.term and s.isLeader, and reports whether it has. Some Rafts keep their lock while they wait for replies.
@@ -143,16 +134,14 @@ func (s *server) getState(mayLeaveAlone bool) bool {
 	// The question is ours, and so it is no occasion to hold a goroutine back.
 	armed := s.armed
 	defer func() { s.armed = armed }()
-	if s.armed = nil; !s.isAsked {
-		s.isAsked = true
-		go func() {
+	if s.armed = nil; !s.question.isRunning() {
+		go s.question.run("GetState", func() {
 			s.term, s.isLeader = s.raft.GetState()
-			s.isAsked = false
 			s.onState()
-		}()
+		})
 	}
 	synctest.Wait()
-	if s.isStale = s.isAsked; !s.isAsked {
+	if s.isStale = s.question.isRunning(); !s.isStale {
 		return true
 	}
 	if mayLeaveAlone && s.callsUnderLock() {
@@ -162,8 +151,6 @@ func (s *server) getState(mayLeaveAlone bool) bool {
 		s.note("The goroutine at %s goes on, since GetState waits for it.", s.held.place)
 		s.release()
 	}
-	if !s.waitUntil(patience, func() bool { return !s.isAsked }) {
-		s.hang("GetState")
-	}
+	s.await(&s.question)
 	return s.failure == nil
 }

@@ -23,7 +23,7 @@ type service struct {
 	snapshotAfterNext bool
 	lastSnapshot      int // the index of the last that it has taken or restored. The tester never takes one twice.
 	isSpoiled         bool
-	serviceIsIn       string // the Raft's method that it is calling
+	serviceCall       invocation
 }
 
 type state struct {
@@ -94,17 +94,15 @@ func (s *server) takeSnapshot() {
 	<-s.made
 	if raft, ok := s.raft.(interface{ Snapshot(int, []byte) }); ok && s.Index > s.lastSnapshot && !s.isSpoiled {
 		s.lastSnapshot = s.Index
-		s.serviceIsIn = "Snapshot"
-		raft.Snapshot(s.Index, encode(s.Index, s.Commands)) // the tester's snapshots also begin with the index
-		s.serviceIsIn = ""
+		snapshot := encode(s.Index, s.Commands) // the tester's snapshots also begin with the index
+		s.serviceCall.run("Snapshot", func() { raft.Snapshot(s.Index, snapshot) })
 	}
 }
 
 func (s *server) install(term, index int, snapshot []byte) {
 	if raft, ok := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool }); ok && serviceAsksBeforeInstalling {
-		s.serviceIsIn = "CondInstallSnapshot"
-		ok = raft.CondInstallSnapshot(term, index, snapshot)
-		if s.serviceIsIn = ""; !ok {
+		s.serviceCall.run("CondInstallSnapshot", func() { ok = raft.CondInstallSnapshot(term, index, snapshot) })
+		if !ok {
 			return
 		}
 	}

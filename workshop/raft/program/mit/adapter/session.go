@@ -109,9 +109,7 @@ func (s *session) letApply() {
 		last := s.seen.lastCommittedCommand()
 		s.waitUntil(longPoll, func() bool { return last == "" || s.endsWith(last) || s.held != nil })
 	}
-	if !s.waitUntil(patience, func() bool { return s.serviceIsIn == "" || s.held != nil }) {
-		s.hang(s.serviceIsIn)
-	}
+	s.await(&s.serviceCall)
 }
 
 const (

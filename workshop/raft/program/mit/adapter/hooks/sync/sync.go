@@ -36,16 +36,16 @@ func (m *Mutex) Unlock()       { m.lock.Unlock() }
 
 // An RWMutex serves those who wait in the order of their arrival. So, as in Go, a writer that waits keeps new readers out.
 type RWMutex struct {
-	holders   int
+	holders   []Site
 	isWriting bool
-	takenAt   Site
 	waiters   []waiter
 }
 
 // A Site is a place in the Raft. Taking a stack is slow, so that is done only where no hook has named the place, as in Cond.Wait.
 type Site struct {
-	Place string
-	Stack [6]uintptr
+	Goroutine uint64
+	Place     string
+	Stack     [6]uintptr
 }
 
 type waiter struct {
@@ -69,14 +69,15 @@ func (r *reader) Unlock() { (*RWMutex)(r).RUnlock() }
 
 // Sites returns where a lock was taken, and where goroutines wait for it. As a method, it could clash with one of a Raft
 // that embeds its lock.
-func Sites(m *RWMutex) (takenAt Site, waitingAt []Site) {
+func Sites(m *RWMutex) (takenAt, waitingAt []Site) {
 	for _, w := range m.waiters {
 		waitingAt = append(waitingAt, w.at)
 	}
-	return m.takenAt, waitingAt
+	return m.holders, waitingAt
 }
 
 func here() (site Site) {
+	site.Goroutine = runtime.WorkshopGoroutine()
 	if site.Place, hooks.LockPlace = hooks.LockPlace, ""; site.Place == "" {
 		var stack [6]uintptr
 		runtime.Callers(3, stack[:])
@@ -98,21 +99,23 @@ func (m *RWMutex) try(writes bool, at Site) bool {
 }
 
 func (m *RWMutex) take(writes bool, at Site) bool {
-	if m.holders > 0 && (writes || m.isWriting) {
+	if len(m.holders) > 0 && (writes || m.isWriting) {
 		return false
 	}
-	if m.holders == 0 {
+	if len(m.holders) == 0 {
 		*Taken = append(*Taken, m)
 	}
-	m.holders, m.isWriting, m.takenAt = m.holders+1, writes, at
+	m.holders, m.isWriting = append(m.holders, at), writes
 	return true
 }
 
 func (m *RWMutex) unlock(writes bool) {
-	if m.holders == 0 || m.isWriting != writes {
+	if len(m.holders) == 0 || m.isWriting != writes {
 		panic("sync: unlock of unlocked mutex")
 	}
-	if m.holders--; m.holders == 0 {
+	// A goroutine may also release a lock that another has taken.
+	i := max(0, slices.IndexFunc(m.holders, func(s Site) bool { return s.Goroutine == runtime.WorkshopGoroutine() }))
+	if m.holders = slices.Delete(m.holders, i, i+1); len(m.holders) == 0 {
 		*Taken = slices.DeleteFunc(*Taken, func(other *RWMutex) bool { return other == m })
 	}
 	for len(m.waiters) > 0 && m.take(m.waiters[0].writes, m.waiters[0].at) {
