@@ -91,6 +91,6 @@ function firstBroken(
   if (!violation || !laws.some(({ name }) => name === violation.property)) return "" // a step threw an error
   const { property, what } = violation
   if (!replay(raft, schedule, usual).violation)
-    return "\nThis breaks a rule of Raft, although the five safety properties still hold.\n"
+    return "\nThis breaks a rule of Raft. The five safety properties hold in this story, but may not in others.\n"
   return `\nFirst broken rule, at action ${String(taken.actions.length)}: ${property}: ${what}.\n`
 }

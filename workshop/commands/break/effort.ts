@@ -10,16 +10,11 @@ import type { Program } from "../../raft/program/index.ts"
 /** In milliseconds. */
 const usualTime = 60_000
 
-/** In milliseconds: how long a program is searched for the harm that a broken rule does. The rule has a story of its own. */
-const timeForHarm = 10_000
-
 export interface Effort {
   /** The most tries. */
   readonly most: number
   /** Whether to stop although there are tries left. */
   isOver(): boolean
-  /** Call this when a program has broken a rule. */
-  windDown(): void
 }
 
 /** A number of tries that was asked for is always made. Otherwise, a slow Raft gets as many as fit in a minute. */
@@ -29,13 +24,10 @@ export function effortFor(
   usual: number,
 ): Effort {
   const isOurs = bug !== undefined || subject === "ours" // examples must have the same result on a busy machine
-  let end = performance.now() + usualTime
+  const end = performance.now() + usualTime
   return {
     most: asked ?? usual,
     isOver: () => asked === undefined && !isOurs && performance.now() > end,
-    windDown: () => {
-      end = Math.min(end, performance.now() + timeForHarm)
-    },
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Bounds, Found, Project as Testing, Searched, Violation } from "../../../projects/08-testing/contract.ts"
 import { isDeterministic } from "../../raft/scenes/saved-scenes.ts"
 import { inClusterOf, type Chosen } from "../../raft/choose/choose.ts"
-import { focusOn, kindOf } from "../../raft/choose/findings.ts"
+import { focusOn, kindOf, rankOf } from "../../raft/choose/findings.ts"
 import { linkTesting, type TestingWithLaws } from "../../raft/link/link.ts"
 import { isUnusual } from "../../raft/link/unusual.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
@@ -36,7 +36,7 @@ export async function search(options: RandomOptions): Promise<boolean> {
 function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
   const random = new RandomSearch(effortFor(options, options.schedules, 20_000))
   const isFound = (options.keepGoing ? tellAll : tellFirst)(random, options, chosen, testing)
-  if (isFound && !options.keepGoing) return false
+  if (random.kinds.size > 0 && !options.keepGoing) return false // it has stopped at the harm, and not for lack of time
   const { schedules, effort, never = [] } = random
   const isFine =
     !isFound && printNoViolation(`${random.formatProgress()}: no violation.`, isUnusual(options.seed) ? [] : never)
@@ -76,7 +76,6 @@ function tellFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen,
     },
     (violation) => {
       random.line.clear()
-      if (chosen.program) random.effort.windDown()
       printBrokenLaw(violation, (lawSeed = random.current), chosen.program)
       print(`  ${dim("The search goes on, to see whether that does harm…")}`)
     },
@@ -92,31 +91,34 @@ function tellFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen,
   printFound(inClusterOf(chosen, servers, found.seed), testing, found, options)
   const again = formatCommand({ ...options, seed: found.seed, schedules: isLaw ? 1 : undefined }, chosen)
   print(`${dim("To reproduce:")} ${cyan(again)}`)
+  if (chosen.program) print(dim("There may be other findings. To see them all, search with --keep-going."))
   return true
 }
 
-/** `search --keep-going`: tells a story for each kind of violation, and lists them. True if there is one. */
+/** `search --keep-going`: tells a story for each kind of violation, the worst first, and lists them. True if there is one. */
 function tellAll(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
   const { raft, properties } = focusOn((kind) => !random.kinds.has(kind), testing, chosen.raft)
   const told: Violation[] = []
-  for (const found of random.findings(
-    testing,
-    { raft, servers: options.servers, seed: options.seed, properties },
-    chosen.canVary,
-  )) {
-    chosen.verify()
+  const { servers, seed } = options
+  const findings: Found[] = []
+  for (const found of random.findings(testing, { raft, servers, seed, properties }, chosen.canVary)) {
+    chosen.verify() // only the latest failure can be confirmed
+    findings.push(found)
+  }
+  const summary = random.formatProgress()
+  chosen.verify()
+  for (const found of findings.toSorted((a, b) => rankOf(a.violation, testing) - rankOf(b.violation, testing))) {
     const focus = focusOn((kind) => kind === kindOf(found.violation), testing, chosen.raft)
     const namesakes = told.filter(({ property }) => property === found.violation.property).length
     print(`${bold(red(`Finding ${told.length + 1}`))}, with seed ${found.seed}.`)
-    const subject = inClusterOf({ ...chosen, raft: focus.raft }, options.servers, found.seed)
+    const subject = inClusterOf({ ...chosen, raft: focus.raft }, servers, found.seed)
     told.push(printFound(subject, focus.testing, found, options, namesakes))
     print("")
   }
-  chosen.verify()
   if (told.length === 0) return false
-  print(wrapForTerminal(`${bold(red(count(told.length, "finding")))} in ${random.formatProgress()}:`))
+  print(wrapForTerminal(`${bold(red(count(told.length, "finding")))} in ${summary}:`))
   told.forEach(({ property, what }, i) => print(`${i + 1}. ${wrap(`${property}: ${what}`, 3)}`))
-  if (told.length > 1) print(dim("One bug can cause several findings. Start with the first."))
+  if (told.length > 1) print(dim("The worst is first. One bug can cause several findings."))
   chosen.program?.coverage().warnings.forEach(printWarning)
   print(`${dim("To reproduce:")} ${cyan(formatCommand({ ...options, schedules: random.schedules }, chosen))}`)
   return true

@@ -119,7 +119,6 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
     },
     (violation) => {
       line.clear()
-      if (program) effort.windDown()
       printBrokenLaw(violation, (lawSeed = current), program)
     },
   )

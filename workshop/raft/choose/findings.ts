@@ -9,9 +9,19 @@ import { placeIn } from "../link/wrap-raft.ts"
 /** Project 8's name for an exception in `step`. */
 const stepThrows = "step throws"
 
+const isFailure = (property: string): boolean =>
+  property === stepThrows || Object.values(failureRules).includes(property)
+
+/** The worst has the lowest rank: Figure 3, other harm to the data, a server that stops, and a rule that is broken without harm. */
+export function rankOf({ property }: Violation, { laws }: TestingWithLaws): number {
+  if (meanings.has(property)) return 0
+  if (laws.some(({ name }) => name === property)) return 3
+  return isFailure(property) ? 2 : 1
+}
+
 /** Violations of one kind are one finding. The kind is the property, and for an exception or a hang also where it occurs. */
 export function kindOf({ property, what }: Violation): string {
-  if (property !== stepThrows && !Object.values(failureRules).includes(property)) return property
+  if (!isFailure(property)) return property
   return `${property}: ${placeIn(what) ?? what.replace(/\d+/g, "")}`
 }
 

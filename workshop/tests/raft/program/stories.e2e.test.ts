@@ -124,8 +124,8 @@ describe("--keep-going", () => {
     await expectSameInLab({ program }, out)
   })
 
-  test("works for the course's Rafts too", async () => {
-    const list = /findings in 20 schedules .* 1\. One vote per term.* \d\. Election Safety/
+  test("works for the course's Rafts too, and tells the worst first", async () => {
+    const list = /findings in 20 schedules .* 1\. Election Safety.* \d\. One vote per term/
     await prints("search --keep-going --schedules 20 --bug vote-twice", 1, list)
     await prints("search --keep-going --schedules 5 --subject ours", 0, "no violation")
   })
