@@ -1,17 +1,19 @@
-/** Finds a supported Go, and builds with the patches. */
+/** Finds Go, and builds with the patches. */
 
 import { spawnSync } from "node:child_process"
-import { readFileSync } from "node:fs"
+import { existsSync, readFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { writeFiles } from "../../../lib/files.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { hooksInRuntime, patches, supportedVersions } from "./patches.ts"
+import { hooksInRuntime, patches, tried } from "./patches.ts"
 
 export interface Go {
   readonly command: string
   /** As in `go1.26.3`. */
   readonly version: string
   readonly root: string
+  /** Whether it is newer than any that we have tried. */
+  readonly isNew: boolean
 }
 
 /** Nothing is downloaded, and settings that the user has for other work do not apply. */
@@ -23,10 +25,9 @@ const settings = {
 const run = (command: string, args: readonly string[], cwd?: string) =>
   spawnSync(command, args, { cwd, encoding: "utf8", env: { ...process.env, ...settings } })
 
-const versions = supportedVersions.map((minor) => `1.${minor}`).join(" or ")
-const needsGo = (problem: string): UsageError =>
+export const needsGo = (problem: string): UsageError =>
   new UsageError(
-    `--mit needs Go ${versions}, but ${problem}. Install it from https://go.dev/dl, and put it on your PATH or set WORKSHOP_GO to its go command`,
+    `--mit works with Go 1.${tried.oldest} to 1.${tried.newest}, but ${problem}. Install Go 1.${tried.newest}: unpack its archive from https://go.dev/dl in any folder, and set WORKSHOP_GO to the path of go/bin/go there`,
   )
 
 /** @throws UsageError that says what to install */
@@ -38,17 +39,18 @@ export function findGo(): Go {
   const { status, stdout } = run(command, ["env", "GOVERSION", "GOROOT"])
   if (status !== 0) throw needsGo(`the command "${command}" ${status === null ? "was not found" : "fails"}`)
   const [version = "", root = ""] = stdout.split("\n")
-  if (!supportedVersions.some((minor) => new RegExp(`^go1\\.${minor}(?!\\d)`).test(version)))
-    throw needsGo(`"${command}" is ${version || "older than 1.16"}`)
-  return { command, version, root }
+  const minor = Number(/go1\.(\d+)/.exec(version)?.[1] ?? 0)
+  if (minor < tried.oldest) throw needsGo(`"${command}" is ${version || "older than 1.16"}`)
+  return { command, version, root, isNew: minor > tried.newest }
 }
 
-/** Writes the patched files to `work`, where `goBuild` looks for them. @throws UsageError if this Go differs from its release */
+/** Writes the patched files to `work`, where `goBuild` looks for them. @throws UsageError if a patch does not fit */
 export function writeOverlay(go: Go, work: string): void {
   const files = new Map([["runtime/workshop.go", hooksInRuntime]])
   for (const { file, find, replace } of patches) {
-    const parts = (files.get(file) ?? readFileSync(join(go.root, "src", file), "utf8")).split(find)
-    if (parts.length !== 2) throw needsGo(`src/${file} in ${go.root} is not as in a release`)
+    const path = join(go.root, "src", file)
+    const parts = (files.get(file) ?? (existsSync(path) ? readFileSync(path, "utf8") : "")).split(find)
+    if (parts.length !== 2) throw needsGo(`our patch to ${file} does not fit ${go.version} in ${go.root}`)
     files.set(file, parts.join(replace))
   }
   const paths = [...files.keys()].map((file) => [join(go.root, "src", file), join(work, "overlay", file)] as const)

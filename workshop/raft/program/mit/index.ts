@@ -6,10 +6,11 @@ import { join } from "node:path"
 import { filesIn, hashFiles, readFiles, writeFiles } from "../../../lib/files.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { root, scratch } from "../../../lib/root.ts"
+import { print } from "../../../lib/text/output.ts"
 import { clip, dim } from "../../../lib/text/style.ts"
 import { makeTree } from "../../../lib/trees.ts"
 import type { Gaps } from "../coverage.ts"
-import { findGo, goBuild, writeOverlay, type Go } from "./go.ts"
+import { findGo, goBuild, needsGo, writeOverlay, type Go } from "./go.ts"
 
 export interface MitAdapter {
   readonly command: readonly string[]
@@ -35,6 +36,8 @@ const cache = join(scratch, "mit")
 /** With this code, our Go programs say that what they printed is for the Raft's author. */
 const refused = 3
 
+const runOptions = { encoding: "utf8", timeout: 15_000, killSignal: "SIGKILL" } as const
+
 /**
  * Builds the adapter, unless it is in the cache. The Raft's folder is only read.
  * @param fields  the value of `--fields`, or ""
@@ -49,18 +52,25 @@ export function buildMitAdapter(folder: string, fields: string): MitAdapter {
   const work = makeTree("mit")
   writeFiles(work, readFiles(filesIn(".", sources), sources))
   writeOverlay(go, work)
-  const language = /[\d.]+/.exec(go.version)?.[0] ?? ""
-  const use = (modules: string): void => writeFiles(work, [["go.work", `go ${language}\n${modules}\n`]])
+  if (go.isNew) selfTest(go, work)
 
-  use("use ./prepare")
-  const prepare = cachedBuild(go, work, "prepare", (complaints) => new Error(complaints))
+  const prepare = cachedBuild(go, work, "prepare")
   const prepared = spawnSync(prepare, [realpathSync(folder), work], { encoding: "utf8" })
   if (prepared.status !== 0) throw prepared.status === refused ? refusal(prepared.stderr) : new Error(prepared.stderr)
 
-  use("use ./adapter\nuse ./lab")
-  const adapter = cachedBuild(go, work, "adapter", (complaints) => refusal(describeComplaints(complaints)))
+  const adapter = cachedBuild(go, work, "adapter", refusal)
   const { steps, found } = rehearse(adapter, work, fields, refusal)
   return { command: [adapter, "serve", work, fields, steps], what: `${folder} (${found})`, gaps }
+}
+
+/** @throws UsageError if the patches fit this Go, but do not make it deterministic */
+function selfTest(go: Go, work: string): void {
+  const program = cachedBuild(go, work, "selftest")
+  const run = () => spawnSync(program, runOptions)
+  const first = run()
+  if (first.status !== 0 || [run(), run()].some(({ stdout }) => stdout !== first.stdout))
+    throw needsGo(`${go.version} fails our self-test of determinism`)
+  print(dim(`We have not tried --mit with ${go.version}, but it passes our self-test of determinism.`))
 }
 
 /**
@@ -74,8 +84,7 @@ function rehearse(
   refusal: (problem: string) => UsageError,
   steps = "all",
 ): { readonly steps: string; readonly found: string } {
-  const options = { encoding: "utf8", timeout: 15_000, killSignal: "SIGKILL" } as const
-  const { status, stdout, stderr } = spawnSync(adapter, ["describe", work, fields, steps], options)
+  const { status, stdout, stderr } = spawnSync(adapter, ["describe", work, fields, steps], runOptions)
   const lastLine = stdout.trim().split("\n").at(-1) ?? ""
   if (status === 0) return { steps, found: lastLine }
   if (status === refused) throw refusal(stderr)
@@ -92,17 +101,18 @@ function requireWellFormed(fields: string): void {
 }
 
 /** Returns the path of a program, which is named after all that it is made from. */
-function cachedBuild(go: Go, work: string, folder: string, errorFor: (complaints: string) => Error): string {
+function cachedBuild(go: Go, work: string, folder: string, refusal = (problem: string) => new Error(problem)): string {
   const inputs = [folder, "lab", "overlay"].flatMap((each) => filesIn(each, work))
   const program = join(cache, `${folder}-${hashFiles([["go", go.version], ...readFiles(inputs, work)]).slice(0, 16)}`)
   if (existsSync(program)) {
     utimesSync(program, new Date(), new Date())
     return program
   }
-  if (folder === "prepare") process.stderr.write(dim("Building with Go. The first time, this takes about a minute.\n"))
+  if (folder === (go.isNew ? "selftest" : "prepare"))
+    process.stderr.write(dim("Building with Go. The first time, this takes about a minute.\n"))
   const built = join(work, "built")
   const complaints = goBuild(go, work, folder, built)
-  if (complaints !== null) throw errorFor(complaints)
+  if (complaints !== null) throw errorFor(go, complaints, refusal)
   mkdirSync(cache, { recursive: true })
   renameSync(built, program)
   removeUnused()
@@ -117,10 +127,11 @@ function removeUnused(): void {
 }
 
 /** Puts the compiler's first complaint in one line. Columns are left out, since the hooks have moved them. */
-function describeComplaints(complaints: string): string {
+function errorFor(go: Go, complaints: string, refusal: (problem: string) => Error): Error {
   if (/GOPROXY=off|missing go\.sum entry|no required module provides/.test(complaints))
-    return "the Raft imports a module that is not on this computer. Run `go mod download` in its folder"
+    return refusal("the Raft imports a module that is not on this computer. Run `go mod download` in its folder")
   const [, place, what] = /^lab\/(\S+?:\d+)(?::\d+)?: (.*)/m.exec(complaints) ?? []
-  if (place !== undefined) return `the Raft does not compile: ${place}: ${what ?? ""}`
-  return `the adapter cannot be built with this Raft: ${clip(complaints, 400)}`
+  if (place !== undefined) return refusal(`the Raft does not compile: ${place}: ${what ?? ""}`)
+  if (go.isNew) return needsGo(`${go.version} cannot build our code: ${clip(complaints.trim(), 400)}`)
+  return refusal(`the adapter cannot be built: ${clip(complaints, 400)}`)
 }

@@ -11,8 +11,8 @@ export interface Patch {
   readonly replace: string
 }
 
-/** The minor versions of Go 1 with which the patches were tried. Before you add one, run the tests with it. */
-export const supportedVersions = [25, 26] as const
+/** The minor versions of Go 1 with which the patches were tried. A newer one must pass `selftest/`. */
+export const tried = { oldest: 25, newest: 26 } as const
 
 /** Puts a statement at the beginning of a function. */
 const first = (file: string, header: string, statement: string): Patch => ({

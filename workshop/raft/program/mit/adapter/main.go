@@ -5,8 +5,6 @@
 // WORK is where ../prepare has put the copy, and FIELDS is the value of --fields. STEPS limits the
 // rehearsal. "describe" prints the number of each step as it begins, and then which fields were recognized. If one was not,
 // the adapter prints a line for the Raft's author, and exits with code 3.
-
-//go:debug asynctimerchan=0
 package main
 
 import (

@@ -2,7 +2,7 @@
 //
 //	prepare FOLDER WORK
 //
-// It writes WORK/lab, and two files raft.go in WORK/adapter that tell the adapter about the Raft. If it cannot, it prints one line for
+// It writes WORK/lab, WORK/go.work, and two files raft.go in WORK/adapter that tell the adapter about the Raft. If it cannot, it prints one line for
 // the Raft's author and exits with code 3.
 package main
 
@@ -91,9 +91,12 @@ func (m *module) writeGoMod() {
 	if version.Compare("go"+language, "go1.21") < 0 {
 		language = "1.21" // the last with the old meaning
 	}
-	if version.Compare("go"+language, runtime.Version()) > 0 {
+	if version.IsValid(runtime.Version()) && version.Compare("go"+language, runtime.Version()) > 0 {
 		refuse("its go.mod asks for Go %s, but this is %s; install that version", language, runtime.Version())
 	}
+	// The workspace's version decides how the library behaves. synctest needs the timers of a recent one.
+	workspace := slices.MaxFunc([]string{"go1.25", "go" + language}, version.Compare)
+	write(filepath.Join(m.copy, "..", "go.work"), fmt.Sprintf("go %s\nuse ./adapter\nuse ./lab\n", workspace[2:]))
 	if !m.needsOthers {
 		write(filepath.Join(m.copy, "go.mod"), fmt.Sprintf("module %q\n\ngo %s\n", m.name, language))
 		return

@@ -1,0 +1,3 @@
+module workshop.local/selftest
+
+go 1.25
