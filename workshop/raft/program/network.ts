@@ -3,6 +3,7 @@
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import { clip } from "../../lib/text/style.ts"
 import type { Assumptions } from "./assumptions.ts"
+import type { ProgramNode } from "./program-node.ts"
 import type { MessageType, Reply } from "./protocol.ts"
 
 /** A program's message. It has a type, a sender, a receiver and a term like ours, but none of the other fields. */
@@ -29,6 +30,15 @@ export function isDiscarded(event: RaftEvent, { heard }: Traffic, { ordered }: A
   if (!("from" in event && "serial" in event)) return false
   const thisAndLater = (heard[event.from] ?? 0n) >> BigInt(Number(event.serial))
   return ordered ? thisAndLater !== 0n : (thisAndLater & 1n) === 1n
+}
+
+/** What `isPossible` needs to know of the assumptions. */
+export function limitsFor(
+  { heard }: Traffic,
+  { ordered, restarts }: Assumptions,
+): Pick<ProgramNode, "canCrash" | "lastHeard"> {
+  const last = ordered ? Object.entries(heard).map(([from, bits]) => [from, bits.toString(2).length - 1] as const) : []
+  return { canCrash: restarts, lastHeard: Object.fromEntries(last) }
 }
 
 /** @param node  the state after the call */

@@ -12,7 +12,7 @@ export function blankNode(id: ServerId, voters: readonly ServerId[]): ProgramNod
   const unseen = { oldVoters: [], votesGranted: [], nextIndex: {}, matchIndex: {} }
   const state = { currentTerm: 0, votedFor: null, leader: null, log, commitIndex: 0, lastApplied: 0 }
   const snapshot = { snapshotIndex: 0, snapshotTerm: null, hasSnapshots: false, canSnapshot: false }
-  const more = { isStale: false, mayAppendLate: false, choices: [], report: noReport }
+  const more = { isStale: false, mayAppendLate: false, choices: [], canCrash: true, lastHeard: {}, report: noReport }
   return { id, voters, role: "follower", ...state, ...unseen, ...snapshot, ...more }
 }
 

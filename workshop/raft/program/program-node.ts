@@ -1,7 +1,7 @@
 /** What the tools see of a program's server. The lab's page uses this file too. */
 
-import type { Json, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Violation } from "../../../projects/08-testing/contract.ts"
+import type { Json, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Action, Violation } from "../../../projects/08-testing/contract.ts"
 
 /** Its `log` is always whole, with the entries that a snapshot has replaced, so that no property has to skip them. */
 export interface ProgramNode extends RaftNode {
@@ -17,6 +17,9 @@ export interface ProgramNode extends RaftNode {
   readonly hasSnapshots: boolean
   readonly canSnapshot: boolean
   readonly choices: readonly string[]
+  readonly canCrash: boolean
+  /** On an ordered network: the serial number of the last message that it has received from each server. */
+  readonly lastHeard: Readonly<Record<ServerId, number>>
   readonly report: Report
 }
 
@@ -32,6 +35,16 @@ export interface Report {
 export const noReport: Report = { call: null, did: [], note: null, broken: null }
 
 export const isProgramNode = (node: RaftNode): node is ProgramNode => "report" in node
+
+/** Whether an action can happen to a server. A program may have been granted a kinder network, or no crashes. */
+export function isPossible(action: Action, nodes: readonly RaftNode[]): boolean {
+  const node = nodes.find(({ id }) => id === ("server" in action ? action.server : action.message.to))
+  if (!node || !isProgramNode(node)) return true
+  if ("server" in action) return action.type !== "crash" || node.canCrash
+  const { type, message } = action
+  if (type === "drop" || !("serial" in message)) return true
+  return type === "deliver" && Number(message.serial) > (node.lastHeard[message.from] ?? 0)
+}
 
 /** Whether a step was the call `snapshot`. In a simulation, its event does not say so: see `withRegularSnapshots`. */
 export const isSnapshotCall = ({ before, after }: { readonly before: RaftNode; readonly after: RaftNode }): boolean =>

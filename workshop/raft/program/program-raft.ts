@@ -6,7 +6,7 @@ import type { Adapter, Past } from "./adapter.ts"
 import type { Assumptions } from "./assumptions.ts"
 import { Cluster } from "./cluster.ts"
 import { Coverage } from "./coverage.ts"
-import { isDiscarded, noTraffic, trafficAfter, type Traffic } from "./network.ts"
+import { isDiscarded, limitsFor, noTraffic, trafficAfter, type Traffic } from "./network.ts"
 import { blankNode, effectsOnLog, isFromLeader, observe, type Observed } from "./observe.ts"
 import { choiceIn, isProgramNode, noReport, snapshotCommand, type ProgramNode, type Report } from "./program-node.ts"
 import { AdapterError, describeFailure, type Call, type Disk, type Failure, type Reply } from "./protocol.ts"
@@ -105,7 +105,8 @@ export class ProgramRaft implements Raft {
         note,
         broken: wrongSnapshotTerm(node, seen.node) ?? broken ?? this.#judgeVote(node, event, seen.node),
       }
-      const state = { ...seen.node, canSnapshot: seen.node.hasSnapshots && machine.hasNews, report }
+      const canSnapshot = seen.node.hasSnapshots && machine.hasNews
+      const state = { ...seen.node, ...limitsFor(traffic, this.#assumptions), canSnapshot, report }
       const disk = reply.save ? { ...old.disk, ...reply.save } : old.disk
       this.#with(state, { past, disk, traffic, machine, refused: refusedAfter(old.refused, proposed, seen, past.call) })
       if (life !== unborn) this.coverage.note(before, event, reply, seen)

@@ -3,13 +3,13 @@ import type { Action, Raft, Violation, World } from "../../../projects/08-testin
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
 import type { TestingWithLaws } from "../link/link.ts"
 import { moreActions } from "../program/more-actions.ts"
-import { isProgramNode } from "../program/program-node.ts"
+import { isPossible, isProgramNode } from "../program/program-node.ts"
 import { hasProject11, readResults, staleRead, type ReadResult } from "./reads.ts"
 import { parseAction, formatAction } from "./scene.ts"
 import { commonPrefixLength } from "./action-tree.ts"
 
 export interface Frame {
-  /** False if the action is impossible because no such message is in flight. */
+  /** False if the action is impossible because no such message is in flight, or see `isPossible`. */
   readonly possible: boolean
   /** The new state of the server that acted. */
   readonly after: RaftNode | null
@@ -127,7 +127,7 @@ export class SceneReplayer {
     this.#because = []
     this.#worlds.push(world)
     try {
-      const acted = action && this.#tools.act(this.#raft, world, action)
+      const acted = action && isPossible(action, world.nodes) && this.#tools.act(this.#raft, world, action)
       if (!acted) return { ...emptyFrame, possible: false }
       this.#worlds[at + 1] = acted.world
       const { moment } = acted
@@ -164,8 +164,10 @@ export class SceneReplayer {
     if (leaders.length > 0 && next() < 0.15)
       return `${pick(["m", "k", "g"], next)}${pick(leaders, next)?.id.slice(1) ?? ""}`
     const own = moreActions(seed + this.#actions.length)(world)
-    if (own) return formatAction(own, world)
-    const action = this.#tools.suggest(world, next)
+    if (own && isPossible(own, world.nodes)) return formatAction(own, world)
+    const draw = (action = this.#tools.suggest(world, next)): Action =>
+      isPossible(action, world.nodes) ? action : draw()
+    const action = draw()
     const isRepeated = action.type === "propose" && this.#actions.some((each) => each.startsWith("p")) && next() < 0.5
     return isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)
   }
@@ -180,7 +182,7 @@ export function applyFrames(
   let inFlight: readonly Message[] = []
   const states: ClusterState[] = [{ nodes, inFlight, action: null, frame: null }]
   for (const [at, frame] of frames.entries()) {
-    const action = parseAction(actions, at, { nodes, inFlight })
+    const action = frame.possible ? parseAction(actions, at, { nodes, inFlight }) : null
     nodes = nodes.map((node) => (node.id === frame.after?.id ? frame.after : node))
     inFlight = [...inFlight.filter((_, i) => i !== frame.removed), ...frame.sent]
     states.push({ nodes, inFlight, action, frame })
