@@ -95,7 +95,17 @@ export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, st
     "terms in the log": log.entries.map(({ term }) => term),
   }
   const fields = Object.entries(all).filter(
-    ([name]) => !["reading", "report", "choices", "hasSnapshots", "canSnapshot"].includes(name),
+    ([name]) =>
+      ![
+        "reading",
+        "report",
+        "choices",
+        "hasSnapshots",
+        "canSnapshot",
+        "mayAppendLate",
+        "canCrash",
+        "lastHeard",
+      ].includes(name),
   )
   const textOf = (value: unknown): string =>
     JSON.stringify(value)

@@ -1,5 +1,5 @@
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { choiceCommand, isProgramNode } from "../../raft/program/program-node.ts"
+import { choiceCommand, isPossible, isProgramNode } from "../../raft/program/program-node.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../../raft/scenes/replay.ts"
 import { describeRead, freshReads, hasProject11, waitingReads } from "../../raft/scenes/reads.ts"
 import { commandName, formatAction } from "../../raft/scenes/scene.ts"
@@ -44,7 +44,7 @@ export function laneView(
       >
       ${first}${logView(node, state, before, lane)}
       <span class="actions"
-        >${others}${actionButton(`c${n}`, "crash", id, lane)}${moreButtons}${programButtons(node, lane)}</span
+        >${others}${isPossible({ type: "crash", server: id }, [node]) && actionButton(`c${n}`, "crash", id, lane)}${moreButtons}${programButtons(node, lane)}</span
       >
       ${readsView(node, state)} ${lane.showsFields && html`<small>${fieldsView(node)}</small>`}
     </div>
@@ -106,7 +106,7 @@ function logView(
 ): Markup {
   const { id, log, commitIndex } = node
   const index = isProgramNode(node) ? node.snapshotIndex : log.base.index
-  const base = { index, term: (entryAt(log, index) ?? log.base).term }
+  const base = { index, term: isProgramNode(node) ? (node.snapshotTerm ?? 0) : log.base.term }
   const longest = longestLog(cluster)
   const old = before?.nodes.find((each) => each.id === id)?.log
   const hidden = Math.max(base.index, lastIndexOf(log) - cells.most)
@@ -152,29 +152,33 @@ const field = (id: string, name: string, label: string): Markup =>
 const visibleMessages = 2
 
 /** The messages in flight to a server. Only the newest are visible at first, since there may be hundreds. */
-function inboxView({ id }: RaftNode, { inFlight }: ClusterState, lane: LaneOptions): Markup {
+function inboxView({ id }: RaftNode, { inFlight, nodes }: ClusterState, lane: LaneOptions): Markup {
   const messages = inFlight
-    .filter(({ to }) => to === id)
+    .filter((message) => message.to === id && isPossible({ type: "deliver", message }, nodes))
     .toReversed()
     .map((message) => [formatAction({ type: "deliver", message }, { inFlight }), message] as const)
     .toSorted(([a, { term: old }], [b, { term }]) => Number(b === lane.next) - Number(a === lane.next) || term - old)
   const rest = messages.slice(visibleMessages)
   const isOpen = document.querySelector(`#lane-${id} details[open]`) !== null
-  return html`${messages.slice(0, visibleMessages).map((message) => messageView(message, lane))}${
+  return html`${messages.slice(0, visibleMessages).map((message) => messageView(message, nodes, lane))}${
     rest.length > 0 &&
     html`<details>
       <summary id="more-${id}" title="${rest.length} more messages">+${rest.length} more</summary>
-      <div class="panel">${isOpen && rest.map((message) => messageView(message, lane))}</div>
+      <div class="panel">${isOpen && rest.map((message) => messageView(message, nodes, lane))}</div>
     </details>`
   }`
 }
 
-function messageView([action, message]: readonly [string, Message], lane: LaneOptions): Markup {
+function messageView(
+  [action, message]: readonly [string, Message],
+  nodes: readonly RaftNode[],
+  lane: LaneOptions,
+): Markup {
   const name = `${message.type} from ${message.from} to ${message.to}`
   const [summary, fields] = paraphrase(message)
   const label = html`<b>${message.from}: ${summary}</b><small>${message.type}, ${fields}</small>`
   // Once a message is gone, its notation stands for an older one, so these buttons must not keep the focus.
   return html`<div class="message" data-once style="${colour(message.term)}">
-    ${actionButton(action, label, `: deliver ${name}`, lane)}${actionButton(`${action}-`, "✕", `drop ${name}`, lane)}${actionButton(`${action}+`, "×2", `deliver ${name} and keep a copy`, lane)}
+    ${actionButton(action, label, `: deliver ${name}`, lane)}${actionButton(`${action}-`, "✕", `drop ${name}`, lane)}${isPossible({ type: "duplicate", message }, nodes) && actionButton(`${action}+`, "×2", `deliver ${name} and keep a copy`, lane)}
   </div>`
 }
