@@ -54,7 +54,7 @@ export function observe(
  */
 function countCommitted(before: RaftNode, reply: Reply, { entries }: Log, { committed, commands }: Cluster): number {
   if (reply.commit <= entries.length) return reply.commit
-  let count = Math.min(before.commitIndex, entries.length)
+  let count = Math.min(before.commitIndex, reply.commit)
   while (count < entries.length && entries[count]?.term === committed[count]?.term) count++
   const applied = commandsApplied(reply).map(({ command }) => commands.decode(command))
   return Math.max(count, entries.findLastIndex(({ command }) => applied.includes(command)) + 1)

@@ -66,7 +66,7 @@ func (s *server) call(to int, method string, args, reply any) bool {
 		panic(fmt.Sprintf("labrpc: unknown method %s", method))
 	}
 	request := body{Term: termIn(args), Method: method, Type: typeOf(method, args), Data: encode(args)}
-	request.IsPreVote = request.Type == "RequestVote" && aboutPreVotes.MatchString(method+describe(reflect.ValueOf(args)))
+	request.IsPreVote = request.Type == "RequestVote" && (strings.Contains(method, "Pre") || saysPreVote.MatchString(describe(reflect.ValueOf(args))))
 	digest := fnv.New32a()
 	fmt.Fprintf(digest, "%d %s %s", to, method, request.Data)
 	s.calls[digest.Sum32()]++
@@ -139,18 +139,24 @@ func (s *server) receive(from int, b body) (hasReturned func() bool) {
 
 var (
 	aboutVotes     = regexp.MustCompile(`(?i)vote|elect|ballot`)
-	aboutPreVotes  = regexp.MustCompile(`^\w*Pre|Pre\w*: true`)
+	saysPreVote    = regexp.MustCompile(`Pre\w*: true`)
 	aboutOwnTerm   = regexp.MustCompile(`(?i)(^|\.)(curr?|current|candidate|leader)?_?term$`)
 	aboutSnapshots = regexp.MustCompile(`(?i)snap`)
 	aboutReplies   = regexp.MustCompile(`Rep|Res`)
 )
 
+// termFields has the fields of each type of request, from the one that is named like its term on.
+var termFields = map[reflect.Type][]fieldPath{}
+
 // termIn finds a request's term by its name, or else takes the first number, as in Figure 2. It serves to rule votes out.
 func termIn(args any) int {
-	value := reflect.ValueOf(args)
-	paths, _ := pathsIn(value.Type(), value, nil)
-	named := slices.IndexFunc(paths, func(p fieldPath) bool { return aboutOwnTerm.MatchString(p.String()) })
-	for _, p := range paths[max(0, named):] {
+	value, t := reflect.ValueOf(args), reflect.TypeOf(args)
+	if termFields[t] == nil {
+		paths, _ := pathsIn(t, reflect.Value{}, nil)
+		named := slices.IndexFunc(paths, func(p fieldPath) bool { return aboutOwnTerm.MatchString(p.String()) })
+		termFields[t] = paths[max(0, named):]
+	}
+	for _, p := range termFields[t] {
 		if term, ok := integer(p.from(value)); ok {
 			return term
 		}

@@ -22,8 +22,12 @@ type service struct {
 	snapshotNow       chan struct{}
 	snapshotAfterNext bool
 	lastSnapshot      int // the index of the last that it has taken or restored. The tester never takes one twice.
-	isSpoiled         bool
-	serviceCall       invocation
+	saved             struct {
+		snapshot []byte
+		index    int
+	} // see savedIndex
+	isSpoiled   bool
+	serviceCall invocation
 }
 
 type state struct {
@@ -112,6 +116,14 @@ func (s *server) install(term, index int, snapshot []byte) {
 func (s *server) restore(to state) {
 	s.lastSnapshot = to.Index
 	s.state, s.applied = state{to.Index, slices.Clone(to.Commands)}, append(s.applied, delivery{index: to.Index, restored: &to})
+}
+
+// savedIndex returns the index of the Persister's snapshot. Decoding that in every step would slow the search down.
+func (s *server) savedIndex() int {
+	if now := s.persister.ReadSnapshot(); !bytes.Equal(now, s.saved.snapshot) {
+		s.saved.snapshot, s.saved.index = now, readSnapshot(now).Index
+	}
+	return s.saved.index
 }
 
 // readSnapshot returns an empty state for anything that is not a snapshot.

@@ -75,10 +75,9 @@ func (f *fields) view(s *server) view {
 	}
 	first := f.firstOfNewLog
 	if f.first != nil {
-		saved := func() int { return readSnapshot(s.disk().Snapshot).Index }
-		if index, isCompacted := f.first.index(f.first.read(s.raft), saved); isCompacted {
+		if index, isCompacted := f.first.index(f.first.read(s.raft), s.savedIndex); isCompacted {
 			first, v.base = index, f.first.baseFor(index)
-			if saved() == v.base { // a log need not begin where the snapshot ends
+			if s.savedIndex() == v.base { // a log need not begin where the snapshot ends
 				v.baseTerm = f.snapshotTerm(s.raft)
 			}
 		}
