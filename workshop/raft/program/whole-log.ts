@@ -28,7 +28,8 @@ export function wholeLog(before: ProgramNode, request: Call, reply: Reply, clust
   }
   const shown = (reply.log ?? []).map(([term, text]) => ({ term, command: decode(text, request, cluster.commands) }))
   if (base <= before.snapshotIndex) return withTail(before.log, keep, shown)
-  const isUnseen = isNewServer(request) || (before.voters.length === 1 && base > old.length)
+  const isUnseen =
+    isNewServer(request) || (before.voters.length === 1 && base > Math.max(old.length, cluster.committed.length))
   const discarded = isUnseen ? unseenEntries(before, request, reply, cluster) : committedEntries(reply, cluster)
   if (typeof discarded === "string") return discarded
   return withTail(before.log, 0, [...discarded, ...old.slice(base, keep), ...shown])
