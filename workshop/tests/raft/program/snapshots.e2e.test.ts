@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { expectSameInLab, inRaft, python, withProgram, withSnapshots, type Edit } from "./adapters.ts"
+import { expectSameInLab, inAdapter, inRaft, python, withProgram, withSnapshots, type Edit } from "./adapters.ts"
 
 /** `--program` with snapshots. Each planted bug has a seed that finds it at once. */
 
@@ -37,7 +37,7 @@ const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Ed
   [
     "gives a snapshot the current term",
     1,
-    /but the committed entry \d is from term/,
+    /but the committed entry \d is from term 1.* \|( \(·\))* \(2\)/,
     edit("self.epoch_before(self.decided + 1), self.commands", "self.epoch, self.commands"),
   ],
   [
@@ -62,22 +62,41 @@ test.for(bugs)("finds a Raft that %s, and the lab shows the same", async ([, see
   await expectSameInLab({ program }, await withProgram(program, `search --schedules 1 --seed ${seed}`, 1, story))
 })
 
-test("a correct Raft raises no alarm, even alone, or if it gives no term and no index", async (context) => {
+test("a correct Raft raises no alarm, even if it gives no term and no index", async (context) => {
   const out = await withProgram(python(context, ...withSnapshots), "search --schedules 8", 0, /Tested: .* snapshots\./)
   expect(out).not.toMatch(/(sending|saving) snapshots/)
   const terse = [edit(', "term": peer.epoch_before(peer.base)', ""), edit('"index": length, ', "")]
   await withProgram(python(context, ...withSnapshots, ...terse), "search --schedules 5", 0, "no violation")
-  const eager = edit(
-    "        super().decide(last)\n",
-    "        super().decide(last)\n        self.decided >= self.base and self.compact()\n",
-  )
-  for (const servers of [1, 3])
-    await withProgram(
-      python(context, ...withSnapshots, eager),
-      `search --schedules 2 --servers ${servers}`,
-      0,
-      "no violation",
-    )
+})
+
+const eager = edit(
+  "        super().decide(last)\n",
+  "        super().decide(last)\n        self.decided >= self.base and self.compact()\n",
+)
+
+/** A follower that has an entry of the leader's own term knows that two of three servers have it. */
+const followerCommits = inRaft(
+  "min(sync.decided, length - 1)",
+  "length - 1 if self.epoch_before(length) == self.epoch else min(sync.decided, length - 1)",
+)
+
+const inPairs = inAdapter(
+  'self.peer.on_message(call["from"], getattr(raft, name)(**fields))',
+  `self.inbox = [*getattr(self, "inbox", []), (call["from"], getattr(raft, name)(**fields))]
+            if len(self.inbox) == 2: [self.peer.on_message(*each) for each in vars(self).pop("inbox")]`,
+)
+
+const blankFirst = inRaft(
+  "    def submit(self, command):\n",
+  "    def submit(self, command):\n        self.write(len(self.history), [self.epoch, None])\n",
+)
+
+test.for<readonly [string, number, ...Edit[]]>([
+  ["is alone, and appends two entries", 1, blankFirst],
+  ["handles two messages, and commits before its leader", 3, inPairs, followerCommits],
+])("no alarm for a server that %s in the call in which it compacts", async ([, servers, ...edits], context) => {
+  const program = python(context, ...withSnapshots, eager, ...edits)
+  await withProgram(program, `search --schedules 6 --servers ${servers}`, 0, "no violation")
 })
 
 test("simulate asks for snapshots too, and a hunt's story has them", async (context) => {

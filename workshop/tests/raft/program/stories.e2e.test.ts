@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { join } from "node:path"
-import { describe, expect, onTestFinished, test } from "vitest"
+import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { root } from "../../../lib/root.ts"
 import { linkTesting } from "../../../raft/link/link.ts"
 import { openProgram } from "../../../raft/program/index.ts"
@@ -108,6 +108,15 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
     )
     await withProgram(python(context, givesUp, goesOn), "search --schedules 30", 1, "Election Safety: broken")
   })
+})
+
+test("after a broken rule, a search looks for harm until its minute is over", async (context) => {
+  const forgets = inAdapter("self.peer.backed,", 'self.peer.backed if done["save"] else None,')
+  let now = 0
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20))
+  onTestFinished(() => clock.mockRestore())
+  const verdict = /no harm from it in [^(]*\(\S+ actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*To go on/
+  await withProgram(python(context, forgets), "search", 1, verdict)
 })
 
 describe("--keep-going", () => {

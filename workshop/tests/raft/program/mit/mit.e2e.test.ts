@@ -2,6 +2,7 @@ import { chmodSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterEach, describe, expect, test, vi } from "vitest"
 import { filesIn, hashFiles, readFiles } from "../../../../lib/files.ts"
+import { findGo } from "../../../../raft/program/mit/go.ts"
 import { prints, runHere } from "../../../helpers/run-here.ts"
 import { makeFolder } from "../../../helpers/folder.ts"
 import { hasCurrentGo, makeCourse, rename } from "./course.ts"
@@ -42,6 +43,26 @@ const withRemains = [
   ),
 ]
 
+/** Slow, but correct. Its state is often hidden, and then many goroutines take their turn in one step. */
+const lockedCalls = [
+  inShell("\tvar reply Event\n", "var reply Event\nrf.mu.Lock()\ndefer rf.mu.Unlock()\n"),
+  inShell("\t\trf.mu.Lock()\n\t\trf.handle(reply, nil)\n\t\trf.mu.Unlock()\n", "rf.handle(reply, nil)\n"),
+  inShell(
+    "rf.node, rf.votedFor = node, number(node.VotedFor)",
+    'if rf.node = node; node.VotedFor != "" { rf.votedFor = number(node.VotedFor) }',
+  ),
+]
+
+/** Uses a Go that claims to have this version and folder. @param build  what it does otherwise, in the shell's words */
+function pretendGo(version: string, root = "/nowhere", build = ""): void {
+  const script = `#!/bin/sh\nif [ $1 = env ]; then echo ${version}; echo "${root}"; exit; fi\n${build}`
+  const go = join(makeFolder({ go: script }), "go")
+  chmodSync(go, 0o755)
+  vi.stubEnv("WORKSHOP_GO", go)
+}
+
+afterEach(() => vi.unstubAllEnvs())
+
 const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Edit[]])[] = [
   [
     "does not save its vote",
@@ -58,8 +79,20 @@ const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Ed
   [
     "keeps its lock while it sends on applyCh",
     3,
-    /never hangs: broken.*The lock taken at raft\.go:\d+ is not released.*until Snapshot returns/,
+    /never hangs: broken.* hangs: a goroutine is blocked sending on a channel at raft\.go:175, and holds the lock taken at raft\.go:91\. Goroutines wait .*until Snapshot returns/,
     inShell("\trf.toApply = append(rf.toApply, m)\n", "rf.applyCh <- m\n"),
+  ],
+  [
+    "returns without releasing its lock",
+    2,
+    /hangs: a function has returned without releasing the lock taken at raft\.go:98/,
+    inShell("\tdefer rf.mu.Unlock()\n\tindex, own :=", "index, own :="),
+  ],
+  [
+    "gives a snapshot the current term",
+    32,
+    /entry 1 of term 2, but the committed entry 1 is from term 1.* n1 \| \(2\)/,
+    inShell("index, *termAt(rf.node.Log, index),", "index, rf.node.CurrentTerm,"),
   ],
   [
     "overflows its stack when it gets a snapshot",
@@ -76,18 +109,17 @@ const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Ed
 ]
 
 describe.runIf(process.platform !== "win32")("what --mit cannot work with", () => {
-  afterEach(() => vi.unstubAllEnvs())
-
   test("no Go", async () => {
     vi.stubEnv("WORKSHOP_GO", "no-such-go")
-    await withMit(makeFolder(), "search", 2, /needs Go 1\.25 or .*"no-such-go" was not found\. Install it/)
+    await withMit(makeFolder(), "search", 2, /Go 1\.25 to .*"no-such-go" was not found\. Install Go/)
   })
 
-  test.for(["go1.19.8", "go1.250"])("%s", async (version) => {
-    const go = join(makeFolder({ go: `#!/bin/sh\necho ${version}; echo /nowhere` }), "go")
-    chmodSync(go, 0o755)
-    vi.stubEnv("WORKSHOP_GO", go)
-    await withMit(makeFolder(), "search", 2, `is ${version}. Install it`)
+  test.for([
+    ["go1.19.8", "is go1.19.8"],
+    ["go1.250", "does not fit go1.250 in /nowhere"],
+  ] as const)("%s", async ([version, problem]) => {
+    pretendGo(version)
+    await withMit(makeFolder(), "search", 2, `${problem}. Install Go 1.`)
   })
 
   test("wrong options", async () => {
@@ -110,6 +142,27 @@ describe.runIf(hasCurrentGo())("--mit", () => {
 
   test("a Raft of 2026 passes that polls without sleeping, prints, and shares variables between servers", async () => {
     await withMit(makeCourse(2026, ...awkward), "search --schedules 2", 0, "no violation")
+  })
+
+  test("a newer Go is used if it passes the self-test, and the Raft is not blamed if it does not", async () => {
+    const [{ command, root }, folder] = [findGo(), makeCourse(2023)]
+    const build = `exec "${command}" "$@"`
+    pretendGo("go1.97rc1", root, build)
+    await withMit(folder, "search --schedules 1", 0, /go1\.97rc1, but it passes our self-test.*no violation/)
+    pretendGo("go1.98.0", root, `cp "${root}/src/math/rand/rng.go" overlay/math/rand/\n${build}`)
+    await withMit(folder, "search --schedules 1", 2, /fails our self-test of determinism\. Install Go 1\./)
+    pretendGo("go1.99.0", root, "exit 1")
+    await withMit(folder, "search --schedules 1", 2, /cannot build our code.*Install Go 1\./)
+  })
+
+  test("a Raft passes that keeps its lock during every Call, and an old vote in its field", async () => {
+    const folder = makeCourse(2023, ...lockedCalls)
+    for (const servers of [3, 7]) await withMit(folder, `search --schedules 4 --servers ${servers}`, 0, "no violation")
+  })
+
+  test("a field is not taken for the vote because of its name alone", async () => {
+    const fromOne = inShell("node, number(node.VotedFor)", "node, number(node.VotedFor)+1")
+    await withMit(makeCourse(2023, fromOne), "search --schedules 1", 0, /CommitIndex, first=.*- forgotten votes/)
   })
 
   test("entries beyond the end of a log are not taken for a part of it", async () => {
