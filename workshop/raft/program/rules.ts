@@ -50,7 +50,9 @@ function earlyCommit({ before, after, nodes }: Moment): string | null {
   const { id, role, log, commitIndex } = after
   if (role !== "leader" || commitIndex <= before.commitIndex) return null
   const term = log.entries[commitIndex - 1]?.term
-  const holders = nodes.filter((node) => node.log.entries[commitIndex - 1]?.term === term).map((node) => node.id)
+  const mayHold = (node: RaftNode): boolean =>
+    node.log.entries[commitIndex - 1]?.term === term || (isProgramNode(node) && node.isStale)
+  const holders = nodes.filter(mayHold).map((node) => node.id)
   if (2 * holders.length > nodes.length) return null
   return `${id} considers entry ${commitIndex} committed, but it is only on ${holders.join(", ")}`
 }

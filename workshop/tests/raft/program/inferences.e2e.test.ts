@@ -54,6 +54,12 @@ test.for<readonly [string, RegExp, ...Step[]]>([
   ],
   ["also moves on to a term without a leader", /^No property.*as if this had not/s, ...rivals, compacts("n1", 3)],
   ["compacts what a hidden leader may have sent", /^No property.*when last seen/s, hides, compacts("n1", 2)],
+  [
+    "commits what a hidden follower may have",
+    /^No property/,
+    hides,
+    ["n1", { role: "leader", term: 1, log: [[1, null]], commit: 1 }],
+  ],
   ["compacts what nobody can have sent", /no server has committed entry 1/, compacts("n1", 2)],
   [
     "restores what a hidden leader may have sent",

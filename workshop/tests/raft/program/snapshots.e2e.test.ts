@@ -37,7 +37,7 @@ const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Ed
   [
     "gives a snapshot the current term",
     1,
-    /but the committed entry \d is from term 1.* \|( \(·\))* \(2\)/,
+    /but the committed entry \d is from term 1.* n1 \| \(3\)/,
     edit("self.epoch_before(self.decided + 1), self.commands", "self.epoch, self.commands"),
   ],
   [

@@ -43,14 +43,37 @@ const withRemains = [
   ),
 ]
 
-/** Slow, but correct. Its state is often hidden, and then many goroutines take their turn in one step. */
-const lockedCalls = [
-  inShell("\tvar reply Event\n", "var reply Event\nrf.mu.Lock()\ndefer rf.mu.Unlock()\n"),
-  inShell("\t\trf.mu.Lock()\n\t\trf.handle(reply, nil)\n\t\trf.mu.Unlock()\n", "rf.handle(reply, nil)\n"),
-  inShell(
-    "rf.node, rf.votedFor = node, number(node.VotedFor)",
-    'if rf.node = node; node.VotedFor != "" { rf.votedFor = number(node.VotedFor) }',
-  ),
+/** Correct Rafts in which much happens in one step. With its options, each once got a false verdict. */
+const crowded: readonly (readonly [what: string, options: string, ...Edit[]])[] = [
+  [
+    "keeps its lock during every Call",
+    "--servers 7 --seed 3 --schedules 12",
+    inShell("\tvar reply Event\n", "var reply Event\nrf.mu.Lock()\ndefer rf.mu.Unlock()\n"),
+    inShell("\t\trf.mu.Lock()\n\t\trf.handle(reply, nil)\n\t\trf.mu.Unlock()\n", "rf.handle(reply, nil)\n"),
+  ],
+  [
+    "always has goroutines waiting for its lock",
+    "--seed 38 --schedules 1",
+    inShell(
+      "\tgo rf.ticker()",
+      "go func() { for { rf.mu.Lock(); time.Sleep(20 * time.Millisecond); rf.mu.Unlock() } }()\ngo rf.ticker()",
+    ),
+  ],
+  [
+    "asks for pre-votes, and keeps an old vote in its field",
+    "--seed 6 --schedules 1",
+    inShell(
+      "rf.node, rf.votedFor = node, number(node.VotedFor)",
+      'if rf.node = node; node.VotedFor != "" { rf.votedFor = number(node.VotedFor) }',
+    ),
+    inShell(
+      "}\n\n// InstallSnapshot",
+      `if args.Type == "RequestVote" { go rf.call("PreVote", Event{To: args.From, Term: rf.node.CurrentTerm}) }
+      }
+      func (rf *Raft) PreVote(args *Event, reply *Event) { reply.VoteGranted = true }
+      // InstallSnapshot`,
+    ),
+  ],
 ]
 
 /** Uses a Go that claims to have this version and folder. @param build  what it does otherwise, in the shell's words */
@@ -155,9 +178,8 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     await withMit(folder, "search --schedules 1", 2, /cannot build our code.*Install Go 1\./)
   })
 
-  test("a Raft passes that keeps its lock during every Call, and an old vote in its field", async () => {
-    const folder = makeCourse(2023, ...lockedCalls)
-    for (const servers of [3, 7]) await withMit(folder, `search --schedules 4 --servers ${servers}`, 0, "no violation")
+  test.for(crowded)("a Raft passes that %s", async ([, options, ...edits]) => {
+    await withMit(makeCourse(2023, ...edits), `search ${options}`, 0, "no violation")
   })
 
   test("a field is not taken for the vote because of its name alone", async () => {
