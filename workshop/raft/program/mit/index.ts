@@ -1,4 +1,4 @@
-/** `--mit`: builds an adapter for a Raft from MIT's course. README.md explains this folder. */
+/** `--mit`: builds an adapter for a Raft from MIT's course. ../README.md explains this folder. */
 
 import { spawnSync } from "node:child_process"
 import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync, utimesSync } from "node:fs"

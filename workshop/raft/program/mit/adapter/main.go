@@ -1,4 +1,4 @@
-// Command adapter runs a Raft from MIT's course behind the protocol of docs/own-raft.md. See ../README.md.
+// Command adapter runs a Raft from MIT's course behind the protocol of docs/own-raft.md. See ../../README.md.
 //
 //	adapter serve|describe WORK FIELDS STEPS
 //
